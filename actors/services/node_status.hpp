@@ -4,6 +4,8 @@
 #include "actors/services/overload_signal.hpp"
 #include "actors/services/read_floor.hpp"
 #include "cluster/disk_judge.hpp"
+#include "model/backup_status.hpp"
+#include "support/synchronized.hpp"
 
 #include <atomic>
 #include <mutex>
@@ -58,6 +60,8 @@ struct node_status {
   std::atomic<disk_room> room{disk_room::enough};
   std::atomic<bool> has_room_for_uploads{true};
   low_disk_nodes low_disks;
+
+  synchronized<backup_status> backups;
 
   /// The node is stopping. Links no longer dial, because a try blocks for
   /// seconds if the other node is gone, and a purge ends its compaction.
