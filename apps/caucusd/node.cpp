@@ -91,6 +91,23 @@ caf::actor_system_config& configure(caf::actor_system_config& cfg,
   return cfg;
 }
 
+/// Logs only now and then, because strangers can cause any number of failures.
+class handshake_log {
+public:
+  void operator()(const std::string& peer, const std::string& reason) {
+    const auto now = std::chrono::steady_clock::now();
+    if (now < next_line_)
+      return;
+    next_line_ = now + limits::discovery_say_interval;
+    spdlog::warn("msg=handshake_failed address={} reason=\"the other end does "
+                 "not have this node's cluster secret or CA\" tls=\"{}\"",
+                 peer, reason);
+  }
+
+private:
+  std::chrono::steady_clock::time_point next_line_{};
+};
+
 remoting_options remoting_of(const cluster_config& cluster) {
   remoting_options out;
   if (cluster.listen) {
@@ -99,6 +116,10 @@ remoting_options remoting_of(const cluster_config& cluster) {
   }
   out.tls = {cluster.tls_ca.string(), cluster.tls_cert.string(),
              cluster.tls_key.string()};
+  if (!cluster.secret_file.empty())
+    out.tls.secrets
+      = std::make_shared<cluster_secrets>(cluster.secret_file.string());
+  out.on_handshake_failure = handshake_log{};
   return out;
 }
 
@@ -541,7 +562,7 @@ void node::start_cluster() {
   deps.cluster = identity_.cluster;
   deps.cluster_name = options_.cluster.name;
   deps.token_secret = secret_;
-  deps.address = address();
+  deps.address = [this] { return address(); };
   deps.attempt = join_attempt(db_->node());
   deps.kept = identity_.map;
   deps.keep = std::bind_front(save_map, std::ref(db_->node()));
@@ -599,7 +620,7 @@ std::string node::open_cluster() {
   gate_port_ = std::get<std::uint16_t>(opened);
   discovery_->announce(identity_.cluster);
   spdlog::info("msg=cluster_port address={} cluster={:x} tls={}",
-               options_.cluster.advertise, identity_.cluster.value(),
+               address().cluster_address, identity_.cluster.value(),
                remoting_.tls.any());
   return {};
 }

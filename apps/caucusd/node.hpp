@@ -71,9 +71,9 @@ public:
     return options_.access.tls() ? "https://" : "http://";
   }
 
-  /// Reads the certificate for clients, the key files of options and the
-  /// metrics token again, and logs whether they can be used. If not, the old
-  /// ones stay. Returns false if there are no such files.
+  /// Reads the certificate for clients, the key files of options, the
+  /// cluster's secret and the metrics token again, and logs whether they can be
+  /// used. If not, the old ones stay. Returns false if there are no such files.
   bool reload();
 
   /// Logs the setup link, unless it has been used. Returns false if the node
@@ -103,6 +103,7 @@ private:
   void load_secret();
   void load_settings();
   [[nodiscard]] std::string data_folder() const;
+  /// Changes when discovery learns a better one. Any thread.
   [[nodiscard]] cluster::node_address address() const;
   [[nodiscard]] std::string page_url() const;
 

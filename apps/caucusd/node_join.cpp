@@ -140,7 +140,7 @@ std::string node::check_folder() {
   if (row != nullptr && row->state == node_state::removed)
     return name + " was removed from its cluster: begin with a new folder";
   if (!options_.cluster.listen && knows_others(identity_.map, self))
-    return name + " has a cluster with other nodes: give --cluster-listen";
+    return name + " has a cluster with other nodes: give --cluster-secret-file";
   if (identity_.cluster != cluster_id{})
     return {};
   identity_.cluster = cluster_id{random_number()}; // a repair has lost it
@@ -157,7 +157,12 @@ void node::start_discovery() {
   const auto& given = options_.cluster;
   net::discovery_options options;
   options.cluster_name = given.name;
-  options.own_address = address().cluster_address;
+  options.own_address = given.advertise;
+  options.listen = *given.listen;
+  if (identity_.node && knows_others(identity_.map, *identity_.node))
+    if (const auto* row = cluster::find_node(identity_.map, *identity_.node))
+      options.kept_host
+        = split_address(row->cluster_address).value_or(host_port{}).host;
   options.seeds = given.seeds;
   options.dns = given.dns;
   options.multicast = given.multicast;
@@ -262,6 +267,8 @@ bool node::reload() {
   }
   if (const auto& file = options_.access.metrics_token_file; !file.empty())
     tell("metrics_token", frontend_.load_metrics_token(file));
+  if (const auto& secrets = remoting_.tls.secrets)
+    tell("cluster_secret", secrets->load());
   if (std::ranges::any_of(settings_->get().options,
                           [](const auto& row) { return !row.files.empty(); }))
     try {
@@ -278,13 +285,13 @@ bool node::reload() {
 
 cluster::node_address node::address() const {
   const auto& given = options_.cluster;
+  const std::string links = discovery_ ? discovery_->own_address() : no_address;
   if (!given.client_url.empty())
-    return {given.listen ? given.advertise : no_address, given.client_url};
+    return {links, given.client_url};
   auto host = options_.host;
-  if (given.listen && (host == "0.0.0.0" || host == "::"))
-    host = split_address(given.advertise)->host;
-  return {given.listen ? given.advertise : no_address,
-          scheme() + join_address({host, port_})};
+  if (discovery_ && (host == "0.0.0.0" || host == "::"))
+    host = split_address(links)->host;
+  return {links, scheme() + join_address({host, port_})};
 }
 
 /// Where a browser finds this node's page, without a slash at the end.

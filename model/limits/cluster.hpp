@@ -79,6 +79,8 @@ inline constexpr std::size_t discovery_datagram_bytes_max = 512;
 /// How often a node asks by multicast, and how often it asks the name server.
 inline constexpr auto discovery_ask_interval = 1s;
 inline constexpr auto discovery_dns_interval = 5s;
+/// How often a node looks for changes of its machine's addresses.
+inline constexpr auto discovery_interface_interval = 2s;
 /// Shortest time between two answers. Each one goes to all nodes that ask.
 inline constexpr auto discovery_answer_interval = 200ms;
 /// Pause between two tries to join at one address.

@@ -3,6 +3,9 @@
 
 #include "model/limits.hpp"
 #include "net/discovery/discovery_text.hpp"
+#include "net/discovery/interfaces.hpp"
+#include "net/discovery/own_host.hpp"
+#include "support/synchronized.hpp"
 #include "support/thread_name.hpp"
 
 #include <boost/asio/executor_work_guard.hpp>
@@ -27,32 +30,96 @@ using asio::ip::tcp;
 using asio::ip::udp;
 using boost::system::error_code;
 
-/// Once the thread runs, only the thread uses the members, except `found`.
+/// Once the thread runs, only the thread uses the members, except `found` and
+/// `own_address`.
 struct discovery::impl {
   explicit impl(discovery_options options) : options(std::move(options)) {}
 
+  // -- this node's address ----------------------------------------------------
+
+  /// Repeats itself, because a network may come up or change at any time.
+  void watch_interfaces() {
+    auto hosts = local_hosts();
+    if (options.listen.host == "0.0.0.0")
+      std::erase_if(hosts, [](const std::string& local) {
+        return local.find(':') != std::string::npos;
+      });
+    host.set_local(std::move(hosts));
+    publish_own_address();
+    learn_from_seeds();
+    if (error_code has_joined; options.multicast)
+      for (const auto& local : multicast_interfaces())
+        socket.set_option(
+          asio::ip::multicast::join_group{group_at.address().to_v4(), local},
+          has_joined);
+    interface_timer.expires_after(limits::discovery_interface_interval);
+    interface_timer.async_wait([this](error_code error) {
+      if (!error)
+        watch_interfaces();
+    });
+  }
+
+  [[nodiscard]] bool is_guessing() const {
+    return options.own_address.empty() && host.is_guess();
+  }
+
+  /// Blocks for the lookups, so that the node asks no seed with a mere guess.
+  void learn_from_seeds() {
+    error_code ignored;
+    for (const auto& seed : options.seeds)
+      if (const auto where = split_address(seed); where && is_guessing())
+        learn_from_records(resolver.resolve(where->host, "", ignored));
+  }
+
+  /// Prefers a record of this machine: that is where the others will look.
+  void learn_from_records(const tcp::resolver::results_type& records) {
+    for (const auto& record : records)
+      host.learn(record.endpoint().address().to_string());
+    for (const auto& record : records)
+      learn_from_peer(record.endpoint().address().to_string());
+  }
+
+  void learn_from_peer(const std::string& peer) {
+    // Our own datagrams come back on every interface, and prove nothing.
+    if (is_guessing() && !host.is_local(peer))
+      host.learn(source_host_for(peer));
+    publish_own_address();
+  }
+
+  void publish_own_address() {
+    if (options.own_address.empty())
+      own_address.set(join_address({host.get(), options.listen.port}));
+  }
+
   // -- multicast --------------------------------------------------------------
+
+  [[nodiscard]] std::vector<asio::ip::address_v4> multicast_interfaces() const {
+    const std::vector<std::string> given{options.interface};
+    std::vector<asio::ip::address_v4> interfaces;
+    for (const auto& text : options.interface.empty() ? host.local() : given) {
+      error_code is_ipv6;
+      if (const auto local = asio::ip::make_address_v4(text, is_ipv6); !is_ipv6)
+        interfaces.push_back(local);
+    }
+    return interfaces;
+  }
 
   [[nodiscard]] std::string open_multicast() {
     namespace mc = asio::ip::multicast;
     const auto& [group_text, port] = *options.multicast;
     try {
       const auto group = asio::ip::make_address_v4(group_text);
-      const auto local = asio::ip::make_address_v4(options.interface);
       group_at = {group, port};
       socket.open(udp::v4());
       // Several nodes on one machine listen to the same group.
       socket.set_option(udp::socket::reuse_address{true});
       socket.bind(group_at);
-      socket.set_option(mc::join_group{group, local});
-      socket.set_option(mc::outbound_interface{local});
       socket.set_option(mc::enable_loopback{true});
       socket.set_option(mc::hops{1});
       socket.non_blocking(true);
       return {};
     } catch (const boost::system::system_error& error) {
-      return "multicast " + group_text + ':' + std::to_string(port)
-             + " on interface " + options.interface + ": "
+      return "multicast " + group_text + ':' + std::to_string(port) + ": "
              + error.code().message();
     }
   }
@@ -72,6 +139,7 @@ struct discovery::impl {
     const auto note = parse_note(bytes);
     if (!note || note->cluster_name != options.cluster_name)
       return;
+    learn_from_peer(sender.address().to_string());
     if (note->type == discovery_note::kind::ask)
       return answer();
     if (member != cluster_id{} && note->cluster != member)
@@ -93,14 +161,18 @@ struct discovery::impl {
       return;
     next_answer = now + limits::discovery_answer_interval;
     send({discovery_note::kind::here, options.cluster_name, member,
-          options.own_address});
+          own_address.get()});
   }
 
   /// Ignores errors: UDP may lose a datagram anyway, and the other node asks
   /// again.
   void send(const discovery_note& note) {
-    error_code ignored;
-    socket.send_to(asio::buffer(encode_note(note)), group_at, 0, ignored);
+    for (const auto& local : multicast_interfaces()) {
+      error_code error;
+      socket.set_option(asio::ip::multicast::outbound_interface{local}, error);
+      if (!error)
+        socket.send_to(asio::buffer(encode_note(note)), group_at, 0, error);
+    }
   }
 
   /// Repeats the question until this node is a member. A member asks only once.
@@ -118,6 +190,7 @@ struct discovery::impl {
     resolver.async_resolve(name, std::to_string(port),
                            [this](error_code error, const auto& results) {
                              resolving = false;
+                             learn_from_records(results);
                              if (!error)
                                for (const auto& one : results)
                                  keep({text_of(one.endpoint()), {}});
@@ -146,7 +219,7 @@ struct discovery::impl {
 
   void keep(sighting sighting) {
     std::lock_guard guard{mutex};
-    if (sighting.address != options.own_address
+    if (sighting.address != own_address.get()
         && found.size() < limits::discovery_addresses_max
         && std::find(found.begin(), found.end(), sighting) == found.end()) {
       found.push_back(std::move(sighting));
@@ -164,6 +237,8 @@ struct discovery::impl {
   }
 
   discovery_options options;
+  own_host host{options.kept_host};
+  synchronized<std::string> own_address{options.own_address};
   asio::io_context context{1};
   asio::executor_work_guard<asio::io_context::executor_type> guard{
     context.get_executor()};
@@ -174,6 +249,7 @@ struct discovery::impl {
   std::array<char, limits::discovery_datagram_bytes_max + 1> datagram{};
   asio::steady_timer ask_timer{context};
   asio::steady_timer dns_timer{context};
+  asio::steady_timer interface_timer{context};
   tcp::resolver resolver{context};
   std::chrono::steady_clock::time_point next_answer{};
   std::chrono::steady_clock::time_point next_other{};
@@ -200,12 +276,17 @@ std::string discovery::start() {
       return error;
     impl_->receive();
   }
+  impl_->watch_interfaces();
   impl_->look();
   impl_->thread = std::thread{[impl = impl_.get()] {
     name_this_thread("discovery");
     impl->context.run();
   }};
   return {};
+}
+
+std::string discovery::own_address() const {
+  return impl_->own_address.get();
 }
 
 std::vector<sighting> discovery::found(std::chrono::milliseconds wait) {

@@ -16,13 +16,16 @@ namespace caucus::net {
 
 struct discovery_options {
   std::string cluster_name{};
-  std::string own_address{}; // HOST:PORT; `found` never returns it
+  /// HOST:PORT. Empty: discovery finds the host, see own_host.hpp.
+  std::string own_address{};
+  host_port listen{};      // of links; only without `own_address`
+  std::string kept_host{}; // likewise
   std::vector<std::string> seeds{};
   /// Host name and port. Every A and AAAA record is an address to try.
   std::optional<host_port> dns{};
   /// IPv4 group and port.
   std::optional<host_port> multicast{};
-  /// The IPv4 address of multicast's interface.
+  /// The IPv4 address of multicast's interface. Empty: all interfaces.
   std::string interface = "127.0.0.1";
   /// Called when another cluster with the same name is on this network, on
   /// discovery's thread, at most once per limits::discovery_say_interval.
@@ -51,6 +54,11 @@ public:
 
   /// Returns one line for people if multicast does not work here, else nothing.
   [[nodiscard]] std::string start();
+
+  /// HOST:PORT at which other nodes reach this one. `found` never returns it.
+  /// It may change when the first node is found, or with the machine's
+  /// addresses.
+  [[nodiscard]] std::string own_address() const;
 
   /// The addresses found since the last call. Waits for one, at most `wait`.
   [[nodiscard]] std::vector<sighting> found(std::chrono::milliseconds wait);

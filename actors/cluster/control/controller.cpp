@@ -167,8 +167,8 @@ private:
         [this](const std::vector<replica_brief>& replicas) {
           node_report mine{deps_.services->actors.node,
                            map_.version,
-                           deps_.address.cluster_address,
-                           deps_.address.client_url,
+                           deps_.address().cluster_address,
+                           deps_.address().client_url,
                            deps_.connections(),
                            client_drain_.gone(),
                            replicas,
@@ -356,7 +356,7 @@ private:
     known.attempt = deps_.attempt;
     known.now = deps_.services->now();
     known.program = deps_.services->settings.program;
-    known.said[known.self] = deps_.address;
+    known.said[known.self] = deps_.address();
     known.programs = reported_programs();
     std::map<node_id, setting_rows> options;
     for (const auto& [node, report] : reports_) {

@@ -15,7 +15,8 @@ struct controller_deps {
   cluster_id cluster;
   std::string cluster_name;
   std::string token_secret;
-  cluster::node_address address;
+  /// Where this node is now.
+  std::function<cluster::node_address()> address;
   /// join_request::attempt of this data folder: proves which node it is.
   std::uint64_t attempt = 0;
   /// The newest map from before the restart. Version 0: none.

@@ -49,8 +49,8 @@ task<> node_addresses::introduce_at(std::string address) {
   const auto& deps = core_.deps();
   const auto gate = AWAIT(ask(core_.self(), deps.dialer, address));
   const join_request request{deps.cluster_name,
-                             deps.address.cluster_address,
-                             deps.address.client_url,
+                             deps.address().cluster_address,
+                             deps.address().client_url,
                              core_.services().actors.node,
                              deps.attempt,
                              false,

@@ -2,7 +2,7 @@
 //
 // Problems of CAF 0.18.7, and what we do about them:
 // - Whoever reaches a plain BASP port may spawn and kill actors: we use TLS
-//   with the cluster's own CA, or listen on loopback only.
+//   with the cluster's secret or CA, or listen on loopback only.
 // - CAF's own TLS has bugs: we use ours, see middleman.cpp.
 // - Automatic connections open a plain port on all interfaces: turned off.
 // - A handshake is cut if a tick of CAF's heartbeat comes during it: links try
@@ -64,12 +64,12 @@ struct dialer_state {
 
 std::string problem_of(const remoting_options& options) {
   const auto& tls = options.tls;
-  if (tls.any()
+  if (tls.has_certificates()
       && (tls.ca.empty() || tls.certificate.empty() || tls.key.empty()))
     return "TLS between nodes needs all three: CA, certificate and key";
   if (!tls.any() && !net::is_loopback(options.host))
     return "without TLS the cluster port is for this machine only: listen on "
-           "127.0.0.1, or give CA, certificate and key";
+           "127.0.0.1, or give --cluster-secret-file";
   return {};
 }
 
@@ -80,7 +80,8 @@ std::string configure_remoting(caf::actor_system_config& config,
   if (options.tls.any())
     tls = load_tls(options.tls);
   if (tls.error.empty())
-    load_own_middleman(config, std::move(tls.context));
+    load_own_middleman(config, std::move(tls.context),
+                       options.on_handshake_failure);
   config.set("caf.middleman.enable-automatic-connections", false);
   config.set("caf.middleman.heartbeat-interval",
              caf::timespan{limits::remoting_heartbeat});
@@ -154,7 +155,7 @@ std::variant<gate_actor, dial_problem> dial(caf::actor_system& system,
       [&, tls = over_tls](const caf::error& why) {
         // A hint for operators: only CAF experts know CAF's error text.
         const auto* hint
-          = tls ? "; does it accept this node's certificate?" : "";
+          = tls ? "; does it have the same cluster secret or CA?" : "";
         result
           = dial_problem{errc::unavailable, "no handshake with " + address
                                               + ": " + to_string(why) + hint};

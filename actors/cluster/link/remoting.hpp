@@ -21,6 +21,7 @@ struct remoting_options {
   std::string host = "127.0.0.1"; // address to listen on
   std::uint16_t port = 0;         // 0: any free port
   tls_files tls;
+  handshake_failure_handler on_handshake_failure{};
 };
 
 /// Returns why a node must not start with these options, or nothing. Without

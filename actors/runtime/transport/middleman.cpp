@@ -10,6 +10,7 @@
 #include "actors/runtime/transport/middleman.hpp"
 
 #include "actors/runtime/blocking.hpp"
+#include "actors/runtime/transport/cluster_secrets.hpp"
 #include "actors/runtime/transport/pending_handshakes.hpp"
 #include "model/limits.hpp"
 
@@ -96,6 +97,14 @@ void block_sigpipe() {
   (void)blocked;
 }
 
+/// What all connections of a node share.
+struct shared_tls {
+  tls_context context; // null: no TLS
+  handshake_failure_handler on_failure;
+  /// An accepted socket is here until its handshake is done.
+  pending_handshakes pending{limits::remoting_handshakes_max};
+};
+
 /// TLS on a non-blocking socket. It is a policy for CAF's stream_impl, which
 /// prescribes the names. It does not own the socket.
 ///
@@ -110,13 +119,15 @@ public:
   using rw_state = mux::rw_state;
   using native_socket = mux::native_socket;
 
-  /// An accepted socket is in `pending` until its handshake is done.
-  tls_stream(const tls_context& context, native_socket socket, tls_side side,
-             std::shared_ptr<pending_handshakes> pending)
-    : ssl_(SSL_new(context.get()), &SSL_free), socket_(socket),
-      pending_(std::move(pending)) {
+  tls_stream(std::shared_ptr<shared_tls> tls, native_socket socket,
+             tls_side side)
+    : tls_(std::move(tls)), ssl_(SSL_new(tls_->context.get()), &SSL_free),
+      socket_(socket) {
+    // After a failure the kernel may no longer know it.
+    if (auto peer = mux::remote_addr_of_fd(socket))
+      peer_ = std::move(*peer);
     if (side == tls_side::server)
-      pending_->add(socket_);
+      tls_->pending.add(socket_);
     if (!ssl_)
       return; // the first read fails
     SSL_set_fd(ssl_.get(), socket);
@@ -125,7 +136,11 @@ public:
     else
       SSL_set_connect_state(ssl_.get());
   }
-  ~tls_stream() { pending_->done(socket_); }
+  ~tls_stream() {
+    tls_->pending.done(socket_);
+    if (ssl_)
+      cluster_secrets::forget(ssl_.get());
+  }
   tls_stream(const tls_stream&) = delete;
   tls_stream& operator=(const tls_stream&) = delete;
 
@@ -179,19 +194,30 @@ private:
     const auto done = SSL_do_handshake(ssl_.get());
     if (done == 1) {
       shaken_ = true;
-      pending_->done(socket_);
+      tls_->pending.done(socket_);
       return rw_state::success;
     }
     switch (SSL_get_error(ssl_.get(), done)) {
       case SSL_ERROR_WANT_READ: return rw_state::want_read;
       case SSL_ERROR_WANT_WRITE: return rw_state::success;
+      case SSL_ERROR_SSL: report_failure(); return rw_state::failure;
       default: return rw_state::failure;
     }
   }
 
+  void report_failure() const {
+    const auto error = ERR_peek_error();
+    const auto* reason = ERR_reason_error_string(error);
+    // Each `dial` begins with a probe, which connects and says nothing.
+    if (tls_->on_failure && reason != nullptr
+        && ERR_GET_REASON(error) != SSL_R_UNEXPECTED_EOF_WHILE_READING)
+      tls_->on_failure(peer_, reason);
+  }
+
+  std::shared_ptr<shared_tls> tls_;
   std::unique_ptr<SSL, decltype(&SSL_free)> ssl_;
   native_socket socket_;
-  std::shared_ptr<pending_handshakes> pending_;
+  std::string peer_;
   bool shaken_ = false;
 };
 
@@ -199,10 +225,9 @@ private:
 class tls_scribe : public caf::io::scribe {
 public:
   tls_scribe(mux::default_multiplexer& loop, mux::native_socket socket,
-             const tls_context& context, tls_side side,
-             std::shared_ptr<pending_handshakes> pending)
+             std::shared_ptr<shared_tls> tls, tls_side side)
     : scribe(mux::conn_hdl_from_socket(socket)),
-      stream_(loop, socket, context, socket, side, std::move(pending)) {}
+      stream_(loop, socket, std::move(tls), socket, side) {}
 
   void configure_read(caf::io::receive_policy::config how) override {
     if (how.second > limits::remoting_message_bytes_max)
@@ -245,15 +270,13 @@ private:
 
 /// Makes connections from open sockets: with TLS if there is a context.
 struct connection_maker {
-  tls_context context;
-  std::shared_ptr<pending_handshakes> pending
-    = std::make_shared<pending_handshakes>(limits::remoting_handshakes_max);
+  std::shared_ptr<shared_tls> tls = std::make_shared<shared_tls>();
 
   caf::io::scribe_ptr operator()(mux::default_multiplexer& loop, int socket,
                                  tls_side side) const {
-    if (!context)
+    if (!tls->context)
       return caf::make_counted<plain_scribe>(loop, socket);
-    return caf::make_counted<tls_scribe>(loop, socket, context, side, pending);
+    return caf::make_counted<tls_scribe>(loop, socket, tls, side);
   }
 };
 
@@ -326,11 +349,12 @@ public:
     actor_ = system_.spawn<with_named_thread<middleman_impl>,
                            caf::detached + caf::hidden>(
       system_.middleman().named_broker<caf::io::basp_broker>("BASP"), make_);
-    system_.registry().put(registry_name(make_.context != nullptr), actor_);
+    system_.registry().put(registry_name(make_.tls->context != nullptr),
+                           actor_);
   }
 
   void stop() override {
-    system_.registry().erase(registry_name(make_.context != nullptr));
+    system_.registry().erase(registry_name(make_.tls->context != nullptr));
     caf::scoped_actor self{system_, true};
     self->send_exit(actor_, caf::exit_reason::kill);
     self->wait_for(actor_);
@@ -349,8 +373,11 @@ private:
 
 } // namespace
 
-void load_own_middleman(caf::actor_system_config& config, tls_context context) {
-  const connection_maker make{std::move(context)};
+void load_own_middleman(caf::actor_system_config& config, tls_context context,
+                        handshake_failure_handler on_failure) {
+  const connection_maker make{};
+  make.tls->context = std::move(context);
+  make.tls->on_failure = std::move(on_failure);
   config.module_factories.push_back(
     [make](caf::actor_system& system) -> caf::actor_system::module* {
       return new middleman_module(system, make); // the system owns it

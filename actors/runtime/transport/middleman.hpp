@@ -11,7 +11,9 @@ namespace caucus {
 
 /// Adds the actor that opens ports and connects to other nodes. Without a
 /// `context` it uses no TLS. caf::io::middleman must be loaded too.
-void load_own_middleman(caf::actor_system_config& config, tls_context context);
+/// `on_failure` may be null.
+void load_own_middleman(caf::actor_system_config& config, tls_context context,
+                        handshake_failure_handler on_failure);
 
 struct own_middleman {
   /// Handles caf::publish_atom and caf::connect_atom like CAF's own

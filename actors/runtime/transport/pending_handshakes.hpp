@@ -10,7 +10,7 @@
 
 namespace caucus {
 
-/// Sockets whose peer has not shown a certificate yet. If there are too many,
+/// Sockets whose peer has not finished its handshake. If there are too many,
 /// the oldest is closed: a real node finishes its handshake long before that,
 /// and a peer that says nothing does not. Thread safe.
 class pending_handshakes {
@@ -29,7 +29,7 @@ public:
     sockets_.push_back(socket);
   }
 
-  /// The peer has shown a certificate, or the socket will be closed now.
+  /// The peer has proved to be a member, or the socket will be closed now.
   void done(int socket) {
     std::lock_guard lock{mutex_};
     std::erase(sockets_, socket);

@@ -1,4 +1,4 @@
-// Loads the certificates for TLS between nodes.
+// Loads the secrets and certificates for TLS between nodes.
 #include "actors/runtime/transport/tls_context.hpp"
 
 #include "net/socket/tls_keys.hpp"
@@ -53,11 +53,22 @@ int no_passphrase(char*, int, int, void*) {
 
 loaded_tls load_tls(const tls_files& files) {
   ERR_clear_error();
-  tls_context context{SSL_CTX_new(TLS_method()), &SSL_CTX_free};
+  // The deleter keeps the secrets alive for OpenSSL's callbacks.
+  tls_context context{
+    SSL_CTX_new(TLS_method()),
+    [secrets = files.secrets](SSL_CTX* ended) { SSL_CTX_free(ended); }};
   if (!context)
     return failed("cannot set up TLS");
   auto* raw = context.get();
   set_options(raw);
+  if (files.secrets) {
+    if (auto error = files.secrets->load(); !error.empty())
+      return {nullptr, std::move(error)};
+    if (!files.secrets->attach(raw))
+      return failed("cannot set up TLS");
+    if (!files.has_certificates()) // without a CA, it refuses all certificates
+      return {std::move(context), {}};
+  }
   SSL_CTX_set_default_passwd_cb(raw, &no_passphrase);
   if (SSL_CTX_load_verify_file(raw, files.ca.c_str()) != 1)
     return failed("cannot use the CA in " + files.ca);

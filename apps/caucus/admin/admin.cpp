@@ -13,6 +13,7 @@
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_folder/address_file.hpp"
 #include "apps/caucusd/data_folder/restore.hpp"
+#include "auth/key_registry.hpp"
 #include "auth/signed_codes.hpp"
 #include "auth/token.hpp"
 #include "model/ids.hpp"
@@ -683,23 +684,9 @@ void add_webhooks(CLI::App& admin, admin_options& into) {
             "Shows the webhooks, their delay and last error");
 }
 
-void add_certs(CLI::App& admin, admin_options& into) {
-  auto& command
-    = add_verb(admin, into, "certs", make_certs,
-               "Makes certificates for nodes, and first the cluster's "
-               "certificate authority if there is none");
-  command.add_option("--dir", into.dir, "Folder of the files")->required();
-  command.add_option(
-    "--node", into.node_names,
-    "Name of a node: makes NAME.pem and NAME.key; can be repeated");
-  command.add_option(
-    "--host", into.hosts,
-    "Another host name or address of the nodes; can be repeated");
-  command
-    .add_option("--days", into.cert_days,
-                "How long the new certificates are valid")
-    ->capture_default_str()
-    ->check(CLI::Range(1, 36500));
+int print_cluster_secret(const admin_options&) {
+  std::cout << auth::random_text(32) << std::endl;
+  return std::cout ? 0 : 1;
 }
 
 } // namespace
@@ -734,7 +721,8 @@ runner add_admin(CLI::App& app) {
   add_query(admin, into, "purge", purge,
             "Takes deleted text out of the files of all nodes now");
   add_webhooks(admin, into);
-  add_certs(admin, into);
+  add_verb(admin, into, "secret", print_cluster_secret,
+           "Prints a new secret for --cluster-secret-file");
   return [options] {
     if (options->data.empty() && options->token.empty())
       options->data = find_local_data_folder();

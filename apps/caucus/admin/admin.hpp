@@ -50,19 +50,11 @@ struct admin_options {
   // -- files move
   std::string store{};
   bool takes_over = false;
-  // -- backup, restore, certs
+  // -- backup, restore
   std::string dir{};
   std::vector<std::string> from{};
   std::string erasures{}; // a file; empty: none
-  std::vector<std::string> node_names{};
-  std::vector<std::string> hosts{}; // names or addresses that every node has
-  int cert_days = 3650;
 };
-
-/// `caucus admin certs`, in certs.cpp. Makes DIR/ca.pem and DIR/ca.key if there
-/// are none, and NAME.pem and NAME.key for each node. Keys have mode 0600.
-/// Never overwrites a file: checks the nodes' files before it writes any.
-[[nodiscard]] int make_certs(const admin_options& options);
 
 /// Reads `2026-12-20` or `2026-12-20T18:30`, in UTC. Throws
 /// std::invalid_argument if it is neither.

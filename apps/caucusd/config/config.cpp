@@ -250,23 +250,22 @@ void describe_discovery(CLI::App& app, cluster_config& c,
     "cluster")
     ->check(check_if_given(is_address, "not NAME:PORT"));
   add(app, "discovery-multicast", multicast,
-      "off, GROUP:PORT, or auto: only on loopback, and only without the other "
-      "--discovery options");
-  add(app, "discovery-interface", c.interface,
-      "IPv4 address of the interface for multicast; default: the one that "
-      "other nodes connect to")
-    ->check(check_if_given(is_ipv4, "not the IPv4 address of an interface"));
+      "off, GROUP:PORT, or auto: on without the other --discovery options");
 }
 
 void describe_cluster(CLI::App& app, cluster_config& c) {
   const auto is_host_port = check_if_given(is_address, "not HOST:PORT");
+  add(app, "cluster-secret-file", c.secret_file,
+      "file with the secret that all nodes share, from `caucus admin secret`; "
+      "SIGHUP reads it again");
   add_read<std::string>(
     app, "cluster-listen", [&c](auto& text) { c.listen = split_address(text); },
-    "HOST:PORT for links from other nodes; default: none, so no node can join")
+    "HOST:PORT for links from other nodes; default: port 7600 of all addresses "
+    "if the node has a secret or certificates, else none")
     ->check(is_host_port);
-  add(
-    app, "cluster-advertise", c.advertise,
-    "HOST:PORT that other nodes connect to; default: that of --cluster-listen")
+  add(app, "cluster-advertise", c.advertise,
+      "HOST:PORT that other nodes connect to; default: that of "
+      "--cluster-listen, or the address that leads to them")
     ->check(is_host_port);
   add(
     app, "client-url", c.client_url,
@@ -280,7 +279,7 @@ void describe_cluster(CLI::App& app, cluster_config& c) {
     app, "bootstrap", c.bootstrap,
     "begin a new cluster if the data folder is new and no cluster is found");
   add(app, "tls-ca", c.tls_ca,
-      "certificate of the cluster's certificate authority, PEM");
+      "instead of a secret: certificate of your own authority for nodes, PEM");
   add(app, "tls-cert", c.tls_cert, "this node's certificate, PEM");
   add(app, "tls-key", c.tls_key, "key of this certificate, PEM");
 }

@@ -28,15 +28,17 @@ namespace caucus::node {
 /// starts a cluster of its own, and no other node can join.
 struct cluster_config {
   std::optional<host_port> listen{};
-  std::string advertise{}; // HOST:PORT
+  std::string advertise{}; // HOST:PORT; empty: discovery finds it
   std::string client_url{};
   std::string name = "caucus"; // not a secret
   bool bootstrap = false;
   std::vector<std::string> seeds{}; // HOST:PORT each
   std::optional<host_port> dns{};
   std::optional<host_port> multicast{};
-  std::string interface {};
-  /// Either all three or none. With none, links work on loopback only.
+  std::string interface {}; // IPv4 address for multicast; empty: all
+  /// Without a secret or certificates, links work on loopback only.
+  std::filesystem::path secret_file{};
+  /// Either all three or none.
   std::filesystem::path tls_ca{};
   std::filesystem::path tls_cert{};
   std::filesystem::path tls_key{};

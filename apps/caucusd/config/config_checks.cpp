@@ -3,6 +3,7 @@
 
 #include "apps/caucusd/settings/setting_table.hpp"
 #include "model/limits.hpp"
+#include "net/discovery/interfaces.hpp"
 #include "support/text.hpp"
 
 #include <CLI/CLI.hpp>
@@ -15,6 +16,8 @@ namespace caucus::node {
 
 namespace {
 
+constexpr std::uint16_t default_cluster_port = 7600;
+
 /// An address for use within one organisation (RFC 2365).
 constexpr const char* multicast_group = "239.255.67.85";
 constexpr std::uint16_t multicast_port = 7685;
@@ -23,6 +26,11 @@ bool is_multicast_group(const std::string& text) {
   in_addr address{};
   return ::inet_pton(AF_INET, text.c_str(), &address) == 1
          && (ntohl(address.s_addr) >> 28) == 0xe;
+}
+
+bool is_ipv4(const std::string& text) {
+  in_addr ignored{};
+  return ::inet_pton(AF_INET, text.c_str(), &ignored) == 1;
 }
 
 bool is_any_address(const std::string& host) {
@@ -38,24 +46,25 @@ void check_alone(const cluster_config& cluster, const std::string& multicast) {
     {"discovery-seed", !cluster.seeds.empty()},
     {"discovery-dns", cluster.dns.has_value()},
     {"discovery-multicast", multicast != "auto"},
-    {"discovery-interface", !cluster.interface.empty()},
-    {"tls-ca", !cluster.tls_ca.empty()},
-    {"tls-cert", !cluster.tls_cert.empty()},
-    {"tls-key", !cluster.tls_key.empty()},
   };
   for (const auto& [option, is_given] : given)
     if (is_given)
-      refuse_option(option, "has no effect without --cluster-listen");
+      refuse_option(option, "has no effect without --cluster-secret-file");
+}
+
+/// With a secret or certificates, a node accepts links at all its addresses.
+void choose_listen(cluster_config& cluster) {
+  if (cluster.listen || (cluster.secret_file.empty() && cluster.tls_ca.empty()))
+    return;
+  const auto named = cluster.advertise.empty()
+                       ? cluster.dns
+                       : split_address(cluster.advertise);
+  cluster.listen = host_port{net::wildcard_host(),
+                             named ? named->port : default_cluster_port};
 }
 
 void choose_advertised(cluster_config& cluster) {
-  const auto& host = cluster.listen->host;
-  if (cluster.advertise.empty() && is_any_address(host))
-    refuse_option("cluster-listen",
-                  "other nodes cannot connect to " + host
-                    + "; give an address that other nodes can reach with "
-                      "--cluster-advertise");
-  if (cluster.advertise.empty())
+  if (cluster.advertise.empty() && !is_any_address(cluster.listen->host))
     cluster.advertise = join_address(*cluster.listen);
   if (cluster.advertise.size() > limits::address_bytes_max)
     refuse_option("cluster-advertise", "is too long");
@@ -69,10 +78,11 @@ void check_tls(const cluster_config& cluster) {
   const auto given = std::ranges::count(
     files, true, [](const auto& file) { return file.second; });
   // Without TLS, whoever can connect has all the rights of a node.
-  if (given == 0 && !net::is_loopback(cluster.listen->host))
+  if (given == 0 && cluster.secret_file.empty() && cluster.listen
+      && !net::is_loopback(cluster.listen->host))
     refuse_option("cluster-listen",
-                  "links to other machines need TLS: give --tls-ca, --tls-cert "
-                  "and --tls-key, or listen on 127.0.0.1");
+                  "links to other machines need TLS: give "
+                  "--cluster-secret-file, or listen on 127.0.0.1");
   for (const auto& [option, is_given] : files)
     if (given > 0 && !is_given)
       refuse_option(option,
@@ -83,9 +93,7 @@ void choose_multicast(cluster_config& cluster, const std::string& text) {
   if (text == "off")
     return;
   if (text == "auto") {
-    // `auto` means multicast on loopback only, and only without seeds and DNS.
-    if (net::is_loopback(cluster.listen->host) && cluster.seeds.empty()
-        && !cluster.dns)
+    if (cluster.seeds.empty() && !cluster.dns)
       cluster.multicast = host_port{multicast_group, multicast_port};
     return;
   }
@@ -96,17 +104,12 @@ void choose_multicast(cluster_config& cluster, const std::string& text) {
                   text + " is not off, auto, or GROUP:PORT of IPv4 multicast");
 }
 
-/// The interface on which other nodes connect to this one. Without it, the
-/// kernel would use the default route's. Empty if no option has its IPv4
-/// address.
+/// The IPv4 address of the only interface that accepts links, or empty.
 std::string own_interface(const cluster_config& cluster) {
   const auto& listen = cluster.listen->host;
   if (is_ipv4(listen) && !is_any_address(listen))
     return listen;
-  if (net::is_loopback(listen))
-    return "127.0.0.1";
-  const auto advertise = split_address(cluster.advertise)->host;
-  return is_ipv4(advertise) ? advertise : std::string{};
+  return net::is_loopback(listen) ? "127.0.0.1" : "";
 }
 
 } // namespace
@@ -150,6 +153,8 @@ void check_settings(const given_settings& given, const std::string& host) {
 }
 
 void check_cluster(cluster_config& cluster, const std::string& multicast) {
+  check_tls(cluster);
+  choose_listen(cluster);
   if (!cluster.listen) {
     check_alone(cluster, multicast);
     cluster.bootstrap = true; // a cluster of one, which nobody can join
@@ -158,20 +163,8 @@ void check_cluster(cluster_config& cluster, const std::string& multicast) {
   if (cluster.seeds.size() > limits::discovery_addresses_max)
     refuse_option("discovery-seed", "has too many values");
   choose_advertised(cluster);
-  check_tls(cluster);
   choose_multicast(cluster, multicast);
-  if (cluster.interface.empty())
-    cluster.interface = own_interface(cluster);
-  if (cluster.multicast && cluster.interface.empty())
-    refuse_option("discovery-interface",
-                  "is missing: neither --cluster-listen nor "
-                  "--cluster-advertise contains the IPv4 address of an "
-                  "interface");
-}
-
-bool is_ipv4(const std::string& text) {
-  in_addr ignored{};
-  return ::inet_pton(AF_INET, text.c_str(), &ignored) == 1;
+  cluster.interface = own_interface(cluster);
 }
 
 std::string problem_of_fresh(const cluster_config& in) {

@@ -31,8 +31,6 @@ void check_settings(const given_settings& given, const std::string& host);
 /// depend on other options. `multicast`: auto, off, or GROUP:PORT.
 void check_cluster(cluster_config& cluster, const std::string& multicast);
 
-[[nodiscard]] bool is_ipv4(const std::string& text);
-
 /// Why a node without a cluster cannot find or start one with these options.
 /// Empty: it can. A node that has a cluster does not need them.
 [[nodiscard]] std::string problem_of_fresh(const cluster_config& in);

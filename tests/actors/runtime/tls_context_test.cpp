@@ -41,13 +41,7 @@ TEST_CASE("valid files are loaded; an error names its file") {
     CHECK(says(load_tls(bad).error, "other nodes would refuse"));
   }
   SUBCASE("an expired certificate") {
-    constexpr unix_ms long_ago = 1'600'000'000'000;
-    const auto ca = auth::make_cluster_ca(long_ago, 36'500);
-    const auto old
-      = auth::make_node_certificate(ca.pem, {"old", {}}, long_ago, 1);
-    bad = {ours.write("old_ca.pem", ca.pem.certificate),
-           ours.write("old.pem", old.pem.certificate),
-           ours.write("old.key", old.pem.key)};
+    bad = ours.node("old", 0);
     CHECK(says(load_tls(bad).error, "certificate has expired"));
   }
   CHECK(load_tls(bad).context == nullptr);

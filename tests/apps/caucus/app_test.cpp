@@ -20,7 +20,6 @@ TEST_CASE("a missing subcommand or an invalid option exits with 2") {
   CHECK(program.run({"load", "--seconds", "0"}) == 2);
   CHECK(program.run({"probe"}) == 2);
   CHECK(program.run({"admin"}) == 2);
-  CHECK(program.run({"admin", "certs"}) == 2);
   CHECK(program.run({"admin", "drain", "--token", "t"}) == 2);
   CHECK(program.run({"admin", "drain", "1024", "--token", "t"}) == 2);
   CHECK(program.run({"admin", "token", "--minutes", "0"}) == 2);

@@ -52,11 +52,8 @@ TEST_CASE("options that need a cluster are refused without one") {
   CHECK(with([](auto& o) { o["discovery-dns"] = "a:1"; }) == "discovery-dns");
   CHECK(with([](auto& o) { o["discovery-multicast"] = "off"; })
         == "discovery-multicast");
-  CHECK(with([](auto& o) { o["discovery-interface"] = "10.0.0.1"; })
-        == "discovery-interface");
   CHECK(with([](auto& o) { o["cluster-advertise"] = "a:1"; })
         == "cluster-advertise");
-  CHECK(with([](auto& o) { o["tls-key"] = "key.pem"; }) == "tls-key");
 }
 
 TEST_CASE("on loopback, a node uses multicast by default") {
@@ -121,44 +118,31 @@ TEST_CASE("TLS needs all three files") {
   CHECK(refused(options) == "tls-ca");
 }
 
-TEST_CASE("beyond loopback, multicast is used only on request") {
-  auto options = on_loopback();
-  options["cluster-listen"] = "10.0.0.1:9000";
-  options["bootstrap"] = "true";
-  give_tls(options);
-  CHECK_FALSE(accepted(options).multicast);
-  options["discovery-multicast"] = "239.1.2.3:77";
-  options["discovery-interface"] = "10.0.0.2";
-  CHECK(accepted(options).interface == "10.0.0.2");
+TEST_CASE("a secret opens the cluster's port, with multicast everywhere") {
+  flags options;
+  options["cluster-secret-file"] = "secret";
+  const auto got = accepted(options);
+  CHECK(got.listen.value().port == 7600);
+  CHECK(got.advertise == "");
+  CHECK(got.multicast);
+  CHECK(got.interface == "");
+  options["discovery-dns"] = "nodes.example:9000";
+  CHECK(accepted(options).listen.value().port == 9000);
+  options["cluster-advertise"] = "node-1.example:9001";
+  CHECK(accepted(options).listen.value().port == 9001);
 }
 
-TEST_CASE("multicast uses the interface of the advertised address") {
-  auto options = on_loopback();
+TEST_CASE("multicast uses only the interface that accepts links") {
+  flags options;
   give_tls(options);
-  options["discovery-multicast"] = "239.1.2.3:77";
-  const auto of = [&options](const char* listen, const char* advertise) {
+  const auto of = [&options](const char* listen) {
     options["cluster-listen"] = listen;
-    options["cluster-advertise"] = advertise;
     return accepted(options).interface;
   };
-  CHECK(of("10.0.0.1:9000", "") == "10.0.0.1");
-  CHECK(of("10.0.0.1:9000", "node-1.example:9000") == "10.0.0.1");
-  CHECK(of("0.0.0.0:9000", "10.0.0.1:9000") == "10.0.0.1");
-  CHECK(of("localhost:9000", "") == "127.0.0.1");
-  CHECK(of("[::1]:9000", "") == "127.0.0.1");
-}
-
-TEST_CASE("if no address selects an interface, multicast needs an option") {
-  auto options = on_loopback();
-  give_tls(options);
-  options["bootstrap"] = "true";
-  options["cluster-listen"] = "0.0.0.0:9000";
-  options["cluster-advertise"] = "node-1.example:9000";
-  CHECK(refused(options).empty()); // fine without multicast
-  options["discovery-multicast"] = "239.1.2.3:77";
-  CHECK(refused(options) == "discovery-interface");
-  options["discovery-interface"] = "10.0.0.1";
-  CHECK(refused(options).empty());
+  CHECK(of("10.0.0.1:9000") == "10.0.0.1");
+  CHECK(of("0.0.0.0:9000") == "");
+  CHECK(of("localhost:9000") == "127.0.0.1");
+  CHECK(of("[::1]:9000") == "127.0.0.1");
 }
 
 TEST_CASE("an error for an invalid address names the option") {
@@ -186,18 +170,6 @@ TEST_CASE("an error for an invalid address names the option") {
         == "discovery-multicast");
   CHECK(with([](auto& o) { o["discovery-multicast"] = "10.0.0.1:7"; })
         == "discovery-multicast");
-  CHECK(with([](auto& o) { o["discovery-interface"] = "eth0"; })
-        == "discovery-interface");
-}
-
-TEST_CASE("a node that listens on all addresses must advertise one") {
-  auto options = on_loopback();
-  options["cluster-listen"] = "0.0.0.0:9000";
-  options["bootstrap"] = "true";
-  give_tls(options);
-  CHECK(refused(options) == "cluster-listen");
-  options["cluster-advertise"] = "node-1.example:9000";
-  CHECK(accepted(options).advertise == "node-1.example:9000");
 }
 
 } // namespace config_cluster_test

@@ -133,15 +133,6 @@ TEST_CASE("seeds and DNS records are found, without the node's own address") {
          || finds(seeker, record)));
 }
 
-TEST_CASE(
-  "an interface that this machine does not have is reported in one line") {
-  auto options = on_loopback(free_udp_port(), "h:1");
-  options.interface = "192.0.2.1";
-  discovery seeker{std::move(options)};
-  const auto error = seeker.start();
-  CHECK(error.find("192.0.2.1") != std::string::npos);
-}
-
 TEST_CASE("a member finds another one when it searches again") {
   const auto port = free_udp_port();
   discovery one{on_loopback(port, "127.0.0.1:1001")};

@@ -2,9 +2,8 @@
 // controls each step.
 #pragma once
 
-#include "auth/certificates.hpp"
 #include "net/socket/tls_acceptor.hpp"
-#include "tests/fixtures/temp_dir.hpp"
+#include "tests/fixtures/certificate_authority.hpp"
 
 #include <doctest/doctest.h>
 #include <openssl/ssl.h>
@@ -25,19 +24,13 @@ namespace caucus::net::test {
 /// A new CA and a certificate from it, as files.
 class tls_pair {
 public:
-  explicit tls_pair(const std::string& name = "n1") {
-    constexpr unix_ms now = 1'800'000'000'000;
-    const auto ca = auth::make_cluster_ca(now, 30);
-    const auto made
-      = auth::make_node_certificate(ca.pem, {name, {"127.0.0.1"}}, now, 30);
-    REQUIRE(made.error.empty());
-    std::ofstream{files.certificate} << made.pem.certificate;
-    std::ofstream{files.key} << made.pem.key;
+  explicit tls_pair(const std::string& name = "n1")
+    : files{ca.path(name + ".pem"), ca.path(name + ".key")} {
+    ca.issue(name);
   }
 
-  caucus::test::temp_dir dir;
-  tls_files files{(dir.path() / "cert.pem").string(),
-                  (dir.path() / "key.pem").string()};
+  caucus::test::certificate_authority ca;
+  tls_files files;
 };
 
 /// Accepts any certificate, and never blocks.

@@ -1,0 +1,181 @@
+// Reads the cluster's secrets, and hands them to OpenSSL.
+#include "actors/runtime/transport/cluster_secrets.hpp"
+
+#include "support/file.hpp"
+#include "support/freed_by.hpp"
+#include "support/text.hpp"
+
+#include <openssl/evp.h>
+#include <openssl/kdf.h>
+#include <openssl/ssl.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <filesystem>
+#include <memory>
+#include <set>
+#include <sstream>
+#include <string_view>
+#include <unistd.h>
+
+namespace caucus {
+
+namespace {
+
+constexpr std::size_t secret_file_bytes_max = 4096;
+
+/// A pre-shared key belongs to one hash, so both ends must choose this suite.
+constexpr const char* psk_suite_name = "TLS_AES_128_GCM_SHA256";
+constexpr unsigned char psk_suite_id[]{0x13, 0x01};
+/// OpenSSL needs a name for sessions if it also verifies certificates.
+constexpr unsigned char psk_session_name[] = "caucus";
+
+const unsigned char* as_openssl_bytes(std::string_view text) {
+  return reinterpret_cast<const unsigned char*>(text.data());
+}
+
+/// Whoever records a handshake can guess the secret offline. So it must look
+/// like 32 random bytes in base64 or hex, without long repeats or runs.
+bool is_strong_secret(std::string_view secret) {
+  constexpr std::size_t length_min = 43;
+  constexpr std::size_t patterns_min = 32;
+  const auto is_base64 = [](char c) {
+    return is_letter_or_digit(c)
+           || std::string_view{"+/-_="}.find(c) != std::string_view::npos;
+  };
+  std::set<std::pair<int, int>> patterns; // "abc" and "123" are the same one
+  for (std::size_t i = 2; i < secret.size(); ++i)
+    patterns.emplace(secret[i] - secret[i - 1], secret[i - 1] - secret[i - 2]);
+  const bool is_phrase
+    = secret.find_first_not_of("abcdefghijklmnopqrstuvwxyz-_")
+      == std::string_view::npos;
+  return !is_phrase && secret.size() >= length_min
+         && patterns.size() >= patterns_min
+         && std::ranges::all_of(secret, is_base64);
+}
+
+/// 32 bytes by HKDF with SHA-256. Empty: OpenSSL has failed.
+std::string derive_from_secret(std::string_view secret,
+                               std::string_view purpose) {
+  const std::unique_ptr<EVP_PKEY_CTX, freed_by<&EVP_PKEY_CTX_free>> hkdf{
+    EVP_PKEY_CTX_new_id(EVP_PKEY_HKDF, nullptr)};
+  unsigned char bytes[32];
+  auto size = sizeof bytes;
+  const bool is_done
+    = hkdf && EVP_PKEY_derive_init(hkdf.get()) == 1
+      && EVP_PKEY_CTX_set_hkdf_md(hkdf.get(), EVP_sha256()) == 1
+      && EVP_PKEY_CTX_set1_hkdf_key(hkdf.get(), as_openssl_bytes(secret),
+                                    static_cast<int>(secret.size()))
+           == 1
+      && EVP_PKEY_CTX_add1_hkdf_info(hkdf.get(), as_openssl_bytes(purpose),
+                                     static_cast<int>(purpose.size()))
+           == 1
+      && EVP_PKEY_derive(hkdf.get(), bytes, &size) == 1;
+  return is_done ? std::string(bytes, bytes + size) : std::string{};
+}
+
+/// The caller owns the result. Null: OpenSSL has failed.
+SSL_SESSION* new_psk_session(SSL* connection, std::string_view key) {
+  std::unique_ptr<SSL_SESSION, freed_by<&SSL_SESSION_free>> session{
+    SSL_SESSION_new()};
+  auto* raw = session.get();
+  const auto* suite = SSL_CIPHER_find(connection, psk_suite_id);
+  const bool is_done
+    = raw && suite && SSL_SESSION_set_cipher(raw, suite)
+      && SSL_SESSION_set1_master_key(raw, as_openssl_bytes(key), key.size())
+      && SSL_SESSION_set_protocol_version(raw, TLS1_3_VERSION)
+      && SSL_SESSION_set1_id_context(raw, psk_session_name,
+                                     sizeof psk_session_name);
+  return is_done ? session.release() : nullptr;
+}
+
+} // namespace
+
+/// OpenSSL calls these in a handshake. They choose a key and note the socket
+/// under one lock, so that `load` misses no connection.
+struct cluster_secrets::callbacks {
+  /// Null if the node has only certificates.
+  static cluster_secrets* secrets_of(const SSL* connection) {
+    return static_cast<cluster_secrets*>(
+      SSL_CTX_get_app_data(SSL_get_SSL_CTX(connection)));
+  }
+
+  static int offer_key(SSL* connection, const EVP_MD*,
+                       const unsigned char** identity, std::size_t* size,
+                       SSL_SESSION** session) {
+    auto& self = *secrets_of(connection);
+    const std::lock_guard lock{self.mutex_};
+    const auto& key = self.keys_.front();
+    const auto& noted = self.identities_[SSL_get_fd(connection)] = key.identity;
+    *identity = as_openssl_bytes(noted); // unlike `key`, it outlives a `load`
+    *size = noted.size();
+    *session = new_psk_session(connection, key.bytes);
+    return *session != nullptr;
+  }
+
+  static int find_key(SSL* connection, const unsigned char* identity,
+                      std::size_t size, SSL_SESSION** session) {
+    auto& self = *secrets_of(connection);
+    const std::lock_guard lock{self.mutex_};
+    const auto key
+      = std::ranges::find(self.keys_, std::string(identity, identity + size),
+                          &shared_key::identity);
+    *session = nullptr;
+    if (key == self.keys_.end())
+      return 1; // the handshake now needs certificates at both ends
+    self.identities_[SSL_get_fd(connection)] = key->identity;
+    *session = new_psk_session(connection, key->bytes);
+    return *session != nullptr;
+  }
+};
+
+std::string cluster_secrets::load() {
+  // The errors leave the name out: somebody may have given the secret itself.
+  const std::string option = "--cluster-secret-file ";
+  const std::string advice = "; make one with `caucus admin secret`";
+  std::error_code error;
+  const auto size = std::filesystem::file_size(file_, error);
+  if (error || ::access(file_.c_str(), R_OK) != 0)
+    return option + "must name a file that the node may read";
+  if (size > secret_file_bytes_max)
+    return option + "is too large for a secret" + advice;
+  std::vector<shared_key> keys;
+  std::istringstream text{read_whole_file(file_)};
+  for (std::string secret; text >> secret;) {
+    if (!is_strong_secret(secret))
+      return option + "has a weak secret" + advice;
+    keys.push_back({derive_from_secret(secret, "caucus link identity"),
+                    derive_from_secret(secret, "caucus link key")});
+    if (keys.back().identity.empty() || keys.back().bytes.empty())
+      return "OpenSSL cannot derive a key from the cluster's secret";
+  }
+  if (keys.empty())
+    return option + "has no secret" + advice;
+  const std::lock_guard lock{mutex_};
+  keys_ = std::move(keys);
+  for (const auto& [socket, identity] : identities_)
+    if (std::ranges::count(keys_, identity, &shared_key::identity) == 0)
+      ::shutdown(socket, SHUT_RDWR); // its owner reads the end, and closes it
+  return {};
+}
+
+bool cluster_secrets::attach(SSL_CTX* context) {
+  SSL_CTX_set_psk_use_session_callback(context, &callbacks::offer_key);
+  SSL_CTX_set_psk_find_session_callback(context, &callbacks::find_key);
+  // A stolen secret must not open recorded traffic, whatever openssl.cnf says.
+  SSL_CTX_clear_options(context, SSL_OP_ALLOW_NO_DHE_KEX);
+  return SSL_CTX_set_app_data(context, this)
+         && SSL_CTX_set_ciphersuites(context, psk_suite_name)
+         && SSL_CTX_set_session_id_context(context, psk_session_name,
+                                           sizeof psk_session_name);
+}
+
+void cluster_secrets::forget(const SSL* connection) {
+  if (auto* self = callbacks::secrets_of(connection)) {
+    const std::lock_guard lock{self->mutex_};
+    self->identities_.erase(SSL_get_fd(connection));
+  }
+}
+
+} // namespace caucus
