@@ -3,17 +3,17 @@
 
 import * as account from "./client/account.js";
 import { CaucusError, needsLogin } from "./client/errors.js";
-import { fetchJson, post } from "./client/http.js";
+import { fetchJson, post, withSignal } from "./client/http.js";
 import * as signOn from "./client/sign_on.js";
 import { keyOf } from "./base_url.js";
-import { atAnyNode } from "./nodes.js";
+import { nodes } from "./nodes.js";
 
 const SESSION_KEY = keyOf("session");
 /** The login form appears without an answer that takes longer. */
 const PATIENCE_MS = 10_000;
 
 function fetchSoon(url, options) {
-  return fetch(url, { ...options, signal: AbortSignal.timeout(PATIENCE_MS) });
+  return withSignal(fetch, AbortSignal.timeout(PATIENCE_MS))(url, options);
 }
 
 function textOf({ code, message }) {
@@ -38,7 +38,7 @@ function textOf({ code, message }) {
  * `words`: {code: text} for codes that mean something special here. */
 async function ask(request, fields, words = {}) {
   try {
-    return await atAnyNode(base => request(base, fields));
+    return await request(nodes, fields);
   } catch (error) {
     throw Object.assign(new Error(words[error.code] ?? textOf(error)),
                         { code: error.code, retry: error.retry });
@@ -72,8 +72,8 @@ export async function inviteInfo(code) {
 
 /** Returns {conv}, the group that the user has joined. */
 export function acceptInvite({ token }, code) {
-  return ask(async base => {
-    const { ok, err } = await post(fetch, `${base}/api/v1/commands`,
+  return ask(async () => {
+    const { ok, err } = await post(nodes.repeating(fetch), "/api/v1/commands",
                                    { op: "invite.accept", code },
                                    { Authorization: `Bearer ${token}` });
     if (!ok)
@@ -106,9 +106,9 @@ export async function finishSignOn(fields) {
 
 /** The CaucusError with which the node refuses the token, or null. */
 export function whySessionEnded({ token }) {
-  return atAnyNode(base => fetchJson(fetchSoon, `${base}/api/v1/sync?limit=1`, {
+  return fetchJson(nodes.repeating(fetchSoon), "/api/v1/sync?limit=1", {
     headers: { Authorization: `Bearer ${token}` },
-  })).then(() => null, error => needsLogin(error) ? error : null);
+  }).then(() => null, error => needsLogin(error) ? error : null);
 }
 
 /** Says who has reset the password since `session` began, or that the account

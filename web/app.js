@@ -14,7 +14,7 @@ import { entryLinkIn } from "./entry/links.js";
 import { showResetNotice } from "./entry/reset_notice.js";
 import { hideUseless } from "./hidden.js";
 import { followKeys } from "./keyboard/shortcuts.js";
-import { findNodes, socketUrls, useNode } from "./nodes.js";
+import { findNodes, nodes, socketUrls } from "./nodes.js";
 import { Notifications } from "./notifications.js";
 import { installWorker, showOfflineNotice } from "./offline.js";
 import { BASE } from "./base_url.js";
@@ -129,7 +129,7 @@ function showConversations(remembered) {
   const written = new Written(remembered.user);
   const client = makeClient(remembered, written);
   client.on("ready", () => hideUseless(client.commands));
-  client.on("ready", () => useNode(baseOf(client.url)));
+  client.on("ready", () => { nodes.current = baseOf(client.url); });
   const store = new Store(client);
   const ended = new AbortController();
   const notifications = new Notifications(client);

@@ -3,7 +3,7 @@
 
 import { fetchJson } from "./client/http.js";
 import { BASE, keyOf } from "./base_url.js";
-import { atAnyNode } from "./nodes.js";
+import { nodes } from "./nodes.js";
 
 const DEVICE_KEY = keyOf("device");
 const WORKER = `${BASE}/push_worker.js`;
@@ -19,8 +19,7 @@ function deviceName(storage) {
 }
 
 async function nodeKey() {
-  const { key } = await atAnyNode(
-    base => fetchJson(fetch, `${base}/api/v1/push/key`));
+  const { key } = await fetchJson(nodes.repeating(fetch), "/api/v1/push/key");
   return key;
 }
 

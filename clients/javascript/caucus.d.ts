@@ -250,41 +250,44 @@ export class CaucusClient<B extends object = Body> {
 
 // -- accounts with a password of Caucus; `base` is the server's http address --
 
+/** The address of a node, or those of several nodes of one cluster. */
+export type Addresses = string | readonly string[];
+
 /** Returns {registration}: "open" (everyone may register), "invite" (only with
  * an activation code) or "closed". Also `setup` while the setup link works, and
  * `oidc: {label}` with single sign-on. */
-export function registration(base: string, fetch?: typeof globalThis.fetch): Promise<Registration>;
+export function registration(base: Addresses, fetch?: typeof globalThis.fetch): Promise<Registration>;
 /** Creates an account. Returns {user, conv?}. Unless registration is "open",
  * this needs the code of an `invite` link, the code of a new server's `setup`
  * link, or an `activation` for this one user. */
 export function register(
-  base: string, account: { user: string; password: string; name?: string;
+  base: Addresses, account: { user: string; password: string; name?: string;
                            activation?: string; invite?: string; setup?: string },
   fetch?: typeof globalThis.fetch): Promise<Account>;
 /** Says who invites, and where to: {state, creator, creator_name, title?,
  * members?, may_register}. */
-export function inviteInfo(base: string, link: { code: string },
+export function inviteInfo(base: Addresses, link: { code: string },
                            fetch?: typeof globalThis.fetch): Promise<InvitePreview>;
 /** Says whose password a reset link sets, and who made it: {user, by?}. */
 export function resetInfo(
-  base: string, link: { code: string },
+  base: Addresses, link: { code: string },
   fetch?: typeof globalThis.fetch): Promise<Account>;
 /** Uses a reset link, and logs in. Returns {user, token, expires_ms}. */
-export function resetPassword(base: string, link: { code: string; password: string },
+export function resetPassword(base: Addresses, link: { code: string; password: string },
                               fetch?: typeof globalThis.fetch): Promise<Login>;
 /** Logs in. Returns {user, token, expires_ms}. */
-export function login(base: string, account: { user: string; password: string },
+export function login(base: Addresses, account: { user: string; password: string },
                       fetch?: typeof globalThis.fetch): Promise<Login>;
 /** Revokes this token; with `everywhere`, all of the user's tokens. */
-export function logout(base: string, session: { token: string; everywhere?: boolean },
+export function logout(base: Addresses, session: { token: string; everywhere?: boolean },
                        fetch?: typeof globalThis.fetch): Promise<Account>;
 /** Gets a new token with a valid one. Returns {user, token, expires_ms}. */
-export function renew(base: string, session: { token: string },
+export function renew(base: Addresses, session: { token: string },
                       fetch?: typeof globalThis.fetch): Promise<Login>;
 /** Changes the password and revokes all older tokens. Returns {user, token,
  * expires_ms}. */
 export function changePassword(
-  base: string, change: { token: string; password: string; new_password: string },
+  base: Addresses, change: { token: string; password: string; new_password: string },
   fetch?: typeof globalThis.fetch): Promise<Login>;
 /** Returns `base` for the node whose WebSocket is at `url`. */
 export function baseOf(url: string): string;
@@ -294,11 +297,11 @@ export function baseOf(url: string): string;
 export interface SignOnAttempt { redirect_uri: string; state: string; verifier: string }
 /** Returns {url, attempt}. Keep `attempt` secret, and send the browser to `url`.
  * It comes back to `redirect_uri`. */
-export function startSignOn(base: string, start: { redirect_uri: string },
+export function startSignOn(base: Addresses, start: { redirect_uri: string },
                             fetch?: typeof globalThis.fetch):
   Promise<{ url: string; attempt: SignOnAttempt }>;
 /** `url`: the address that the browser came back to. A new person may need the
  * code of an `invite` link, or an `activation`. Returns {user, token, expires_ms}. */
-export function finishSignOn(base: string, end: { attempt: SignOnAttempt; url: string;
+export function finishSignOn(base: Addresses, end: { attempt: SignOnAttempt; url: string;
                                                   invite?: string; activation?: string },
                              fetch?: typeof globalThis.fetch): Promise<Login>;

@@ -7,8 +7,9 @@ import type { Answer, Body, EventName, FeedEvent, FieldsArgument, FileUrl, Impor
 export * from "./types.js";
 
 export interface ServerOptions {
-  /** The server's address, such as "http://127.0.0.1:8080". */
-  url: string;
+  /** The server's address, such as "http://127.0.0.1:8080", or those of several
+   * nodes of one cluster. */
+  url: string | readonly string[];
   /** From `caucus admin key add`. It may come straight from `process.env`: without
    * one, the constructor throws a TypeError. */
   key: string | undefined;

@@ -20,6 +20,7 @@ import { Commands } from "./client/commands.js";
 import { CaucusError } from "./client/errors.js";
 import { fetchJson } from "./client/http.js";
 import { batchesOf, toJson } from "./client/json.js";
+import { NodeList } from "./client/node_list.js";
 import { writeStream } from "./client/streams/stream_writer.js";
 import { realTimers } from "./client/timers.js";
 import { fileRefsOf, Upload } from "./client/upload.js";
@@ -64,6 +65,7 @@ function query(fields) {
 export class CaucusServer extends Commands {
   #options;
   #headers;
+  #nodes;
 
   constructor(options) {
     super();
@@ -73,8 +75,8 @@ export class CaucusServer extends Commands {
             timers = realTimers, random = Math.random } = options;
     checkedOptions({ ...options, patienceMs: 0 }, // which may be Infinity
                    "url", "key", "user", "patienceMs", "fetch", "timers", "random");
-    this.#options = { url: checkedUrl(url), key, patienceMs, fetch, timers,
-                      random };
+    this.#nodes = new NodeList([url].flat().map(checkedUrl), timers);
+    this.#options = { key, patienceMs, fetch, timers, random };
     this.#headers = { Authorization: bearer(key, "the key") };
     // A missing user must never mean the service itself, which may do more.
     if ("user" in options)
@@ -82,7 +84,9 @@ export class CaucusServer extends Commands {
   }
 
   asUser(user) {
-    return new CaucusServer({ ...this.#options, user });
+    const server = new CaucusServer({ ...this.#options, url: this.#nodes.current, user });
+    server.#nodes = this.#nodes; // both learn which node is dead
+    return server;
   }
 
   // -- commands; the others are in client/commands.js -------------------------
@@ -99,16 +103,16 @@ export class CaucusServer extends Commands {
   }
 
   async upload(conv, file, options = {}) {
-    const { url: base, fetch, timers, random, patienceMs } = this.#options;
+    const { fetch, timers, random, patienceMs } = this.#options;
     return new Upload(conv, file, {
       ...checkedOptions(options, "name", "onProgress", "onRetry", "signal"),
-      fetch, timers, random, patienceMs,
-      findTarget: () => ({ base, headers: this.#headers }) }).run();
+      fetch: this.#nodes.repeating(fetch), timers, random, patienceMs,
+      findTarget: () => ({ base: "", headers: this.#headers }) }).run();
   }
 
   async fileLinks(ids) {
     const { links } = await super.fileLinks(ids);
-    return { links: links.map(link => ({ ...link, url: this.#options.url + link.path })) };
+    return { links: links.map(link => ({ ...link, url: this.#nodes.current + link.path })) };
   }
 
   async importMessages(conv, messages) {
@@ -185,12 +189,14 @@ export class CaucusServer extends Commands {
   async #ask(method, path, fields, patienceMs = this.#options.patienceMs) {
     const { timers, random } = this.#options;
     const end = timers.now() + patienceMs;
+    const isRemoval = method === "DELETE" || REMOVALS.includes(fields?.op);
     for (let tries = 1;; ++tries)
       try {
-        return await this.#try(method, path, fields);
+        // Only this loop repeats a removal, because it must count the attempts.
+        return await this.#try(method, path, fields, !isRemoval);
       } catch (error) {
         // An earlier attempt has deleted it, but its answer was lost.
-        if ((method === "DELETE" || REMOVALS.includes(fields?.op)) && tries > 1
+        if (isRemoval && tries > 1
             && ["conv_not_found", "not_member", "user_not_found"].includes(error.code))
           return {};
         const waitMs = retryWaitMs(error, tries, random);
@@ -200,10 +206,11 @@ export class CaucusServer extends Commands {
       }
   }
 
-  #try(method, path, fields) {
-    const { url, fetch } = this.#options;
+  #try(method, path, fields, mayRepeat = false) {
+    const { fetch } = this.#options;
+    const send = mayRepeat ? this.#nodes.repeating(fetch) : this.#nodes.once(fetch);
     const hasBody = method !== "GET";
-    return fetchJson(fetch, `${url}/api/v1/${path}`, {
+    return fetchJson(send, `/api/v1/${path}`, {
       method, signal: AbortSignal.timeout(ANSWER_MS),
       redirect: "manual", // after 301, `fetch` would turn a POST into a GET
       headers: { ...this.#headers,

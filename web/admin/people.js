@@ -1,7 +1,7 @@
 // The tab with all accounts: their roles, passwords and sessions.
 
 import { linkBox } from "../invites/link_box.js";
-import { currentNode } from "../nodes.js";
+import { nodes } from "../nodes.js";
 import { showRemoval } from "../people/removal.js";
 import { FORMER_MEMBER } from "../state/profiles.js";
 import { ask } from "../ui/ask.js";
@@ -53,7 +53,7 @@ async function toggleDisabled(person, tab) {
 async function resetPassword({ user, name, claimed }, { client }) {
   const { code, expires } = await client.createReset(user);
   showDialog(`${claimed ? "Reset link" : "Password link"} for ${name}`,
-    linkBox(`${currentNode()}/#reset=${code}`),
+    linkBox(`${nodes.current}/#reset=${code}`),
     h("p", { class: "hint centered" },
       `Send it only to @${user}. It works once, until ${shortTimeOf(expires)}. `
       + (claimed

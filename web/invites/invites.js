@@ -1,6 +1,6 @@
 // Invite links, for the server or for one group: make, show, list and revoke.
 
-import { currentNode } from "../nodes.js";
+import { nodes } from "../nodes.js";
 import { ask } from "../ui/ask.js";
 import { actionForm, field, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -41,7 +41,7 @@ function termsOf({ uses, max_uses, expires, state }) {
 
 function showLink(invite) {
   showDialog(`Link to ${targetOf(invite)}`,
-    linkBox(`${currentNode()}/#i=${invite.code}`),
+    linkBox(`${nodes.current}/#i=${invite.code}`),
     h("p", { class: "hint centered" }, termsOf(invite).join(" · ")));
 }
 

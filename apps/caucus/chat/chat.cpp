@@ -74,7 +74,10 @@ json post_json(http_client& client, const char* path, const json& body,
   auto answer = json::parse(reply.body, nullptr, false);
   if (reply.status == wanted && answer.is_object())
     return answer;
-  throw std::domain_error{"the node refuses: " + reply.problem()};
+  const auto problem = "the node refuses: " + reply.problem();
+  if (reply.status >= 500) // another node may do better
+    throw std::runtime_error{problem};
+  throw std::domain_error{problem};
 }
 
 std::string log_in_at(const target& where, const options& flags,

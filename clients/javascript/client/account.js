@@ -1,52 +1,55 @@
 // Requests over HTTP about accounts: registering, logging in, tokens
 // and passwords. `base` is the node's address, for example
-// "http://127.0.0.1:8080" or "https://host.example/chat".
+// "http://127.0.0.1:8080" or "https://host.example/chat", or a list of such.
 // caucus.d.ts documents each function.
 
 import { bearer, checkedOptions, TOKEN_FIELDS } from "./checks.js";
 import { fetchJson, post } from "./http.js";
+import { nodesOf } from "./node_list.js";
 
 async function postWith(token, fetch, url, fields) {
   return post(fetch, url, fields, { Authorization: bearer(token) });
 }
 
 export function registration(base, fetch = globalThis.fetch) {
-  return fetchJson(fetch, `${base}/api/v1/register`, {});
+  return fetchJson(nodesOf(base).repeating(fetch), "/api/v1/register", {});
 }
 
 export async function register(base, fields, fetch = globalThis.fetch) {
   const { user, password, name, activation, invite, setup }
     = checkedOptions(fields, "user", "password", "name", "activation", "invite", "setup");
-  return post(fetch, `${base}/api/v1/register`, {
+  return post(nodesOf(base).once(fetch), "/api/v1/register", {
     user, password, ...(name && { name }), ...(activation && { activation }),
     ...(invite && { invite }), ...(setup && { setup }) });
 }
 
 export async function inviteInfo(base, fields, fetch = globalThis.fetch) {
   const { code } = checkedOptions(fields, "code");
-  return fetchJson(fetch, `${base}/api/v1/invites/${encodeURIComponent(code)}`, {});
+  return fetchJson(nodesOf(base).repeating(fetch),
+                   `/api/v1/invites/${encodeURIComponent(code)}`, {});
 }
 
 export async function resetInfo(base, fields, fetch = globalThis.fetch) {
   const { code } = checkedOptions(fields, "code");
-  return fetchJson(fetch, `${base}/api/v1/resets/${encodeURIComponent(code)}`, {});
+  return fetchJson(nodesOf(base).repeating(fetch),
+                   `/api/v1/resets/${encodeURIComponent(code)}`, {});
 }
 
 export async function resetPassword(base, fields, fetch = globalThis.fetch) {
   const { code, password } = checkedOptions(fields, "code", "password");
-  return post(fetch, `${base}/api/v1/resets/${encodeURIComponent(code)}`,
+  return post(nodesOf(base).once(fetch), `/api/v1/resets/${encodeURIComponent(code)}`,
               { password });
 }
 
 export async function login(base, fields, fetch = globalThis.fetch) {
   const { user, password } = checkedOptions(fields, "user", "password");
-  return post(fetch, `${base}/api/v1/login`, { user, password });
+  return post(nodesOf(base).repeating(fetch), "/api/v1/login", { user, password });
 }
 
 export async function logout(base, fields, fetch = globalThis.fetch) {
   const { token, everywhere = false }
     = checkedOptions(fields, ...TOKEN_FIELDS, "everywhere");
-  return postWith(token, fetch, `${base}/api/v1/logout`,
+  return postWith(token, nodesOf(base).once(fetch), "/api/v1/logout",
                   everywhere ? { everywhere } : {});
 }
 
@@ -56,12 +59,12 @@ export function baseOf(url) {
 
 export async function renew(base, fields, fetch = globalThis.fetch) {
   const { token } = checkedOptions(fields, ...TOKEN_FIELDS);
-  return postWith(token, fetch, `${base}/api/v1/token`, {});
+  return postWith(token, nodesOf(base).repeating(fetch), "/api/v1/token", {});
 }
 
 export async function changePassword(base, fields, fetch = globalThis.fetch) {
   const { token, password, new_password }
     = checkedOptions(fields, ...TOKEN_FIELDS, "password", "new_password");
-  return postWith(token, fetch, `${base}/api/v1/password`,
+  return postWith(token, nodesOf(base).once(fetch), "/api/v1/password",
                   { password, new_password });
 }

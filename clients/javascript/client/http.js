@@ -30,3 +30,13 @@ export function post(fetch, url, fields, headers) {
     body: toJson(fields),
   });
 }
+
+/** Returns a `fetch` whose requests also end when `signal` aborts. */
+export function withSignal(fetch, signal) {
+  return (url, options) => {
+    const either = new AbortController(); // older browsers lack `AbortSignal.any`
+    for (const source of [signal, options?.signal])
+      source?.addEventListener("abort", () => either.abort(source.reason));
+    return fetch(url, { ...options, signal: either.signal });
+  };
+}

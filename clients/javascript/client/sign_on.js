@@ -5,6 +5,7 @@
 import { checkedOptions } from "./checks.js";
 import { CaucusError } from "./errors.js";
 import { post } from "./http.js";
+import { nodesOf } from "./node_list.js";
 
 function randomText() {
   return Array.from(crypto.getRandomValues(new Uint8Array(32)),
@@ -14,7 +15,7 @@ function randomText() {
 export async function startSignOn(base, fields, fetch = globalThis.fetch) {
   const { redirect_uri } = checkedOptions(fields, "redirect_uri");
   const attempt = { redirect_uri, state: randomText(), verifier: randomText() };
-  const { url } = await post(fetch, `${base}/api/v1/oidc/start`, attempt);
+  const { url } = await post(nodesOf(base).repeating(fetch), "/api/v1/oidc/start", attempt);
   return { url, attempt };
 }
 
@@ -29,6 +30,6 @@ export async function finishSignOn(base, fields, fetch = globalThis.fetch) {
   if (!answer.get("code"))
     throw new CaucusError("forbidden", `The identity provider says: ${
       answer.get("error_description") ?? answer.get("error")}`);
-  return post(fetch, `${base}/api/v1/oidc/finish`,
+  return post(nodesOf(base).once(fetch), "/api/v1/oidc/finish",
               { redirect_uri, verifier, code: answer.get("code"), ...invited });
 }

@@ -18,11 +18,12 @@ from .batches import BatchCommands
 from .checks import checked_fields
 from .connection import Connection
 from .errors import CaucusError, backoff, is_removed_already, retry_wait
-from .files import Access, FileCommands
+from .files import FileCommands
 from .inbox import Inbox
 from .marks import Marks
+from .node_list import NodeList
 from .streams import StreamCommands
-from .transport import bearer, open_http
+from .transport import Access, bearer
 from .types import Event, Right
 from .typists import Typists
 
@@ -187,9 +188,11 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
             await asyncio.wait_for(self._connection(), _PATIENCE_S)
         except TimeoutError:
             raise self._problem from None
-        url = "http" + self._url.partition("?")[0].removeprefix("ws").removesuffix("/ws")
-        async with open_http(url, bearer(await self._next_token())) as http:
-            yield http, {}
+        urls = ["http" + url.partition("?")[0].removeprefix("ws").removesuffix("/ws")
+                for url in dict.fromkeys([self._url, *self._urls])
+                if url == self._url or url not in self._useless]
+        async with contextlib.aclosing(NodeList(urls, bearer(await self._next_token()))) as nodes:
+            yield nodes, {}
 
     async def _persist(self, op: str, /, **fields: Any) -> Any:
         if op == "msg.send" and not fields.get("stream"):

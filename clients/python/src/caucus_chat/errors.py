@@ -4,6 +4,7 @@ import random
 import ssl
 from typing import Any, Self
 
+REMOVALS = ("conv.delete", "conv.leave", "conv.remove")
 _FIRST_S = 0.4
 _LONGEST_S = 15.0
 _SPREAD_S = 0.19
@@ -62,7 +63,7 @@ class CaucusError(Exception):
 
 def is_removed_already(op: str | None, error: CaucusError, tries: int) -> bool:
     """Whether an earlier try of a removal has worked, but its answer was lost."""
-    return (tries > 1 and op in ("conv.delete", "conv.leave", "conv.remove")
+    return (tries > 1 and op in REMOVALS
             and error.code in ("conv_not_found", "not_member"))
 
 

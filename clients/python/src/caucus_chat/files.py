@@ -5,7 +5,7 @@ import base64
 import io
 import mimetypes
 from abc import abstractmethod
-from contextlib import AbstractAsyncContextManager
+from contextlib import AbstractAsyncContextManager, aclosing
 from typing import BinaryIO
 
 import httpx
@@ -13,15 +13,13 @@ import httpx
 from .checks import checked_id, given
 from .commands import Commands
 from .errors import CaucusError, retry_wait
+from .node_list import network_errors
 from .sender import cid_or_new
-from .transport import error_of, network_errors
+from .transport import Access, error_of
 
 _CHUNK_BYTES = 1024 * 1024
 """By default, nginx takes no larger body."""
 _FAILURES_MAX = 10
-
-Access = tuple[httpx.AsyncClient, dict[str, str]]
-"""A client for the API, and further headers for each request."""
 
 
 class _Upload:
@@ -54,11 +52,10 @@ class _Upload:
 
     async def _send(self, access: Access, method: str, headers: dict[str, str],
                     chunk: bytes = b"") -> httpx.Headers:
-        http, common = access
-        with network_errors():
-            response = await http.request(
-                method, f"uploads/{self._id}".rstrip("/"), content=chunk,
-                headers={"Tus-Resumable": "1.0.0", **common, **headers})
+        nodes, common = access
+        response = await nodes.send(
+            method, f"uploads/{self._id}".rstrip("/"), repeat=True, content=chunk,
+            headers={"Tus-Resumable": "1.0.0", **common, **headers})
         if response.is_success:
             return response.headers
         error = error_of(response)
@@ -101,16 +98,16 @@ class FileCommands(Commands):
                 await asyncio.sleep(retry_wait(error, tries))
 
     async def download(self, file_id: str, into: BinaryIO) -> None:
-        """Writes a file's bytes to `into`. Tries only once: after a CaucusError,
+        """Writes a file's bytes to `into`. Does not resume: after a CaucusError,
         `into` may have a part of them."""
         links = (await self.file_links([file_id]))["links"]
         if not links:
             raise CaucusError("message_not_found", "there is no such file")
         path = links[0]["path"].removeprefix("/api/v1/")
         with network_errors():
-            async with self._access() as (http, _), http.stream("GET", path) as response:
+            async with self._access() as (nodes, _), aclosing(
+                    await nodes.send("GET", path, repeat=True, stream=True)) as response:
                 if not response.is_success:
-                    await response.aread()
                     raise error_of(response)
                 async for chunk in response.aiter_bytes(_CHUNK_BYTES):
                     await asyncio.to_thread(into.write, chunk)

@@ -21,10 +21,11 @@ import httpx
 from .batches import BatchCommands
 from .checks import checked_fields, checked_id, checked_list, given
 from .encoding import batches_of
-from .errors import CaucusError, is_removed_already, retry_wait
-from .files import Access, FileCommands
+from .errors import REMOVALS, CaucusError, is_removed_already, retry_wait
+from .files import FileCommands
+from .node_list import WAIT_S, NodeList, Urls
 from .streams import StreamCommands
-from .transport import WAIT_S, bearer, open_http, path_of, send_request
+from .transport import Access, bearer, path_of, send_request
 from .types import CheckOptions, Event, ImportedMessage, Webhook
 
 _IMPORT_MESSAGES_MAX = 64
@@ -41,14 +42,14 @@ class CaucusServer(BatchCommands, FileCommands, StreamCommands):
             await caucus.put_conversation("a:order-17", members=["ann"])
             await caucus.send("a:order-17", {"text": "It has left."})
 
-    `key` is from `caucus admin key add`.
+    `url` may list several nodes of one cluster. `key` is from `caucus admin key add`.
     """
 
-    def __init__(self, url: str, key: str, *, patience: float = 30,
+    def __init__(self, url: Urls, key: str, *, patience: float = 30,
                  transport: httpx.AsyncBaseTransport | None = None) -> None:
         self._patience = patience
         self._user: str | None = None
-        self._http = open_http(url, bearer(key), transport)
+        self._nodes = NodeList(url, bearer(key), transport)
 
     async def __aenter__(self) -> Self:
         return self
@@ -58,7 +59,7 @@ class CaucusServer(BatchCommands, FileCommands, StreamCommands):
 
     async def close(self) -> None:
         """Closes the connections to the server."""
-        await self._http.aclose()
+        await self._nodes.aclose()
 
     def as_user(self, user: str) -> Self:
         """Returns the same server, but with the name and the rights of this user."""
@@ -157,7 +158,7 @@ class CaucusServer(BatchCommands, FileCommands, StreamCommands):
 
     @contextlib.asynccontextmanager
     async def _access(self) -> AsyncIterator[Access]:
-        yield self._http, {"Caucus-User": self._user} if self._user else {}
+        yield self._nodes, {"Caucus-User": self._user} if self._user else {}
 
     async def _persist(self, op: str, /, **fields: Any) -> Any:
         command = {"op": op, **checked_fields(fields)}
@@ -167,11 +168,13 @@ class CaucusServer(BatchCommands, FileCommands, StreamCommands):
                    fields: dict[str, Any] | None = None,
                    patience: float | None = None) -> dict[str, Any]:
         end = time.monotonic() + (self._patience if patience is None else patience)
+        op = (fields or {}).get("op")
         for tries in itertools.count(1):
             try:
-                return await self._try(method, path, fields or {})
+                # Only this loop repeats a removal, because it must count the tries.
+                return await self._try(method, path, fields or {}, repeat=op not in REMOVALS)
             except CaucusError as error:
-                if is_removed_already((fields or {}).get("op"), error, tries):
+                if is_removed_already(op, error, tries):
                     return {"ok": {}}
                 wait = retry_wait(error, tries)
                 if not error.retry or time.monotonic() + wait > end:
@@ -180,6 +183,6 @@ class CaucusServer(BatchCommands, FileCommands, StreamCommands):
         raise AssertionError  # the loop has no end
 
     async def _try(self, method: str, path: str,
-                   fields: dict[str, Any]) -> dict[str, Any]:
-        async with self._access() as (http, headers):
-            return await send_request(http, method, path, fields, headers)
+                   fields: dict[str, Any], *, repeat: bool = False) -> dict[str, Any]:
+        async with self._access() as access:
+            return await send_request(access, method, path, fields, repeat=repeat)

@@ -1,9 +1,6 @@
 """Sends one request to the HTTP API, and turns a failure into a CaucusError."""
 
 import re
-import ssl
-from collections.abc import Iterator
-from contextlib import contextmanager
 from typing import Any, cast
 from urllib.parse import quote
 
@@ -12,24 +9,15 @@ import httpx
 from .checks import checked_id
 from .encoding import to_json
 from .errors import CaucusError
+from .node_list import NodeList
 
-WAIT_S = 30
-"""How long a request for events waits for the next one. Caucus allows no more."""
-_ANSWER_S = WAIT_S + 15.0
-"""Longer than Caucus works on a request."""
+Access = tuple[NodeList, dict[str, str]]
+"""The nodes, and further headers for each request."""
 
 
 def path_of(*parts: str) -> str:
     """Joins ids to a path. None of them can lead to another endpoint."""
     return "/".join(quote(checked_id(part), safe="") for part in parts)
-
-
-def _checked_url(url: str) -> str:
-    """Returns the node's address without a slash at its end."""
-    if not re.fullmatch(r"https?://[^\s/?#@]+(/[^\s?#]*)?", url):
-        raise ValueError(
-            "url must be like http://127.0.0.1:8080 or https://host.example/chat")
-    return url.rstrip("/")
 
 
 def error_of(response: httpx.Response) -> CaucusError:
@@ -47,16 +35,6 @@ def error_of(response: httpx.Response) -> CaucusError:
         retry_after=float(wait) if wait.isdecimal() else 0, length=problem.get("length"))
 
 
-@contextmanager
-def network_errors() -> Iterator[None]:
-    """Turns a failure of the connection into a CaucusError."""
-    try:
-        yield
-    except (httpx.TransportError, ssl.SSLError) as error:
-        raise CaucusError.from_network(error, lasting=isinstance(
-            error, httpx.LocalProtocolError)) from error
-
-
 def bearer(token: str) -> dict[str, str]:
     """Returns the header that carries a token or a key."""
     if not isinstance(token, str) or not re.fullmatch("[!-~]+", token):
@@ -65,26 +43,18 @@ def bearer(token: str) -> dict[str, str]:
     return {"Authorization": f"Bearer {token}"}
 
 
-def open_http(url: str, headers: dict[str, str],
-              transport: httpx.AsyncBaseTransport | None = None) -> httpx.AsyncClient:
-    """Returns a client for the API of the node at `url`. The caller closes it."""
-    return httpx.AsyncClient(base_url=f"{_checked_url(url)}/api/v1/",
-                             timeout=_ANSWER_S, transport=transport, headers=headers)
-
-
-async def send_request(http: httpx.AsyncClient, method: str, path: str,
-                       fields: dict[str, Any],
-                       headers: dict[str, str]) -> dict[str, Any]:
-    """Sends `fields` as the query of a GET, or else as JSON. Returns the answer."""
+async def send_request(access: Access, method: str, path: str,
+                       fields: dict[str, Any], *, repeat: bool) -> dict[str, Any]:
+    """Sends `fields` as the query of a GET, or else as JSON. Returns the answer.
+    `repeat`: whether another node may get the request after a failure."""
+    nodes, headers = access
     if method == "GET":
-        request = http.build_request(
-            method, path, params=fields, headers=headers)
+        response = await nodes.send(
+            method, path, repeat=repeat, params=fields, headers=headers)
     else:
-        request = http.build_request(
-            method, path, headers=headers | {"Content-Type": "application/json"},
-            content=to_json(fields))
-    with network_errors():
-        response = await http.send(request)
+        response = await nodes.send(
+            method, path, repeat=repeat, content=to_json(fields),
+            headers=headers | {"Content-Type": "application/json"})
     if not response.is_success:
         raise error_of(response)
     try:
