@@ -125,7 +125,7 @@ public:
       socket_(socket) {
     // After a failure the kernel may no longer know it.
     if (auto peer = mux::remote_addr_of_fd(socket))
-      peer_ = std::move(*peer);
+      peer_ = peer->starts_with("::ffff:") ? peer->substr(7) : *peer; // IPv4
     if (side == tls_side::server)
       tls_->pending.add(socket_);
     if (!ssl_)

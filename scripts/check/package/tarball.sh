@@ -12,9 +12,11 @@ a_node_starts_through_a_link_and_has_its_own_name() {
   tar -xf "$tarball" -C "$empty/any folder" --strip-components=1
   install -d -o 65534 "$empty/srv"
   ln -s "/any folder/bin/caucusd" "$empty/link"
-  expect_output 'n1' "${caucus[@]}" admin certs --dir /srv/certs --node n1 --host localhost
+  openssl req -x509 -noenc -subj /CN=localhost -addext subjectAltName=DNS:localhost \
+    -keyout "$empty/srv/key.pem" -out "$empty/srv/cert.pem" 2>/dev/null
+  chown 65534 "$empty"/srv/*.pem
   "${in_empty_root[@]}" /link --listen "127.0.0.1:${url##*:}" \
-    --client-tls-cert /srv/certs/n1.pem --client-tls-key /srv/certs/n1.key 2>"$empty.log" &
+    --client-tls-cert /srv/cert.pem --client-tls-key /srv/key.pem 2>"$empty.log" &
   node=$!
   trap 'tail "$empty.log" >&2; kill "$node"' EXIT
   wait_until curl -fsSk "$url/readyz"
@@ -29,7 +31,7 @@ a_backup_can_be_made_and_restored() {
 
 the_authorities_of_the_system_replace_the_bundled_ones() {
   expect_error 'certificate problem' "${caucus[@]}" admin key list --url "$url"
-  install -D "$empty/srv/certs/ca.pem" "$empty/etc/ssl/ca-bundle.pem"
+  install -D "$empty/srv/cert.pem" "$empty/etc/ssl/ca-bundle.pem"
   expect_output 'keys' "${caucus[@]}" admin key list --json --url "$url"
 }
 

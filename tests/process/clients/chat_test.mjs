@@ -7,7 +7,7 @@ import net from "node:net";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import tls from "node:tls";
-import { caucus } from "../lib/caucus.mjs";
+import { issueCertificate } from "../lib/certs.mjs";
 import { Chat, FileChat, ScreenChat } from "../lib/chat.mjs";
 import { Client } from "../lib/client.mjs";
 import { Node, freePort, password, tempDir } from "../lib/node.mjs";
@@ -244,11 +244,9 @@ describe("a script", () => {
 
 test("it connects over TLS only if it trusts the certificate", async () => {
   const certs = tempDir();
-  const made = await caucus("admin", "certs", "--dir", certs, "--node", "n1",
-    "--host", "localhost");
-  assert.equal(made.code, 0, made.text);
-  const proxy = tls.createServer({ key: readFileSync(join(certs, "n1.key")),
-    cert: readFileSync(join(certs, "n1.pem")) }, (socket) => {
+  issueCertificate(certs, "localhost");
+  const proxy = tls.createServer({ key: readFileSync(join(certs, "localhost.key")),
+    cert: readFileSync(join(certs, "localhost.pem")) }, (socket) => {
     const behind = net.connect(node.port, "127.0.0.1");
     for (const [from, to] of [[socket, behind], [behind, socket]]) {
       from.pipe(to);

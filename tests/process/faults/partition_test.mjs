@@ -2,10 +2,9 @@
 // continue, and the minority must acknowledge nothing that is lost later. The
 // nodes use TLS between each other.
 import assert from "node:assert/strict";
-import { rmSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
-import { makeCerts } from "../lib/certs.mjs";
 import { Cluster } from "../lib/cluster.mjs";
+import { secretArgs } from "../lib/cluster_secret.mjs";
 import { Network } from "../lib/faults/network.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { rest } from "../lib/wait.mjs";
@@ -29,19 +28,18 @@ const sizes = [3, 5];
 for (const count of sizes) describe(`a cluster of ${count} nodes`, {
   skip: problem || false,
 }, () => {
-  let network, cluster, certs;
+  let network, cluster;
   const places = [...Array(count).keys()];
 
   before(async () => {
     network = new Network(count);
     const hosts = places.map((i) => network.host(i));
-    certs = makeCerts(hosts);
     cluster = new Cluster();
     for (const [i, host] of hosts.entries())
       await cluster.launch({ begins: i === 0, host, wrap: network.wrap(i),
         links: `${host}:${linkPort}`,
         args: ["--discovery-seed", `${hosts[0]}:${linkPort}`,
-          ...certs.args] });
+          ...secretArgs] });
     await cluster.ready();
     await cluster.balanced();
   });
@@ -51,7 +49,6 @@ for (const count of sizes) describe(`a cluster of ${count} nodes`, {
       await cluster?.remove();
     } finally {
       network?.remove();
-      if (certs) rmSync(certs.dir, { recursive: true, force: true });
     }
   });
 

@@ -1,15 +1,28 @@
-// Certificates of a cluster, created with `caucus admin certs`.
+// Makes certificates with the program openssl, as an operator would.
 import { execFileSync } from "node:child_process";
-import { dirname, join } from "node:path";
-import { binary, tempDir } from "./node.mjs";
+import { existsSync, mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { tempDir } from "./node.mjs";
 
-/// Makes one certificate that is valid for nodes at all these hosts. Returns
-/// its folder, which the caller removes, and the node's arguments for it.
-export function makeCerts(hosts) {
+/// Makes NAME.pem and NAME.key in `dir`, for NAME and 127.0.0.1. First makes
+/// the CA ca.pem, if there is none.
+export function issueCertificate(dir, name, days = 365) {
+  const make = (file, ...args) => execFileSync("openssl", ["req", "-x509", "-noenc",
+    "-newkey", "ec", "-pkeyopt", "group:P-256", "-subj", `/CN=${file}`,
+    "-keyout", `${file}.key`, "-out", `${file}.pem`, ...args], { cwd: dir, stdio: "pipe" });
+  mkdirSync(dir, { recursive: true });
+  if (!existsSync(join(dir, "ca.pem")))
+    make("ca", "-days", "3650", "-addext", "keyUsage=keyCertSign");
+  make(name, "-days", `${days}`, "-CA", "ca.pem", "-CAkey", "ca.key",
+    "-addext", "basicConstraints=CA:FALSE",
+    "-addext", `subjectAltName=DNS:${name},IP:127.0.0.1`);
+}
+
+/// Makes one certificate for the links of all nodes. Returns its folder, which
+/// the caller removes, and the node's arguments for it.
+export function makeCerts() {
   const dir = tempDir();
-  execFileSync(join(dirname(binary), "caucus"), ["admin", "certs",
-    "--dir", dir, "--node", "node",
-    ...hosts.flatMap((host) => ["--host", host])]);
+  issueCertificate(dir, "node");
   return { dir, args: ["--tls-ca", join(dir, "ca.pem"),
     "--tls-cert", join(dir, "node.pem"), "--tls-key", join(dir, "node.key")] };
 }

@@ -1,19 +1,18 @@
 // Nodes with TLS on the client port.
-import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { request } from "node:https";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { connect } from "node:tls";
-import { Node, binary } from "./node.mjs";
+import { issueCertificate } from "./certs.mjs";
+import { Node } from "./node.mjs";
 import { adminToken } from "./token.mjs";
 import { longMs, within } from "./wait.mjs";
 
 /// Creates a CA in `dir`, and a certificate from it for 127.0.0.1. Returns the
 /// node's arguments for the certificate, and the CA.
 export function makeCertificate(dir, name) {
-  execFileSync(join(dirname(binary), "caucus"), ["admin", "certs", "--dir", dir,
-    "--node", name, "--host", "127.0.0.1"], { stdio: "pipe" });
+  issueCertificate(dir, name);
   return {
     args: ["--client-tls-cert", join(dir, `${name}.pem`),
       "--client-tls-key", join(dir, `${name}.key`)],

@@ -6,7 +6,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
-import { makeCerts } from "../lib/certs.mjs";
+import { issueCertificate, makeCerts } from "../lib/certs.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
@@ -141,7 +141,7 @@ describe("one node", () => {
 });
 
 test("a certificate's end is the earliest of the chain that the node has loaded", async (t) => {
-  const { dir, args } = makeCerts(["127.0.0.1"]);
+  const { dir, args } = makeCerts();
   const [cert, key, ca, brief] = ["node.pem", "node.key", "ca.pem", "brief.pem"]
     .map((name) => join(dir, name));
   const node = await TlsNode.start({ data: join(dir, "data"), port: await freePort(),
@@ -151,8 +151,7 @@ test("a certificate's end is the earliest of the chain that the node has loaded"
   t.after(() => node.remove().finally(() => rmSync(dir, { recursive: true })));
   assert.equal(await expiryAt(node, "cluster_ca"), expiryIn(ca));
 
-  execFileSync(join(binary, "../caucus"),
-    ["admin", "certs", "--dir", dir, "--node", "brief", "--days", "2"]);
+  issueCertificate(dir, "brief", 2);
   const chain = `${readFileSync(cert)}${readFileSync(brief)}`;
   const first = expiryIn(cert);
   writeFileSync(cert, readFileSync(brief)); // it does not fit the key

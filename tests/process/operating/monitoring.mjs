@@ -119,7 +119,7 @@ describe("a monitored cluster", () => {
   }
 
   before(async () => {
-    const certs = makeCerts(["127.0.0.1"]);
+    const certs = makeCerts();
     ({ dir } = certs);
     cpSync(join(root, "deploy/prometheus"), dir, { recursive: true });
     const token = join(dir, "caucus.token");
