@@ -114,12 +114,12 @@ bool may_change(const change_context& now,
     return false;
   if (mutated(mutant::g5_hasty_changes))
     return true;
-  for (const auto& one : *now.current) {
-    const auto* after = find(proposed, one.id);
-    auto stays = after != nullptr && after->voter;
-    if (one.voter && stays && now.match(one.id) < now.current_index)
-      return false;
-  }
+  const auto is_informed = [&now](const member& one) {
+    return one.voter && now.match(one.id) >= now.current_index;
+  };
+  if (2 * std::ranges::count_if(proposed, is_informed)
+      <= std::ranges::count(proposed, true, &member::voter))
+    return false;
   for (const auto& one : proposed) {
     const auto* before = find(*now.current, one.id);
     if (!one.voter || (before != nullptr && before->voter))

@@ -53,7 +53,7 @@ struct change_context {
 
 /// G5: whether the leader may propose these members now. Only one may
 /// change at a time (Ongaro, 4.1). A new server starts as a standby, and
-/// votes when it has nearly all entries. Every voter that stays must have
+/// votes when it has nearly all entries. A majority of the new voters must have
 /// the previous change. A leader never removes its own vote: it hands over
 /// first.
 /// G12: the engine keeps each follower's progress by its position in the

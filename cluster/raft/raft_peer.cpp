@@ -6,6 +6,8 @@
 #include "cluster/raft/mutants.hpp"
 #include "model/limits.hpp"
 
+#include <bit>
+
 namespace caucus::replication {
 
 namespace {
@@ -19,6 +21,12 @@ log_term found_term(const shard_log& found) {
   if (!found.entries.empty())
     term = std::max(term, found.entries.back().term);
   return term;
+}
+
+/// Puts the random bits of an id before its node's number. Otherwise the same
+/// node would win the elections of all shards.
+std::uint64_t election_rank(replica_id replica) {
+  return std::rotl(replica.value(), 16);
 }
 
 /// The snapshot in an `install_snapshot` message.
@@ -373,9 +381,9 @@ engine_update raft_peer::receive_vote_request(replica_id from,
   if (!installing_)
     engine_.forget_silent_leader(now_);
   auto update = engine_.receive(from, message, now_);
-  // G16: of two candidates at once, the lower id stands aside. Links keep
+  // G16: of two candidates at once, the lower rank stands aside. Links keep
   // order, so the other's request arrives before its answer to ours.
-  if (message.pre_vote && from > self_)
+  if (message.pre_vote && election_rank(from) > election_rank(self_))
     for (const auto& each : update.messages)
       stands_aside_ = stands_aside_ || each.content.granted;
   return update;
