@@ -3,6 +3,9 @@
 
 #include "cluster/key_rules.hpp"
 #include "cluster/map_rules.hpp"
+#include "model/limits.hpp"
+
+#include <algorithm>
 
 namespace caucus::cluster {
 
@@ -18,7 +21,41 @@ bool may_leave_rc1(const cluster_map& map, const duty_facts& facts) {
          && judge_upgrade(map, facts.programs, is_up).code == errc::none;
 }
 
+/// The placement alone is no proof: during a move the data is still at the old
+/// place. So the leader of every group must have reported its voters.
+bool may_forget(node_id node, const cluster_map& map, const plan_facts& facts) {
+  const auto votes_in = [node](const auto& group) {
+    return std::ranges::count(group.second.voters, node) > 0;
+  };
+  const auto has_files_of = [node](const store_row& store) {
+    return store.is_local() && store.node == node;
+  };
+  return map.format.version >= healing_version && facts.overdue.contains(node)
+         && !facts.reachable.contains(node) && placed_on(map, node) == 0
+         && facts.led.size() == limits::raft_group_count
+         && std::ranges::none_of(facts.led, votes_in)
+         && std::ranges::none_of(map.files, has_files_of);
+}
+
 } // namespace
+
+std::string storable_zone(const cluster_map& map, const std::string& zone) {
+  return map.format.version >= healing_version ? zone : std::string{};
+}
+
+std::optional<set_node_address>
+find_address_change(const cluster_map& map, node_id node, node_address said) {
+  said.zone = storable_zone(map, said.zone);
+  const auto* row = find_node(map, node);
+  if (row == nullptr || row->state == node_state::removed
+      || (!row->is_superseded
+          && said
+               == node_address{row->cluster_address, row->client_url,
+                               row->zone}))
+    return std::nullopt;
+  return set_node_address{node, said.cluster_address, said.client_url,
+                          said.zone};
+}
 
 std::optional<command> next_duty(const cluster_map& map,
                                  const duty_facts& facts) {
@@ -33,16 +70,20 @@ std::optional<command> next_duty(const cluster_map& map,
                        map.settings};
   const auto self = facts.said.find(facts.self);
   if (self != facts.said.end() && find_node(map, facts.self) == nullptr)
-    return admit_node{self->second.cluster_address, self->second.client_url,
-                      facts.self, facts.now, facts.attempt};
-  for (const auto& [node, where] : facts.said) {
-    const auto* row = find_node(map, node);
-    if (row != nullptr && row->state != node_state::removed
-        && node_address{row->cluster_address, row->client_url} != where)
-      return set_node_address{node, where.cluster_address, where.client_url};
-  }
+    return admit_node{self->second.cluster_address,
+                      self->second.client_url,
+                      facts.self,
+                      facts.now,
+                      facts.attempt,
+                      storable_zone(map, self->second.zone)};
+  for (const auto& [node, where] : facts.said)
+    if (auto change = find_address_change(map, node, where))
+      return *change;
   if (auto rows = plan_placement(map, facts.plan); !rows.empty())
     return place_shards{std::move(rows)};
+  for (const auto& row : map.nodes)
+    if (may_forget(row.node, map, facts.plan))
+      return forget_node{row.node, map.version};
   return next_key_use(map, facts.used_keys, facts.now);
 }
 

@@ -2,7 +2,9 @@
 #pragma once
 
 #include "model/time.hpp"
+#include "support/version_marks.hpp"
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <limits>
@@ -14,8 +16,13 @@ enum class lead_obstacle : std::uint8_t {
   none = 0,
   slow_disk = 1, // a write has taken limits::disk_slow or longer
   low_disk = 2,  // less than --min-free is free on the disk
-  last = low_disk,
+  stopping = 3,
+  last = stopping,
 };
+
+constexpr auto added_values(lead_obstacle) {
+  return std::array{added_value{lead_obstacle::stopping, 3}};
+}
 
 /// How much room is left on a node's disk.
 enum class disk_room : std::uint8_t {

@@ -12,9 +12,8 @@
 
 namespace caucus::cluster {
 
-/// The control group's answers to `admit_node`. They never change, because a
-/// number belongs to the first join that got it. So a node that repeats its
-/// request adds no entry to the log.
+/// The control group's answers to `admit_node`. They hold while the node is in
+/// the map. So a node that repeats its request adds no entry to the log.
 class join_memory {
 public:
   /// The answer to a repeated request. Empty if the control group must decide.
@@ -37,6 +36,11 @@ public:
         refused_.clear(); // the control group decides about each once more
       refused_.insert({attempt, wanted});
     }
+  }
+
+  void forget(node_id node) {
+    std::erase_if(admitted_,
+                  [node](const auto& one) { return one.second == node; });
   }
 
 private:

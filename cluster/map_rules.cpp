@@ -38,6 +38,18 @@ std::size_t placed_on(const cluster_map& map, node_id node) {
   return count;
 }
 
+std::size_t count_zone_mates(const cluster_map& map, node_id node,
+                             std::span<const node_id> others) {
+  const auto* own = find_node(map, node);
+  if (own == nullptr || own->zone.empty())
+    return 0;
+  std::size_t count = 0;
+  for (const auto other : others)
+    if (const auto* row = find_node(map, other); row != nullptr && row != own)
+      count += row->zone == own->zone ? 1 : 0;
+  return count;
+}
+
 bool replaces(const cluster_map& heard, const cluster_map& known) {
   return heard.version > known.version
          && (known.cluster == cluster_id{} || heard.cluster == known.cluster);

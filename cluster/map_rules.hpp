@@ -24,6 +24,11 @@ namespace caucus::cluster {
 /// How many groups the map places on the node.
 [[nodiscard]] std::size_t placed_on(const cluster_map& map, node_id node);
 
+/// How many of `others` are in the zone of `node`, not counting itself. A node
+/// without a zone shares it with nobody.
+[[nodiscard]] std::size_t count_zone_mates(const cluster_map& map, node_id node,
+                                           std::span<const node_id> others);
+
 /// Whether `heard` is newer than `known` and of the same cluster. A node
 /// without a map, which has version 0, accepts any cluster's.
 [[nodiscard]] bool replaces(const cluster_map& heard, const cluster_map& known);

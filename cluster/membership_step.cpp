@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <tuple>
 
 namespace caucus::cluster {
 
@@ -61,8 +62,7 @@ std::optional<step> remove_unneeded(const raft_group_view& group,
   for (const auto& one : group.members) {
     if (one.id == group.self || !surplus(group, facts, one))
       continue;
-    const auto* row = find_node(facts.map, node_of(one.id));
-    const auto removed = row == nullptr || row->state == node_state::removed;
+    const auto removed = !may_speak(facts.map, node_of(one.id));
     if (!one.voter || (removed && can_lose(group, facts, one.id)))
       return without(group, one.id);
   }
@@ -73,6 +73,38 @@ bool caught_up(const raft_group_view& group, const raft_group_member& one) {
   return one.match != log_index{}
          && one.match.value() + limits::raft_promotion_lag_max
               >= group.last.value();
+}
+
+/// Removes a voter as soon as the group has one too many: of four voters in
+/// three zones, two fail together.
+std::optional<step> remove_replaced(const raft_group_view& group,
+                                    const step_facts& facts) {
+  std::vector<node_id> voters;
+  std::vector<replica_id> unwanted;
+  std::size_t ready_standbys = 0;
+  for (const auto& one : group.members) {
+    if (one.voter)
+      voters.push_back(node_of(one.id));
+    else if (caught_up(group, one) && facts.reachable(node_of(one.id)))
+      ++ready_standbys;
+    if (one.voter && surplus(group, facts, one))
+      unwanted.push_back(one.id);
+  }
+  if (unwanted.empty())
+    return std::nullopt;
+  const auto gone = std::ranges::max(unwanted, {}, [&](replica_id id) {
+    return std::tuple{!facts.reachable(node_of(id)),
+                      count_zone_mates(facts.map, node_of(id), voters),
+                      id != group.self};
+  });
+  const bool is_replaced
+    = facts.reachable(node_of(gone))
+        ? voters.size() > facts.wanted.size()
+            && std::ranges::all_of(voters, facts.reachable)
+        : voters.size() + ready_standbys > facts.wanted.size();
+  if (gone == group.self || !is_replaced || !can_lose(group, facts, gone))
+    return std::nullopt;
+  return without(group, gone);
 }
 
 /// The next step that turns a wanted node into a voter.
@@ -140,17 +172,14 @@ step next_step(const raft_group_view& group, const step_facts& facts) {
   if (!wants(facts, here) || !is_active(facts.map, here))
     if (const auto to = successor(group, facts); to != replica_id{})
       return {.action = kind::transfer, .to = to};
+  if (auto next = remove_replaced(group, facts))
+    return *next;
   if (auto next = add_wanted_nodes(group, facts))
     return *next;
-  auto next = step{};
-  for (const auto& one : group.members) {
-    if (!surplus(group, facts, one))
-      continue;
-    if (one.id != group.self && can_lose(group, facts, one.id))
-      return without(group, one.id);
-    next = {.action = kind::blocked, .node = node_of(one.id)};
-  }
-  return next;
+  for (const auto& one : group.members)
+    if (surplus(group, facts, one))
+      return {.action = kind::blocked, .node = node_of(one.id)};
+  return {};
 }
 
 } // namespace caucus::cluster

@@ -57,11 +57,14 @@ struct step {
 };
 
 /// Finds the next step. New replicas join as standbys, and become voters when
-/// they have nearly all entries. A voter is removed only when all wanted nodes
-/// vote (Ongaro, 4.4). Two kinds of members are removed earlier, because the
-/// group needs neither: standbys, and voters of nodes that were removed from
-/// the cluster. The Raft guards (cluster/raft/guards.hpp) may still refuse a
-/// step.
+/// they have nearly all entries. An unwanted member leaves:
+///
+/// - at once if it is a standby, or its node was removed from the cluster;
+/// - if it does not answer, when its successor has nearly all entries. It would
+///   only raise the quorum;
+/// - otherwise when its successor votes (Ongaro, 4.4) and all voters answer.
+///
+/// The Raft guards (cluster/raft/guards.hpp) may still refuse a step.
 [[nodiscard]] step next_step(const raft_group_view& group,
                              const step_facts& facts);
 

@@ -5,9 +5,11 @@
 #include "model/limits.hpp"
 
 #include <algorithm>
+#include <compare>
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <tuple>
 
 namespace caucus::cluster {
@@ -20,6 +22,11 @@ bool has(const nodes& row, node_id node) {
   return std::ranges::count(row, node) > 0;
 }
 
+nodes all_but(nodes row, node_id node) {
+  std::erase(row, node);
+  return row;
+}
+
 /// The plan while it is being made.
 class planner {
 public:
@@ -29,10 +36,11 @@ public:
       const auto row = nodes_of(now, shard_id{i});
       rows_.emplace_back(row.begin(), row.end());
     }
-    for (auto node : active_)
+    for (auto node : active_) {
       load_[node] = placed_on(now, node);
-    calm_ = std::ranges::all_of(
-      active_, [&](node_id node) { return facts.reachable.contains(node); });
+      if (!is_overdue(node) && is_reachable(node))
+        present_.push_back(node);
+    }
   }
 
   std::vector<placement_row> plan() {
@@ -43,13 +51,15 @@ public:
       fill(rows_[i], wanted(i));
       trim(rows_[i], wanted(i));
     }
-    if (calm_)
+    heal();
+    if (is_calm()) {
+      for (auto& row : rows_)
+        spread_over_zones(row);
       spread_replicas();
-    for (auto& row : rows_) // the first node leads, so draining ones go last
-      std::stable_partition(row.begin(), row.end(),
-                            [this](node_id node) { return active(node); });
-    if (calm_)
-      spread_leaders(shard_rows(), active_);
+    }
+    for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+      choose_leader(shard_id{i});
+    spread_leaders(shard_rows(), present_);
     return changes();
   }
 
@@ -57,10 +67,46 @@ private:
   [[nodiscard]] std::size_t wanted(std::size_t group) const {
     auto max = limits::replicas_wanted;
     if (group == control_shard.value())
-      max = active_.size() >= limits::control_nodes_large
-              ? limits::control_replicas_large
-              : limits::control_replicas;
+      max = has_room_for_large_control() ? limits::control_replicas_large
+                                         : limits::control_replicas;
     return std::min(max, active_.size());
+  }
+
+  /// A large group with its majority in one of three zones would be weaker
+  /// than a small one.
+  [[nodiscard]] bool has_room_for_large_control() const {
+    nodes counted;
+    std::size_t zones = 0;
+    std::size_t seats = 0;
+    for (auto node : active_) {
+      if (is_overdue(node))
+        continue;
+      const auto mates = count_zone_mates(now_, node, counted);
+      zones += mates == 0 ? 1 : 0;
+      seats += mates < limits::control_replicas_large / 2 ? 1 : 0;
+      counted.push_back(node);
+    }
+    return (zones < limits::control_replicas ? counted.size() : seats)
+           >= limits::control_nodes_large;
+  }
+
+  [[nodiscard]] bool is_reachable(node_id node) const {
+    return facts_.reachable.contains(node);
+  }
+
+  [[nodiscard]] bool is_overdue(node_id node) const {
+    return facts_.overdue.contains(node);
+  }
+
+  [[nodiscard]] bool can_take_copy(node_id node) const {
+    return has(present_, node) && !facts_.low_disks.contains(node);
+  }
+
+  /// Every active node answers, or has been replaced.
+  [[nodiscard]] bool is_calm() const {
+    return std::ranges::all_of(active_, [this](node_id node) {
+      return has(present_, node) || (is_overdue(node) && load_.at(node) == 0);
+    });
   }
 
   [[nodiscard]] bool active(node_id node) const {
@@ -79,7 +125,7 @@ private:
       if (found == nullptr || found->state == node_state::removed)
         return true;
       return found->state == node_state::draining
-             && facts_.emptied.contains(node);
+             && (facts_.emptied.contains(node) || is_overdue(node));
     });
   }
 
@@ -88,7 +134,7 @@ private:
   void fill(nodes& row, std::size_t want) {
     const auto have = active_in(row) == 0 ? 0 : row.size();
     for (auto missing = want - std::min(want, have); missing > 0; --missing) {
-      const auto next = least_loaded(row);
+      const auto next = find_target(row);
       if (!next)
         return;
       row.insert(std::find_if(row.begin(), row.end(),
@@ -100,20 +146,31 @@ private:
 
   void trim(nodes& row, std::size_t want) {
     while (active_in(row) > want) {
-      // Of equally loaded nodes take the last: the first one is the leader.
-      auto worst = row.end();
-      for (auto i = row.begin(); i != row.end(); ++i)
-        if (active(*i) && (worst == row.end() || load_[*i] >= load_[*worst]))
-          worst = i;
-      --load_[*worst];
-      row.erase(worst);
+      const auto worst = find_worst(row);
+      --load_[worst];
+      std::erase(row, worst);
     }
   }
 
-  [[nodiscard]] std::optional<node_id> least_loaded(const nodes& row) const {
+  /// The active node that the row misses least. The row must have one.
+  [[nodiscard]] node_id find_worst(const nodes& row) const {
+    std::optional<node_id> worst;
+    const auto rank = [&](node_id node) {
+      return std::tuple{!is_reachable(node), is_overdue(node),
+                        count_zone_mates(now_, node, row), load_.at(node)};
+    };
+    for (auto node : row) // of equals the last, because the first one leads
+      if (active(node) && (!worst || rank(node) >= rank(*worst)))
+        worst = node;
+    return worst.value();
+  }
+
+  /// The best active node to add to the row.
+  [[nodiscard]] std::optional<node_id> find_target(const nodes& row) const {
     std::optional<node_id> best;
-    const auto rank = [this](node_id node) {
-      return std::tuple{!facts_.reachable.contains(node), load_.at(node), node};
+    const auto rank = [&](node_id node) {
+      return std::tuple{!can_take_copy(node), is_overdue(node),
+                        count_zone_mates(now_, node, row), load_.at(node)};
     };
     for (auto node : active_)
       if (!has(row, node) && (!best || rank(node) < rank(*best)))
@@ -121,33 +178,112 @@ private:
     return best;
   }
 
-  /// Moves replicas from the fullest to the emptiest node until both are even.
-  void spread_replicas() {
+  void move(nodes& row, node_id from, node_id to) {
+    std::ranges::replace(row, from, to);
+    --load_[from];
+    ++load_[to];
+  }
+
+  // -- healing ----------------------------------------------------------------
+
+  /// A copy to a node that cannot take it does not hold up the other groups.
+  [[nodiscard]] bool is_copying(shard_id group) const {
+    return std::ranges::any_of(rows_.at(group.value()), [&](node_id node) {
+      return can_take_copy(node) && !has(facts_.led.at(group).voters, node);
+    });
+  }
+
+  void heal() {
+    std::set<shard_id> copying;
+    for (const auto& entry : facts_.led)
+      if (is_copying(entry.first))
+        copying.insert(entry.first);
+    // Backwards, so that the control group comes first: all healing needs it.
+    for (auto i = facts_.led.rbegin(); i != facts_.led.rend(); ++i)
+      if (copying.size() < limits::heals_at_a_time
+          && replace_overdue(rows_.at(i->first.value())))
+        copying.insert(i->first);
+  }
+
+  /// Replaces one node at most. Returns whether it did.
+  bool replace_overdue(nodes& row) {
+    const auto lost = find_worst(row);
+    if (is_reachable(lost) || !is_overdue(lost))
+      return false;
+    const auto to = find_target(all_but(row, lost));
+    if (!to || !can_take_copy(*to))
+      return false;
+    move(row, lost, *to);
+    return true;
+  }
+
+  // -- balance ----------------------------------------------------------------
+
+  /// Whether fewer, as many or more pairs of the row share a zone after a move.
+  [[nodiscard]] std::strong_ordering
+  compare_crowding(const nodes& row, node_id from, node_id to) const {
+    return count_zone_mates(now_, to, all_but(row, from))
+           <=> count_zone_mates(now_, from, row);
+  }
+
+  void spread_over_zones(nodes& row) {
     for (;;) {
-      const auto count = [](const auto& one) { return one.second; };
-      auto low = std::ranges::min_element(load_, {}, count);
-      auto high = std::ranges::max_element(load_, {}, count);
-      if (high->second <= low->second + 1
-          || !move_replica(high->first, low->first))
+      const auto from = find_worst(row);
+      if (count_zone_mates(now_, from, row) == 0)
         return;
-      --high->second;
-      ++low->second;
+      const auto to = find_target(all_but(row, from));
+      if (!to || !can_take_copy(*to) || compare_crowding(row, from, *to) >= 0)
+        return;
+      move(row, from, *to);
     }
+  }
+
+  void spread_replicas() {
+    while (relieve_a_node()) {
+      // This ends, because each move reduces the sum of the squared loads.
+    }
+  }
+
+  /// Moves a replica from the fullest to the emptiest node that zones allow.
+  bool relieve_a_node() {
+    auto order = present_;
+    std::ranges::sort(order, {}, [this](node_id node) {
+      return std::tuple{load_.at(node), node};
+    });
+    for (auto from = order.rbegin(); from != order.rend(); ++from)
+      for (auto to : order)
+        if (load_[*from] > load_[to] + 1 && can_take_copy(to)
+            && move_replica(*from, to))
+          return true;
+    return false;
   }
 
   /// Prefers a replica that does not lead, because it is cheaper to move.
   bool move_replica(node_id from, node_id to) {
     nodes* best = nullptr;
-    for (auto* row : shard_rows()) {
-      if (!has(*row, from) || has(*row, to))
-        continue;
-      if (best == nullptr || (best->front() == from && row->front() != from))
+    for (auto* row : shard_rows())
+      if (has(*row, from) && !has(*row, to)
+          && (best == nullptr
+              || (best->front() == from && row->front() != from))
+          && compare_crowding(*row, from, to) <= 0)
         best = row;
-    }
-    if (best == nullptr)
-      return false; // only the control group could move: leave it
-    std::replace(best->begin(), best->end(), from, to);
-    return true;
+    if (best != nullptr)
+      move(*best, from, to);
+    return best != nullptr;
+  }
+
+  /// The first node of a row leads, so draining ones go last. If it is away,
+  /// the winner of the election takes its place, which costs no hand-over.
+  void choose_leader(shard_id group) {
+    auto& row = rows_[group.value()];
+    std::stable_partition(row.begin(), row.end(),
+                          [this](node_id node) { return active(node); });
+    const auto led = facts_.led.find(group);
+    if (is_reachable(row.front()) || led == facts_.led.end())
+      return;
+    if (const auto winner = std::ranges::find(row, led->second.leader);
+        winner != row.end() && active(*winner))
+      std::iter_swap(row.begin(), winner);
   }
 
   std::vector<nodes*> shard_rows() {
@@ -170,9 +306,9 @@ private:
   const cluster_map& now_;
   const plan_facts& facts_;
   nodes active_;
+  nodes present_; // active, reachable and not overdue
   std::map<node_id, std::size_t> load_;
   std::vector<nodes> rows_; // by group
-  bool calm_ = false;       // every active node answers
 };
 
 // -- leaders ------------------------------------------------------------------

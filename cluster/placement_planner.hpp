@@ -3,29 +3,41 @@
 
 #include "model/cluster.hpp"
 
+#include <map>
 #include <set>
 #include <vector>
 
 namespace caucus::cluster {
+
+/// A group, as its leader has reported it.
+struct led_group {
+  node_id leader{};
+  std::vector<node_id> voters{};
+};
 
 /// What the planner must know besides the cluster map.
 struct plan_facts {
   std::set<node_id> reachable{}; // nodes that answer now
   /// Draining nodes without clients. Their replicas may move away.
   std::set<node_id> emptied{};
+  std::set<node_id> overdue{};         // see healing/absence_watch.hpp
+  std::set<node_id> low_disks{};       // they refuse new replicas
+  std::map<shard_id, led_group> led{}; // only the groups that have a leader
 };
 
-/// Returns the placement rows that must change, or none. After these rows are
-/// applied, the same call returns none.
+/// Returns the placement rows that must change, or none.
 ///
-/// - A shard has min(limits::replicas_wanted, active nodes) replicas, the
-///   control group has 3, or 5 in a cluster of 5 or more active nodes.
+/// - A shard has min(limits::replicas_wanted, active nodes) replicas. The
+///   control group has 3, or 5 if the nodes and their zones allow it.
 /// - A removed node leaves every row at once. A draining node never leads. It
-///   leaves its rows when its clients have gone.
-/// - Replicas and leaders are spread so that two active nodes differ by at
-///   most one, with the fewest moves that a greedy search finds. Nothing is
-///   moved for the sake of balance while an active node is away.
+///   leaves its rows when its clients have gone, or when it is overdue.
+/// - An overdue node leaves a row only if the group has a leader and another
+///   node can take its place, for limits::heals_at_a_time groups at a time.
 /// - New replicas go to reachable nodes if possible.
+/// - A group is spread over as many zones as possible. As far as that allows,
+///   the replicas of two nodes differ by at most one. Nothing moves for these
+///   two aims while an active node is away and has not been replaced.
+/// - Leaders are spread over the nodes that answer.
 [[nodiscard]] std::vector<placement_row>
 plan_placement(const cluster_map& now, const plan_facts& facts);
 

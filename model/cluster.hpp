@@ -26,16 +26,26 @@ enum class node_state : std::uint8_t {
   return name_in({"active", "draining", "removed"}, state);
 }
 
-/// A node of the cluster.
+/// A node of the cluster. One that stays away leaves the map until it returns:
+/// see `forget_node`.
 struct node_row {
   node_id node{};
   node_state state = node_state::active;
   std::string cluster_address{}; // HOST:PORT of its links
   std::string client_url{};      // where its clients connect
   unix_ms since_ms = 0;
+  std::string zone{}; // empty: it counts as a zone of its own
+  /// A new node has joined at its address, and it has not reported since.
+  bool is_superseded = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&node_row::zone, 3}, added_field{&node_row::is_superseded, 3}};
 
   bool operator==(const node_row&) const = default;
 };
+
+/// The cluster version that stores zones, and forgets nodes.
+inline constexpr version_number healing_version = 3;
 
 /// The nodes that should have a shard. Its leader's rebalancer moves it there.
 struct placement_row {

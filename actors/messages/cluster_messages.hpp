@@ -188,6 +188,9 @@ struct join_request {
   bool forwarded = false;
   /// errc::incompatible: it does not fit the cluster, and gets no number.
   program_format program{};
+  std::string zone{};
+
+  static constexpr std::tuple added_fields{added_field{&join_request::zone, 3}};
 };
 
 /// What the new node stores on disk before it starts.
@@ -225,6 +228,11 @@ struct link_hello {
   /// The number of the dialer's try. Both sides count batches from 1 again.
   std::uint64_t epoch = 0;
   cluster_format format{}; // as far as the sender has heard
+  /// Of the sender's row: tells two owners of one number apart. 0: unknown.
+  unix_ms since_ms = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&link_hello::since_ms, 3}};
 };
 
 struct link_welcome {
@@ -314,10 +322,15 @@ struct replica_brief {
   shard_id shard;
   replica_id self;
   bool leads = false;
-  /// Leader only: the members match the map, and all of them vote.
+  /// Leader only: the members match the map, all of them vote, and no hand-over
+  /// is due.
   bool settled = false;
   log_index commit;
   log_index applied;
+  std::vector<node_id> voters{}; // leader only
+
+  static constexpr std::tuple added_fields{
+    added_field{&replica_brief::voters, 3}};
 };
 
 /// What a node reports to the leading controller, every
@@ -339,9 +352,12 @@ struct node_report {
   std::optional<store_report> files{};
   /// The settings that it was given as options. Empty before version 3.
   std::optional<setting_rows> options{};
+  std::string zone{};
+  std::vector<node_id> overdue{}; // see cluster/healing/absence_watch.hpp
 
   static constexpr std::tuple added_fields{
-    added_field{&node_report::options, 3}};
+    added_field{&node_report::options, 3}, added_field{&node_report::zone, 3},
+    added_field{&node_report::overdue, 3}};
 };
 
 /// To a backup actor: copies its node's store into the new folder `dir`/node-N.

@@ -43,7 +43,8 @@ inline constexpr std::size_t moves_at_a_time = 2;
 /// A shard whose log never had more entries has hardly anything to copy, and
 /// moves without waiting for the others. So a new cluster forms at once.
 inline constexpr std::uint64_t small_move_entries_max = 16;
-/// After a new map, a node reports with every tick for this long.
+/// After a new map or a lost link, a controller reports and plans with every
+/// tick for this long.
 inline constexpr auto quick_reports_time = 4s;
 /// After this long without progress, a move lets another shard go first.
 inline constexpr auto move_patience = 30s;
@@ -57,17 +58,29 @@ inline constexpr std::size_t hand_overs_at_a_time = 4;
 /// Time for the successor to be elected, and how often the node checks it.
 inline constexpr auto hand_over_time = 2s;
 inline constexpr auto hand_over_look = 20ms;
-/// Before a leader hands over only because another node is preferred, it has
-/// led for this long, and its successor has been reachable for this long.
-inline constexpr auto leader_settle = 10s;
-/// Shortest time between two such hand-overs by one node.
-inline constexpr auto leader_move_interval = 250ms;
+/// The wait before a node that has returned gets leaders, and before a second
+/// try to hand over. Above `link_retry_max`, so that the node has all its
+/// links.
+inline constexpr auto leader_settle = 5s;
 /// How long a stopping node waits for other nodes to lead its groups.
 inline constexpr auto quiesce_time = 3s;
 /// A draining node sends its clients away within this time, a few at a time.
 /// Clients that stay beyond the second time do not hold up the drain.
 inline constexpr auto drain_spread = 10s;
 inline constexpr auto drain_patience = 30s;
+
+// -- healing: the replicas of a node that stays away are made again -----------
+
+/// The setting `replace-after`.
+inline constexpr std::chrono::seconds replace_after_default = 10min;
+inline constexpr std::chrono::seconds replace_after_max = 30 * 24h;
+/// A node is back when it has answered for this long, or for `replace-after` if
+/// that is less. A shorter visit only interrupts the count of its absence.
+inline constexpr std::chrono::seconds node_return_time = 10s;
+/// Groups of the cluster that copy to a new replica. Beyond: healing waits.
+inline constexpr std::size_t heals_at_a_time = 8;
+/// The name of a zone, as long as a label of Kubernetes. Beyond: no start.
+inline constexpr std::size_t zone_bytes_max = 63;
 
 // -- discovery: beyond a limit, the values that came last are ignored ---------
 

@@ -673,8 +673,9 @@ struct start_purge {
 // -- commands of the control group. It takes no others, and no other shard
 // takes these.
 
-/// Gives a new node its number: `wanted`, or else the lowest free one. A number
-/// is never reused. `node_taken`: it was used before, or none is left.
+/// Gives a new node its number: `wanted`, or else the lowest unused one, or
+/// else that of the node that was forgotten first. Takes a forgotten node back.
+/// `node_taken`: `wanted` was used before, or no number is left.
 /// Result: `admission_result`.
 struct admit_node {
   static constexpr unsigned wire_id = 7;
@@ -686,6 +687,19 @@ struct admit_node {
   /// Random, not 0. A second try with the same value gets the same number, so a
   /// lost answer leaves no unused node behind. 0: always a new number.
   std::uint64_t attempt = 0;
+  std::string zone{};
+
+  static constexpr std::tuple added_fields{added_field{&admit_node::zone, 3}};
+};
+
+/// Takes a node out of the map, until it asks to join again. `unavailable`: the
+/// map has changed since `map_version`. `node_not_found`.
+struct forget_node {
+  static constexpr unsigned wire_id = 141;
+  static constexpr version_number added_in = 3;
+
+  node_id node{};
+  std::uint64_t map_version = 0;
 };
 
 /// `node_not_found`: there is no such node, or it was removed for good.
@@ -696,13 +710,17 @@ struct set_node_state {
   node_state state = node_state::active;
 };
 
-/// Changes a node's addresses. `node_not_found` as above.
+/// Stores where a node says that it is. `node_not_found` as above.
 struct set_node_address {
   static constexpr unsigned wire_id = 9;
 
   node_id node{};
   std::string cluster_address{};
   std::string client_url{};
+  std::string zone{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&set_node_address::zone, 3}};
 };
 
 /// Sets which nodes should have these shards, for all rows or none.
@@ -765,7 +783,7 @@ using commands_of_accounts
                  unregister_device, fence_key, revoke_grants, reserve_names>;
 using commands_of_control
   = std::variant<admit_node, set_node_state, set_node_address, place_shards,
-                 set_setting, raise_version>;
+                 set_setting, raise_version, forget_node>;
 using commands_of_conversations
   = std::variant<create_conversation, finish_outbox, trim_feed, stop_feed,
                  delete_conversation, add_people, remove_people, mute_member,

@@ -61,7 +61,7 @@ struct full_disk_rules {
   // nodes with more room.
   bool operator()(
     const one_of<admit_node, set_node_state, set_node_address, place_shards,
-                 set_setting, raise_version> auto&) const {
+                 set_setting, raise_version, forget_node> auto&) const {
     return true;
   }
 

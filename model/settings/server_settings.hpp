@@ -20,6 +20,8 @@ struct server_settings {
     = std::chrono::days{limits::feed_days_default};
   std::chrono::seconds purge_interval = limits::purge_interval_default;
   std::chrono::seconds stream_silence = limits::stream_silence;
+  std::chrono::seconds replace_after // 0: healing is paused
+    = limits::replace_after_default;
   bool has_search = true;
   std::uint64_t max_file = limits::max_file_default;     // 0: no uploads
   std::uint64_t file_quota = limits::file_quota_default; // 0: no limit

@@ -5,6 +5,8 @@
 #include "support/text.hpp"
 
 #include <algorithm>
+#include <map>
+#include <optional>
 
 namespace caucus::storage {
 
@@ -21,6 +23,25 @@ bool well_formed(const placement_row& row) {
   return row.shard.value() < limits::raft_group_count && !nodes.empty()
          && nodes.size() <= limits::placement_nodes_max
          && std::adjacent_find(nodes.begin(), nodes.end()) == nodes.end();
+}
+
+using node_records = std::map<node_id, node_record>;
+
+std::optional<node_id> find_free_number(const node_records& known,
+                                        std::optional<node_id> wanted) {
+  if (wanted)
+    return known.contains(*wanted) ? std::nullopt : wanted;
+  std::optional<node_id> oldest;
+  for (std::uint16_t i = 0; i < limits::node_count_max; ++i) {
+    const auto found = known.find(node_id{i});
+    if (found == known.end())
+      return node_id{i};
+    const auto& record = found->second;
+    if (!record.is_listed()
+        && (!oldest || record.forgotten_at < known.at(*oldest).forgotten_at))
+      oldest = node_id{i};
+  }
+  return oldest;
 }
 
 struct control_commands : state_machine {
@@ -40,31 +61,58 @@ struct control_commands : state_machine {
         || (command.wanted
             && command.wanted->value() >= limits::node_count_max))
       return {.error = errc::bad_request};
-    std::optional<node_id> number;
-    node_record before;
-    for (std::uint16_t i = 0; i < limits::node_count_max; ++i) {
-      if (!view_.read(keys_.node(node_id{i}), before)) {
-        if (!number && (!command.wanted || *command.wanted == node_id{i}))
-          number = node_id{i};
-      } else if (command.attempt != 0 && before.attempt == command.attempt) {
-        return {.content = admission_result{node_id{i}}};
+    node_records known;
+    for (std::uint16_t i = 0; i < limits::node_count_max; ++i)
+      if (node_record found; view_.read(keys_.node(node_id{i}), found)) {
+        if (command.attempt != 0 && found.attempt == command.attempt)
+          return readmit(std::move(found));
+        known[node_id{i}] = std::move(found);
       }
-    }
+    const auto number = find_free_number(known, command.wanted);
     if (!number)
       return {.error = errc::node_taken};
     node_record fresh{.row = {.node = *number,
                               .state = node_state::active,
                               .cluster_address = command.cluster_address,
                               .client_url = command.client_url,
-                              .since_ms = command.now_ms},
+                              .since_ms = command.now_ms,
+                              .zone = command.zone},
                       .attempt = command.attempt};
+    if (known.contains(*number)) // links refuse the earlier owner by this time
+      fresh.row.since_ms
+        = std::max(command.now_ms, known.at(*number).row.since_ms + 1);
+    if (version_ >= healing_version)
+      for (const auto& [node, record] : known)
+        if (record.row.cluster_address == command.cluster_address)
+          change_node(node, [](node_row& row) { row.is_superseded = true; });
     view_.put(keys_.node(*number), fresh);
     map_changed();
     return {.fresh = true, .content = admission_result{*number}};
   }
 
+  apply_result readmit(node_record record) {
+    if (!record.is_listed()) {
+      record.forgotten_at = {};
+      view_.put(keys_.node(record.row.node), record);
+      map_changed();
+    }
+    return {.content = admission_result{record.row.node}};
+  }
+
+  apply_result on(const forget_node& command) {
+    node_record found;
+    if (!find_living(command.node, found))
+      return {.error = errc::node_not_found};
+    if (command.map_version != control().version)
+      return refused(errc::unavailable, "the cluster has just changed");
+    found.forgotten_at = index_;
+    view_.put(keys_.node(command.node), found);
+    map_changed();
+    return {.fresh = true};
+  }
+
   bool find_living(node_id node, node_record& out) {
-    return view_.read(keys_.node(node), out)
+    return view_.read(keys_.node(node), out) && out.is_listed()
            && out.row.state != node_state::removed;
   }
 
@@ -94,6 +142,8 @@ struct control_commands : state_machine {
     return change_node(command.node, [&](node_row& row) {
       row.cluster_address = command.cluster_address;
       row.client_url = command.client_url;
+      row.zone = command.zone;
+      row.is_superseded = false;
     });
   }
 

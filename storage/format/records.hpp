@@ -117,6 +117,12 @@ struct shard_state {
 struct node_record {
   node_row row;
   std::uint64_t attempt = 0; // see `admit_node`
+  log_index forgotten_at{};  // see `forget_node`; 0: the map lists the node
+
+  static constexpr std::tuple added_fields{
+    added_field{&node_record::forgotten_at, 3}};
+
+  [[nodiscard]] bool is_listed() const { return forgotten_at == log_index{}; }
 
   bool operator==(const node_record&) const = default;
 };

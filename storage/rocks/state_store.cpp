@@ -636,7 +636,8 @@ cluster_map state_store::cluster() {
       map.nodes = read_page<node_record>(
         handles_, keys.begin_of(data_table::node), {}, limits::node_count_max,
         [](const std::string&, node_record& found) {
-          return std::optional{std::move(found.row)};
+          return found.is_listed() ? std::optional{std::move(found.row)}
+                                   : std::nullopt;
         });
       map.placement = read_page<placement_row>(
         handles_, keys.begin_of(data_table::placement), {},

@@ -8,10 +8,12 @@
 #include "actors/runtime/blocking.hpp"
 #include "cluster/activity/activity_meter.hpp"
 #include "cluster/client_drain.hpp"
+#include "cluster/healing/absence_watch.hpp"
 #include "cluster/map_rules.hpp"
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 namespace caucus {
 
@@ -59,6 +61,7 @@ private:
     const auto now = mono_now(self_);
     if (report_at_ == 0)
       share_map_here(); // the first tick: the map from disk
+    watch_absences(now);
     ask_who_leads();
     drain(now);
     addresses_.tick(now);
@@ -89,6 +92,9 @@ private:
     if (map_.format.version != 0 && heard.format.version > map_.format.version)
       deps_.services->events.add(log_level::info, "cluster_version_raised",
                                  {"version", heard.format.version});
+    for (const auto& row : map_.nodes)
+      if (cluster::find_node(heard, row.node) == nullptr)
+        forget(row.node);
     map_ = heard;
     take_keys();
     deps_.on_map(map_);
@@ -101,7 +107,7 @@ private:
     // The last report may list groups as settled that must now move.
     if (!ended_)
       report();
-    quick_reports_until_ = mono_now(self_) + in_ms(limits::quick_reports_time);
+    hurry();
     if (ready())
       publish();
   }
@@ -147,12 +153,50 @@ private:
   void on_link(const link_changed& change) {
     if (!change.up) {
       reports_.erase(change.peer);
-      return;
+      return hurry();
     }
     report_at_ = std::min(report_at_, mono_now(self_)); // with the next tick
     if (const auto link = deps_.services->actors.links.find(change.peer);
         link && ready())
       self_->send(link, map_);
+  }
+
+  /// Leaders or replicas are about to move.
+  void hurry() {
+    quick_reports_until_ = mono_now(self_) + in_ms(limits::quick_reports_time);
+  }
+
+  // -- nodes that stay away ---------------------------------------------------
+
+  std::set<node_id> reachable_nodes() const {
+    std::set<node_id> found;
+    for (const auto& row : map_.nodes)
+      if (is_up(row.node))
+        found.insert(row.node);
+    return found;
+  }
+
+  void watch_absences(mono_ms now) {
+    const auto& settings = deps_.services->settings;
+    const auto before = absences_.overdue();
+    absences_.observe(map_,
+                      {reachable_nodes(), settings.are_current(now),
+                       in_ms(settings.get().replace_after)},
+                      now);
+    if (absences_.overdue() != before)
+      plan_soon();
+    for (const auto node : absences_.overdue())
+      if (!before.contains(node))
+        deps_.services->events.add(
+          log_level::info, "node_overdue", {"node", node.value()},
+          "its replicas go to other nodes, if there are enough");
+  }
+
+  void forget(node_id node) {
+    admission_.forget(node);
+    deps_.services->events.add(
+      log_level::info, "node_forgotten", {"node", node.value()},
+      "other nodes have all its replicas; it may return at any time");
   }
 
   // -- reports of nodes -------------------------------------------------------
@@ -180,6 +224,9 @@ private:
           if (deps_.services->settings.cluster_version()
               >= setting_row::added_in)
             mine.options = deps_.options();
+          mine.zone = deps_.address.zone;
+          mine.overdue.assign(absences_.overdue().begin(),
+                              absences_.overdue().end());
           on_report(mine);
           if (deps_.on_report)
             deps_.on_report(mine, map_);
@@ -195,6 +242,8 @@ private:
     if (!cluster::may_speak(map_, report.node))
       return;
     reports_[report.node] = report;
+    for (const auto node : report.overdue)
+      absences_.hear_overdue(node);
     lags_.heard(report, mono_now(self_));
   }
 
@@ -292,7 +341,7 @@ private:
       return catch_up(term_).detach();
     renew_lease();
     const auto now = mono_now(self_);
-    if (now < plan_at_)
+    if (now < plan_at_ && now >= quick_reports_until_)
       return;
     plan_at_ = now + interval;
     if (const auto next = cluster::next_duty(map_, facts()))
@@ -360,7 +409,8 @@ private:
     known.programs = reported_programs();
     std::map<node_id, setting_rows> options;
     for (const auto& [node, report] : reports_) {
-      known.said[node] = {report.cluster_address, report.client_url};
+      known.said[node]
+        = {report.cluster_address, report.client_url, report.zone};
       if (report.options)
         options[node] = *report.options;
       if (report.clients_gone)
@@ -368,9 +418,10 @@ private:
       known.used_keys.insert(known.used_keys.end(), report.used_keys.begin(),
                              report.used_keys.end());
     }
-    for (const auto& row : map_.nodes)
-      if (is_up(row.node))
-        known.plan.reachable.insert(row.node);
+    known.plan.reachable = reachable_nodes();
+    known.plan.overdue = absences_.overdue();
+    known.plan.low_disks = deps_.services->status.low_disks.get();
+    known.plan.led = led_groups(reports_);
     known.settings = deps_.find_settings(options);
     return known;
   }
@@ -423,6 +474,7 @@ private:
   node_admission admission_{*this};
   operator_commands operators_{*this};
   node_jobs work_; // of this node
+  cluster::absence_watch absences_;
   cluster::activity_meter meter_;
   cluster::client_drain client_drain_;
   mono_ms report_at_ = 0;

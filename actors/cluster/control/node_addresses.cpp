@@ -15,8 +15,11 @@ constexpr auto claim_time
 /// Of two nodes the one with the higher number dials. If this node has moved,
 /// those nodes would dial its old address for ever, so it reports the new
 /// one. If all nodes have moved at once, only `addresses` can find them.
+/// A node that hears no controller asks all: they may have forgotten it.
 void node_addresses::introduce() {
   const auto self = core_.services().actors.node;
+  const bool is_cut_off
+    = !core_.services().settings.are_current(mono_now(core_.self()));
   bool misses = false;
   std::vector<std::string> known;
   for (const auto& row : core_.map().nodes) {
@@ -27,7 +30,8 @@ void node_addresses::introduce() {
     const auto said = claims_.find(row.node);
     const auto& at
       = said == claims_.end() ? row.cluster_address : said->second.address;
-    if (row.node > self && !is_up_at(at)) // another node is there now
+    // Another node may be at that address now.
+    if ((row.node > self || is_cut_off) && !is_up_at(at))
       known.push_back(at);
   }
   if (!misses || !core_.deps().dialer || core_.services().status.stopping
@@ -54,7 +58,8 @@ task<> node_addresses::introduce_at(std::string address) {
                              core_.services().actors.node,
                              deps.attempt,
                              false,
-                             core_.services().settings.program};
+                             core_.services().settings.program,
+                             deps.address.zone};
   const auto answer
     = AWAIT_RESULT(ask(core_.self(), gate, request, limits::join_timeout));
   if (answer)

@@ -14,7 +14,8 @@ task<join_answer> node_admission::admit(join_request request) {
   if (!result) {
     result = AWAIT(core_.write(
       admit_node{request.cluster_address, request.client_url, request.wanted,
-                 core_.services().now(), request.attempt}));
+                 core_.services().now(), request.attempt,
+                 cluster::storable_zone(core_.map(), request.zone)}));
     joins_.keep(request.attempt, request.wanted, *result);
   }
   auto outcome = result->error;
@@ -31,18 +32,21 @@ task<join_answer> node_admission::admit(join_request request) {
 }
 
 task<errc> node_admission::update_address(node_id node, join_request request) {
-  if (const auto* row = cluster::find_node(core_.map(), node)) {
-    if (row->state == node_state::removed)
-      co_return errc::node_removed;
-    if (row->cluster_address == request.cluster_address
-        && row->client_url == request.client_url)
-      co_return errc::none;
+  if (!cluster::may_speak(core_.map(), node))
+    co_return errc::node_removed;
+  if (cluster::find_node(core_.map(), node) == nullptr) {
+    forget(node); // it has left the map in the meantime, and will ask again
+    co_return errc::unavailable;
   }
-  const auto moved = AWAIT(core_.write(
-    set_node_address{node, request.cluster_address, request.client_url}));
+  const auto change = cluster::find_address_change(
+    core_.map(), node,
+    {request.cluster_address, request.client_url, request.zone});
+  if (!change)
+    co_return errc::none;
+  const auto moved = AWAIT(core_.write(*change));
   if (moved.fresh)
     core_.plan_soon();
-  co_return moved.error == errc::node_not_found ? errc::node_removed
+  co_return moved.error == errc::node_not_found ? errc::unavailable
                                                 : moved.error;
 }
 

@@ -16,6 +16,9 @@ public:
   /// control group becomes an entry of its log.
   task<join_answer> admit(join_request request);
 
+  /// The node has left the map.
+  void forget(node_id node) { joins_.forget(node); }
+
 private:
   task<errc> update_address(node_id node, join_request request);
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
+#include "cluster/placement_planner.hpp"
 #include "model/limits.hpp"
 #include "model/time.hpp"
 
@@ -26,6 +27,22 @@ using node_reports = std::map<node_id, node_report>;
     const auto* replica = replica_in(one.second, shard);
     return replica != nullptr && replica->leads;
   });
+}
+
+/// The groups that have a leader. Of two that claim it, the one that has
+/// committed more counts.
+[[nodiscard]] inline std::map<shard_id, cluster::led_group>
+led_groups(const node_reports& reports) {
+  std::map<shard_id, cluster::led_group> found;
+  std::map<shard_id, log_index> commits;
+  for (const auto& [node, report] : reports)
+    for (const auto& replica : report.replicas)
+      if (replica.leads && replica.shard.value() < limits::raft_group_count
+          && replica.commit >= commits[replica.shard]) {
+        commits[replica.shard] = replica.commit;
+        found[replica.shard] = {node, replica.voters};
+      }
+  return found;
 }
 
 /// The background work that is under way, by shard.

@@ -34,6 +34,15 @@ std::uint64_t progress_mark(const replica_status& seen) {
   return mark;
 }
 
+/// Empty for a follower, which may have missed a change.
+std::vector<node_id> voters_of(const replica_status& seen) {
+  std::vector<node_id> voters;
+  for (const auto& one : seen.members)
+    if (one.voter && seen.leads())
+      voters.push_back(node_of(one.id));
+  return voters;
+}
+
 class rebalancer_state {
 public:
   static inline const char* name = "rebalancer";
@@ -107,14 +116,12 @@ private:
     self_->delayed_send(self_, limits::rebalancer_tick, caf::tick_atom_v);
     ++ticks_;
     end_quiesce();
-    const auto all = quiesce_since_ || !may_lead(services_->actors.node);
+    const auto all = !may_lead(services_->actors.node);
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
       if (i % ticks_per_round == ticks_ % ticks_per_round || all
           || slots_.has(shard_id{i}) || awaits_replica(shard_id{i})
           || (at(shard_id{i}).seen.leads() && !at(shard_id{i}).settled))
         ask_status(shard_id{i});
-    if (!all)
-      balance();
   }
 
   /// Asks the replica for the state of its group.
@@ -151,7 +158,6 @@ private:
     }
     work.seen = status;
     work.seen_at = mono_now(self_);
-    balance_.led(status.shard, status.leads(), work.seen_at);
     if (!status.leads()) {
       slots_.leave(status.shard);
       work.settled = false;
@@ -160,7 +166,7 @@ private:
       ask_soon(work);
     } else if (work.waits > 0 || work.seen_at < work.not_before) {
       return; // a step is under way, or has failed
-    } else if (quiesce_since_ || !may_lead(services_->actors.node)) {
+    } else if (!may_lead(services_->actors.node)) {
       resign_leadership(work);
     } else {
       advance(work);
@@ -188,34 +194,33 @@ private:
     for (const auto& work : groups_)
       if (work.seen.self != replica_id{})
         found.push_back({work.seen.shard, work.seen.self, work.seen.leads(),
-                         work.settled, work.seen.commit, work.seen.applied});
+                         work.settled, work.seen.commit, work.seen.applied,
+                         voters_of(work.seen)});
     return found;
   }
 
   // -- balance ----------------------------------------------------------------
 
-  /// Gives a group to the leader that the map names.
-  void balance() {
-    std::vector<cluster::hand_over> wanted;
-    for (const auto& work : groups_) {
-      if (!work.seen.leads() || !work.settled || work.waits > 0)
-        continue;
-      const auto known = facts(work);
-      if (known.wanted.empty()
-          || known.wanted.front() == services_->actors.node)
-        continue;
-      const auto to = cluster::successor(view(work), known);
-      if (to != replica_id{} && node_of(to) == known.wanted.front())
-        wanted.push_back({work.seen.shard, node_of(to), to});
-    }
-    if (const auto one = balance_.pick(wanted, mono_now(self_)))
-      hand_over({one->shard, at(one->shard).seen.term}, one->to,
+  /// Gives the group to the leader that the map names. False: that is not due.
+  bool balance(const group& work, const cluster::step_facts& known) {
+    const auto preferred = known.wanted.front();
+    if (preferred == services_->actors.node || !known.reachable(preferred)
+        || !may_lead(preferred)
+        || !balance_.may_hand_over(work.seen.shard, preferred, map_.version,
+                                   mono_now(self_)))
+      return false;
+    if (const auto to = cluster::successor(view(work), known);
+        to != replica_id{} && node_of(to) == preferred)
+      hand_over({work.seen.shard, work.seen.term}, to,
                 "the placement prefers another node");
+    return true;
   }
 
   // -- stopping ---------------------------------------------------------------
 
   caf::result<std::uint32_t> on_quiesce() {
+    // Otherwise the new leaders would give the groups back at once.
+    on_fitness({services_->actors.node, lead_obstacle::stopping});
     if (!quiesce_since_)
       quiesce_since_ = mono_now(self_);
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
@@ -243,8 +248,7 @@ private:
       to = find_best_voter(work);
     if (to != replica_id{})
       hand_over({work.seen.shard, work.seen.term}, to,
-                quiesce_since_ ? "this node stops"
-                               : name_of(unfit_.at(services_->actors.node)));
+                name_of(unfit_.at(services_->actors.node)));
   }
 
   void end_quiesce() {
@@ -269,6 +273,8 @@ private:
   // -- nodes that should not lead ---------------------------------------------
 
   void on_fitness(const node_fitness& fitness) {
+    if (quiesce_since_ && fitness.node == services_->actors.node)
+      return;
     services_->status.low_disks.put(fitness.node, fitness.obstacle
                                                     == lead_obstacle::low_disk);
     if (fitness.obstacle == lead_obstacle::none)
@@ -324,6 +330,7 @@ private:
         if (slots_.leave(shard))
           ask_unsettled();
         work.opened.clear();
+        work.settled = !balance(work, known);
         search_orphans(work);
         break;
       case step_kind::blocked: slots_.leave(shard); break;
@@ -336,7 +343,7 @@ private:
           open_on_node(here, step.node);
         break;
       case step_kind::change:
-        if (!may_move())
+        if (step.members.size() >= work.seen.members.size() && !may_move())
           break;
         change_group(here, step.members);
         work.opened.clear();
@@ -397,7 +404,8 @@ private:
       ->request(services_->actors.replicas.at(where.shard.value()),
                 caf::infinite, transfer_leader{where.shard, to})
       .then(
-        [this, where] {
+        [this, where, version = map_.version] {
+          balance_.note_hand_over(where.shard, version, mono_now(self_));
           step_done(where);
           if (auto* here = find(where))
             here->not_before = mono_now(self_) + in_ms(limits::hand_over_time);
@@ -410,8 +418,7 @@ private:
 
   /// This node no longer leads the group.
   void end_hand_over(shard_id shard) {
-    if (!leaving_.leave(shard)
-        || (!quiesce_since_ && may_lead(services_->actors.node)))
+    if (!leaving_.leave(shard))
       return;
     const auto now = mono_now(self_);
     for (const auto& work : groups_)

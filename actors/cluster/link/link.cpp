@@ -10,6 +10,7 @@
 #include "actors/runtime/fresh_seed.hpp"
 #include "actors/runtime/mailbox.hpp"
 #include "actors/services/dropped_frames.hpp"
+#include "cluster/map_rules.hpp"
 #include "cluster/version_rules.hpp"
 
 #include <caf/all.hpp>
@@ -580,13 +581,17 @@ private:
 
   [[nodiscard]] link_hello hello(std::uint64_t epoch) const {
     const auto& here = *deps_.services;
+    const auto map = here.settings.map.get();
+    const auto* row
+      = map ? cluster::find_node(*map, here.actors.node) : nullptr;
     return {here.settings.program,
             deps_.cluster,
             here.actors.node,
             peer_.node,
             deps_.boot,
             epoch,
-            here.settings.map.format()};
+            here.settings.map.format(),
+            row != nullptr ? row->since_ms : 0};
   }
 
   void on_relay(const link_forward& relayed) {

@@ -124,6 +124,10 @@ private:
     if (removed_.contains(hello.from))
       return no("node " + std::to_string(hello.from.value()) + " was removed",
                 errc::node_removed);
+    if (const auto i = links_.find(hello.from);
+        i != links_.end() && hello.since_ms != 0
+        && hello.since_ms < i->second.row.since_ms)
+      return no("a newer node has this number", errc::node_removed);
     if (hello.to != deps_.self)
       return no("this is node " + std::to_string(deps_.self.value()));
     if (hello.from == deps_.self)

@@ -92,6 +92,10 @@ bool is_web_url(const std::string& text) {
          && text.size() <= limits::address_bytes_max;
 }
 
+bool is_zone_name(const std::string& text) {
+  return text.size() <= limits::zone_bytes_max && is_plain_name(text);
+}
+
 constexpr int usage_error = 2;
 
 /// `CAUCUS_` variables that are not options: the path of the configuration
@@ -271,6 +275,11 @@ void describe_cluster(CLI::App& app, cluster_config& c) {
     app, "client-url", c.client_url,
     "http(s)://... where clients reach this node; default: made from --listen")
     ->check(check_if_given(is_web_url, "not http://... or https://..."));
+  add(app, "zone", c.zone,
+      "rack or data centre of this node; the copies of a shard go to different "
+      "zones")
+    ->check(check_if_given(is_zone_name,
+                           "not up to 63 letters, digits, '-', '_' or '.'"));
   add(app, "cluster-name", c.name,
       "name that differs between the clusters of one network")
     ->check(check_that(net::valid_cluster_name,

@@ -30,6 +30,7 @@ struct cluster_config {
   std::optional<host_port> listen{};
   std::string advertise{}; // HOST:PORT; empty: discovery finds it
   std::string client_url{};
+  std::string zone{};          // empty: none
   std::string name = "caucus"; // not a secret
   bool bootstrap = false;
   std::vector<std::string> seeds{}; // HOST:PORT each

@@ -98,6 +98,16 @@ setting_type keep_messages_type() {
   });
 }
 
+setting_type replace_after_type() {
+  return scalar_type(
+    &server_settings::replace_after,
+    [](auto& text) {
+      return text == "off" ? 0s
+                           : parse_time(text, 1s, limits::replace_after_max);
+    },
+    [](auto time) { return time == 0s ? "off" : time_text(time); });
+}
+
 setting_type feed_days_type() {
   return scalar_type(
     &server_settings::keep_events,
@@ -362,6 +372,10 @@ const std::vector<setting> setting_table = {
   {"stream-silence",
    "a streamed message fails after this time without an append",
    time_type(&server_settings::stream_silence, 5s, limits::stream_silence_max)},
+  {"replace-after",
+   "the replicas of a node that is away for this long are made again on other "
+   "nodes; off pauses that",
+   replace_after_type()},
 
   {"commands-per-second", "commands of one connection; 0: no limit",
    limit_type(&client_limits::commands_per_second)},
