@@ -43,24 +43,21 @@ refusal refuse_if_leaderless(const operator_facts& facts) {
   return {};
 }
 
-refusal may_remove(const operator_facts& facts) {
+refusal may_remove_running(const operator_facts& facts) {
   if (is_active(facts.map, facts.node))
     return {errc::conflict, name(facts.node) + " is active: drain it first"};
-  if (facts.up && !facts.replicas)
+  if (!facts.replicas)
     return {errc::unavailable,
             name(facts.node) + " has not told yet what it has"};
-  const auto left
-    = std::max(placed_on(facts.map, facts.node), facts.replicas.value_or(0));
+  const auto left = std::max(placed_on(facts.map, facts.node), *facts.replicas);
   if (left > 0)
     return {errc::conflict, name(facts.node) + " still has "
                               + std::to_string(left)
                               + " replicas: wait for the drain"};
-  return facts.up ? refusal{} : refuse_if_leaderless(facts);
+  return {};
 }
 
-refusal may_replace(const operator_facts& facts) {
-  if (facts.up)
-    return {errc::conflict, name(facts.node) + " answers: drain it instead"};
+refusal may_remove_dead(const operator_facts& facts) {
   for (const auto& row : facts.map.placement)
     if (needs(row, facts))
       return {errc::conflict, "shard " + std::to_string(row.shard.value())
@@ -82,8 +79,8 @@ refusal judge(admin_op op, const operator_facts& facts) {
   switch (op) {
     case admin_op::drain: return refuse_if_last_active(facts);
     case admin_op::undrain: return {};
-    case admin_op::remove: return may_remove(facts);
-    case admin_op::replace: return may_replace(facts);
+    case admin_op::remove:
+      return facts.up ? may_remove_running(facts) : may_remove_dead(facts);
     case admin_op::list:
     case admin_op::change_setup:
     case admin_op::change_files:

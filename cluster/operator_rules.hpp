@@ -16,11 +16,8 @@ enum class admin_op : std::uint8_t {
   list = 0,    // changes nothing
   drain = 1,   // moves leadership, then clients, then replicas to other nodes
   undrain = 2, // makes a draining node active again
-  /// Removes a node without replicas. Its number is never used again.
+  /// Removes a node that is drained or down. Its number is never used again.
   remove = 3,
-  /// Removes a node that is lost for ever. Other nodes get new copies of its
-  /// replicas.
-  replace = 4,
   add_key = 5, // these two are about a service key, not about a node
   remove_key = 6,
   finish_upgrade = 7,   // raises the cluster version
@@ -46,7 +43,7 @@ struct operator_facts {
   /// How many replicas the node has. Empty if it has not reported since this
   /// controller became the leader, or since the link came up.
   std::optional<std::size_t> replicas{};
-  /// For `replace`. Empty: all other nodes can be reached.
+  /// Empty: all other nodes can be reached.
   std::function<bool(node_id)> reachable{};
   /// Whether a reachable node leads the group. Empty: all groups have leaders.
   std::function<bool(shard_id)> led{};
@@ -61,12 +58,11 @@ struct refusal {
 /// Whether the operation is allowed now.
 ///
 /// - `drain` needs another active node.
-/// - `remove` needs a drained node without replicas. If the node does not
-///   answer, every shard must have a leader without it.
-/// - `replace` needs a dead node. Without it every shard must have a leader and
-///   a reachable majority. Otherwise the shard may need this node's data,
-///   should the node return. The placement alone is no proof: it says where
-///   replicas should be, but during a move the data is still at the old place.
+/// - `remove` needs a drained node without replicas, or one that is down.
+///   Without the latter, every shard must have a leader and a reachable
+///   majority. Otherwise the shard may need this node's data, should the node
+///   return. The placement alone is no proof: it says where replicas should be,
+///   but during a move the data is still at the old place.
 [[nodiscard]] refusal judge(admin_op op, const operator_facts& facts);
 
 } // namespace caucus::cluster

@@ -49,7 +49,7 @@ refusal judge_upgrade(const cluster_map& map, const node_programs& programs,
       continue;
     const auto name = node_label(row.node);
     if (!is_up(row.node))
-      return {errc::conflict, name + " is down: start it, or replace it"};
+      return {errc::conflict, name + " is down: start it, or remove it"};
     const auto found = programs.find(row.node);
     if (found == programs.end())
       return {errc::unavailable, name + " has not told its versions yet"};

@@ -111,15 +111,15 @@ TEST_CASE(
   map.nodes.push_back({node_id{2}, node_state::active, "c:1", "http://c", 1});
   for (auto& row : map.placement)
     row.nodes = {node_id{0}, node_id{1}, node_id{2}};
-  CHECK(judge(admin_op::replace, {map, node_id{1}, true, 0}).code
+  CHECK(judge(admin_op::remove, {map, node_id{1}, true, 0}).code
         == errc::conflict);
-  CHECK(judge(admin_op::replace, {map, node_id{1}, false, 0}).code
+  CHECK(judge(admin_op::remove, {map, node_id{1}, false, 0}).code
         == errc::none);
   const auto second_away = [](node_id node) { return node == node_id{0}; };
-  auto no = judge(admin_op::replace, {map, node_id{1}, false, 0, second_away});
+  auto no = judge(admin_op::remove, {map, node_id{1}, false, 0, second_away});
   CHECK(no.code == errc::conflict);
   map.placement[3].nodes = {node_id{1}};
-  no = judge(admin_op::replace, {map, node_id{1}, false, 0});
+  no = judge(admin_op::remove, {map, node_id{1}, false, 0});
   CHECK(no.code == errc::conflict);
   CHECK(no.text.find("shard 3") != std::string::npos);
 }
@@ -132,14 +132,14 @@ TEST_CASE("a node that may have the only copy of a shard cannot be replaced") {
     row.nodes = {node_id{1}, node_id{2}};
   operator_facts facts{map, node_id{0}};
   facts.led = [](shard_id shard) { return shard != shard_id{3}; };
-  auto no = judge(admin_op::replace, facts);
+  auto no = judge(admin_op::remove, facts);
   CHECK(no.code == errc::unavailable);
   CHECK(no.text.find("shard 3") != std::string::npos);
   map.nodes[0].state = node_state::draining;
   CHECK(judge(admin_op::remove, facts).code == errc::unavailable);
   facts.led = [](shard_id) { return true; };
   CHECK(judge(admin_op::remove, facts).code == errc::none);
-  CHECK(judge(admin_op::replace, facts).code == errc::none);
+  CHECK(judge(admin_op::remove, facts).code == errc::none);
 }
 
 } // namespace control_duty_test

@@ -11,8 +11,7 @@ namespace {
 node_state state_after(admin_op op) {
   switch (op) {
     case admin_op::drain: return node_state::draining;
-    case admin_op::remove:
-    case admin_op::replace: return node_state::removed;
+    case admin_op::remove: return node_state::removed;
     default: return node_state::active;
   }
 }
@@ -56,7 +55,7 @@ task<admin_answer> operator_commands::change_node(admin_call call) {
 }
 
 /// Changes of keys and of nodes do not wait for each other: the shard of the
-/// key's user may have no leader until an operator replaces a node.
+/// key's user may have no leader until an operator removes a node.
 task<admin_answer> operator_commands::change_key(admin_call call) {
   if (const auto no = cluster::judge_key(call.op, call.key, core_.map());
       no.code != errc::none)

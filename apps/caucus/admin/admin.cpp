@@ -126,7 +126,7 @@ int check_health(const admin_options& options) {
   return 0;
 }
 
-/// `verb`: drain, undrain, remove or replace.
+/// `verb`: drain, undrain or remove.
 std::string change_node(const admin_options& options, const std::string& verb) {
   return ask(options, "POST",
              "/api/v1/admin/nodes/" + std::to_string(options.node) + '/'
@@ -534,13 +534,7 @@ void add_node_verbs(CLI::App& admin, admin_options& into) {
     "Makes a node active again");
   add(
     "remove", [](const auto& o) { return change(o, "remove", "is removed"); },
-    "Removes a drained node from the cluster");
-  add(
-    "replace",
-    [](const auto& o) {
-      return change(o, "replace", "is removed: other nodes get new replicas");
-    },
-    "Removes a node that will never return. Other nodes get new replicas");
+    "Removes a node that is drained or down. It can never return");
 }
 
 void add_upgrade(CLI::App& admin, admin_options& into) {

@@ -20,7 +20,7 @@ struct admin_options {
   std::string token{};   // used if `data` is empty
   bool allow_remote = false;
   bool json = false; // print the answer as it is
-  // -- drain, undrain, remove, replace
+  // -- drain, undrain, remove
   std::uint16_t node = 0;
   bool wait = true;
   // -- upgrade check

@@ -78,10 +78,6 @@ task<cluster_state> serve(const api_context& at, const node_remove& op) {
   return show_cluster(at, at.ask_controller({admin_op::remove, op.node}));
 }
 
-task<cluster_state> serve(const api_context& at, const node_replace& op) {
-  return show_cluster(at, at.ask_controller({admin_op::replace, op.node}));
-}
-
 task<cluster_state> serve(const api_context& at, const upgrade_finish&) {
   return show_cluster(at, at.ask_controller({admin_op::finish_upgrade, {}}));
 }

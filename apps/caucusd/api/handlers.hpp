@@ -75,7 +75,6 @@ task<cluster_state> serve(const api_context&, const cluster_status&);
 task<cluster_state> serve(const api_context&, const node_drain&);
 task<cluster_state> serve(const api_context&, const node_undrain&);
 task<cluster_state> serve(const api_context&, const node_remove&);
-task<cluster_state> serve(const api_context&, const node_replace&);
 task<cluster_state> serve(const api_context&, const upgrade_finish&);
 task<stop_check> serve(api_context, upgrade_check);
 task<backup_result> serve(api_context, backup);

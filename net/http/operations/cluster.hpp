@@ -71,25 +71,11 @@ struct node_remove : node_change {
   using answer = struct cluster_state;
 
   void describe(auto& d) {
-    d.about("Forgets a node that was drained. Its number is never used again.");
+    d.about("Removes a node that is drained or down. It can never return.");
     d.route("POST", "/api/v1/admin/nodes/{node}/remove", "remove");
     node_change::describe(d);
-    d.error(errc::conflict, "The node is not drained yet.");
-  }
-};
-
-struct node_replace : node_change {
-  static constexpr declaration declared{"node.replace", access::admin_keys,
-                                        effect::signals, price::request,
-                                        logged::yes};
-  using answer = struct cluster_state;
-
-  void describe(auto& d) {
-    d.about(
-      "Forgets a node that is lost, and makes its replicas again elsewhere.");
-    d.route("POST", "/api/v1/admin/nodes/{node}/replace", "replace");
-    node_change::describe(d);
-    d.error(errc::conflict, "The node is up, or a shard may need its data.");
+    d.error(errc::conflict,
+            "The node is up and not drained, or a shard may need its data.");
   }
 };
 

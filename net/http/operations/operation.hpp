@@ -12,11 +12,11 @@ using operation = std::variant<
   registration_info, account_register, account_login, token_refresh,
   account_logout, password_change, reset_check, password_reset, invite_preview,
   sign_on_start, sign_on_finish, node_route, node_fallbacks, push_key,
-  cluster_status, node_drain, node_undrain, node_remove, node_replace,
-  upgrade_check, upgrade_finish, setting_list, setting_put, backup, files_move,
-  purge, erasure_list, cluster_activity, msg_explain, push_list, key_list,
-  key_add, key_remove, key_trace, key_revoke, reset_create, webhook_list,
-  webhook_put, webhook_remove, webhook_rewind>;
+  cluster_status, node_drain, node_undrain, node_remove, upgrade_check,
+  upgrade_finish, setting_list, setting_put, backup, files_move, purge,
+  erasure_list, cluster_activity, msg_explain, push_list, key_list, key_add,
+  key_remove, key_trace, key_revoke, reset_create, webhook_list, webhook_put,
+  webhook_remove, webhook_rewind>;
 
 struct call {
   operation op;

@@ -214,7 +214,7 @@ TEST_CASE_FIXTURE(port, "drain can return without waiting") {
 }
 
 TEST_CASE_FIXTURE(port, "each verb sends its own request") {
-  for (const std::string word : {"undrain", "remove", "replace"}) {
+  for (const std::string word : {"undrain", "remove"}) {
     CHECK(run({word, "7", "--token", "t"}) == 0);
     CHECK(admin.calls.back()->line.text == "op=node." + word + " node=7");
   }

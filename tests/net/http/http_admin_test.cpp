@@ -59,7 +59,7 @@ TEST_CASE_FIXTURE(rig, "an operator can read the state of the cluster") {
 }
 
 TEST_CASE_FIXTURE(rig, "an operator can change the state of a node") {
-  for (const std::string word : {"drain", "undrain", "remove", "replace"}) {
+  for (const std::string word : {"drain", "undrain", "remove"}) {
     CHECK(post("/api/v1/admin/nodes/7/" + word).status == 200);
     CHECK(service.calls.back()->line.text == "op=node." + word + " node=7");
   }

@@ -60,7 +60,7 @@ const cases = {
     "cluster.status": {},
     "cluster.activity": { period: "hour" },
     "upgrade.check": { node: 0 },
-    ...Object.fromEntries(["drain", "undrain", "remove", "replace"].map((verb) =>
+    ...Object.fromEntries(["drain", "undrain", "remove"].map((verb) =>
       [`node.${verb}`, { node: 7, status: 404 }])),
   },
   service_keys: {

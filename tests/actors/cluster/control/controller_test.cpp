@@ -171,7 +171,6 @@ TEST_CASE_FIXTURE(
   link(node_id{1});
   REQUIRE(admit(11) == node_id{1});
   CHECK(error_of(ask_for(admin_op::remove, 1)) == errc::conflict);
-  CHECK(error_of(ask_for(admin_op::replace, 1)) == errc::conflict);
   const auto drained = ask_for(admin_op::drain, 1);
   REQUIRE(drained);
   CHECK(drained->nodes[1].row.state == node_state::draining);

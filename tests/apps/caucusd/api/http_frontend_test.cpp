@@ -216,11 +216,9 @@ TEST_CASE_FIXTURE(frontend_node, "an operator gets a list of all nodes") {
 
 TEST_CASE_FIXTURE(frontend_node,
                   "each admin request reaches the controller with its node") {
-  const std::pair<std::string, admin_op> table[]{
-    {"drain", admin_op::drain},
-    {"undrain", admin_op::undrain},
-    {"remove", admin_op::remove},
-    {"replace", admin_op::replace}};
+  const std::pair<std::string, admin_op> table[]{{"drain", admin_op::drain},
+                                                 {"undrain", admin_op::undrain},
+                                                 {"remove", admin_op::remove}};
   for (const auto& [asked, heard] : table) {
     REQUIRE(administrate("nodes/4/" + asked, http_method::post));
     CHECK(script->asked.back().op == heard);
