@@ -187,6 +187,7 @@ void node::join(const std::function<bool()>& stopped) {
     request.cluster_name = given.name;
     request.cluster_address = here.cluster_address;
     request.client_url = here.client_url;
+    request.zone = here.zone;
     if (options_.node)
       request.wanted = node_id{*options_.node};
     request.program = this_program();
@@ -287,11 +288,11 @@ cluster::node_address node::address() const {
   const auto& given = options_.cluster;
   const std::string links = discovery_ ? discovery_->own_address() : no_address;
   if (!given.client_url.empty())
-    return {links, given.client_url};
+    return {links, given.client_url, given.zone};
   auto host = options_.host;
   if (discovery_ && (host == "0.0.0.0" || host == "::"))
     host = split_address(links)->host;
-  return {links, scheme() + join_address({host, port_})};
+  return {links, scheme() + join_address({host, port_}), given.zone};
 }
 
 /// Where a browser finds this node's page, without a slash at the end.
