@@ -37,6 +37,7 @@ SUBFOLDERS = {
         "apply": {"format"},
         "rocks": {"apply", "format"},
         "repair": {"rocks", "format"},
+        "restore": {"rocks", "format"},
     },
     "actors": {
         "messages": {"runtime"},

@@ -5,6 +5,7 @@
 #include "apps/caucus/admin/diagnosis.hpp"
 #include "apps/caucus/admin/erasures.hpp"
 #include "apps/caucus/admin/local_node.hpp"
+#include "apps/caucus/admin/recover.hpp"
 #include "apps/caucus/admin/requests.hpp"
 #include "apps/caucus/admin/settings.hpp"
 #include "apps/caucus/admin/verify.hpp"
@@ -712,6 +713,7 @@ runner add_admin(CLI::App& app) {
   add_keys(admin, into);
   add_copies(admin, into);
   add_file_verbs(admin, into);
+  add_recover(admin, into);
   add_query(admin, into, "purge", purge,
             "Takes deleted text out of the files of all nodes now");
   add_webhooks(admin, into);

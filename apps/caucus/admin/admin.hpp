@@ -47,6 +47,10 @@ struct admin_options {
   // -- settings, which also takes `name`
   std::vector<std::string> values{};
   bool is_confirmed = false;
+  // -- recover, which also takes `is_confirmed` and a backup
+  std::vector<std::string> survivors{};
+  bool gives_up_shards = false;
+  bool has_lost_file_store = false;
   // -- files move
   std::string store{};
   bool takes_over = false;

@@ -2,6 +2,7 @@
 #include "apps/caucus/admin/settings.hpp"
 
 #include "apps/caucus/admin/answers.hpp"
+#include "apps/caucus/admin/confirm.hpp"
 #include "apps/caucus/admin/requests.hpp"
 #include "apps/caucus/commands.hpp"
 #include "apps/caucusd/settings/setting_table.hpp"
@@ -10,24 +11,12 @@
 #include <nlohmann/json.hpp>
 
 #include <iostream>
-#include <unistd.h>
 
 namespace caucus::cli {
 
 namespace {
 
 const std::string settings_path = "/api/v1/admin/settings";
-
-/// Throws unless the operator agrees.
-void confirm_removal() {
-  if (::isatty(STDIN_FILENO) == 0)
-    throw std::runtime_error{"nothing is changed; to go on, add --yes"};
-  std::cerr << "Go on? [y/N] " << std::flush;
-  std::string answer;
-  std::getline(std::cin, answer);
-  if (answer != "y" && answer != "yes")
-    throw std::runtime_error{"nothing is changed"};
-}
 
 std::string put_setting(const admin_options& options,
                         const node::setting& declared) {
@@ -46,7 +35,7 @@ std::string put_setting(const admin_options& options,
     std::cerr << problem.at("detail").get<std::string>() << '\n';
   }
   if (!options.is_confirmed)
-    confirm_removal();
+    confirm_on_terminal();
   body["confirm"] = true;
   return ask(options, "PUT", path, body);
 }

@@ -36,6 +36,10 @@ struct identity {
   cluster_map map{};
 };
 
+/// A fact of a folder from `caucus admin recover`: the old cluster's id, in
+/// decimal.
+inline constexpr const char* fact_recovered_from = "recovered_from";
+
 /// Returns a one-line message if a stored fact is damaged.
 [[nodiscard]] std::string load_identity(storage::node_store& facts,
                                         identity& out);

@@ -16,28 +16,13 @@ namespace {
 
 class erasure_replay {
 public:
-  erasure_replay(storage::database& db, node_id self, unix_ms horizon_ms)
-    : db_(db), self_(self), id_ms_(std::max(now_, horizon_ms + 1)) {
-    for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
-      shard_log log;
-      check(db_.log().load(shard_id{i}, log));
-      terms_.push_back(log.state.term);
-    }
-  }
+  erasure_replay(storage::offline_store& store, node_id self,
+                 unix_ms horizon_ms)
+    : store_(store), self_(self), id_ms_(std::max(now_, horizon_ms + 1)) {}
 
   void commit(shard_id shard, const command& change) {
-    const std::vector bytes{encode_command(change)};
-    const log_entry entry{
-      log_index{db_.state().applied(shard).value() + 1},
-      terms_.at(shard.value()), entry_kind::command,
-      std::make_shared<const std::string>(encode_batch(bytes))};
-    const log_write job{.shard = shard, .entries = {entry}};
-    check(db_.log().write({&job, 1}));
-    const storage::apply_request request{shard, {entry}};
-    std::vector<std::vector<storage::applied_entry>> applied;
-    check(db_.writer().apply({&request, 1}, applied));
     // A sweep also finds messages that a long job has yet to delete.
-    if (const auto error = applied.at(0).at(0).results.at(0).error;
+    if (const auto error = store_.commit(shard, change).error;
         error != errc::none && error != errc::message_not_found)
       throw std::runtime_error{"an erasure has failed: "
                                + std::string{to_string(error)}};
@@ -45,13 +30,13 @@ public:
 
   /// Runs one sweep. False: nobody waits for this shard.
   bool sweep_shard(shard_id shard) {
-    shard_sweep sweep{db_.state(), shard};
+    shard_sweep sweep{store_.state(), shard};
     if (sweep.has_ended())
       return false;
     while (!sweep.has_ended()) {
       const auto work = sweep.take_step(now_, false);
       for (const auto& user : work.candidates) {
-        const auto account = db_.state().user(user);
+        const auto account = store_.state().user(user);
         sweep.note_candidate(user, account && !account->disabled);
       }
       for (const auto& [target, change] : work.commits)
@@ -70,13 +55,8 @@ public:
   [[nodiscard]] unix_ms horizon_ms() const { return id_ms_ + 1; }
 
 private:
-  static void check(const storage::io_status& status) {
-    if (!status.ok())
-      throw std::runtime_error{status.error};
-  }
-
   void add_entry(const conv_id& conv, command change) {
-    const auto id = make_id(db_.state().conversation(conv).value().last_id);
+    const auto id = make_id(store_.state().conversation(conv).value().last_id);
     stamp_command(change, id, now_);
     commit(shard_of(conv), change);
   }
@@ -91,19 +71,19 @@ private:
     return snowflake::make(id_ms_, self_, id_count_);
   }
 
-  storage::database& db_;
+  storage::offline_store& store_;
   node_id self_;
   unix_ms now_ = now_ms();
   unix_ms id_ms_;
   std::uint64_t id_count_ = 0;
-  std::vector<log_term> terms_; // by shard
 };
 
 } // namespace
 
-unix_ms replay_erasures(storage::database& db, node_id self, unix_ms horizon_ms,
+unix_ms replay_erasures(storage::offline_store& store, node_id self,
+                        unix_ms horizon_ms,
                         std::span<const remove_user> erasures) {
-  erasure_replay replay{db, self, horizon_ms};
+  erasure_replay replay{store, self, horizon_ms};
   for (const auto& erasure : erasures)
     replay.commit(shard_of(erasure.user), erasure);
   // A person's own shard gives work to all others, also to earlier ones.

@@ -1,23 +1,26 @@
-// Creates a data folder from a backup.
+// Creates a new cluster's data folder from survivors and backups.
 #include "apps/caucusd/data_folder/restore.hpp"
 
-#include "actors/sequencer/sequencer.hpp"
+#include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
 #include "apps/caucusd/data_folder/replay_erasures.hpp"
-#include "cluster/best_copies.hpp"
-#include "cluster/key_rules.hpp"
-#include "cluster/raft/raft_peer.hpp"
+#include "apps/caucusd/data_folder/restore_plan.hpp"
+#include "apps/caucusd/data_folder/restored_control.hpp"
+#include "auth/token.hpp"
+#include "cluster/raft/configuration.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
-#include "model/webhook.hpp"
 #include "storage/files/backup.hpp"
 #include "storage/files/backup_checksums.hpp"
 #include "storage/files/folder.hpp"
+#include "storage/restore/offline_store.hpp"
+#include "storage/restore/reconcile.hpp"
 #include "storage/rocks/folder_lock.hpp"
-#include "support/codec.hpp"
+#include "support/file.hpp"
 
 #include <algorithm>
-#include <chrono>
+#include <fcntl.h>
+#include <iterator>
 #include <memory>
 #include <stdexcept>
 #include <system_error>
@@ -27,66 +30,7 @@ namespace caucus::node {
 
 namespace {
 
-using storage::snapshot_store;
-
-/// The fake clock advances by this step for each shard, so that the snapshot of
-/// the previous shard expires.
-constexpr mono_ms clock_step
-  = std::chrono::milliseconds{limits::snapshot_age_max}.count() + 1;
-
-/// Copies the applied state of a shard. It becomes a new Raft group in `to`,
-/// with a replica on `self` as its only voter. Returns a one-line message if it
-/// fails.
-std::string copy_shard(storage::database& from, storage::database& to,
-                       node_id self, shard_id shard) {
-  const auto now = clock_step * shard.value();
-  auto meta = from.snapshots().offer(shard, {}, now);
-  if (meta.index == log_index{})
-    return "it has gone from the copy";
-  const auto offered = meta.index;
-  // A shard that nobody has written to is at index 1. C-Raft takes a snapshot
-  // there for entry 1 itself, and would never send it to a new replica.
-  meta.index = std::max(offered, log_index{2});
-  const auto replica = make_replica_id(self, random_number());
-  meta.configuration = replication::encode_configuration({{replica, true}});
-  meta.configuration_index = meta.index;
-  if (auto status = to.log().create(shard, replica, nullptr); !status.ok())
-    return status.error;
-  to.snapshots().begin(shard, meta);
-  storage::chunk_rows rows;
-  while (!rows.complete) {
-    const auto after = rows.last;
-    if (!from.snapshots().read(shard, offered, after, now, rows))
-      return "the store let it go";
-    snapshot_store::staging how{};
-    if (auto status = to.snapshots().stage(shard, rows.rows, how); !status.ok())
-      return status.error;
-    if (how != snapshot_store::staging::good)
-      return "a row is damaged";
-  }
-  if (!to.snapshots().complete(shard))
-    return "the store gave it up";
-  const std::vector<log_write> job{
-    {.shard = shard, .state = hard_state{meta.term, {}}, .install = meta}};
-  return to.log().write(job).error;
-}
-
 namespace fs = std::filesystem;
-
-/// A copy of a node's store.
-struct copy {
-  fs::path dir;
-  node_id node{};
-  cluster_id cluster{};
-  unix_ms horizon_ms = 0; // of the sequencer
-  std::vector<cluster::raft_group_copy> groups{};
-  std::vector<shard_id> chosen{}; // the shards to restore from here
-  log_index control{};            // what it had applied of the control group
-  std::vector<command> control_commands{};
-  store_layout file_stores{};
-  std::string settings{}; // the value of `setting_server`
-  std::vector<service_key> keys{};
-};
 
 bool is_copy(const fs::path& dir) {
   std::error_code error;
@@ -141,204 +85,177 @@ void find_copies(const fs::path& from, const restore_progress& progress,
   out.insert(out.end(), found.begin(), found.end());
 }
 
-/// Returns the commands that make the service keys and webhooks again. The rest
-/// of the control group is about nodes that the new cluster does not have.
-std::vector<command> read_control_commands(storage::state_store& from) {
-  std::vector<command> out;
-  for (const auto& key : from.cluster().keys)
-    out.emplace_back(cluster::store_key(key));
-  if (const auto setup = from.setting(setting_setup)) // a used link stays used
-    out.emplace_back(set_setting{std::string{setting_setup}, *setup});
-  const auto kept = from.setting(setting_webhooks);
-  std::vector<webhook> webhooks;
-  if (!kept || !from_bytes(*kept, webhooks))
-    return out;
-  for (const auto& definition : webhooks) {
-    const auto name = std::string{setting_webhook_prefix} + definition.name;
-    webhook_progress progress;
-    if (!from_bytes(from.setting(name).value_or(""), progress))
+void check_survivor(const fs::path& dir) {
+  if (!is_copy(dir))
+    stop_with(dir.string() + " is not the data folder of a node");
+  refuse_special_files(dir);
+}
+
+restore_plan plan_restore(const recovery& request) {
+  std::vector<source_store> sources;
+  for (const auto& dir : request.survivors) {
+    check_survivor(dir);
+    sources.push_back(read_source(dir, true));
+  }
+  for (const auto& dir : find_backup_copies(request.backups, request.progress))
+    sources.push_back(read_source(dir, false));
+  restore_plan plan{std::move(sources)};
+  if (const auto lost = plan.lost_shards();
+      !lost.empty() && !request.gives_up_shards)
+    stop_with("no copy contains these shards: " + lost
+              + (request.survivors.empty()
+                   ? ""
+                   : ". Add another --survivor, or a backup with --from. If "
+                     "there is none, --give-up-shards starts them empty"));
+  return plan;
+}
+
+/// Each rotation makes the file longer. Empty: no survivor has one.
+std::string read_newest_token_key(const std::vector<fs::path>& survivors) {
+  std::string newest;
+  for (const auto& dir : survivors) {
+    if (!fs::exists(dir / "token.key"))
       continue;
-    // The cursor may be ahead of the other shards' copies, so replace it by a
-    // time. Go back a minute, because a shard stores an event a little after
-    // its timestamp.
-    constexpr unix_ms minute = 60'000;
-    progress.cursor
-      = "@" + std::to_string(std::max(progress.caught_up_ms, minute) - minute);
-    out.emplace_back(set_setting{name, to_bytes(progress)});
+    const auto secret = auth::load_secret(dir / "token.key");
+    stop_if(secret.error);
+    if (secret.bytes.size() > newest.size())
+      newest = secret.bytes;
   }
-  out.emplace_back(set_setting{std::string{setting_webhooks}, *kept});
-  return out;
+  return newest;
 }
 
-void inspect_copy(copy& one, const restore_progress& progress) {
-  const auto where = one.dir.string() + ": ";
-  const auto db = open_backup_copy(one.dir);
-  identity who;
-  stop_if(load_identity(db->node(), who), where);
-  if (!who.node)
-    stop_with(where + "it belongs to a node that never started");
-  one.node = *who.node;
-  one.cluster = who.cluster;
-  const auto horizon = load_horizon(db->node());
-  if (!horizon)
-    stop_with(where + "the sequencer's mark is damaged");
-  one.horizon_ms = *horizon;
-  for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
-    const shard_id shard{i};
-    shard_log log;
-    stop_if(db->log().load(shard, log).error, where + shard_label(i));
-    if (log.replica != replica_id{})
-      one.groups.push_back({shard, db->state().applied(shard)});
-  }
-  one.control = db->state().applied(control_shard);
-  one.control_commands = read_control_commands(db->state());
-  one.keys = db->state().cluster().keys;
-  one.settings = db->state().cluster().settings;
-  if (!one.settings.empty())
-    one.control_commands.emplace_back(
-      set_setting{std::string{setting_server}, one.settings});
-  one.file_stores = db->state().cluster().files;
-  progress(where + "node " + std::to_string(one.node.value()) + ", "
-           + std::to_string(one.groups.size()) + " shards");
-}
+/// Its constructor only reads.
+class folder_builder {
+public:
+  explicit folder_builder(const recovery& request) : request_(request) {}
 
-void choose_shards(std::vector<copy>& copies) {
-  std::vector<std::vector<cluster::raft_group_copy>> groups;
-  for (const auto& one : copies) {
-    const auto& first = copies.front();
-    if (one.cluster != first.cluster)
-      stop_with(one.dir.string() + " and " + first.dir.string()
-                + " belong to different clusters");
-    groups.push_back(one.groups);
+  [[nodiscard]] std::string describe() const {
+    auto text = plan_.describe();
+    if (!control_.map.files.empty() && !has_file_store())
+      text += request_.backups.empty()
+                ? "Uploaded files: LOST, because there is no copy\n"
+                : "Uploaded files: from the backup; later ones are missing\n";
+    if (token_key_.empty())
+      text += "No survivor has token.key: everybody must log in again\n";
+    return text;
   }
-  std::string missing;
-  std::uint16_t shard = 0;
-  for (const auto& best : cluster::best_copies(groups)) {
-    if (best.from)
-      copies[*best.from].chosen.push_back(shard_id{shard});
-    else
-      missing += (missing.empty() ? "" : ", ") + std::to_string(shard);
-    ++shard;
+
+  /// Fills the empty folder `dir`, and syncs it.
+  void write(const fs::path& dir) {
+    if (plan_.source_of(control_shard) == nullptr)
+      request_.progress("no copy contains the webhooks");
+    write_files(dir);
+    if (!token_key_.empty())
+      stop_if(auth::store_secret(dir / "token.key", token_key_));
+    const auto db = open(dir);
+    storage::offline_store store{*db};
+    copy_shards(store);
+    storage::reconcile_shards(store, now_ms());
+    const auto horizon_ms = repeat_removals(store);
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
+      const auto replica = make_replica_id(self_, random_number());
+      store.start_group(shard_id{i}, replica,
+                        replication::encode_configuration({{replica, true}}));
+    }
+    stop_if(begin_raft_groups(db->log(), self_)); // the control group
+    write_control(control_, *db);
+    stop_if(db->log().sync().error);
+    write_facts(db->node(), horizon_ms);
   }
-  if (!missing.empty())
-    stop_with("no copy contains these shards: " + missing);
-}
 
-/// Appends the commands for settings, keys and webhooks to the new control
-/// group's log. The node applies them when it starts.
-void write_control_commands(const std::vector<copy>& copies,
-                            storage::log_store& log,
-                            const restore_progress& progress) {
-  const auto newest = std::ranges::max_element(copies, {}, &copy::control);
-  if (newest->control == log_index{})
-    progress("no copy contains the settings, service keys and webhooks");
-  log_write job{.shard = control_shard};
-  for (const auto& command : newest->control_commands) {
-    const std::vector bytes{encode_command(command)};
-    job.entries.push_back(
-      {log_index{job.entries.size() + 2}, log_term{1}, entry_kind::command,
-       std::make_shared<const std::string>(encode_batch(bytes))});
+private:
+  /// Whether the newest files are still where the old cluster had them.
+  [[nodiscard]] bool has_file_store() const {
+    const auto& last = control_.map.files.back();
+    return !request_.has_lost_file_store
+           && std::ranges::any_of(plan_.sources(), [&](const auto& source) {
+                return source.is_survivor
+                       && (!last.is_local() || source.owner.node == last.node);
+              });
   }
-  stop_if(log.write({&job, 1}).error);
-}
 
-/// Copies the files, and adds the command that says where they are.
-void write_files(std::vector<copy>& copies, const fs::path& to,
-                 const restore_progress& progress) {
-  auto& newest = *std::ranges::max_element(copies, {}, &copy::control);
-  auto layout = newest.file_stores;
-  if (layout.empty())
-    return;
-  std::vector<std::string> folders;
-  for (const auto& one : copies)
-    folders.push_back(one.dir.string());
-  stop_if(
-    files::restore_files(folders, to.string(), copies.front().node, layout)
-      .problem);
-  if (layout.empty())
-    return progress("no copy contains the uploaded files");
-  if (const auto& url = layout.back().access.url; !url.empty())
-    progress("the new cluster only reads the files in " + url
-             + ", until you run `caucus admin files move --take-over`");
-  newest.control_commands.emplace_back(
-    set_setting{std::string{setting_files}, encode_layout(layout)});
-}
+  void write_files(const fs::path& dir) {
+    auto& layout = control_.map.files;
+    if (layout.empty())
+      return;
+    // A backup would bring back deleted files, which no purge finds.
+    const bool keeps_store = has_file_store();
+    std::vector<std::string> folders;
+    for (const auto& source : plan_.sources())
+      if (source.is_survivor || !keeps_store)
+        folders.push_back(source.dir.string());
+    const auto before = layout;
+    stop_if(files::restore_files(folders, dir.string(), self_, layout).problem);
+    if (keeps_store) { // also a shared folder that files were leaving
+      const auto is_shared = std::not_fn(&store_row::is_local);
+      std::erase_if(layout, is_shared);
+      std::ranges::copy_if(before, std::back_inserter(layout), is_shared);
+    }
+    if (layout.empty())
+      request_.progress("no copy contains the uploaded files");
+    else if (const auto& url = layout.back().access.url; !url.empty())
+      request_.progress(
+        "the new cluster only reads the files in " + url
+        + ", until you run `caucus admin files move --take-over`");
+  }
 
-/// Writes the chosen shards into the existing folder `to`.
-void write_store(const std::vector<copy>& copies, const fs::path& to,
-                 const restore_progress& progress) {
-  const auto fresh = open(to);
-  const auto self = copies.front().node;
-  // Take the latest horizon, or new ids could repeat old ones.
-  unix_ms horizon_ms = 0;
-  std::size_t done = 0;
-  for (const auto& one : copies) {
-    horizon_ms = std::max(horizon_ms, one.horizon_ms);
-    const auto old = one.chosen.empty() ? nullptr : open_backup_copy(one.dir);
-    for (const auto shard : one.chosen) {
-      stop_if(copy_shard(*old, *fresh, self, shard),
-              one.dir.string() + ": " + shard_label(shard.value()));
-      progress(std::to_string(++done) + " of "
-               + std::to_string(limits::shard_count) + " shards");
+  void copy_shards(storage::offline_store& store) const {
+    std::size_t done = 0;
+    for (const auto& source : plan_.sources()) {
+      std::unique_ptr<storage::database> old;
+      for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
+        if (plan_.source_of(shard_id{i}) != &source)
+          continue;
+        if (!old)
+          old = open_backup_copy(source.dir);
+        try {
+          store.copy_shard(*old, shard_id{i});
+        } catch (const std::runtime_error& why) {
+          stop_with(source.dir.string() + ": " + shard_label(i) + why.what());
+        }
+        request_.progress(std::to_string(++done) + " of "
+                          + std::to_string(limits::shard_count) + " shards");
+      }
     }
   }
-  // The control group starts anew with this node only. The identity is written
-  // last: without it the folder does not belong to a node yet.
-  stop_if(begin_raft_groups(fresh->log(), self));
-  write_control_commands(copies, fresh->log(), progress);
-  stop_if(fresh->log().sync().error);
-  if (horizon_ms != 0)
-    stop_if(fresh->node()
-              .put(fact_sequencer_horizon, std::to_string(horizon_ms))
-              .error);
-  // Settings and keys must hold before the node has applied that log.
-  const auto newest = std::ranges::max_element(copies, {}, &copy::control);
-  stop_if(save_map(fresh->node(),
-                   {.keys = newest->keys, .settings = newest->settings}));
-  stop_if(
-    save_identity(fresh->node(), {self, cluster_id{random_number()}, {}}));
-}
 
-void write_erasures(const fs::path& dir, node_id self,
-                    const std::vector<remove_user>& erasures,
-                    const restore_progress& progress) {
-  progress("repeating the erasures, which reads all messages");
-  const auto db = open(dir);
-  const auto horizon_ms
-    = replay_erasures(*db, self, load_horizon(db->node()).value(), erasures);
-  stop_if(db->log().sync().error);
-  stop_if(
-    db->node().put(fact_sequencer_horizon, std::to_string(horizon_ms)).error);
-}
-
-/// Works in a folder with another name, and renames it when it is complete.
-void make_folder(std::vector<copy>& copies, const fs::path& given,
-                 const restore_progress& progress,
-                 const std::vector<remove_user>& erasures) {
-  const auto to = given.has_filename() ? given : given.parent_path();
-  const auto part = to.string() + ".part";
-  std::error_code error;
-  if (fs::exists(to, error))
-    stop_with(to.string() + ": this folder exists already");
-  if (!fs::create_directory(part, error))
-    stop_with(
-      part + ": "
-      + (error ? error.message()
-               : "this folder is left from an interrupted restore: remove it"));
-  // As a node does: messages and password hashes are for one user only.
-  fs::permissions(part, fs::perms::owner_all, error);
-  try {
-    write_files(copies, part, progress);
-    write_store(copies, part, progress);
-    if (!erasures.empty())
-      write_erasures(part, copies.front().node, erasures, progress);
-    fs::rename(part, to, error);
-    if (error)
-      stop_with(to.string() + ": " + error.message());
-  } catch (const std::exception&) {
-    fs::remove_all(part, error);
-    throw;
+  /// Returns the new sequencer's horizon, which is beyond all sources' ids.
+  unix_ms repeat_removals(storage::offline_store& store) const {
+    const auto horizon_ms
+      = std::ranges::max_element(plan_.sources(), {}, &source_store::horizon_ms)
+          ->horizon_ms;
+    // A survivor may know of removals that are newer than any list.
+    auto removals = request_.survivors.empty()
+                      ? std::vector<remove_user>{}
+                      : storage::find_removals(store, now_ms());
+    std::ranges::copy(request_.erasures, std::back_inserter(removals));
+    if (removals.empty())
+      return horizon_ms;
+    request_.progress("repeating the erasures, which reads all messages");
+    return replay_erasures(store, self_, horizon_ms, removals);
   }
+
+  /// The identity comes last: without it the folder belongs to no node.
+  void write_facts(storage::node_store& facts, unix_ms horizon_ms) const {
+    if (horizon_ms != 0)
+      stop_if(
+        facts.put(fact_sequencer_horizon, std::to_string(horizon_ms)).error);
+    const auto old_id = plan_.sources().front().owner.cluster.value();
+    if (!request_.survivors.empty())
+      stop_if(facts.put(fact_recovered_from, std::to_string(old_id)).error);
+    stop_if(save_identity(facts, {self_, cluster_id{random_number()}, {}}));
+  }
+
+  const recovery& request_;
+  const restore_plan plan_ = plan_restore(request_);
+  const node_id self_ = *plan_.sources().front().owner.node;
+  const std::string token_key_ = read_newest_token_key(request_.survivors);
+  restored_control control_ = read_control(plan_);
+};
+
+void sync_directory(const fs::path& dir) {
+  const fd folder{::open(dir.c_str(), O_RDONLY | O_CLOEXEC)};
+  checked(::fsync(folder.raw()), "fsync");
 }
 
 } // namespace
@@ -364,18 +281,49 @@ std::unique_ptr<storage::database> open_backup_copy(const fs::path& dir) {
   return open(dir, true);
 }
 
+cluster_id cluster_of_survivor(const fs::path& dir) {
+  check_survivor(dir);
+  identity owner;
+  stop_if(load_identity(open_backup_copy(dir)->node(), owner),
+          dir.string() + ": ");
+  return owner.cluster;
+}
+
+void recover(const recovery& request) {
+  folder_builder builder{request};
+  const auto& given = request.to;
+  const auto to = given.has_filename() ? given : given.parent_path();
+  const auto part = to.string() + ".part";
+  std::error_code error;
+  if (fs::exists(to, error))
+    stop_with(to.string() + ": this folder exists already");
+  if (request.confirm)
+    request.confirm(builder.describe());
+  if (!fs::create_directory(part, error))
+    stop_with(
+      part + ": "
+      + (error ? error.message()
+               : "this folder is left from an interrupted restore: remove it"));
+  // As a node does: messages and password hashes are for one user only.
+  fs::permissions(part, fs::perms::owner_all, error);
+  try {
+    builder.write(part);
+    sync_directory(part);
+    fs::rename(part, to);
+    sync_directory(to / "..");
+  } catch (const std::exception&) {
+    fs::remove_all(part, error);
+    throw;
+  }
+}
+
 std::string restore(const std::vector<std::filesystem::path>& from,
                     const std::filesystem::path& to,
                     const restore_progress& progress,
                     const std::vector<remove_user>& erasures) {
   try {
-    std::vector<copy> copies;
-    for (auto& dir : find_backup_copies(from, progress))
-      copies.push_back({std::move(dir)});
-    for (auto& one : copies)
-      inspect_copy(one, progress);
-    choose_shards(copies);
-    make_folder(copies, to, progress, erasures);
+    recover(
+      {.backups = from, .erasures = erasures, .to = to, .progress = progress});
     return {};
   } catch (const std::exception& why) {
     return why.what();

@@ -1,6 +1,7 @@
-// Creates a data folder from a backup.
+// Creates a new cluster's data folder from survivors and backups.
 #pragma once
 
+#include "model/ids.hpp"
 #include "model/log/removal_commands.hpp"
 
 #include <filesystem>
@@ -18,23 +19,36 @@ namespace caucus::node {
 /// Called with one line of text for each step.
 using restore_progress = std::function<void(const std::string&)>;
 
-/// Creates the folder `to`, which must not exist, from copies of one or more
-/// nodes' stores. The result is a new cluster of one node, which is the only
-/// voter of all groups and has the number of the first copy's node. Each shard
-/// comes from the copy that had applied most of it, and so do the service keys
-/// and webhooks. The placement, other nodes and the old cluster's id are not
-/// restored. Webhooks get some events again. For files, see
-/// storage/files/backup.hpp.
+struct recovery {
+  /// Data folders of stopped nodes.
+  std::vector<std::filesystem::path> survivors{};
+  /// Copies, or folders with copies in folders node-N.
+  std::vector<std::filesystem::path> backups{};
+  std::vector<remove_user> erasures{}; // people to remove from the new folder
+  std::filesystem::path to{};
+  bool gives_up_shards = false;     // those without a copy begin empty
+  bool has_lost_file_store = false; // so the files come from the backup
+  restore_progress progress{};
+  /// Gets a text that says what may be missing, before anything is written.
+  /// Throws to stop. May be null.
+  std::function<void(const std::string&)> confirm{};
+};
+
+/// Creates the folder `to`: a cluster with a new id and one node, which has the
+/// number of the first copy's node. Each Raft group comes from the copy with
+/// the newest log, of which all entries count (decision 0108). Webhooks get
+/// some events again. Changes no copy. Blocks.
 ///
-/// `from`: copies, or folders with copies in folders node-N, of which
-/// incomplete ones are skipped. Reads one copy after the other, and each row
-/// that it needs once. Changes no copy. Blocks.
-///
-/// `erasures`: people to remove from the new folder.
-///
-/// Returns a one-line message if it fails: no copy has a shard, the copies are
-/// of different clusters, `to` exists, or a file is damaged. It then deletes
-/// what it has written. Until all is done, the folder is called `to`.part.
+/// Throws std::runtime_error if no copy has a shard, the copies are of
+/// different clusters, a survivor runs, `to` exists, or a file is damaged. It
+/// then deletes what it has written. Until all is done, the folder is called
+/// `to`.part.
+void recover(const recovery& request);
+
+/// Throws as `recover` does.
+[[nodiscard]] cluster_id cluster_of_survivor(const std::filesystem::path& dir);
+
+/// A recovery without survivors. Returns a one-line message if it fails.
 [[nodiscard]] std::string
 restore(const std::vector<std::filesystem::path>& from,
         const std::filesystem::path& to, const restore_progress& progress,

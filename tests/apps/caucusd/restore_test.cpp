@@ -49,9 +49,9 @@ struct backups {
                              std::uint64_t cluster = 77) {
     const auto name = "node-" + std::to_string(number);
     const auto copy = root.path() / "backup" / name;
-    const auto db = open(root.path() / name);
+    const auto db = open(copy);
     identity self{node_id{number}, cluster_id{cluster}, {}};
-    self.map.version = 9;
+    self.map.version = 1;
     self.map.nodes = {{node_id{1}}, {node_id{2}}, {node_id{3}}};
     REQUIRE(save_identity(db->node(), self).empty());
     REQUIRE(db->node().put(fact_sequencer_horizon, horizon).ok());
@@ -59,18 +59,20 @@ struct backups {
       begin(*db, number, shard_id{i});
     if (std::count(groups.begin(), groups.end(), home_shard.value()) > 0)
       talk(*db, said);
-    REQUIRE(db->checkpoint(copy).ok());
     return copy;
   }
 
-  /// Creates a replica that votes together with two others.
+  /// Creates a replica of a group in which nodes 1, 2 and 3 vote.
   static void begin(storage::database& db, std::uint16_t number,
                     shard_id shard) {
-    const auto self = make_replica_id(node_id{number}, 1000 + shard.value());
+    const auto replica_on = [shard](std::uint16_t node) {
+      return make_replica_id(node_id{node}, 1000U + shard.value());
+    };
+    const auto self = replica_on(number);
     const auto first = test::entry_with(
       1, 1, entry_kind::change,
       replication::encode_configuration(
-        {{replica_id{1}, true}, {replica_id{2}, true}, {self, true}}));
+        {{replica_on(1)}, {replica_on(2)}, {replica_on(3)}}));
     REQUIRE(db.log().create(shard, self, &first).ok());
     std::vector<storage::apply_request> requests{{shard, {first}}};
     std::vector<std::vector<storage::applied_entry>> out;
@@ -96,6 +98,20 @@ struct backups {
                    [this](const std::string& line) { said.push_back(line); });
   }
 
+  void recover_with(recovery request) {
+    request.to = fresh;
+    request.progress = [](const std::string&) {};
+    request.confirm = [this](const std::string& text) {
+      check_nothing();
+      report = text;
+    };
+    recover(request);
+  }
+
+  [[nodiscard]] bool reports(const char* text) const {
+    return report.find(text) != std::string::npos;
+  }
+
   /// A failed restore must leave no files.
   void check_nothing() const {
     CHECK_FALSE(std::filesystem::exists(fresh));
@@ -112,6 +128,7 @@ struct backups {
   test::temp_dir root;
   std::filesystem::path fresh = root.path() / "new";
   std::vector<std::string> said;
+  std::string report;
 };
 
 /// A backup of node 3 that has all groups.
@@ -145,9 +162,9 @@ TEST_CASE_FIXTURE(old_node, "service keys and webhooks are restored") {
   const service_key key{"billing", user_role::admin, "hash", 1, 2, 3};
   const std::vector webhooks{webhook{"crm", "https://a.b", {}, {}, "whsec_x"},
                              webhook{"new", "https://c.d", {}, {}, "whsec_y"}};
-  const auto newest = root.path() / "newest";
+  const auto newest = make(4, {control_shard.value()}, 0, "1");
   {
-    const auto db = open(root.path() / "node-3");
+    const auto db = open(newest);
     test::applier apply{*db};
     apply(control_shard,
           {set_setting{"cluster_id", "77"}, set_setting{"key/old", "\xff"},
@@ -155,7 +172,6 @@ TEST_CASE_FIXTURE(old_node, "service keys and webhooks are restored") {
            set_setting{"webhooks", to_bytes(webhooks)},
            set_setting{"webhook/crm",
                        to_bytes(webhook_progress{"c7", 1'800'000'000'000})}});
-    REQUIRE(db->checkpoint(newest).ok());
   }
   REQUIRE(run({backup, newest}) == "");
   const auto db = open(fresh);
@@ -212,9 +228,6 @@ TEST_CASE_FIXTURE(backups,
           == (one.parent_path() / "node-9").string()
                + " is incomplete and cannot be used");
   }
-  CHECK(std::count(said.begin(), said.end(),
-                   "no copy contains the service keys and webhooks")
-        == 0);
   CHECK(messages_in_fresh() == 2); // from the copy that has applied most
   const auto db = open(fresh);
   identity self;
@@ -237,15 +250,18 @@ TEST_CASE_FIXTURE(
   CHECK(run({one}) == "no copy contains these shards: 7");
   check_nothing();
   { // a replica without its tables does not count
-    const auto db = open(root.path() / "node-1");
+    const auto db = open(one);
     REQUIRE(db->log()
               .create(shard_id{7}, make_replica_id(node_id{1}, 5), nullptr)
               .ok());
-    REQUIRE(db->checkpoint(root.path() / "later").ok());
+    db->snapshots().begin(shard_id{7}, {log_index{9}, log_term{1}});
   }
-  CHECK(run({one, root.path() / "later"})
-        == "no copy contains these shards: 7");
+  CHECK(run({one}) == "no copy contains these shards: 7");
   check_nothing();
+  recover_with({.survivors = {one}, .gives_up_shards = true});
+  CHECK(reports("1 of 64 shards: LOST"));
+  CHECK(reports("Webhooks: LOST"));
+  CHECK(open(fresh)->state().applied(shard_id{7}) == log_index{2});
 }
 
 TEST_CASE_FIXTURE(backups, "copies of different clusters cannot be combined") {
@@ -258,6 +274,7 @@ TEST_CASE_FIXTURE(backups, "copies of different clusters cannot be combined") {
 }
 
 TEST_CASE_FIXTURE(old_node, "a failed restore leaves nothing behind") {
+  (void)open(backup); // writes the tables
   // Damage the newest table, which contains the rows.
   std::filesystem::path table;
   for (const auto& one :
@@ -266,7 +283,6 @@ TEST_CASE_FIXTURE(old_node, "a failed restore leaves nothing behind") {
       table = one.path();
   REQUIRE_FALSE(table.empty());
   const auto size = std::filesystem::file_size(table);
-  std::filesystem::remove(table); // a hard link to the node's own file
   std::ofstream{table, std::ios::binary} << std::string(size, 'x');
   CHECK(run({backup}) != "");
   check_nothing();
@@ -287,6 +303,59 @@ TEST_CASE_FIXTURE(
   const auto empty = root.path() / "empty";
   std::filesystem::create_directory(empty);
   CHECK(run({empty}) == empty.string() + " is no backup");
+}
+
+TEST_CASE_FIXTURE(old_node, "entries that a survivor has not applied count") {
+  const auto survivor = make(1, all_groups(), 0, "1");
+  {
+    const auto db = open(survivor);
+    log_write messages{.shard = home_shard, .compact_to = log_index{2}};
+    for (const unsigned i : {3U, 4U})
+      messages.entries.push_back(test::entry_of(
+        i, 1,
+        {append_message{
+          group, ann, "c" + std::to_string(i), "{}", {}, message_id{i}}}));
+    const log_write settings{
+      .shard = control_shard,
+      .entries = {test::entry_of(2, 1, {set_setting{"server", "new"}})}};
+    REQUIRE(db->log().write(std::vector{messages, settings}).ok());
+  }
+  recover_with({.survivors = {survivor}, .backups = {backup}});
+  CHECK(reports("64 of 64 shards: from a survivor"));
+  CHECK(messages_in_fresh() == 2);
+  identity self;
+  REQUIRE(load_identity(open(fresh)->node(), self).empty());
+  CHECK(self.map.settings == "new");
+}
+
+TEST_CASE_FIXTURE(old_node, "a recovery says where each shard comes from") {
+  const auto one = make(1, {0, 1, 2}, 1, "1");
+  const auto two = make(2, {0, 1}, 1, "1");
+  const auto learner = make(4, {3}, 1, "1");
+  REQUIRE(save_map(open(two)->node(), {.version = 9, .settings = "new"}) == "");
+  recover_with({.survivors = {one, one, two, learner}, .backups = {backup}});
+  CAPTURE(report);
+  CHECK(reports("\n2 of 64 shards: complete"));
+  CHECK(reports("\n1 of 64 shards: from a survivor"));
+  CHECK(reports("\n1 of 64 shards: from a copy that was being made"));
+  CHECK(reports("\n60 of 64 shards: from the backup"));
+  identity self; // a survivor's map beats the backup's control group
+  REQUIRE(load_identity(open(fresh)->node(), self).empty());
+  CHECK(self.map.settings == "new");
+}
+
+TEST_CASE_FIXTURE(old_node, "a survivor's erasures reach the backup's shards") {
+  REQUIRE(shard_of(ann) != home_shard);
+  const auto survivor = make(1, {shard_of(ann).value()}, 0, "1");
+  test::applier{*open(survivor)}(
+    shard_of(ann), {create_user{ann}, remove_user{ann, removal_mode::erase, 5},
+                    finish_sweep{ann, removal_mode::erase}});
+  recover_with({.survivors = {survivor}, .backups = {backup}});
+  const auto db = open(fresh);
+  CHECK_FALSE(db->state().member(group, ann));
+  for (const auto& entry :
+       db->state().messages(group, {}, message_seq{9}, 9, false))
+    CHECK(entry.as<message_entry>() == nullptr);
 }
 
 } // namespace restore_test

@@ -1,0 +1,22 @@
+// Asks the operator before a step that can lose data.
+#pragma once
+
+#include <iostream>
+#include <stdexcept>
+#include <string>
+#include <unistd.h>
+
+namespace caucus::cli {
+
+/// Throws std::runtime_error unless the operator agrees on a terminal.
+inline void confirm_on_terminal() {
+  if (::isatty(STDIN_FILENO) == 0)
+    throw std::runtime_error{"nothing is changed; to go on, add --yes"};
+  std::cerr << "Go on? [y/N] " << std::flush;
+  std::string answer;
+  std::getline(std::cin, answer);
+  if (answer != "y" && answer != "yes")
+    throw std::runtime_error{"nothing is changed"};
+}
+
+} // namespace caucus::cli

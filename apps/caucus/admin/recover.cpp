@@ -1,0 +1,76 @@
+// `caucus admin recover`: makes a cluster from the survivors of a lost
+// majority.
+#include "apps/caucus/admin/recover.hpp"
+
+#include "apps/caucus/admin/backups.hpp"
+#include "apps/caucus/admin/confirm.hpp"
+#include "apps/caucusd/data_folder/restore.hpp"
+
+#include <filesystem>
+#include <iostream>
+#include <string>
+
+namespace caucus::cli {
+
+namespace {
+
+int recover_cluster(const admin_options& options) {
+  const auto folder
+    = (std::filesystem::absolute(options.data) / "").parent_path();
+  if (std::filesystem::exists(folder)) // before a long download
+    throw wrong_options{options.data
+                        + " exists already: stop its node, move the folder "
+                          "aside, and name it with --survivor"};
+  const fetched_backup backup{
+    options, folder.parent_path(),
+    node::cluster_of_survivor(options.survivors.front())};
+  const auto say
+    = [](const std::string& line) { std::cerr << "  " << line << std::endl; };
+  const auto confirm = [&options](const std::string& report) {
+    std::cout << report
+              << "The result is a new cluster. The old nodes can never join it "
+                 "with their data."
+              << std::endl;
+    if (!options.is_confirmed)
+      confirm_on_terminal();
+  };
+  node::recover(
+    {.survivors = {options.survivors.begin(), options.survivors.end()},
+     .backups = backup.folders,
+     .erasures = backup.erasures,
+     .to = folder,
+     .gives_up_shards = options.gives_up_shards,
+     .has_lost_file_store = options.has_lost_file_store,
+     .progress = say,
+     .confirm = confirm});
+  std::cout << options.data
+            << " is ready. Start this node first, and then the others with "
+               "empty data folders\n";
+  return 0;
+}
+
+} // namespace
+
+void add_recover(CLI::App& admin, admin_options& into) {
+  auto& command = *admin.add_subcommand(
+    "recover", "Makes a new cluster's data folder from the survivors of a lost "
+               "majority. Says what may be missing, and asks first");
+  command.callback([&into] { into.command = recover_cluster; });
+  command
+    .add_option(
+      "--survivor", into.survivors,
+      "Data folder of a stopped node, or a copy of it; can be repeated")
+    ->required();
+  command.add_option("--data", into.data, "The new data folder")->required();
+  auto* from = add_backup_options(command, into);
+  command
+    .add_flag("--files-from-backup", into.has_lost_file_store,
+              "The bucket or shared folder with the uploads is lost too")
+    ->needs(from);
+  command.add_flag("--give-up-shards", into.gives_up_shards,
+                   "Go on without the accounts and conversations of shards "
+                   "that have no copy");
+  command.add_flag("-y,--yes", into.is_confirmed, "Do not ask");
+}
+
+} // namespace caucus::cli

@@ -1,0 +1,154 @@
+// Reads copies of nodes' stores, and chooses one for each Raft group.
+#include "apps/caucusd/data_folder/restore_plan.hpp"
+
+#include "actors/sequencer/sequencer.hpp"
+#include "apps/caucusd/data_folder/restore.hpp"
+#include "cluster/raft/configuration.hpp"
+#include "model/limits.hpp"
+#include "storage/restore/offline_store.hpp"
+
+#include <fmt/chrono.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ctime>
+#include <utility>
+
+namespace caucus::node {
+
+namespace {
+
+/// A snapshot that was not installed is in neither argument.
+source_store::replica summarize_replica(const shard_log& log,
+                                        const storage::shard_state& tables) {
+  source_store::replica replica{log.replica, {tables.applied, tables.term}};
+  auto configuration = tables.configuration;
+  for (const auto& entry : log.entries) {
+    if (entry.index.value() != replica.log.last_index().value() + 1)
+      continue;
+    replica.log.unapplied.push_back(entry.term);
+    if (entry.kind == entry_kind::change)
+      configuration = *entry.payload;
+  }
+  if (const auto members = replication::decode_configuration(configuration))
+    for (const auto& member : *members)
+      if (member.voter)
+        replica.voters.insert(member.id);
+  return replica;
+}
+
+std::string describe_source(const source_store& source) {
+  const std::time_t newest = source.newest_message_ms / 1000;
+  return fmt::format(
+    "{} {}: {}\n", source.is_survivor ? "Survivor, node" : "Backup of node",
+    source.owner.node->value(),
+    newest == 0 ? "no messages"
+                : fmt::format("messages up to {:%Y-%m-%d %H:%M:%S} UTC",
+                              fmt::gmtime(newest)));
+}
+
+} // namespace
+
+source_store read_source(const std::filesystem::path& dir, bool is_survivor) {
+  const auto where = dir.string() + ": ";
+  const auto db = open_backup_copy(dir);
+  source_store source{dir, is_survivor};
+  stop_if(load_identity(db->node(), source.owner), where);
+  if (!source.owner.node)
+    stop_with(where + "it belongs to a node that never started");
+  const auto horizon = load_horizon(db->node());
+  if (!horizon)
+    stop_with(where + "the sequencer's mark is damaged");
+  source.horizon_ms = *horizon;
+  const storage::offline_store store{*db};
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
+    const shard_id shard{i};
+    shard_log log;
+    stop_if(db->log().load(shard, log).error, where + shard_label(i));
+    source.replicas.push_back(summarize_replica(log, store.state_of(shard)));
+    if (const auto clock = store.find(store.keys(shard).log_clock()))
+      source.newest_message_ms
+        = std::max(source.newest_message_ms, clock->wall_ms);
+  }
+  return source;
+}
+
+restore_plan::restore_plan(std::vector<source_store> sources)
+  : sources_(std::move(sources)) {
+  if (sources_.empty())
+    stop_with("there is no copy");
+  for (const auto& source : sources_)
+    if (source.owner.cluster != sources_.front().owner.cluster)
+      stop_with(source.dir.string() + " and " + sources_.front().dir.string()
+                + " belong to different clusters");
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
+    std::vector<cluster::log_tail> logs;
+    for (const auto& source : sources_)
+      logs.push_back(source.replicas.at(i).log);
+    chosen_.push_back(cluster::find_newest_log(logs));
+  }
+}
+
+const source_store* restore_plan::source_of(shard_id shard) const {
+  const auto chosen = chosen_.at(shard.value());
+  return chosen ? &sources_[*chosen] : nullptr;
+}
+
+restore_plan::loss restore_plan::loss_of(shard_id shard) const {
+  const auto* chosen = source_of(shard);
+  if (chosen == nullptr)
+    return loss::all;
+  if (!chosen->is_survivor)
+    return loss::since_backup;
+  const auto& voters = chosen->replicas[shard.value()].voters;
+  auto missing = voters;
+  for (const auto& source : sources_)
+    if (source.is_survivor)
+      missing.erase(source.replicas[shard.value()].id);
+  if (missing == voters)
+    return loss::unfinished;
+  return 2 * missing.size() < voters.size() ? loss::none : loss::newest;
+}
+
+std::vector<std::uint16_t> restore_plan::shards_with(loss wanted) const {
+  std::vector<std::uint16_t> shards;
+  for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+    if (loss_of(shard_id{i}) == wanted)
+      shards.push_back(i);
+  return shards;
+}
+
+std::string restore_plan::lost_shards() const {
+  return fmt::format("{}", fmt::join(shards_with(loss::all), ", "));
+}
+
+std::string restore_plan::describe() const {
+  constexpr std::pair<loss, const char*> texts[]{
+    {loss::none, "complete, because a majority has survived"},
+    {loss::newest, "from a survivor; changes that had not reached it yet may "
+                   "be missing"},
+    {loss::unfinished, "from a copy that was being made or given up; much may "
+                       "be missing"},
+    {loss::since_backup, "from the backup; all later changes are missing"},
+    {loss::all, "LOST, because there is no copy"}};
+  std::string text;
+  for (const auto& source : sources_)
+    text += describe_source(source);
+  const auto control = loss_of(control_shard);
+  for (const auto& [kind, meaning] : texts) {
+    if (const auto count = shards_with(kind).size(); count > 0)
+      text += fmt::format("{} of {} shards: {}\n", count, limits::shard_count,
+                          meaning);
+    if (kind == control) // every node keeps the settings and keys in its map
+      text += fmt::format("{}: {}\n",
+                          kind <= loss::newest ? "Settings, keys and webhooks"
+                                               : "Webhooks",
+                          meaning);
+  }
+  if (control == loss::none
+      && shards_with(loss::none).size() == limits::shard_count)
+    text += "You need no recovery: start these nodes again.\n";
+  return text;
+}
+
+} // namespace caucus::node

@@ -1,0 +1,104 @@
+// What a new cluster takes over from the old one's control group.
+#include "apps/caucusd/data_folder/restored_control.hpp"
+
+#include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/data_folder/restore.hpp"
+#include "cluster/key_rules.hpp"
+#include "model/log/command.hpp"
+#include "storage/restore/offline_store.hpp"
+#include "support/codec.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+namespace caucus::node {
+
+namespace {
+
+restored_control read_control_tables(storage::state_store& tables) {
+  restored_control control{tables.cluster()};
+  if (!from_bytes(tables.setting(setting_webhooks).value_or(""),
+                  control.webhooks))
+    control.webhooks.clear();
+  for (const auto& definition : control.webhooks) {
+    const auto name = std::string{setting_webhook_prefix} + definition.name;
+    webhook_progress progress;
+    if (!from_bytes(tables.setting(name).value_or(""), progress))
+      continue;
+    // The cursor may be ahead of the other shards' copies, so replace it by a
+    // time. Go back a minute, because a shard stores an event a little after
+    // its timestamp.
+    constexpr unix_ms minute = 60'000;
+    progress.cursor
+      = "@" + std::to_string(std::max(progress.caught_up_ms, minute) - minute);
+    control.progress[definition.name] = progress;
+  }
+  return control;
+}
+
+std::vector<command> make_control_commands(const restored_control& control) {
+  std::vector<command> commands;
+  const auto set = [&commands](std::string_view name, std::string value) {
+    if (!value.empty())
+      commands.emplace_back(set_setting{std::string{name}, std::move(value)});
+  };
+  for (const auto& key : control.map.keys)
+    commands.emplace_back(cluster::store_key(key));
+  set(setting_setup, control.map.setup); // a used link stays used
+  for (const auto& definition : control.webhooks)
+    if (control.progress.contains(definition.name))
+      set(std::string{setting_webhook_prefix} + definition.name,
+          to_bytes(control.progress.at(definition.name)));
+  if (!control.webhooks.empty())
+    set(setting_webhooks, to_bytes(control.webhooks));
+  set(setting_server, control.map.settings);
+  set(setting_files, encode_layout(control.map.files));
+  return commands;
+}
+
+} // namespace
+
+restored_control read_control(const restore_plan& plan) {
+  restored_control control;
+  if (const auto* source = plan.source_of(control_shard)) {
+    const auto scratch
+      = storage::database::open({.dir = "/control", .in_memory = true});
+    stop_if(scratch.text);
+    storage::offline_store{*scratch.db}.copy_shard(
+      *open_backup_copy(source->dir), control_shard);
+    control = read_control_tables(scratch.db->state());
+  }
+  // A survivor wins a tie, because a backup lacks the key of the bucket.
+  for (const auto& source : plan.sources())
+    if (const auto& map = source.owner.map;
+        map.version > control.map.version
+        || (source.is_survivor && map.version == control.map.version
+            && map.version != 0))
+      control.map = map;
+  return control;
+}
+
+void write_control(restored_control control, storage::database& db) {
+  std::erase_if(control.map.keys, [&db](const service_key& key) {
+    return db.state().is_fenced(shard_id{},
+                                {key_ref{key.name, key.created_ms}});
+  });
+  std::erase_if(control.webhooks, [&db](const webhook& definition) {
+    return db.state().is_fenced(shard_id{}, definition.provenance);
+  });
+  log_write job{.shard = control_shard};
+  for (const auto& command : make_control_commands(control)) {
+    const std::vector bytes{encode_command(command)};
+    job.entries.push_back(
+      {log_index{job.entries.size() + 2}, log_term{1}, entry_kind::command,
+       std::make_shared<const std::string>(encode_batch(bytes))});
+  }
+  stop_if(db.log().write({&job, 1}).error);
+  // Settings and keys must hold before the node has applied that log.
+  stop_if(save_map(
+    db.node(), {.keys = control.map.keys, .settings = control.map.settings}));
+}
+
+} // namespace caucus::node

@@ -1,0 +1,27 @@
+// Chooses the replica from which a Raft group goes on without its majority.
+#include "cluster/newest_log.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace caucus::cluster {
+
+std::optional<std::size_t> find_newest_log(std::span<const log_tail> logs) {
+  const auto committed = std::ranges::max_element(logs, {}, &log_tail::applied);
+  std::optional<std::size_t> newest;
+  std::pair<log_term, log_index> newest_end;
+  for (std::size_t i = 0; i < logs.size(); ++i) {
+    const auto last = logs[i].last_index();
+    // Without a majority, a higher term alone proves nothing (Raft, figure 8).
+    if (last < committed->applied
+        || logs[i].term_at(committed->applied) != committed->applied_term)
+      continue;
+    if (const std::pair end{logs[i].term_at(last), last}; end > newest_end) {
+      newest = i;
+      newest_end = end;
+    }
+  }
+  return newest;
+}
+
+} // namespace caucus::cluster

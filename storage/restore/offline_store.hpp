@@ -1,0 +1,84 @@
+// Reads and changes the tables of a store that no node runs on.
+#pragma once
+
+#include "model/ids.hpp"
+#include "model/log/apply_result.hpp"
+#include "model/log/command.hpp"
+#include "storage/format/keys.hpp"
+#include "storage/rocks/database.hpp"
+#include "storage/rocks/rocks_handles.hpp"
+
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace caucus::storage {
+
+/// Changes pass no log, so a shard must end with `start_group`. Other replicas
+/// then get it as a snapshot. All functions block, and throw
+/// std::runtime_error if the disk fails.
+class offline_store {
+public:
+  /// Where a row is whose key has one or two names.
+  struct row_names {
+    shard_id shard;
+    std::string first;
+    std::string second;
+  };
+
+  /// `db` must outlive this object.
+  explicit offline_store(database& db);
+
+  [[nodiscard]] state_store& state() { return db_.state(); }
+  [[nodiscard]] shard_state state_of(shard_id shard) const;
+  [[nodiscard]] const data_keys& keys(shard_id shard) const {
+    return keys_.at(shard.value());
+  }
+  template <class Row>
+  [[nodiscard]] auto find(const row_key<Row>& key) const {
+    return find_row(db_.handles(), key);
+  }
+
+  /// Calls `visit(row_names, row)` for the table's rows in all shards. It may
+  /// change rows. A row lacks the fields that are in its key.
+  template <data_table Table>
+  void scan(auto visit) const {
+    scan_table(Table, [&](const row_names& names, std::string_view value) {
+      typename table_types<Table>::row row;
+      decode_or_end(value, row);
+      visit(names, row);
+    });
+  }
+
+  /// Copies a shard's tables, and applies the rest of its log to the copy.
+  void copy_shard(database& from, shard_id shard);
+
+  apply_result commit(shard_id shard, const command& change);
+
+  /// These two are not for rows that `apply_view` caches.
+  template <class Row>
+  void put(const row_key<Row>& key, const Row& row) {
+    put_bytes(key, encode(row));
+  }
+  void erase(const std::string& key);
+
+  /// Makes the shard's tables the snapshot of a new Raft group. Does not sync.
+  void start_group(shard_id shard, replica_id replica,
+                   const std::string& configuration);
+
+private:
+  using value_visitor = std::function<void(const row_names&, std::string_view)>;
+
+  void scan_table(data_table table, const value_visitor& visit) const;
+  void put_bytes(const std::string& key, const std::string& value);
+  void copy_tables(database& from, shard_id shard);
+  std::vector<applied_entry> apply(const apply_request& request);
+  applied_entry apply_next(shard_id shard, entry_kind kind,
+                           std::string payload);
+
+  database& db_;
+  std::vector<data_keys> keys_; // by shard
+};
+
+} // namespace caucus::storage

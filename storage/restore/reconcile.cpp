@@ -1,0 +1,220 @@
+// Makes shards of different ages agree.
+#include "storage/restore/reconcile.hpp"
+
+#include "model/conv_rules.hpp"
+#include "model/limits.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <string>
+
+namespace caucus::storage {
+
+namespace {
+
+class reconciler {
+public:
+  explicit reconciler(offline_store& store) : store_(store) {}
+
+  /// The numbers of outbox rows are the versions of watchers, blocks and reach.
+  void skip_lost_versions() {
+    constexpr auto lost_rows_max = std::uint64_t{1} << 40;
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
+      const auto key = store_.keys(shard_id{i}).counters();
+      version_ = std::max(
+        version_, store_.find(key).value_or(shard_counters{}).outbox_last);
+    }
+    version_ += lost_rows_max;
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+      store_.put(store_.keys(shard_id{i}).counters(), shard_counters{version_});
+  }
+
+  void mend_lists() {
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+      deliver_memberships(shard_id{i});
+    const auto check = [this](const names& key, membership_row row) {
+      row.conv = conv_id{key.second};
+      if (!is_true(user_id{key.first}, row))
+        forget_membership(user_id{key.first}, row);
+    };
+    store_.scan<data_table::user_conversation>(check);
+    store_.scan<data_table::left_conversation>(check);
+    store_.scan<data_table::member>([this](const names& key, const auto&) {
+      // The members of a deleted conversation go a little later.
+      if (const auto conv = state_.conversation(conv_id{key.first}))
+        mend_member(*conv, user_id{key.second});
+    });
+  }
+
+  void mend_watchers() {
+    store_.scan<data_table::contact>([this](const names& key, const auto&) {
+      mend_watcher(user_id{key.second}, user_id{key.first});
+    });
+    store_.scan<data_table::watcher>([this](const names& key, const auto&) {
+      mend_watcher(user_id{key.first}, user_id{key.second});
+    });
+  }
+
+  void mend_blocks() {
+    const auto mend = [this](const names& key, const auto&) {
+      const user_id user{key.first};
+      const user_id blocked{key.second};
+      const bool is_on = state_.blocks(user, blocked);
+      for (const auto shard :
+           {shard_of(blocked), shard_of(direct_conv_id(user, blocked))}) {
+        const auto copy
+          = store_.find(store_.keys(shard).block_copy(user, blocked));
+        if ((copy && copy->on) != is_on)
+          store_.commit(shard, note_block{user, blocked, is_on, version_});
+      }
+    };
+    store_.scan<data_table::block>(mend);
+    store_.scan<data_table::block_copy>(mend);
+  }
+
+  void mend_sign_on_links() {
+    store_.scan<data_table::credentials>(
+      [this](const names& key, const credentials_row& login) {
+        if (!login.identity.empty()) // an existing link stays
+          store_.commit(shard_of_identity(login.identity),
+                        bind_identity{.identity = login.identity,
+                                      .user = user_id{key.first}});
+      });
+  }
+
+  void revoke_fenced_keys(unix_ms now_ms) {
+    std::map<std::string, unix_ms> fences;
+    store_.scan<data_table::fence>([&](const names& key, const fence_row& row) {
+      fences[key.first] = std::max(fences[key.first], row.until_ms);
+    });
+    for (const auto& [name, until_ms] : fences)
+      for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+        store_.commit(shard_id{i}, fence_key{name, until_ms});
+    store_.scan<data_table::user>([&](const names& key, const user_row& row) {
+      for (const auto& grant : row.grants)
+        if (state_.is_fenced(key.shard, {grant.key}))
+          store_.commit(key.shard, revoke_grants{user_id{key.first},
+                                                 grant.key.name, now_ms});
+    });
+  }
+
+private:
+  using names = offline_store::row_names;
+
+  const data_keys& keys_of(const auto& owner) const {
+    return store_.keys(shard_of(owner));
+  }
+
+  /// Later, such a row could overwrite a list that was mended.
+  void deliver_memberships(shard_id shard) {
+    for (std::uint64_t after = 0;;) {
+      const auto rows
+        = state_.outbox(shard, after, limits::outbox_worker_window);
+      if (rows.empty())
+        return;
+      finish_outbox done;
+      for (const auto& row : rows)
+        if (const auto* membership = row.as<membership_row>()) {
+          store_.commit(shard_of(row.user),
+                        put_membership{row.user, *membership});
+          done.rows.push_back(row.row);
+        }
+      store_.commit(shard, done);
+      after = rows.back().row;
+    }
+  }
+
+  /// A row from the conversation's future is false too: it would beat the next
+  /// change.
+  bool is_true(const user_id& user, const membership_row& row) {
+    const auto conv = state_.conversation(row.conv);
+    if (!conv) {
+      const auto former = store_.find(keys_of(row.conv).former(row.conv));
+      return row.gone && former && row.version <= former->head;
+    }
+    if (row.version > conv->head
+        || row.gone == state_.member(row.conv, user).has_value())
+      return false;
+    const auto wanted = first_membership(*conv, user, 0, {});
+    return row.gone
+           || (row.has_channel == wanted.has_channel
+               && row.peer == wanted.peer);
+  }
+
+  void forget_membership(const user_id& user, const membership_row& row) {
+    // The command corrects the user's counts.
+    store_.commit(shard_of(user),
+                  put_membership{user,
+                                 {.conv = row.conv,
+                                  .kind = row.kind,
+                                  .version = next_seq(row.version),
+                                  .gone = true}});
+    store_.erase(keys_of(user).left_conversation(user, row.conv));
+  }
+
+  void mend_member(const conversation_row& conv, const user_id& user) {
+    if (!state_.user(user))
+      store_.commit(shard_of(user), reserve_names{{user}});
+    if (!state_.membership(user, conv.conv)) {
+      auto row = first_membership(conv, user, conv.created_ms, {});
+      row.version = conv.head;
+      store_.commit(shard_of(user), put_membership{user, row});
+    }
+    const bool has_device = !state_.devices_of(user).empty();
+    const auto reach = store_.find(keys_of(conv.conv).reach(conv.conv, user));
+    if ((reach && reach->on) != has_device)
+      store_.commit(shard_of(conv.conv),
+                    note_reach{conv.conv, user, version_, has_device});
+  }
+
+  void mend_watcher(const user_id& user, const user_id& watcher) {
+    const bool is_gone = !store_.find(keys_of(watcher).contact(watcher, user));
+    const auto copy = store_.find(keys_of(user).watcher(user, watcher));
+    if ((!copy || copy->gone) != is_gone)
+      store_.commit(shard_of(user),
+                    note_watcher{user, {watcher, version_, is_gone}});
+  }
+
+  offline_store& store_;
+  state_store& state_ = store_.state();
+  std::uint64_t version_ = 0; // above all old versions, and below all new ones
+};
+
+} // namespace
+
+void reconcile_shards(offline_store& store, unix_ms now_ms) {
+  reconciler work{store};
+  work.skip_lost_versions();
+  work.revoke_fenced_keys(now_ms);
+  work.mend_lists();
+  work.mend_watchers();
+  work.mend_blocks();
+  work.mend_sign_on_links();
+}
+
+std::vector<remove_user> find_removals(offline_store& store, unix_ms now_ms) {
+  std::map<std::string, removal_mode> modes;
+  const auto note = [&modes](const std::string& user, removal_mode mode) {
+    auto& known = modes.try_emplace(user, mode).first->second;
+    known = std::max(known, mode);
+  };
+  store.scan<data_table::user>([&](const auto& key, const user_row& row) {
+    if (row.removal)
+      note(key.first, row.removal->mode);
+  });
+  store.scan<data_table::sweep>(
+    [&](const auto& key, const sweep_row& row) { note(key.first, row.mode); });
+  std::vector<remove_user> removals;
+  // Who has asked is forgotten. `by_self` keeps the reports, which are
+  // evidence.
+  for (const auto& [user, mode] : modes)
+    removals.push_back({.user = user_id{user},
+                        .mode = mode,
+                        .now_ms = now_ms,
+                        .is_replay = true,
+                        .by_self = true});
+  return removals;
+}
+
+} // namespace caucus::storage

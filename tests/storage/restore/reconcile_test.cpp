@@ -1,0 +1,115 @@
+// Behaviour of storage/restore/reconcile.hpp.
+#include "storage/restore/reconcile.hpp"
+#include "tests/storage/store_fixture.hpp"
+
+#include <doctest/doctest.h>
+
+#include <memory>
+#include <vector>
+
+namespace reconcile_test {
+
+using namespace caucus;
+
+namespace {
+
+const user_id ann{"ann"};
+const user_id bob{"bob"};
+const conv_id group{"g:1"};
+
+/// Shards that hear nothing of each other, as if the receiver were older.
+struct uneven_shards {
+  uneven_shards() {
+    commit(ann, create_user{ann});
+    commit(bob, create_user{bob});
+  }
+
+  void commit(const auto& owner, const command& change) {
+    const auto shard = shard_of(owner);
+    REQUIRE(store.commit(shard, change).error == errc::none);
+    for (const auto& row : state.outbox(shard, 0, 100))
+      store.commit(shard, finish_outbox{{row.row}});
+  }
+
+  void create_group(const std::vector<user_id>& members) {
+    commit(group,
+           create_conversation{group, conv_kind::group, ann, "", members, 1});
+  }
+
+  void reconcile() { storage::reconcile_shards(store, 1000); }
+
+  std::unique_ptr<storage::database> db = test::open_in_memory();
+  storage::offline_store store{*db};
+  storage::state_store& state = db->state();
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(uneven_shards, "lists follow the members of a conversation") {
+  create_group({ann});
+  commit(bob, put_membership{bob, {.conv = group, .version = message_seq{8}}});
+  commit(bob, put_membership{bob, {.conv = conv_id{"g:lost"}}});
+  SUBCASE("the list lacks the group") {}
+  SUBCASE("the group has forgotten that she left") {
+    commit(ann,
+           put_membership{
+             ann, {.conv = group, .version = message_seq{9}, .gone = true}});
+  }
+  SUBCASE("the group has forgotten that she left and came back") {
+    commit(ann,
+           put_membership{ann, {.conv = group, .version = message_seq{9}}});
+  }
+  reconcile();
+  CHECK(state.membership(ann, group).value().version == message_seq{});
+  CHECK(state.user(ann)->conversations.all == 1);
+  CHECK(state.conversations_of(bob, {}, 9).empty());
+  CHECK(state.user(bob)->conversations.all == 0);
+  commit(bob, put_membership{bob, {.conv = group, .version = message_seq{1}}});
+  CHECK(state.membership(bob, group));
+}
+
+TEST_CASE_FIXTURE(uneven_shards,
+                  "a stranger cannot take a lost member's name") {
+  const user_id lost{"cleo"};
+  create_group({ann, lost});
+  reconcile();
+  CHECK(store.commit(shard_of(lost), create_user{lost}).error
+        == errc::user_exists);
+  commit(lost, create_user{.user = lost, .claims = true});
+  CHECK(state.membership(lost, group));
+}
+
+TEST_CASE_FIXTURE(uneven_shards,
+                  "blocks, watchers and reach follow their owner") {
+  create_group({ann, bob});
+  commit(ann, set_block{ann, bob, true});
+  commit(ann, add_contact{ann, bob});
+  commit(ann, register_device{ann, {"phone", push_kind::fcm, "token"}});
+  // Bob's shard has forgotten these.
+  commit(ann, note_block{bob, ann, true, 500});
+  commit(ann, note_watcher{ann, {bob, 501}});
+  commit(group, note_reach{group, bob, 502, true});
+  reconcile();
+  CHECK(state.is_blocked_by(bob, ann));
+  CHECK_FALSE(state.is_blocked_by(ann, bob));
+  CHECK(state.watchers_of(bob, 9) == std::vector{ann});
+  CHECK(state.watchers_of(ann, 9).empty());
+  CHECK(state.reachable(group, {}, 9) == std::vector{ann});
+
+  store.commit(shard_of(bob), set_block{bob, ann, true});
+  const auto version = state.outbox(shard_of(bob), 0, 9).back().row;
+  commit(ann, note_block{bob, ann, true, version});
+  CHECK(state.is_blocked_by(ann, bob));
+}
+
+TEST_CASE_FIXTURE(uneven_shards,
+                  "a key that one shard has revoked is revoked in all") {
+  const key_list stolen{key_ref{"crm", 5}};
+  commit(bob, register_device{bob, {"spy", push_kind::fcm, "token"}, stolen});
+  commit(ann, fence_key{"crm", 7});
+  reconcile();
+  CHECK(state.is_fenced(shard_of(group), stolen));
+  CHECK(state.devices_of(bob).empty());
+}
+
+} // namespace reconcile_test
