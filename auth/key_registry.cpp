@@ -41,14 +41,21 @@ token_facts facts_of(const service_key& key) noexcept {
   return {stable_hash(key.hash), 0, key.created_ms, key_issuer()};
 }
 
-token_rule rule_against(const service_key& key) {
+token_rule rule_against(const std::vector<service_key>& keys) {
   token_rule rule;
   rule.issuer = key_issuer();
-  rule.ended.push_back({facts_of(key).hash, key.expires_ms});
+  for (const auto& key : keys)
+    rule.ended.push_back({facts_of(key).hash, key.expires_ms});
   return rule;
 }
 
 std::vector<service_key> key_registry::take(std::vector<service_key> keys) {
+  for (std::size_t i = 0; i < keys.size(); ++i)
+    for (const auto& old : std::exchange(keys[i].old_secrets, {})) {
+      keys.push_back(keys[i]);
+      keys.back().hash = old.hash;
+      keys.back().expires_ms = old.expires_ms;
+    }
   std::lock_guard lock{mutex_};
   auto gone = std::exchange(keys_, std::move(keys));
   std::erase_if(gone, [this](const service_key& old) {

@@ -27,14 +27,15 @@ inline constexpr std::string_view key_prefix = "ck_";
 
 [[nodiscard]] token_facts facts_of(const service_key& key) noexcept;
 
-/// A rule that refuses this key, but no other key of the same name.
-[[nodiscard]] token_rule rule_against(const service_key& key);
+/// A rule that refuses these keys, but no others of the same name.
+[[nodiscard]] token_rule rule_against(const std::vector<service_key>& keys);
 
 /// Thread safe.
 class key_registry {
 public:
   /// Takes the keys of a newer cluster map. Returns the old keys that it
-  /// removes or changes: their sessions must end.
+  /// removes or changes: their sessions must end. Each old secret counts as a
+  /// key.
   [[nodiscard]] std::vector<service_key> take(std::vector<service_key> keys);
 
   /// Finds the key with this text, and notes that it is used today. Returns

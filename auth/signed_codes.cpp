@@ -26,7 +26,7 @@ errc verify_sealed(const token_authority& tokens, std::string_view purpose,
   // The code of a file is longer, because it has the name.
   if (purpose != file_purpose && code.size() > limits::access_code_bytes_max)
     return errc::bad_token;
-  const auto bytes = tokens.unseal(purpose, code);
+  const auto bytes = tokens.unseal(purpose, code, now);
   if (!bytes || !from_bytes(*bytes, out))
     return errc::bad_token;
   return out.expires_ms <= now ? errc::token_expired : errc::none;

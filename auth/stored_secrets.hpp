@@ -13,7 +13,7 @@ namespace caucus::auth {
 
 /// A code that nobody can guess, in the shard of the link's group or else of
 /// its creator. The same creator, group and `cid` give the same code, unless
-/// the `cid` is empty.
+/// the `cid` is empty or the key of tokens was rotated in between.
 [[nodiscard]] std::string make_invite_code(const token_authority& tokens,
                                            const invite_row& link,
                                            const std::string& cid);
@@ -22,7 +22,7 @@ namespace caucus::auth {
                                         std::string_view text);
 
 /// Puts the secret into `text`. Does nothing if there is none, or if the
-/// cluster's `token.key` has changed.
+/// cluster's `token.key` was lost.
 void reveal_secret(const token_authority& tokens,
                    const std::optional<stored_secret>& stored,
                    std::string& text);

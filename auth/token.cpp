@@ -31,7 +31,6 @@ namespace {
 constexpr const char* admin_role = "admin";
 constexpr const char* activation_role = "invitation"; // as rc.1 signed it
 
-constexpr std::size_t secret_bytes = 32;
 constexpr std::size_t seal_bytes = 16;
 
 std::string failure(const std::filesystem::path& file,
@@ -53,6 +52,25 @@ bool write_file(const std::filesystem::path& file, std::string_view bytes) {
   const fd folder{
     ::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   return folder.raw() >= 0 && ::fsync(folder.raw()) == 0;
+}
+
+std::string seal_with(std::string_view key, std::string_view purpose,
+                      std::string_view bytes) {
+  const auto text = std::string{purpose} + '\0' + std::string{bytes};
+  std::string mac(seal_bytes, '\0');
+  crypto_generichash(
+    reinterpret_cast<unsigned char*>(mac.data()), mac.size(),
+    reinterpret_cast<const unsigned char*>(text.data()), text.size(),
+    reinterpret_cast<const unsigned char*>(key.data()), key.size());
+  return to_base64url(mac.append(bytes));
+}
+
+/// The key that a token names, unverified. Not positive: none.
+unix_ms claimed_key_id(std::string_view token) {
+  const auto found = decode_jwt(token, {});
+  return found && text_in(found, "iss") == own_issuer
+           ? jwt_get_grant_int(found.get(), "key")
+           : 0;
 }
 
 } // namespace
@@ -91,14 +109,35 @@ struct token_authority::grants {
   std::uint64_t epoch = 0;
   unix_ms issued_ms = 0;
   unix_ms login_ms = 0;
+  unix_ms key_id = 0;
 };
 
 token_authority::token_authority(std::string secret_bytes,
                                  std::shared_ptr<const issuer_registry> others,
                                  std::shared_ptr<token_refusals> refusals,
                                  std::shared_ptr<key_registry> keys)
-  : secret_(std::move(secret_bytes)), others_(std::move(others)),
-    refusals_(std::move(refusals)), keys_(std::move(keys)) {}
+  : token_authority(
+    std::make_shared<key_ring>(secret_bytes), [] { return false; },
+    std::move(others), std::move(refusals), std::move(keys)) {}
+
+token_authority::token_authority(std::shared_ptr<const key_ring> ring,
+                                 std::function<bool()> is_cut_off,
+                                 std::shared_ptr<const issuer_registry> others,
+                                 std::shared_ptr<token_refusals> refusals,
+                                 std::shared_ptr<key_registry> keys)
+  : ring_(std::move(ring)), is_cut_off_(std::move(is_cut_off)),
+    others_(std::move(others)), refusals_(std::move(refusals)),
+    keys_(std::move(keys)) {}
+
+bool token_authority::has_key_ended(std::optional<unix_ms> key_id,
+                                    unix_ms now) const {
+  return key_id && *key_id < ring_->oldest_valid_id(now);
+}
+
+/// Not every newer key will come: a restore may have lost it.
+bool token_authority::may_await_key(unix_ms id, unix_ms now) const {
+  return id > now - in_ms(limits::token_key_spread_time) || is_cut_off_();
+}
 
 std::string token_authority::issue(const claims& who, unix_ms now) const {
   return sign({.user = who.user.value(),
@@ -126,6 +165,8 @@ errc token_authority::verify(std::string_view token, unix_ms now,
     return verify_key(token, now, out);
   grants found;
   const auto code = open(token, now, found);
+  if (code == errc::unavailable)
+    return code;
   if (code == errc::bad_token)
     return verify_other(token, now, out);
   if (code != errc::none)
@@ -138,6 +179,7 @@ errc token_authority::verify(std::string_view token, unix_ms now,
                found.expires_ms,
                {hash_of(token), found.epoch, found.issued_ms, 0}};
   out.login_ms = found.login_ms;
+  out.key_id = found.key_id;
   return errc::none;
 }
 
@@ -195,6 +237,8 @@ errc token_authority::verify_admin(std::string_view token, unix_ms now) const {
   }
   grants found;
   const auto code = open(token, now, found);
+  if (code == errc::unavailable)
+    return code;
   if (code == errc::token_expired)
     return note(code, token_fault::expired, "an operator's token has expired");
   if (code != errc::none)
@@ -214,26 +258,22 @@ bool token_authority::is_login(std::string_view token, unix_ms now) const {
 
 std::string token_authority::seal(std::string_view purpose,
                                   std::string_view bytes) const {
-  const auto text = std::string{purpose} + '\0' + std::string{bytes};
-  std::string mac(seal_bytes, '\0');
-  crypto_generichash(
-    reinterpret_cast<unsigned char*>(mac.data()), mac.size(),
-    reinterpret_cast<const unsigned char*>(text.data()), text.size(),
-    reinterpret_cast<const unsigned char*>(secret_.data()), secret_.size());
-  return to_base64url(mac.append(bytes));
+  return seal_with(ring_->newest().bytes, purpose, bytes);
 }
 
-std::optional<std::string>
-token_authority::unseal(std::string_view purpose, std::string_view code) const {
+std::optional<std::string> token_authority::unseal(std::string_view purpose,
+                                                   std::string_view code,
+                                                   unix_ms now) const {
   auto bytes = from_base64url(code);
   if (!bytes || bytes->size() < seal_bytes)
     return std::nullopt;
   bytes->erase(0, seal_bytes);
-  const auto expected = seal(purpose, *bytes);
-  if (expected.size() != code.size()
-      || sodium_memcmp(expected.data(), code.data(), code.size()) != 0)
-    return std::nullopt;
-  return bytes;
+  for (const auto& key : ring_->valid(now))
+    if (const auto expected = seal_with(key.bytes, purpose, *bytes);
+        expected.size() == code.size()
+        && sodium_memcmp(expected.data(), code.data(), code.size()) == 0)
+      return bytes;
+  return std::nullopt;
 }
 
 namespace {
@@ -258,14 +298,15 @@ auto derive_box_key(std::string_view secret_bytes) {
 std::string token_authority::encrypt(std::string_view bytes) const {
   std::string box(box_overhead + bytes.size(), '\0');
   auto* nonce = reinterpret_cast<unsigned char*>(box.data());
+  const auto key = ring_->newest().bytes;
   // A synthetic nonce, as in SIV (RFC 5297): only equal bytes share one.
-  const auto keyed = seal("nonce", bytes);
+  const auto keyed = seal_with(key, "nonce", bytes);
   crypto_generichash(nonce, box_nonce_bytes,
                      reinterpret_cast<const unsigned char*>(keyed.data()),
                      keyed.size(), nullptr, 0);
   crypto_secretbox_easy(nonce + box_nonce_bytes,
                         reinterpret_cast<const unsigned char*>(bytes.data()),
-                        bytes.size(), nonce, derive_box_key(secret_).data());
+                        bytes.size(), nonce, derive_box_key(key).data());
   return box;
 }
 
@@ -275,12 +316,14 @@ token_authority::decrypt(std::string_view box) const {
     return std::nullopt;
   std::string bytes(box.size() - box_overhead, '\0');
   const auto* nonce = reinterpret_cast<const unsigned char*>(box.data());
-  if (crypto_secretbox_open_easy(
-        reinterpret_cast<unsigned char*>(bytes.data()), nonce + box_nonce_bytes,
-        box.size() - box_nonce_bytes, nonce, derive_box_key(secret_).data())
-      != 0)
-    return std::nullopt;
-  return bytes;
+  for (const auto& key : ring_->all())
+    if (crypto_secretbox_open_easy(
+          reinterpret_cast<unsigned char*>(bytes.data()),
+          nonce + box_nonce_bytes, box.size() - box_nonce_bytes, nonce,
+          derive_box_key(key.bytes).data())
+        == 0)
+      return bytes;
+  return std::nullopt;
 }
 
 errc token_authority::refuse(errc verdict) const {
@@ -326,9 +369,12 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
     jwt_add_grant_int(raw, "iat_ms", static_cast<long>(now % 1000));
   jwt_add_grant_int(raw, "iat", static_cast<long>(now / 1000));
   jwt_add_grant_int(raw, "exp", static_cast<long>(grants.expires_ms / 1000));
+  const auto key = ring_->newest();
+  if (key.id != 0)
+    jwt_add_grant_int(raw, "key", static_cast<long>(key.id));
   if (jwt_set_alg(raw, JWT_ALG_HS256,
-                  reinterpret_cast<const unsigned char*>(secret_.data()),
-                  static_cast<int>(secret_.size()))
+                  reinterpret_cast<const unsigned char*>(key.bytes.data()),
+                  static_cast<int>(key.bytes.size()))
       != 0)
     return {};
   char* text = jwt_encode_str(raw);
@@ -341,9 +387,19 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
 
 errc token_authority::open(std::string_view token, unix_ms now,
                            grants& out) const {
-  const auto found = decode_jwt(token, secret_);
+  const auto keys = ring_->valid(now);
+  jwt_ptr found;
+  const auto signer = std::ranges::find_if(keys, [&](const token_key& key) {
+    found = decode_jwt(token, key.bytes);
+    return found != nullptr;
+  });
+  if (!found) {
+    const auto id = claimed_key_id(token);
+    return id > keys.at(0).id && may_await_key(id, now) ? errc::unavailable
+                                                        : errc::bad_token;
+  }
   // Accept only our algorithm, whatever the header names (RFC 8725, 3.1).
-  if (!found || jwt_get_alg(found.get()) != JWT_ALG_HS256
+  if (jwt_get_alg(found.get()) != JWT_ALG_HS256
       || text_in(found, "iss") != own_issuer || !find_mistyped(found).empty())
     return errc::bad_token;
   // libjwt returns -1 for an absent claim, which becomes 0. The upper bound
@@ -357,7 +413,8 @@ errc token_authority::open(std::string_view token, unix_ms now,
          unix_ms{number("exp")} * 1000,
          static_cast<std::uint64_t>(number("epoch")),
          unix_ms{number("iat")} * 1000 + number("iat_ms"),
-         unix_ms{number("auth_time")} * 1000};
+         unix_ms{number("auth_time")} * 1000,
+         signer->id};
   return out.expires_ms <= now ? errc::token_expired : errc::none;
 }
 
@@ -365,8 +422,8 @@ errc token_authority::open(std::string_view token, unix_ms now,
 
 std::string store_secret(const std::filesystem::path& file,
                          std::string_view bytes) {
-  if (bytes.size() != secret_bytes)
-    return failure(file, "what came is not 32 bytes long");
+  if (!key_ring::has_valid_size(bytes.size()))
+    return failure(file, "the new content has a wrong size");
   return write_file(file, bytes) ? std::string{}
                                  : failure(file, std::strerror(errno));
 }
@@ -381,19 +438,21 @@ secret load_secret(const std::filesystem::path& file) {
     return refuse(std::strerror(errno));
   if ((info.st_mode & 077) != 0)
     return refuse("others may read it; chmod 600 it");
-  std::string bytes(secret_bytes + 1, '\0');
-  if (::read(in.raw(), bytes.data(), bytes.size())
-      != static_cast<ssize_t>(secret_bytes))
-    return refuse("is not 32 bytes long; it was made by someone else or is "
-                  "damaged");
-  bytes.resize(secret_bytes);
+  const auto size = static_cast<std::size_t>(info.st_size);
+  if (!key_ring::has_valid_size(size))
+    return refuse("is not 32 bytes long, plus 48 for each rotation; it was "
+                  "made by someone else or is damaged");
+  std::string bytes(size, '\0');
+  if (::read(in.raw(), bytes.data(), size) != info.st_size
+      || !key_ring{}.merge(bytes))
+    return refuse("is damaged");
   return {std::move(bytes), {}};
 }
 
 secret load_or_create_secret(const std::filesystem::path& file) {
   if (::access(file.c_str(), F_OK) == 0 || errno != ENOENT)
     return load_secret(file);
-  std::string fresh(secret_bytes, '\0');
+  std::string fresh(key_ring::key_bytes, '\0');
   randombytes_buf(fresh.data(), fresh.size());
   auto error = store_secret(file, fresh);
   return {error.empty() ? std::move(fresh) : std::string{}, std::move(error)};

@@ -1,6 +1,7 @@
 // Issues and checks session tokens: JWTs (RFC 7519) with HS256, by libjwt.
 #pragma once
 
+#include "auth/key_ring.hpp"
 #include "auth/token_refusals.hpp"
 #include "model/error.hpp"
 #include "model/ids.hpp"
@@ -9,21 +10,22 @@
 #include "model/token_rule.hpp"
 
 #include <filesystem>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 namespace caucus::auth {
 
-/// The 32 random bytes that sign the cluster's tokens. All nodes of a cluster
-/// have the same secret.
+/// The content of `token.key`: an encoded key_ring. All nodes have the same.
 struct secret {
   std::string bytes;
   std::string error; // one line for people; empty on success
 };
 
 /// Reads the secret. At the first start it creates one, with mode 0600, and
-/// syncs it. Fails if others may read the file, or if its size is not 32.
+/// syncs it. Fails if others may read the file, or if its size is wrong.
 [[nodiscard]] secret load_or_create_secret(const std::filesystem::path& file);
 
 /// Reads the secret, but never creates one.
@@ -52,6 +54,8 @@ struct claims {
   /// When the person gave a password, or used single sign-on. A refresh keeps
   /// it. 0: the token comes from a back end or another issuer.
   unix_ms login_ms = 0;
+  /// The key that has signed it. Empty: a service key, or another issuer.
+  std::optional<unix_ms> key_id{};
 };
 
 /// Signs and checks tokens, and checks service keys. Thread safe. A call takes
@@ -66,6 +70,19 @@ public:
                            = nullptr,
                            std::shared_ptr<token_refusals> refusals = nullptr,
                            std::shared_ptr<key_registry> keys = nullptr);
+
+  /// Follows a ring that changes. `is_cut_off`: whether this node may have
+  /// missed a new key. A token of an unknown, newer key then gets
+  /// errc::unavailable, so that its client stays logged in.
+  token_authority(std::shared_ptr<const key_ring> ring,
+                  std::function<bool()> is_cut_off,
+                  std::shared_ptr<const issuer_registry> others = nullptr,
+                  std::shared_ptr<token_refusals> refusals = nullptr,
+                  std::shared_ptr<key_registry> keys = nullptr);
+
+  /// Whether the key of a token has ended since `verify`. Ask after a wait.
+  [[nodiscard]] bool has_key_ended(std::optional<unix_ms> key_id,
+                                   unix_ms now) const;
 
   /// Creates a token for `who.user` and the epoch `who.token.epoch`. Expires at
   /// `who.expires_ms`, rounded down to seconds. Each token is unique.
@@ -112,15 +129,17 @@ public:
   [[nodiscard]] std::string seal(std::string_view purpose,
                                  std::string_view bytes) const;
 
-  /// The bytes in `code`. Empty unless `seal` has made it for this purpose.
-  [[nodiscard]] std::optional<std::string> unseal(std::string_view purpose,
-                                                  std::string_view code) const;
+  /// The bytes in `code`. Empty unless `seal` has made it for this purpose,
+  /// with a key that is still valid.
+  [[nodiscard]] std::optional<std::string>
+  unseal(std::string_view purpose, std::string_view code, unix_ms now) const;
 
   /// Hides `bytes` from all who lack the secret, such as readers of a backup.
-  /// Equal bytes give equal boxes, so that nodes can compare them.
+  /// Equal bytes give equal boxes, until the next rotation.
   [[nodiscard]] std::string encrypt(std::string_view bytes) const;
 
-  /// Empty unless `encrypt` has made `box` with the same secret.
+  /// Empty unless `encrypt` has made `box` with a key of the ring, even an
+  /// ended one.
   [[nodiscard]] std::optional<std::string> decrypt(std::string_view box) const;
 
 private:
@@ -128,12 +147,14 @@ private:
   [[nodiscard]] std::string sign(const grants& grants, unix_ms now) const;
   [[nodiscard]] errc open(std::string_view token, unix_ms now,
                           grants& out) const;
+  [[nodiscard]] bool may_await_key(unix_ms id, unix_ms now) const;
   errc verify_other(std::string_view token, unix_ms now, claims& out) const;
   errc verify_key(std::string_view text, unix_ms now, claims& out) const;
   /// Records why a token is refused, and returns `code`.
   errc note(errc code, token_fault fault, std::string why) const;
 
-  std::string secret_;
+  std::shared_ptr<const key_ring> ring_;
+  std::function<bool()> is_cut_off_;
   std::shared_ptr<const issuer_registry> others_;
   std::shared_ptr<token_refusals> refusals_;
   std::shared_ptr<key_registry> keys_;

@@ -15,20 +15,59 @@ std::string setting_of(const std::string& name) {
   return std::string{setting_key_prefix} + name;
 }
 
+/// A change names the stored bytes. So a key without old secrets keeps the
+/// bytes that 1.0.0-rc.1 wrote, which lack the last field.
+std::string encode_key(const service_key& key) {
+  auto bytes = to_bytes(key);
+  if (key.old_secrets.empty())
+    bytes.pop_back();
+  return bytes;
+}
+
+refusal judge_rotation(const service_key& stored, const service_key& given,
+                       version_number version) {
+  if (version < old_secret::added_in)
+    return {errc::upgrade_pending, "upgrade all nodes first"};
+  if (stored.old_secrets.size() >= limits::old_secrets_max)
+    return {errc::too_large, "retire the key's old secrets first"};
+  if (given.expires_ms == 0 && stored.expires_ms != 0
+      && stored.expires_ms <= given.created_ms)
+    return {errc::bad_request, "the key has expired: give it a new lifetime"};
+  return {};
+}
+
 } // namespace
 
 set_setting store_key(const service_key& key) {
-  return {setting_of(key.name), to_bytes(key), std::string{}};
+  return {setting_of(key.name), encode_key(key), std::string{}};
 }
 
 set_setting remove_key(const std::string& name) {
   return {setting_of(name), {}, {}};
 }
 
+set_setting change_key(admin_op op, const service_key& given,
+                       const cluster_map& map) {
+  const auto& stored
+    = *std::ranges::find(map.keys, given.name, &service_key::name);
+  auto key = stored; // keeps `created_ms`, by which its grants name it
+  if (op == admin_op::retire_key) {
+    key.old_secrets.clear();
+  } else {
+    key.old_secrets.push_back({stored.hash, stored.expires_ms});
+    key.hash = given.hash;
+    if (given.expires_ms != 0)
+      key.expires_ms = given.expires_ms;
+  }
+  return {setting_of(key.name), encode_key(key), encode_key(stored)};
+}
+
 refusal judge_key(admin_op op, const service_key& key, const cluster_map& map) {
-  const bool exists
-    = std::ranges::count(map.keys, key.name, &service_key::name) > 0;
-  if (op == admin_op::remove_key)
+  const auto stored = std::ranges::find(map.keys, key.name, &service_key::name);
+  const bool exists = stored != map.keys.end();
+  if (exists && op == admin_op::rotate_key)
+    return judge_rotation(*stored, key, map.format.version);
+  if (op != admin_op::add_key)
     return exists ? refusal{}
                   : refusal{errc::user_not_found, "there is no such key"};
   if (!valid_own_name(key.name))
@@ -36,7 +75,7 @@ refusal judge_key(admin_op op, const service_key& key, const cluster_map& map) {
                                ". - and begins with a letter or a digit"};
   if (exists)
     return {errc::conflict,
-            "there is already a key " + key.name + ": remove it first"};
+            "there is already a key " + key.name + ": rotate or remove it"};
   if (map.keys.size() >= limits::keys_max)
     return {errc::too_large, "a cluster has at most "
                                + std::to_string(limits::keys_max) + " keys"};
@@ -50,11 +89,16 @@ std::optional<command> next_key_use(const cluster_map& map,
     for (const auto& report : used) {
       // The clock of the reporting node may be days ahead.
       const auto day = std::min(report.used_ms, day_of(now));
-      if (report.hash != key.hash || day <= key.used_ms)
+      const bool is_same
+        = report.hash == key.hash
+          || std::ranges::count(key.old_secrets, report.hash, &old_secret::hash)
+               > 0;
+      if (!is_same || day <= key.used_ms)
         continue;
       auto fresh = key;
       fresh.used_ms = day;
-      return set_setting{setting_of(key.name), to_bytes(fresh), to_bytes(key)};
+      return set_setting{setting_of(key.name), encode_key(fresh),
+                         encode_key(key)};
     }
   return std::nullopt;
 }

@@ -16,7 +16,12 @@ namespace caucus::cluster {
 
 [[nodiscard]] set_setting remove_key(const std::string& name);
 
-/// Whether `add_key` or `remove_key` is allowed now.
+/// Does `rotate_key` or `retire_key`, which `judge_key` has allowed. A rotation
+/// takes the hash of `given`, and its expiry unless that is 0.
+[[nodiscard]] set_setting change_key(admin_op op, const service_key& given,
+                                     const cluster_map& map);
+
+/// Whether this operation on a key is allowed at `key.created_ms`.
 [[nodiscard]] refusal judge_key(admin_op op, const service_key& key,
                                 const cluster_map& map);
 

@@ -87,6 +87,10 @@ refusal judge(admin_op op, const operator_facts& facts) {
     case admin_op::change_settings:
     case admin_op::finish_upgrade:
     case admin_op::add_key:
+    case admin_op::rotate_key:
+    case admin_op::retire_key:
+    case admin_op::rotate_token_key:
+    case admin_op::revoke_token_keys:
     case admin_op::remove_key: break;
   }
   return {errc::bad_request, "no such operation"};

@@ -24,11 +24,19 @@ enum class admin_op : std::uint8_t {
   change_setup = 8,     // reserves the setup link, or marks it as used
   change_files = 9,     // sets the store_layout
   change_settings = 10, // sets the stored_settings
-  last = change_settings,
+  rotate_key = 11,      // gives a service key a new secret beside its old ones
+  retire_key = 12,      // ends the old ones
+  rotate_token_key = 13,
+  revoke_token_keys = 14, // also rotates, but ends all older keys at once
+  last = revoke_token_keys,
 };
 
 constexpr auto added_values(admin_op) {
-  return std::array{added_value{admin_op::change_settings, 3}};
+  return std::array{added_value{admin_op::change_settings, 3},
+                    added_value{admin_op::rotate_key, 3},
+                    added_value{admin_op::retire_key, 3},
+                    added_value{admin_op::rotate_token_key, 3},
+                    added_value{admin_op::revoke_token_keys, 3}};
 }
 
 } // namespace caucus

@@ -56,6 +56,16 @@ struct placement_row {
   bool operator==(const placement_row&) const = default;
 };
 
+/// A former secret of a service key. It works until an operator retires it.
+struct old_secret {
+  static constexpr version_number added_in = 3;
+
+  std::string hash{};
+  unix_ms expires_ms = 0; // 0: never
+
+  bool operator==(const old_secret&) const = default;
+};
+
 /// A key of a program that uses Caucus. The program shows the whole key; the
 /// cluster keeps only its hash.
 struct service_key {
@@ -65,6 +75,10 @@ struct service_key {
   unix_ms created_ms = 0;
   unix_ms expires_ms = 0; // 0: never
   unix_ms used_ms = 0;    // the day of the last use; 0: never
+  std::vector<old_secret> old_secrets{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&service_key::old_secrets, 3}};
 
   bool operator==(const service_key&) const = default;
 };

@@ -20,10 +20,12 @@ struct webhook {
   std::string url{};
   std::vector<std::string> types{};     // names of events; empty: all
   std::vector<conv_id> conversations{}; // empty: all, and events of users
-  std::string secret{};                 // signs the requests: `whsec_...`
-  key_list provenance{};                // they created it, or changed its `url`
-  std::optional<check_policy> check{};  // a check gets no events
-  bool is_encrypted = false;            // `secret`, with `token.key`
+  /// Signs the requests: `whsec_...`. After a rotation, the old secrets follow,
+  /// each after a space.
+  std::string secret{};
+  key_list provenance{};               // they made its `url` or its `secret`
+  std::optional<check_policy> check{}; // a check gets no events
+  bool is_encrypted = false;           // `secret`, with `token.key`
 
   static constexpr version_number encrypted_since = 3;
   static constexpr std::tuple added_fields{
@@ -34,7 +36,7 @@ struct webhook {
 
 inline constexpr const char* unreadable_secret_text
   = "another token.key has encrypted its secret; bring that file back, or "
-    "remove the webhook and add it again";
+    "run `caucus admin webhook rotate`";
 
 /// How much of the feed a webhook has received. A setting of its own, because
 /// it changes often.
@@ -54,6 +56,10 @@ struct webhook_status {
   webhook definition;
   unix_ms caught_up_ms = 0;
   std::string error{}; // of the last request; empty: it succeeded
+  std::uint32_t old_secrets = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&webhook_status::old_secrets, 3}};
 };
 
 enum class webhook_op : std::uint8_t {
@@ -62,8 +68,15 @@ enum class webhook_op : std::uint8_t {
   remove = 2,
   rewind = 3,      // sends all events since `to_ms` again
   read_checks = 4, // for the checker: lists the checks, with their secrets
-  last = read_checks,
+  rotate = 5,      // adds a new secret
+  retire = 6,      // drops the old ones
+  last = retire,
 };
+
+constexpr auto added_values(webhook_op) {
+  return std::array{added_value{webhook_op::rotate, 3},
+                    added_value{webhook_op::retire, 3}};
+}
 
 /// A request of an operator or a back end.
 struct webhook_call {
@@ -72,7 +85,7 @@ struct webhook_call {
   unix_ms to_ms = 0;
 };
 
-/// All webhooks after the request. Only a new one has its secret.
+/// All webhooks after the request. Only a new secret is shown.
 struct webhook_answer {
   std::vector<webhook_status> webhooks{};
 };

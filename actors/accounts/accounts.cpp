@@ -218,7 +218,11 @@ private:
     if (who.token.issuer != 0 || who.login.password_hash.empty())
       co_return error_with(errc::forbidden,
                            "ask whoever made this token for the next one");
-    co_return steps_.issue_token(who.login, who.login_ms);
+    auto answer = steps_.issue_token(who.login, who.login_ms);
+    // Checked last, or a thief could trade a forged token for one of a new key.
+    if (steps_.tokens().has_key_ended(who.key_id, services_->now()))
+      co_return error_with(errc::bad_token);
+    co_return answer;
   }
 
   account_task on(change_password request) {

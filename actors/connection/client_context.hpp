@@ -62,7 +62,8 @@ struct client_context {
   user_id user{};                       // empty before hello
   session_id session{};
   token_facts token{};
-  unix_ms login_ms = 0; // as in auth::claims
+  unix_ms login_ms = 0;            // as in auth::claims
+  std::optional<unix_ms> key_id{}; // the same
   /// The keys behind the rights of a service or an admin. Empty for members.
   key_list provenance{};
   rate_bucket bucket{};      // commands of this connection

@@ -53,6 +53,8 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   auth::claims claims;
   const auto code = client_.services->tokens->verify(
     hello.token, client_.node().now(), claims);
+  if (code == errc::unavailable)
+    return commands_.fail(ref, {code, {}});
   if (code != errc::none)
     return turn_away(ref, code);
   // Its key or issuer may have been removed while this node was down.
@@ -61,6 +63,7 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   set_expiry(claims.expires_ms); // ends limits::hello_timeout
   client_.token = claims.token;
   client_.login_ms = claims.login_ms;
+  client_.key_id = claims.key_id;
   client_.role = claims.role;
   client_.provenance = std::move(claims.keys);
   client_.is_operator = false; // a failed `hello` may have set these
@@ -197,6 +200,7 @@ bool client_session::store_first_status() {
 
 /// Call this when the token is valid.
 void client_session::begin_session() {
+  close_if_key_ended();
   const bool stays = !client_.closing && admit_user();
   if (stays && store_first_status())
     return;
@@ -335,12 +339,14 @@ void client_session::on_renew(command_ref ref,
   }
   renewal_ = std::make_unique<token_facts>(claims.token);
   auto then = [this, ref, expires_ms = claims.expires_ms,
-               login_ms = claims.login_ms](const frame::reply* reply,
-                                           const caf::error& why) {
+               key_id = claims.key_id, login_ms = claims.login_ms](
+                const frame::reply* reply, const caf::error& why) {
     const auto token = std::exchange(renewal_, nullptr);
     if (reply == nullptr)
       return commands_.fail(
         ref, {client_.services->tokens->refuse(to_errc(why)), text_of(why)});
+    client_.key_id = key_id;
+    close_if_key_ended();
     if (client_.closing)
       return;
     client_.token = *token;
@@ -383,7 +389,15 @@ void client_session::follow_groups(const frame::reply* reply) {
                        connection_actor{client_.self});
 }
 
+void client_session::close_if_key_ended() {
+  if (!client_.closing
+      && client_.services->tokens->has_key_ended(client_.key_id,
+                                                 client_.node().now()))
+    client_.close(net::close_code::unauthorized);
+}
+
 void client_session::recheck_token() {
+  close_if_key_ended();
   // A key needs only its groups: the cluster map reports its removal.
   if (client_.closing || (client_.has_key && !wants_events()))
     return;

@@ -49,6 +49,7 @@ public:
   }
 
 private:
+  void close_if_key_ended();
   struct pending_hello;
 
   [[nodiscard]] bool wants_events() const;

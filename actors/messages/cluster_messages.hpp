@@ -230,14 +230,22 @@ struct link_hello {
   cluster_format format{}; // as far as the sender has heard
   /// Of the sender's row: tells two owners of one number apart. 0: unknown.
   unix_ms since_ms = 0;
+  /// `key_ring::encode_if_rotated`. It is in the handshake, so that a node
+  /// which was away refuses an ended key before it can pass on any request.
+  std::string token_keys{};
 
   static constexpr std::tuple added_fields{
-    added_field{&link_hello::since_ms, 3}};
+    added_field{&link_hello::since_ms, 3},
+    added_field{&link_hello::token_keys, 3}};
 };
 
 struct link_welcome {
   boot_id boot;
   program_format program;
+  std::string token_keys{}; // as in link_hello
+
+  static constexpr std::tuple added_fields{
+    added_field{&link_welcome::token_keys, 3}};
 };
 
 /// Items in the order in which they were given
@@ -369,6 +377,14 @@ struct copy_store {
 /// The groups in the copy of one node's store.
 struct store_copy {
   std::vector<cluster::raft_group_copy> groups;
+};
+
+/// Gives a controller the sender's `token.key`. Answered when the keys are on
+/// its disk.
+struct store_token_keys {
+  static constexpr version_number added_in = 3;
+
+  std::string file;
 };
 
 /// Asks a rebalancer for a replica_brief of each replica on its node.

@@ -27,7 +27,7 @@ struct admin_call {
   node_id node; // not for `list`
   /// Came from another controller: do not pass it on again.
   bool forwarded = false;
-  service_key key{}; // for `add_key`; `remove_key` needs only its name
+  service_key key{}; // `remove_key` and `retire_key` need only its name
   /// For each `change_` of a setting: the value that the setting must
   /// have, and its new one.
   std::string setting_before{};

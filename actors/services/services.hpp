@@ -7,6 +7,7 @@
 #include "actors/services/live_settings.hpp"
 #include "actors/services/node_metrics.hpp"
 #include "actors/services/node_status.hpp"
+#include "auth/key_ring.hpp"
 #include "model/limits/feed.hpp"
 #include "storage/files/guarded_store.hpp"
 
@@ -26,6 +27,9 @@ struct node_services {
   /// The bytes of uploaded files. The store keeper tells it where they are.
   const std::shared_ptr<files::guarded_store> file_store
     = std::make_shared<files::guarded_store>();
+  /// The content of `token.key`. Links and the controller add to it.
+  const std::shared_ptr<auth::key_ring> token_keys
+    = std::make_shared<auth::key_ring>();
 };
 
 using services_ptr = std::shared_ptr<node_services>;

@@ -427,11 +427,11 @@ void node::start_sockets() {
       = [engine = std::mt19937_64{random_number()}]() mutable {
           return session_id{engine() >> 1}; // fits a signed 64-bit integer
         };
-    shared->new_group
-      = [secret = secret_](const user_id& user, const std::string& cid) {
-          return cid.empty() ? auth::new_group_id()
-                             : auth::group_id_for(secret, user, cid);
-        };
+    shared->new_group = [secret = services_->token_keys->first().bytes](
+                          const user_id& user, const std::string& cid) {
+      return cid.empty() ? auth::new_group_id()
+                         : auth::group_id_for(secret, user, cid);
+    };
     acceptors_.push_back(
       std::make_shared<connection_spawner>(*units_.back(), std::move(shared)));
   }
@@ -445,9 +445,10 @@ void node::start_accounts() {
   connection_services clients;
   clients.node_services = services_;
   clients.users = user_quotas_;
+  const auto first_key = services_->token_keys->first().bytes;
   frontend_.open({services_, accounts_, tokens_,
                   [this] { return metrics_text(); }, push_stats_,
-                  outbound::request_maker{{secret_, {}, {}, {}}}.public_key(),
+                  outbound::request_maker{{first_key, {}, {}, {}}}.public_key(),
                   settings_, page_url(), store_keeper_,
                   make_file_service(services_, tokens_),
                   make_hook_poster(std::move(clients))});
@@ -458,7 +459,7 @@ void node::start_accounts() {
 /// Hands the settings to the parts of the node. Any thread, one at a time.
 void node::obey(const parsed_settings& values, const setting_rows& changed) {
   auto accounts = values.push_accounts;
-  accounts.secret = secret_;
+  accounts.secret = services_->token_keys->first().bytes;
   if (find_row(changed, "push-fcm")) // a new account needs a new access token
     fcm_account_.set(accounts.fcm
                        ? std::make_shared<outbound::fcm_account>(*accounts.fcm)
@@ -561,7 +562,8 @@ void node::start_cluster() {
   deps.services = services_;
   deps.cluster = identity_.cluster;
   deps.cluster_name = options_.cluster.name;
-  deps.token_secret = secret_;
+  deps.keep_token_keys
+    = std::bind_front(auth::store_secret, options_.data / "token.key");
   deps.address = [this] { return address(); };
   deps.attempt = join_attempt(db_->node());
   deps.kept = identity_.map;

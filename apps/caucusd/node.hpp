@@ -162,7 +162,6 @@ private:
   std::uint64_t min_free_ = 0; // bytes
   http_frontend frontend_;
   std::unique_ptr<net::server> server_;
-  std::string secret_; // signs tokens
   std::shared_ptr<auth::issuer_registry> issuers_
     = std::make_shared<auth::issuer_registry>();
   std::shared_ptr<auth::key_registry> keys_

@@ -1,6 +1,7 @@
 // Finds the node's number and its cluster, before any actor starts.
 #include "actors/cluster/link/remoting.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "apps/caucusd/config/config_checks.hpp"
 #include "apps/caucusd/data_folder/address_file.hpp"
 #include "apps/caucusd/log.hpp"
@@ -221,9 +222,9 @@ void node::load_secret() {
       && !std::filesystem::exists(file))
     stop_with("secret file " + file.string()
               + ": is missing; copy it from another node of the cluster");
-  auto secret = auth::load_or_create_secret(file);
+  const auto secret = auth::load_or_create_secret(file);
   stop_if(secret.error);
-  secret_ = secret.bytes;
+  (void)services_->token_keys->merge(secret.bytes); // checked by the load
   refusals_ = std::make_shared<auth::token_refusals>(
     [services = services_](const auth::token_refusal& refusal) {
       // Each claim has its own line, so that a stranger's bad tokens cannot
@@ -235,8 +236,11 @@ void node::load_secret() {
                            refusal.why);
     });
   (void)keys_->take(identity_.map.keys); // no session exists yet
-  tokens_ = std::make_shared<auth::token_authority>(std::move(secret.bytes),
-                                                    issuers_, refusals_, keys_);
+  const auto is_cut_off = [this] {
+    return !services_->settings.are_current(mono_now(system_.get()));
+  };
+  tokens_ = std::make_shared<auth::token_authority>(
+    services_->token_keys, is_cut_off, issuers_, refusals_, keys_);
 }
 
 void node::load_settings() {

@@ -2699,6 +2699,8 @@ export interface ServiceKey {
   expires?: number;
   /** The day (UTC) of the last use. Absent: never used. */
   used?: number;
+  /** How many secrets wait for `key.retire`. */
+  old_secrets?: number;
 }
 
 /** All keys after the request, by name. */
@@ -2726,12 +2728,26 @@ export interface NewServiceKey {
   expires?: number;
   /** The day (UTC) of the last use. Absent: never used. */
   used?: number;
+  /** How many secrets wait for `key.retire`. */
+  old_secrets?: number;
   /** The token of the program. */
   key: string;
 }
 
 /** Removes a service key, and ends its sessions on all nodes. */
 export interface KeyRemoveFields {
+  name: string;
+}
+
+/** Gives a service key a new secret. Only this answer shows it. */
+export interface KeyRotateFields {
+  name: string;
+  /** How many seconds the new secret is valid. 0 or absent: it expires with the old one. */
+  expires_s?: number;
+}
+
+/** Ends the old secrets of a service key, and their sessions. */
+export interface KeyRetireFields {
   name: string;
 }
 
@@ -2769,6 +2785,18 @@ export interface KeyRevokeFields {
   name: string;
   /** The `next` of the previous page. */
   after?: string;
+}
+
+/** Gives all nodes a new key of tokens. */
+export interface TokenKeyRotateFields {
+  /** Ends the older keys at once, with all their tokens and sessions. */
+  now?: boolean;
+}
+
+/** The key itself never leaves the nodes. */
+export interface NewTokenKey {
+  /** Nodes that have not stored the key. They get it when they are back. */
+  missing: number[];
 }
 
 /** Makes a link with which the user chooses a new password. */
@@ -2809,8 +2837,10 @@ export interface Webhook {
   caught_up?: number;
   /** Why the last request failed. Names that request's first event. */
   error?: string;
-  /** Signs the requests. Only a new webhook has it. */
+  /** Signs the requests. It is shown only when it is new. */
   secret?: string;
+  /** How many secrets wait for `webhook.retire`. */
+  old_secrets?: number;
 }
 
 /** All webhooks after the request. */
@@ -2840,6 +2870,16 @@ export interface WebhookPutFields {
 
 /** Removes a webhook. */
 export interface WebhookRemoveFields {
+  name: string;
+}
+
+/** Gives a webhook a new secret. Only this answer shows it. */
+export interface WebhookRotateFields {
+  name: string;
+}
+
+/** Stops signing with the old secrets of a webhook. */
+export interface WebhookRetireFields {
   name: string;
 }
 

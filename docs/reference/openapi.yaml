@@ -2879,6 +2879,121 @@ paths:
           $ref: "#/components/responses/TryAgain"
         "504":
           $ref: "#/components/responses/Problem"
+  /api/v1/admin/keys/{name}/rotate:
+    post:
+      operationId: rotateKey
+      tags:
+        - operators
+      summary: Gives a service key a new secret. Only this answer shows it.
+      description: |-
+        The old secrets work until `key.retire`.
+
+        - `user_not_found`: There is no such key.
+      security:
+        - operator: []
+      x-caucus:
+        name: key.rotate
+        sender: operators
+        effect: signals
+        price: request
+        audit: "yes"
+      parameters:
+        - name: name
+          in: path
+          required: true
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[^\u0000-\u001f\u007f]*$
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RotateKeyRequest"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/NewServiceKey"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/admin/keys/{name}/retire:
+    post:
+      operationId: retireKey
+      tags:
+        - operators
+      summary: Ends the old secrets of a service key, and their sessions.
+      description: "- `user_not_found`: There is no such key."
+      security:
+        - operator: []
+      x-caucus:
+        name: key.retire
+        sender: operators
+        effect: takes_away
+        price: request
+        audit: "yes"
+      parameters:
+        - name: name
+          in: path
+          required: true
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 64
+            pattern: ^[^\u0000-\u001f\u007f]*$
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ServiceKeys"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
   /api/v1/admin/keys/{name}/trace:
     get:
       operationId: traceKey
@@ -2981,6 +3096,57 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/KeyTrace"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/admin/token-key/rotate:
+    post:
+      operationId: rotateTokenKey
+      tags:
+        - operators
+      summary: Gives all nodes a new key of tokens.
+      description: The older keys stay valid for 7 days, so nobody is logged out.
+      security:
+        - operator: []
+      x-caucus:
+        name: token_key.rotate
+        sender: operators
+        effect: takes_away
+        price: request
+        audit: "yes"
+      parameters: []
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RotateTokenKeyRequest"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/NewTokenKey"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -3168,6 +3334,113 @@ paths:
         - operator: []
       x-caucus:
         name: webhook.remove
+        sender: service_keys
+        effect: takes_away
+        price: request
+        audit: "yes"
+      parameters:
+        - name: name
+          in: path
+          required: true
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 40
+            pattern: ^[a-z0-9][a-z0-9_.-]*$
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Webhooks"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/webhooks/{name}/rotate:
+    post:
+      operationId: rotateWebhook
+      tags:
+        - webhooks
+      summary: Gives a webhook a new secret. Only this answer shows it.
+      description: Until `webhook.retire`, requests also have a signature for each old secret.
+      security:
+        - session: []
+        - operator: []
+      x-caucus:
+        name: webhook.rotate
+        sender: service_keys
+        effect: signals
+        price: request
+        audit: "yes"
+      parameters:
+        - name: name
+          in: path
+          required: true
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 40
+            pattern: ^[a-z0-9][a-z0-9_.-]*$
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Webhooks"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/webhooks/{name}/retire:
+    post:
+      operationId: retireWebhook
+      tags:
+        - webhooks
+      summary: Stops signing with the old secrets of a webhook.
+      security:
+        - session: []
+        - operator: []
+      x-caucus:
+        name: webhook.retire
         sender: service_keys
         effect: takes_away
         price: request
@@ -6768,10 +7041,28 @@ components:
         used:
           $ref: "#/components/schemas/Time"
           description: "The day (UTC) of the last use. Absent: never used."
+        old_secrets:
+          type: integer
+          minimum: 0
+          description: How many secrets wait for `key.retire`.
+          format: int64
         key:
           type: string
           pattern: ^ck_[A-Za-z0-9_-]{43}$
           description: The token of the program.
+    NewTokenKey:
+      type: object
+      description: The key itself never leaves the nodes.
+      required:
+        - missing
+      properties:
+        missing:
+          type: array
+          items:
+            type: integer
+            minimum: 0
+            format: int64
+          description: Nodes that have not stored the key. They get it when they are back.
     Next:
       type: string
       minLength: 1
@@ -7677,6 +7968,22 @@ components:
           - boolean
           - "null"
       description: Gives or takes rights; `null` restores the default.
+    RotateKeyRequest:
+      type: object
+      properties:
+        expires_s:
+          type: integer
+          minimum: 0
+          maximum: 315360000
+          description: "How many seconds the new secret is valid. 0 or absent: it expires with the old one."
+          format: int64
+    RotateTokenKeyRequest:
+      type: object
+      properties:
+        now:
+          type: boolean
+          default: false
+          description: Ends the older keys at once, with all their tokens and sessions.
     SearchText:
       type: string
       maxLength: 256
@@ -7751,6 +8058,11 @@ components:
         used:
           $ref: "#/components/schemas/Time"
           description: "The day (UTC) of the last use. Absent: never used."
+        old_secrets:
+          type: integer
+          minimum: 0
+          description: How many secrets wait for `key.retire`.
+          format: int64
     ServiceKeys:
       type: object
       description: All keys after the request, by name.
@@ -8656,7 +8968,12 @@ components:
         secret:
           type: string
           pattern: ^whsec_
-          description: Signs the requests. Only a new webhook has it.
+          description: Signs the requests. It is shown only when it is new.
+        old_secrets:
+          type: integer
+          minimum: 0
+          description: How many secrets wait for `webhook.retire`.
+          format: int64
     Webhooks:
       type: object
       description: All webhooks after the request.

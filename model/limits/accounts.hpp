@@ -11,6 +11,14 @@ using namespace std::chrono_literals;
 
 /// How long a token is valid.
 inline constexpr auto token_lifetime = std::chrono::hours{24 * 7};
+/// Keys in `token.key`: one for each rotation. Beyond: `too_large`.
+inline constexpr std::size_t token_keys_max = 1000;
+/// Old secrets that are valid beside the newest: of tokens, of one service, or
+/// of one webhook. Beyond: a rotation that keeps them gets `too_large`.
+inline constexpr std::size_t old_secrets_max = 8;
+/// How long a new key of tokens may take to reach a node. Beyond: the operator
+/// is told that the node lacks it.
+inline constexpr auto token_key_spread_time = 5s;
 /// Revocations that an I/O thread remembers, for a `hello` whose token was
 /// checked just before it was revoked. Beyond: the oldest is forgotten.
 inline constexpr std::size_t revocations_kept_max = 1024;

@@ -16,8 +16,9 @@ namespace caucus::outbound {
 /// A random id for a message. Use the same id for its retries.
 [[nodiscard]] std::string new_webhook_id();
 
-/// The headers for the message: its id, the time, and the signature.
-[[nodiscard]] std::vector<std::string> webhook_headers(std::string_view secret,
+/// The headers for the message: its id, the time, and a signature for each of
+/// the `secrets`, which spaces separate.
+[[nodiscard]] std::vector<std::string> webhook_headers(std::string_view secrets,
                                                        std::string_view id,
                                                        unix_ms now,
                                                        std::string_view body);

@@ -34,6 +34,19 @@ errc code_for(admin_op op, const std::string& name, const cluster_map& map) {
 
 } // namespace
 
+TEST_CASE("a rotation keeps the old secret of rc.1 with its own expiry") {
+  const std::string rc1_bytes{"\1a\2\1h\2\4\0", 8};
+  service_key key;
+  REQUIRE(from_bytes(rc1_bytes, key));
+  const auto change = change_key(admin_op::rotate_key,
+                                 {.name = "a", .hash = "new", .expires_ms = 9},
+                                 map_with({key}));
+  CHECK(change.before == rc1_bytes);
+  service_key rotated;
+  REQUIRE(from_bytes(change.value, rotated));
+  CHECK(rotated == service_key{"a", key.role, "new", 1, 9, 0, {{"h", 2}}});
+}
+
 TEST_CASE("a key can be added once, and removed if it exists") {
   const auto map = map_with({key_of("billing")});
   CHECK(code_for(admin_op::add_key, "shop", map) == errc::none);
@@ -68,7 +81,7 @@ TEST_CASE("the last use of a key is written down once a day") {
   REQUIRE(next);
   const auto& change = std::get<set_setting>(*next);
   CHECK(change.name == "key/billing");
-  CHECK(change.before == to_bytes(key));
+  CHECK(change.before == store_key(key).value);
   service_key written;
   REQUIRE(from_bytes(change.value, written));
   CHECK(written == report);

@@ -32,7 +32,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   const std::string_view text{reinterpret_cast<const char*>(data), size};
   caucus::auth::claims who;
   if (authority.verify(text, 1, who) == caucus::errc::none
-      || authority.unseal("reset", text)
+      || authority.unseal("reset", text, 1)
       || authority.verify_admin(text, 1) == caucus::errc::none)
     std::abort();
   for (const auto& key : caucus::auth::read_jwks(text))

@@ -4,6 +4,7 @@
 #include "actors/cluster/control/node_addresses.hpp"
 #include "actors/cluster/control/node_admission.hpp"
 #include "actors/cluster/control/operator_commands.hpp"
+#include "actors/cluster/control/token_key_keeper.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "cluster/activity/activity_meter.hpp"
@@ -41,6 +42,13 @@ public:
       [this](const node_report& report) { on_report(report); },
       [this](const cluster::activity_sample& sample) {
         deps_.on_activity(sample);
+      },
+      [this](const store_token_keys& keys) -> caf::result<void> {
+        const auto why = token_keys_.take(keys.file);
+        // An error in answer to a plain message would end its sender.
+        if (why && self_->current_message_id().is_request())
+          return why;
+        return caf::unit;
       },
       [this](const admin_call& call) { return on_admin(call); },
       [this](const join_request& request) { return on_join(request); },
@@ -115,10 +123,11 @@ private:
   /// From here on, this node refuses the keys that are gone. Then it ends their
   /// sessions, so that none can begin in between.
   void take_keys() {
-    for (const auto& gone : deps_.keys->take(map_.keys))
+    const auto all_gone = deps_.keys->take(map_.keys);
+    for (const auto& gone : all_gone)
       for (const auto& relay : deps_.services->actors.relays)
-        self_->send(
-          relay, revoke_sessions{user_id{gone.name}, auth::rule_against(gone)});
+        self_->send(relay, revoke_sessions{user_id{gone.name},
+                                           auth::rule_against(all_gone)});
   }
 
   /// A node without links cannot miss a map.
@@ -155,6 +164,7 @@ private:
       reports_.erase(change.peer);
       return hurry();
     }
+    token_keys_.on_link_up(change.peer);
     report_at_ = std::min(report_at_, mono_now(self_)); // with the next tick
     if (const auto link = deps_.services->actors.links.find(change.peer);
         link && ready())
@@ -472,7 +482,8 @@ private:
 
   node_addresses addresses_{*this};
   node_admission admission_{*this};
-  operator_commands operators_{*this};
+  token_key_keeper token_keys_{*this};
+  operator_commands operators_{*this, token_keys_};
   node_jobs work_; // of this node
   cluster::absence_watch absences_;
   cluster::activity_meter meter_;

@@ -14,7 +14,6 @@ struct controller_deps {
   services_ptr services;
   cluster_id cluster;
   std::string cluster_name;
-  std::string token_secret;
   /// Where this node is now.
   std::function<cluster::node_address()> address;
   /// join_request::attempt of this data folder: proves which node it is.
@@ -23,6 +22,8 @@ struct controller_deps {
   cluster_map kept;
   /// Stores a newer map on disk. Blocks. Answers empty, or a text for people.
   std::function<std::string(const cluster_map&)> keep;
+  /// The same for the content of `token.key`.
+  std::function<std::string(const std::string&)> keep_token_keys;
   /// The number of client connections now. Thread safe.
   std::function<std::uint32_t()> connections;
   /// Gets each report of this node, with the map at that time. Null: nobody

@@ -27,8 +27,8 @@ task<join_answer> node_admission::admit(join_request request) {
   if (outcome != errc::none)
     co_return error_with(outcome, describe(outcome));
   co_return join_answer{result->as<admission_result>()->node,
-                        core_.deps().cluster, core_.deps().token_secret,
-                        core_.map()};
+                        core_.deps().cluster,
+                        core_.services().token_keys->encode(), core_.map()};
 }
 
 task<errc> node_admission::update_address(node_id node, join_request request) {

@@ -4,6 +4,8 @@
 #include "cluster/key_rules.hpp"
 #include "cluster/map_rules.hpp"
 
+#include <algorithm>
+
 namespace caucus {
 
 namespace {
@@ -25,6 +27,10 @@ task<admin_answer> operator_commands::run(admin_call call) {
   };
   switch (call.op) {
     case admin_op::list: return answer(errc::none);
+    case admin_op::rotate_token_key: return rotate_token_key(false);
+    case admin_op::revoke_token_keys: return rotate_token_key(true);
+    case admin_op::rotate_key:
+    case admin_op::retire_key:
     case admin_op::add_key:
     case admin_op::remove_key: return change_key(call);
     case admin_op::finish_upgrade: return finish_upgrade();
@@ -62,12 +68,31 @@ task<admin_answer> operator_commands::change_key(admin_call call) {
     co_return error_with(no.code, no.text);
   if (call.op == admin_op::remove_key)
     co_return AWAIT(commit(cluster::remove_key(call.key.name)));
+  if (call.op != admin_op::add_key) {
+    const auto result
+      = AWAIT(core_.write(cluster::change_key(call.op, call.key, core_.map())));
+    // A conflict: the key's row has just changed, so a retry will work.
+    const auto code
+      = result.error == errc::conflict ? errc::unavailable : result.error;
+    co_return AWAIT(answer(code));
+  }
   const auto outcome = AWAIT(make_key_user(call.key));
   if (outcome == errc::user_exists)
     co_return error_with(outcome, "there is already a user " + call.key.name);
   if (outcome != errc::none)
     co_return error_with(outcome, describe(outcome));
   co_return AWAIT(commit(cluster::store_key(call.key)));
+}
+
+/// In the answer, a node is `up` only if it has stored the new key.
+task<admin_answer> operator_commands::rotate_token_key(bool ends_older) {
+  if (core_.map().format.version < store_token_keys::added_in)
+    co_return error_with(errc::upgrade_pending);
+  const auto holders = AWAIT(token_keys_.rotate(ends_older));
+  auto state = AWAIT(answer(errc::none));
+  for (auto& node : state.nodes)
+    node.up = std::ranges::count(holders, node.row.node) > 0;
+  co_return state;
 }
 
 /// Creates the user that the key's program acts as. Only a key can log in as

@@ -2,13 +2,15 @@
 #pragma once
 
 #include "actors/cluster/control/controller_core.hpp"
+#include "actors/cluster/control/token_key_keeper.hpp"
 
 namespace caucus {
 
 /// A part of the leading controller.
 class operator_commands : actor_scoped {
 public:
-  explicit operator_commands(controller_core& core) : core_(core) {}
+  operator_commands(controller_core& core, token_key_keeper& token_keys)
+    : core_(core), token_keys_(token_keys) {}
 
   /// Answers with the state of the cluster afterwards.
   task<admin_answer> run(admin_call call);
@@ -18,12 +20,14 @@ public:
 private:
   task<admin_answer> change_node(admin_call call);
   task<admin_answer> change_key(admin_call call);
+  task<admin_answer> rotate_token_key(bool ends_older);
   task<errc> make_key_user(service_key key);
   task<admin_answer> finish_upgrade();
   task<admin_answer> commit(command change);
   task<admin_answer> answer(errc outcome) const;
 
   controller_core& core_;
+  token_key_keeper& token_keys_;
   bool changes_node_ = false;
   bool raises_version_ = false;
 };

@@ -396,7 +396,7 @@ private:
                                    const link_peer_actor& remote) {
           dialing_ = awaits_welcome_ = false;
           down("there is a direct way again");
-          up(remote, welcome.boot, welcome.program, epoch);
+          up(remote, welcome, epoch);
         },
         [this](const caf::error& why) {
           awaits_welcome_ = false;
@@ -424,8 +424,9 @@ private:
       return caf::make_error(errc::incompatible, std::move(why));
     }
     down("the peer begins anew");
-    up(peer, hello.boot, hello.program, hello.epoch);
-    return {link_welcome{deps_.boot, deps_.services->settings.program},
+    up(peer, hello, hello.epoch);
+    return {link_welcome{deps_.boot, deps_.services->settings.program,
+                         deps_.services->token_keys->encode_if_rotated()},
             self_as<link_peer_actor>()};
   }
 
@@ -447,19 +448,21 @@ private:
       down(find_refusal(peer_program_, {}));
   }
 
-  void up(const link_peer_actor& remote, boot_id boot,
-          const program_format& program, std::uint64_t epoch,
-          std::optional<node_id> via = {}) {
+  /// `greeting`: the peer's link_hello or link_welcome.
+  void up(const link_peer_actor& remote, const auto& greeting,
+          std::uint64_t epoch, std::optional<node_id> via = {}) {
+    // The controller stores the keys, or reports that they do not fit.
+    (void)deps_.services->token_keys->merge(greeting.token_keys);
     constexpr std::uint64_t tags = 0xfffff; // 20 bits, above number_bits
     tag_ = tag_ % tags + 1;
     up_at_ = mono_now(self_);
     session_.emplace(epoch, up_at_);
     remote_ = remote;
     via_ = via;
-    peer_boot_ = boot;
-    peer_program_ = program;
-    writer_ = link_items_writer{
-      std::min(program.highest, deps_.services->settings.program.highest)};
+    peer_boot_ = greeting.boot;
+    peer_program_ = greeting.program;
+    writer_ = link_items_writer{std::min(
+      peer_program_.highest, deps_.services->settings.program.highest)};
     flush_due_ = false;
     failures_ = 0;
     wait_.reset();
@@ -591,7 +594,8 @@ private:
             deps_.boot,
             epoch,
             here.settings.map.format(),
-            row != nullptr ? row->since_ms : 0};
+            row != nullptr ? row->since_ms : 0,
+            here.token_keys->encode_if_rotated()};
   }
 
   void on_relay(const link_forward& relayed) {
@@ -642,14 +646,14 @@ private:
       return report(why);
     if (is_dialer()) {
       if (!session_ && greeting.epoch == next_epoch_)
-        up({}, greeting.boot, greeting.program, greeting.epoch, via);
+        up({}, greeting, greeting.epoch, via);
       return;
     }
     if (session_ && greeting.boot == peer_boot_
         && greeting.epoch <= session_->epoch())
       return; // arrived through another node before
     down("the peer begins anew");
-    up({}, greeting.boot, greeting.program, greeting.epoch, via);
+    up({}, greeting, greeting.epoch, via);
     send_to_peer(caf::make_message(hello(greeting.epoch)));
   }
 

@@ -5,6 +5,7 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
+#include "model/limits/accounts.hpp"
 #include "net/outbound/webhook_signature.hpp"
 #include "support/codec.hpp"
 
@@ -25,6 +26,14 @@ std::string progress_setting(const std::string& definition) {
 
 auto find_hook(std::vector<webhook>& all, const std::string& name) {
   return std::ranges::find(all, name, &webhook::name);
+}
+
+std::string newest_secret(const std::string& secrets) {
+  return secrets.substr(0, secrets.find(' '));
+}
+
+std::uint32_t count_old_secrets(const std::string& secrets) {
+  return static_cast<std::uint32_t>(std::ranges::count(secrets, ' '));
 }
 
 constexpr const char* not_here = "the webhooks are not available just now";
@@ -69,7 +78,7 @@ private:
     std::string name{};
     std::vector<webhook> all{}; // afterwards
     webhook_progress progress{};
-    bool is_new = false;
+    bool has_new_secret = false;
     job_ptr before{}; // null: none
   };
 
@@ -177,14 +186,13 @@ private:
     } else if (exists) {
       if (!found->check)
         change.progress = jobs_.at(change.name)->job.progress();
-      const auto old = std::exchange(*found, call.definition);
-      found->secret = old.secret;
-      found->is_encrypted = old.is_encrypted;
-      found->provenance = old.provenance;
-      if (found->url != old.url)
-        merge_keys(found->provenance, call.definition.provenance);
+      change.has_new_secret = call.op == webhook_op::rotate;
+      if (call.op == webhook_op::put)
+        redefine(*found, call.definition);
+      else if (auto why = change_secrets(*found, call))
+        return why;
     } else {
-      change.is_new = true;
+      change.has_new_secret = true;
       change.all.push_back(call.definition);
       change.all.back().secret = outbound::new_webhook_secret();
     }
@@ -195,6 +203,36 @@ private:
         || to_bytes(change.all).size() > limits::setting_value_bytes_max)
       return refuse(errc::too_large, "the webhooks are too many or too large");
     begin(std::make_shared<change_job>(std::move(change)));
+    return {};
+  }
+
+  static void redefine(webhook& stored, const webhook& given) {
+    const auto old = std::exchange(stored, given);
+    stored.secret = old.secret;
+    stored.is_encrypted = old.is_encrypted;
+    stored.provenance = old.provenance;
+    if (stored.url != old.url)
+      merge_keys(stored.provenance, given.provenance);
+  }
+
+  /// Does `rotate` or `retire`. A rotation replaces an unreadable secret.
+  caf::error change_secrets(webhook& stored, const webhook_call& call) const {
+    if (deps_.services->settings.cluster_version() < webhook::encrypted_since)
+      return refuse(errc::upgrade_pending, {});
+    auto secrets = decrypt_secret(stored).secret;
+    if (call.op == webhook_op::retire) {
+      if (secrets.empty())
+        return refuse(errc::conflict, unreadable_secret_text);
+      secrets = newest_secret(secrets);
+    } else {
+      if (count_old_secrets(secrets) >= limits::old_secrets_max)
+        return refuse(errc::too_large, "retire its old secrets first");
+      secrets = outbound::new_webhook_secret() + (secrets.empty() ? "" : " ")
+                + secrets;
+      merge_keys(stored.provenance, call.definition.provenance);
+    }
+    stored.secret = deps_.tokens->encrypt(secrets);
+    stored.is_encrypted = true;
     return {};
   }
 
@@ -251,7 +289,7 @@ private:
                            : change.before->job.progress());
     if (done)
       change.caller.deliver(
-        answer(change.is_new ? change.name : std::string{}));
+        answer(change.has_new_secret ? change.name : std::string{}));
     else
       change.caller.deliver(refuse(error, std::string{describe(error)}));
     update_lag();
@@ -270,11 +308,13 @@ private:
     auto out = list_checks();
     for (const auto& [name, running] : jobs_)
       out.webhooks.push_back(running->job.status());
-    for (auto& entry : out.webhooks)
-      if (entry.definition.secret.empty())
+    for (auto& entry : out.webhooks) {
+      auto& secrets = entry.definition.secret;
+      if (secrets.empty())
         entry.error = unreadable_secret_text;
-      else if (entry.definition.name != fresh)
-        entry.definition.secret.clear();
+      entry.old_secrets = count_old_secrets(secrets);
+      secrets = entry.definition.name == fresh ? newest_secret(secrets) : "";
+    }
     return out;
   }
 

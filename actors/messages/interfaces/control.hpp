@@ -17,6 +17,7 @@ using controller_actor = caf::typed_actor<
   caf::result<void>(node_report),
   // From the controller of each node, to all others.
   caf::result<void>(cluster::activity_sample),
+  caf::result<void>(store_token_keys),
   // From an operator, or passed on by another node's controller.
   caf::result<admin_answer>(admin_call),
   // From the gate, or passed on by another node's controller. Errors: see

@@ -65,7 +65,7 @@ using link_actor = caf::typed_actor<
   // To the peer's controller.
   caf::result<void>(cluster_map), caf::result<void>(node_report),
   caf::result<void>(cluster::activity_sample),
-  caf::result<admin_answer>(admin_call),
+  caf::result<void>(store_token_keys), caf::result<admin_answer>(admin_call),
   caf::result<join_answer>(join_request)>;
 
 /// What the two ends of a link send to each other; see link_session.hpp.

@@ -56,6 +56,20 @@ int print_token(const admin_options& options) {
   return 0;
 }
 
+int rotate_token_key(const admin_options& options) {
+  const auto answer
+    = json::parse(ask(options, "POST", "/api/v1/admin/token-key/rotate",
+                      {{"now", options.ends_older_keys}}));
+  std::cout << "the cluster has a new key of tokens: the older ones "
+            << (options.ends_older_keys ? "have ended\n"
+                                        : "end within 7 days\n");
+  for (const auto& node : answer.at("missing"))
+    std::cout << "node " << node
+              << " has not stored it: it gets it when it is back\n";
+  std::cerr << "  if you keep a copy of token.key, copy it again\n";
+  return 0;
+}
+
 int invite(const admin_options& options) {
   const auto authority = authority_of(options.data);
   if (!valid_user_id(options.user))
@@ -227,6 +241,26 @@ int add_key(const admin_options& options) {
   return 0;
 }
 
+int rotate_key(const admin_options& options) {
+  check_name(options.name);
+  const auto answer = ask(
+    options, "POST", std::string{keys_path} + '/' + options.name + "/rotate",
+    {{"expires_s", read_life(options.life).count()}});
+  std::cout << json::parse(answer).at("key").get<std::string>() << std::endl;
+  std::cerr
+    << "  give this key to the program, then run `caucus admin key retire "
+    << options.name << "`\n";
+  return 0;
+}
+
+int retire_key(const admin_options& options) {
+  check_name(options.name);
+  (void)ask(options, "POST",
+            std::string{keys_path} + '/' + options.name + "/retire");
+  std::cout << "key " << options.name << " has only its newest secret\n";
+  return 0;
+}
+
 int list_keys(const admin_options& options) {
   print(options, ask(options, "GET", keys_path), table_of_keys);
   return 0;
@@ -303,7 +337,25 @@ int add_webhook(const admin_options& options) {
       return 0;
     }
   std::cerr
-    << "  it keeps its secret; for a new one, remove the webhook first\n";
+    << "  it keeps its secret; `caucus admin webhook rotate` makes a new one\n";
+  return 0;
+}
+
+int rotate_webhook(const admin_options& options) {
+  const auto answer
+    = json::parse(ask(options, "POST", path_of_webhook(options) + "/rotate"));
+  for (const auto& webhook : answer.at("webhooks"))
+    std::cout << webhook.value("secret", "");
+  std::cout << std::endl;
+  std::cerr << "  give this secret to the receiver, then run `caucus admin "
+               "webhook retire "
+            << options.name << "`\n";
+  return 0;
+}
+
+int retire_webhook(const admin_options& options) {
+  (void)ask(options, "POST", path_of_webhook(options) + "/retire");
+  std::cout << "webhook " << options.name << " has only its newest secret\n";
   return 0;
 }
 
@@ -487,6 +539,17 @@ void add_tokens(CLI::App& admin, admin_options& into) {
     ->required();
 }
 
+void add_token_key(CLI::App& admin, admin_options& into) {
+  auto& verbs
+    = *admin.add_subcommand("token-key", "Manages the key that signs tokens");
+  verbs.require_subcommand(1);
+  add_request(verbs, into, "rotate", rotate_token_key,
+              "Gives all nodes a new key. Nobody is logged out")
+    .add_flag(
+      "--now", into.ends_older_keys,
+      "After a leak: end the older keys at once, which logs everybody out");
+}
+
 void add_diagnosis(CLI::App& admin, admin_options& into) {
   add_query(admin, into, "status", print_status,
             "Shows the cluster's health, nodes and long jobs. Exit code 0: ok, "
@@ -581,7 +644,13 @@ void add_keys(CLI::App& admin, admin_options& into) {
   auto& stolen = add_query(keys, into, "revoke", revoke_key,
                            "Removes a key, and revokes everything that "
                            "`trace` lists");
-  for (auto* each : {&fresh, &old, &traced, &stolen})
+  auto& rotated = add_request(keys, into, "rotate", rotate_key,
+                              "Prints a new secret. The old one still works");
+  rotated.add_option("--expires", into.life,
+                     "As for `add`; default: it expires with the old one");
+  auto& retired = add_request(keys, into, "retire", retire_key,
+                              "Ends a key's old secrets, and their sessions");
+  for (auto* each : {&fresh, &old, &rotated, &retired, &traced, &stolen})
     each
       ->add_option("name", into.name,
                    "Name of the key, and of the user as whom the program acts")
@@ -670,6 +739,9 @@ void add_webhooks(CLI::App& admin, admin_options& into) {
                 "Only events of these conversations; default: of all")
     ->delimiter(',');
   add_check_options(fresh, into);
+  add("rotate", rotate_webhook,
+      "Prints a new secret. Requests are also signed with the old one");
+  add("retire", retire_webhook, "Stops signing with the old secrets");
   add("remove", remove_webhook, "Removes a webhook");
   add("rewind", rewind_webhook, "Sends events again")
     ->add_option("--to", into.since,
@@ -703,6 +775,7 @@ runner add_admin(CLI::App& app) {
   auto& admin = *app.add_subcommand("admin", "Manages a cluster");
   admin.require_subcommand(1);
   add_tokens(admin, into);
+  add_token_key(admin, into);
   add_diagnosis(admin, into);
   add_settings(admin, into);
   add_node_verbs(admin, into);

@@ -33,6 +33,8 @@ struct admin_options {
   long minutes = limits::admin_token_default.count();
   std::string user{};
   long days = limits::activation_default.count();
+  // -- token-key
+  bool ends_older_keys = false;
   // -- key, webhook
   std::string name{};
   std::string role = "service";

@@ -267,7 +267,11 @@ std::string table_of_keys(const json& answer) {
     rows.push_back({field_text(key, "name"), field_text(key, "role"),
                     field_time(key, "created"), field_time(key, "expires"),
                     field_time(key, "used")});
-  return aligned(rows);
+  auto out = aligned(rows);
+  for (const auto& key : answer.at("keys"))
+    if (key.contains("old_secrets"))
+      out += field_text(key, "name") + " has old secrets to retire\n";
+  return out;
 }
 
 std::string lines_of_trace(const json& page) {
@@ -308,6 +312,8 @@ std::string lines_of_webhooks(const json& answer, unix_ms now) {
       out += "up to date";
     else
       out += std::to_string(late_s) + " s behind";
+    if (webhook.contains("old_secrets"))
+      out += "  has old secrets to retire";
     if (!error.empty())
       out += "  " + error;
     out += '\n';

@@ -27,7 +27,7 @@ bool is_safe_to_repeat(std::string_view method, std::string_view path) {
   return method == "GET"
          || (method == "POST"
              && (verb == "drain" || verb == "undrain" || verb == "finish"
-                 || verb == "revoke" || verb == "rewind"));
+                 || verb == "revoke" || verb == "retire" || verb == "rewind"));
 }
 
 http_reply send_to_node(http_client& node, std::string_view method,

@@ -14,6 +14,8 @@ void describe(auto& d, const service_key& key) {
   d.optional("expires", key.expires_ms, api::time, "Absent: never.");
   d.optional("used", key.used_ms, api::time,
              "The day (UTC) of the last use. Absent: never used.");
+  d.optional("old_secrets", static_cast<std::uint32_t>(key.old_secrets.size()),
+             "How many secrets wait for `key.retire`.");
 }
 
 void describe(auto& d, const traced_account& account) {
@@ -61,7 +63,9 @@ void describe(auto& d, const webhook_status& status) {
   d.optional("error", status.error,
              "Why the last request failed. Names that request's first event.");
   d.optional("secret", definition.secret, api::by_type.matching("^whsec_"),
-             "Signs the requests. Only a new webhook has it.");
+             "Signs the requests. It is shown only when it is new.");
+  d.optional("old_secrets", status.old_secrets,
+             "How many secrets wait for `webhook.retire`.");
 }
 
 } // namespace caucus
@@ -84,6 +88,19 @@ struct new_key {
     d.include(key);
     d.required("key", text, api::by_type.matching("^ck_[A-Za-z0-9_-]{43}$"),
                "The token of the program.");
+  }
+};
+
+struct new_token_key : admin_answer {
+  void describe(auto& d) const {
+    std::vector<node_id> missing;
+    for (const auto& node : nodes)
+      if (!node.up && node.row.state != node_state::removed)
+        missing.push_back(node.row.node);
+    d.object("NewTokenKey", "The key itself never leaves the nodes.");
+    d.required(
+      "missing", missing,
+      "Nodes that have not stored the key. They get it when they are back.");
   }
 };
 

@@ -6,19 +6,50 @@
 
 namespace caucus::http_ops {
 
+namespace {
+
+/// The cluster gets only the key's hash.
+new_key make_service_key(const std::string& name, std::uint32_t expires_s,
+                         unix_ms now) {
+  const auto text = auth::new_key();
+  service_key key{
+    .name = name, .hash = auth::hash_of_key(text), .created_ms = now};
+  if (expires_s != 0)
+    key.expires_ms = now + in_ms(std::chrono::seconds{expires_s});
+  return {key, text};
+}
+
+} // namespace
+
 task<admin_answer> serve(const api_context& at, const key_list&) {
   return at.ask_controller({});
 }
 
-/// The cluster gets only the key's hash.
 task<new_key> serve(api_context at, key_add op) {
-  const auto text = auth::new_key();
-  service_key key{op.name, op.role, auth::hash_of_key(text),
-                  at.services().now()};
-  if (op.expires_s != 0)
-    key.expires_ms = key.created_ms + in_ms(std::chrono::seconds{op.expires_s});
-  AWAIT(at.ask_controller({admin_op::add_key, {}, false, key}));
-  co_return new_key{key, text};
+  auto made = make_service_key(op.name, op.expires_s, at.services().now());
+  made.key.role = op.role;
+  AWAIT(at.ask_controller({admin_op::add_key, {}, false, made.key}));
+  co_return made;
+}
+
+task<new_key> serve(api_context at, key_rotate op) {
+  auto made = make_service_key(op.name, op.expires_s, at.services().now());
+  const auto state
+    = AWAIT(at.ask_controller({admin_op::rotate_key, {}, false, made.key}));
+  for (const auto& key : state.keys)
+    if (key.name == op.name)
+      made.key = key;
+  co_return made;
+}
+
+task<admin_answer> serve(const api_context& at, const key_retire& op) {
+  return at.ask_controller({admin_op::retire_key, {}, false, {op.name}});
+}
+
+task<admin_answer> serve(const api_context& at, const token_key_rotate& op) {
+  return at.ask_controller(
+    {op.ends_older ? admin_op::revoke_token_keys : admin_op::rotate_token_key,
+     {}});
 }
 
 task<admin_answer> serve(const api_context& at, const key_remove& op) {
@@ -56,6 +87,16 @@ task<webhook_answer> serve(const api_context& at, const webhook_put& op) {
 
 task<webhook_answer> serve(const api_context& at, const webhook_remove& op) {
   return at.ask_router(webhook_call{webhook_op::remove, op});
+}
+
+task<webhook_answer> serve(const api_context& at, const webhook_rotate& op) {
+  webhook_call change{webhook_op::rotate, op};
+  change.definition.provenance = at.sender.keys;
+  return at.ask_router(std::move(change));
+}
+
+task<webhook_answer> serve(const api_context& at, const webhook_retire& op) {
+  return at.ask_router(webhook_call{webhook_op::retire, op});
 }
 
 task<webhook_answer> serve(const api_context& at, const webhook_rewind& op) {

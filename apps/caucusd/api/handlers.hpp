@@ -62,12 +62,17 @@ public_push_key serve(const api_context&, const push_key&);
 task<admin_answer> serve(const api_context&, const key_list&);
 task<new_key> serve(api_context, key_add);
 task<admin_answer> serve(const api_context&, const key_remove&);
+task<new_key> serve(api_context, key_rotate);
+task<admin_answer> serve(const api_context&, const key_retire&);
+task<admin_answer> serve(const api_context&, const token_key_rotate&);
 task<caucus::key_trace> serve(const api_context&, const key_trace&);
 task<caucus::key_trace> serve(const api_context&, const key_revoke&);
 task<new_reset_link> serve(api_context, reset_create);
 task<webhook_answer> serve(const api_context&, const webhook_list&);
 task<webhook_answer> serve(const api_context&, const webhook_put&);
 task<webhook_answer> serve(const api_context&, const webhook_remove&);
+task<webhook_answer> serve(const api_context&, const webhook_rotate&);
+task<webhook_answer> serve(const api_context&, const webhook_retire&);
 task<webhook_answer> serve(const api_context&, const webhook_rewind&);
 
 // cluster_handlers.cpp

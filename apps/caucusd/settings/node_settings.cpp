@@ -128,6 +128,13 @@ void node_settings::read_row(const setting_row& row,
 void node_settings::update() {
   state next{.stored = decode_settings(map_.settings), .options = options_};
   const auto known = next.stored.value_or(stored_settings{});
+  // After a rotation, the same files are encrypted differently.
+  for (auto& option : next.options)
+    if (const auto* row = find_row(known.rows, option.name);
+        row && !option.files.empty()
+        && here_.tokens->decrypt(row->files)
+             == here_.tokens->decrypt(option.files))
+      option.files = row->files;
   const bool has_others = std::ranges::any_of(
     map_.nodes, [this](const auto& row) { return row.node != here_.node; });
   next.is_single

@@ -80,6 +80,39 @@ struct key_remove : named_key {
   }
 };
 
+struct key_rotate : named_key {
+  std::uint32_t expires_s = 0;
+
+  static constexpr declaration declared{"key.rotate", access::operators,
+                                        effect::signals, price::request,
+                                        logged::yes};
+  using answer = struct new_key;
+
+  void describe(auto& d) {
+    d.about("Gives a service key a new secret. Only this answer shows it.",
+            "The old secrets work until `key.retire`.");
+    d.route("POST", "/api/v1/admin/keys/{name}/rotate", "rotateKey");
+    named_key::describe(d);
+    constexpr std::chrono::seconds life_max{limits::key_life_max};
+    d.optional("expires_s", expires_s, api::number(0, life_max.count()),
+               "How many seconds the new secret is valid. 0 or absent: it "
+               "expires with the old one.");
+  }
+};
+
+struct key_retire : named_key {
+  static constexpr declaration declared{"key.retire", access::operators,
+                                        effect::takes_away, price::request,
+                                        logged::yes};
+  using answer = struct shown_keys;
+
+  void describe(auto& d) {
+    d.about("Ends the old secrets of a service key, and their sessions.");
+    d.route("POST", "/api/v1/admin/keys/{name}/retire", "retireKey");
+    named_key::describe(d);
+  }
+};
+
 struct key_trace : named_key {
   user_id after;
 
@@ -110,6 +143,28 @@ struct key_revoke : named_key {
     d.route("POST", "/api/v1/admin/keys/{name}/revoke", "revokeKey");
     named_key::describe(d);
     d.optional("after", after, after_user);
+  }
+};
+
+struct token_key_rotate {
+  bool ends_older = false;
+
+  static constexpr declaration declared{"token_key.rotate", access::operators,
+                                        effect::takes_away, price::request,
+                                        logged::yes};
+  using answer = struct new_token_key;
+
+  void describe(auto& d) {
+    d.about("Gives all nodes a new key of tokens.",
+            "The older keys stay valid for 7 days, so nobody is logged out.");
+    d.route("POST", "/api/v1/admin/token-key/rotate", "rotateTokenKey");
+    d.optional(
+      "now", ends_older,
+      "Ends the older keys at once, with all their tokens and sessions.");
+  }
+
+  void audit(audit_line& line) const {
+    line.add("now", ends_older ? "true" : "false");
   }
 };
 
@@ -218,6 +273,34 @@ struct webhook_remove : named_webhook {
   void describe(auto& d) {
     d.about("Removes a webhook.");
     d.route("DELETE", "/api/v1/webhooks/{name}", "removeWebhook");
+    named_webhook::describe(d);
+  }
+};
+
+struct webhook_rotate : named_webhook {
+  static constexpr declaration declared{"webhook.rotate", access::service_keys,
+                                        effect::signals, price::request,
+                                        logged::yes};
+  using answer = struct shown_webhooks;
+
+  void describe(auto& d) {
+    d.about("Gives a webhook a new secret. Only this answer shows it.",
+            "Until `webhook.retire`, requests also have a signature for each "
+            "old secret.");
+    d.route("POST", "/api/v1/webhooks/{name}/rotate", "rotateWebhook");
+    named_webhook::describe(d);
+  }
+};
+
+struct webhook_retire : named_webhook {
+  static constexpr declaration declared{"webhook.retire", access::service_keys,
+                                        effect::takes_away, price::request,
+                                        logged::yes};
+  using answer = struct shown_webhooks;
+
+  void describe(auto& d) {
+    d.about("Stops signing with the old secrets of a webhook.");
+    d.route("POST", "/api/v1/webhooks/{name}/retire", "retireWebhook");
     named_webhook::describe(d);
   }
 };

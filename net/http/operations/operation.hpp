@@ -15,8 +15,9 @@ using operation = std::variant<
   cluster_status, node_drain, node_undrain, node_remove, upgrade_check,
   upgrade_finish, setting_list, setting_put, backup, files_move, purge,
   erasure_list, cluster_activity, msg_explain, push_list, key_list, key_add,
-  key_remove, key_trace, key_revoke, reset_create, webhook_list, webhook_put,
-  webhook_remove, webhook_rewind>;
+  key_remove, key_rotate, key_retire, key_trace, key_revoke, token_key_rotate,
+  reset_create, webhook_list, webhook_put, webhook_remove, webhook_rotate,
+  webhook_retire, webhook_rewind>;
 
 struct call {
   operation op;

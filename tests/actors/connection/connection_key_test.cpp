@@ -64,7 +64,8 @@ TEST_CASE_FIXTURE(fixture, "the removal of a key ends its sessions only") {
   auto conn = connect(out);
   greet(conn, "ck_one");
   const auto remove = [this](const service_key& gone) {
-    tell(relay, revoke_sessions{user_id{gone.name}, auth::rule_against(gone)});
+    tell(relay,
+         revoke_sessions{user_id{gone.name}, auth::rule_against({gone})});
     run();
   };
   remove(other);
@@ -83,7 +84,7 @@ TEST_CASE_FIXTURE(fixture, "a key is renewed by another key of its name") {
   CHECK(has(renew(tokens->issue({user_id{"shop"}, now + 60'000}, now)),
             "forbidden"));
   CHECK(has(renew("ck_two"), R"("token_s":60)"));
-  tell(relay, revoke_sessions{user_id{"shop"}, auth::rule_against(key)});
+  tell(relay, revoke_sessions{user_id{"shop"}, auth::rule_against({key})});
   run();
   CHECK_FALSE(out->closed);
 }

@@ -67,11 +67,12 @@ const cases = {
     "webhook.list": {},
     "webhook.put": { name: "crm", url, conversations: ["a:room"] },
     "webhook.rewind": withWebhook({ to: Date.now() }),
-    "webhook.remove": withWebhook(),
+    "webhook.remove": withWebhook(), "webhook.rotate": withWebhook(), "webhook.retire": withWebhook(),
   },
   operators: {
     "upgrade.finish": {}, "setting.list": {}, "purge": {}, "erasure.list": {}, "push.list": {},
     "key.list": {}, "key.remove": withKey, "key.trace": withKey, "key.revoke": withKey,
+    "key.rotate": withKey, "key.retire": withKey, "token_key.rotate": {},
     "key.add": () => ({ name: newName(), expires_s: 3600 }),
     "setting.put": { name: "feed-days", value: "30" },
     "backup": () => ({ dir: `${node.data}/${newName()}` }),
@@ -209,7 +210,7 @@ test("law 4: the requests of one connection take effect in their order", async (
 test("law 5: sending an operation twice stores the same as sending it once", async () => {
   const state = async () => JSON.stringify(await Promise.all([shop("GET", "users?limit=200"),
     ...["admin/keys", "admin/settings", "webhooks"].map((path) => operate("GET", path))]),
-  (key, value) => ["used", "caught_up", "error"].includes(key) ? undefined : value);
+  (key, value) => ["used", "caught_up", "error", "old_secrets"].includes(key) ? undefined : value);
   // A purge takes seconds, and the test of law 7 has sent two.
   for (const operation of operations.filter(({ name }) => name !== "purge")) {
     const { send, status } = await prepare(operation);

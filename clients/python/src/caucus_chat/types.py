@@ -1985,12 +1985,14 @@ ServiceKey = TypedDict("ServiceKey", {
     "created": int,
     "expires": NotRequired[int],
     "used": NotRequired[int],
+    "old_secrets": NotRequired[int],
 })
 """The key of a program, without its secret.
 
 `created`: Milliseconds since 1970-01-01 UTC.
 `expires`: Absent: never.
-`used`: The day (UTC) of the last use. Absent: never used."""
+`used`: The day (UTC) of the last use. Absent: never used.
+`old_secrets`: How many secrets wait for `key.retire`."""
 
 ServiceKeys = TypedDict("ServiceKeys", {
     "keys": list[ServiceKey],
@@ -2003,6 +2005,7 @@ NewServiceKey = TypedDict("NewServiceKey", {
     "created": int,
     "expires": NotRequired[int],
     "used": NotRequired[int],
+    "old_secrets": NotRequired[int],
     "key": str,
 })
 """A key with its secret.
@@ -2010,6 +2013,7 @@ NewServiceKey = TypedDict("NewServiceKey", {
 `created`: Milliseconds since 1970-01-01 UTC.
 `expires`: Absent: never.
 `used`: The day (UTC) of the last use. Absent: never used.
+`old_secrets`: How many secrets wait for `key.retire`.
 `key`: The token of the program."""
 
 TracedWebhook = TypedDict("TracedWebhook", {
@@ -2035,6 +2039,13 @@ KeyTrace = TypedDict("KeyTrace", {
 """One page. Only the first has webhooks.
 
 `next`: Present if more rows follow. Pass it as `after`."""
+
+NewTokenKey = TypedDict("NewTokenKey", {
+    "missing": list[int],
+})
+"""The key itself never leaves the nodes.
+
+`missing`: Nodes that have not stored the key. They get it when they are back."""
 
 ResetLink = TypedDict("ResetLink", {
     "user": str,
@@ -2062,13 +2073,15 @@ Webhook = TypedDict("Webhook", {
     "caught_up": NotRequired[int],
     "error": NotRequired[str],
     "secret": NotRequired[str],
+    "old_secrets": NotRequired[int],
 })
 """A program that gets events, or checks messages.
 
 `check`: The webhook decides about messages, and gets no events.
 `caught_up`: When the webhook last had everything. A check has none.
 `error`: Why the last request failed. Names that request's first event.
-`secret`: Signs the requests. Only a new webhook has it."""
+`secret`: Signs the requests. It is shown only when it is new.
+`old_secrets`: How many secrets wait for `webhook.retire`."""
 
 Webhooks = TypedDict("Webhooks", {
     "webhooks": list[Webhook],

@@ -77,7 +77,7 @@ TEST_CASE_FIXTURE(controller_node,
   REQUIRE(first);
   CHECK(first->node == node_id{1});
   CHECK(first->cluster == cluster);
-  CHECK(first->token_secret == "secret");
+  CHECK(first->token_secret == std::string(32, 'k'));
   CHECK(first->map.nodes.size() == 2);
   const auto again = ask<join_answer>(controller, wish(11));
   REQUIRE(again);

@@ -37,6 +37,7 @@ struct fake_controller_state {
       [](const cluster_map&) {},
       [](const node_report&) {},
       [](const cluster::activity_sample&) {},
+      [](const store_token_keys&) {},
       [this](const admin_call& call) -> caf::result<admin_answer> {
         script_->asked.push_back(call);
         if (script_->silent) {
