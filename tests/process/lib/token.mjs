@@ -7,7 +7,11 @@ import { join } from "node:path";
 export const part = (object) =>
   Buffer.from(JSON.stringify(object)).toString("base64url");
 
-export const keyOf = (node) => readFileSync(join(node.data, "token.key"));
+/// The newest key. In the file, 16 bytes follow each key but the first.
+export function keyOf(node) {
+  const ring = readFileSync(join(node.data, "token.key"));
+  return ring.length > 32 ? ring.subarray(-48, -16) : ring;
+}
 
 /// The claims of a token for `user` that is valid for `seconds` from now.
 export function claims(user, seconds) {

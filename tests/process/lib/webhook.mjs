@@ -28,6 +28,7 @@ export class WebhookReceiver {
   events = []; // those of accepted requests, in the order of their arrival
   requests = []; // { id, status } of all requests
   faults = [];
+  signatures = []; // of the last request
   /// Chooses the answer to a request.
   answer = () => 204;
   /// For a check: (request) => its answer, a status, or a promise of either.
@@ -70,7 +71,8 @@ export class WebhookReceiver {
     assert(Math.abs(Date.now() / 1000 - time) < 60);
     const key = Buffer.from(this.secret.slice("whsec_".length), "base64");
     const sum = createHmac("sha256", key).update(`${id}.${time}.`).update(body);
-    assert.equal(headers["webhook-signature"], `v1,${sum.digest("base64")}`);
+    this.signatures = headers["webhook-signature"].split(" ");
+    assert(this.signatures.includes(`v1,${sum.digest("base64")}`));
   }
 
   async stop() {
