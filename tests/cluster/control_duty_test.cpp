@@ -73,6 +73,44 @@ TEST_CASE("then it places shards until the plan is reached") {
   CHECK_FALSE(next_duty(placed_on_both(), facts_of(node_id{0})));
 }
 
+TEST_CASE(
+  "a report stores a new zone, and shows that a superseded node lives") {
+  auto map = two_nodes();
+  const node_address said{"b:1", "http://b", "west"};
+  CHECK_FALSE(find_address_change(map, node_id{1}, said));
+  map.format.version = healing_version;
+  CHECK(find_address_change(map, node_id{1}, said).value().zone == "west");
+  map.nodes[1].zone = "west";
+  CHECK_FALSE(find_address_change(map, node_id{1}, said));
+  map.nodes[1].is_superseded = true;
+  CHECK(find_address_change(map, node_id{1}, said));
+}
+
+TEST_CASE("an overdue node is forgotten only if nothing needs it") {
+  const node_id lost{2};
+  auto map = placed_on_both();
+  map.format.version = healing_version;
+  map.nodes.push_back({lost, node_state::draining});
+  auto known = facts_of(node_id{0});
+  known.plan.overdue = {lost};
+  for (const auto& row : map.placement)
+    known.plan.led[row.shard] = {row.nodes.front(), row.nodes};
+  CHECK(std::get<forget_node>(next_duty(map, known).value()).node == lost);
+  SUBCASE("it still votes") {
+    known.plan.led[shard_id{3}].voters.push_back(lost);
+  }
+  SUBCASE("a group has no leader") {
+    known.plan.led.erase(shard_id{3});
+  }
+  SUBCASE("it has the files") {
+    map.files.push_back({"id", {}, lost});
+  }
+  SUBCASE("it has just returned") {
+    known.plan.reachable.insert(lost);
+  }
+  CHECK_FALSE(next_duty(map, known));
+}
+
 TEST_CASE("an operator cannot remove the last node or an unknown one") {
   auto map = placed_on_both();
   CHECK(judge(admin_op::drain, {map, node_id{1}, true, 0}).code == errc::none);
@@ -106,7 +144,7 @@ TEST_CASE("a node is removed when it is drained and empty") {
 }
 
 TEST_CASE(
-  "a node is replaced when it is unreachable and the others have a majority") {
+  "a node is removed when it is unreachable and the others have a majority") {
   auto map = placed_on_both();
   map.nodes.push_back({node_id{2}, node_state::active, "c:1", "http://c", 1});
   for (auto& row : map.placement)
@@ -124,7 +162,7 @@ TEST_CASE(
   CHECK(no.text.find("shard 3") != std::string::npos);
 }
 
-TEST_CASE("a node that may have the only copy of a shard cannot be replaced") {
+TEST_CASE("a node that may have the only copy of a shard cannot be removed") {
   auto map = placed_on_both();
   map.nodes.push_back({node_id{2}, node_state::active, "c:1", "http://c", 1});
   // Shard 3 still moves from node 0 to the two others.
@@ -138,7 +176,6 @@ TEST_CASE("a node that may have the only copy of a shard cannot be replaced") {
   map.nodes[0].state = node_state::draining;
   CHECK(judge(admin_op::remove, facts).code == errc::unavailable);
   facts.led = [](shard_id) { return true; };
-  CHECK(judge(admin_op::remove, facts).code == errc::none);
   CHECK(judge(admin_op::remove, facts).code == errc::none);
 }
 

@@ -111,6 +111,33 @@ TEST_CASE_FIXTURE(fixture, "a voter stays until its successor votes") {
   CHECK(lacks(step, c));
 }
 
+TEST_CASE_FIXTURE(fixture,
+                  "a dead voter stays until its successor has caught up") {
+  member(a, true).member(b, true).member(c, true, 0).member(d, false, 1);
+  up.erase(c);
+  CHECK(next({a, b, d}).action == kind::catching_up);
+  group.members.back().match = log_index{1000};
+  const auto step = next({a, b, d});
+  CHECK(has(step, d, false));
+  CHECK(lacks(step, c));
+}
+
+TEST_CASE_FIXTURE(fixture, "a good copy stays while another voter is away") {
+  member(a, true).member(b, true).member(c, true).member(d, true);
+  up.erase(b);
+  CHECK(next({a, b, d}).action == kind::blocked);
+}
+
+TEST_CASE_FIXTURE(
+  fixture, "the second voter of a zone leaves before the next copy begins") {
+  map.nodes[2].zone = map.nodes[3].zone = "x";
+  member(a, true).member(b, true).member(c, true).member(d, true);
+  up.insert(node_id{5});
+  const auto step = next({a, d, node_id{5}});
+  CHECK(has(step, b, true));
+  CHECK(lacks(step, c));
+}
+
 TEST_CASE_FIXTURE(fixture, "the voter of a removed node leaves first") {
   member(a, true).member(b, true).member(c, true, 0);
   up.erase(c);

@@ -216,7 +216,7 @@ TEST_CASE("new replicas are placed on reachable nodes") {
   const auto before = now.holds(1);
   now.plan();
   CHECK(now.holds(0) == 0);
-  CHECK(now.holds(1) == before);
+  CHECK(now.holds(1) == before - 1); // the control group has shrunk
 }
 
 TEST_CASE("any history of nodes ends in an even placement") {

@@ -95,49 +95,29 @@ TEST_CASE("a group without progress makes room for another one") {
   CHECK(slots.has(shard_id{1}));
 }
 
-TEST_CASE("a leader moves to its preferred node once nothing else changes") {
+TEST_CASE(
+  "a new node gets leaders at once, and one that returns after a while") {
   constexpr auto calm = ms(limits::leader_settle);
-  const hand_over one{shard_id{1}, node_id{2}, replica_id{22}};
-  const hand_over two{shard_id{2}, node_id{2}, replica_id{23}};
-  const std::vector wanted{one, two};
+  const node_id peer{2};
   leader_balance balance;
-  balance.led(shard_id{1}, true, 0);
-  balance.led(shard_id{2}, true, 0);
-  CHECK_FALSE(balance.pick(wanted, calm));
-  balance.link_changed(node_id{2}, true, 10);
-  CHECK_FALSE(balance.pick(wanted, calm));
-  auto got = balance.pick(wanted, calm + 10);
-  REQUIRE(got);
-  CHECK(got->shard == shard_id{1});
-  CHECK_FALSE(balance.pick(wanted, calm + 11));
-  got = balance.pick(wanted, calm + 10 + ms(limits::leader_move_interval));
-  REQUIRE(got);
-  CHECK(got->shard == shard_id{2});
+  balance.link_changed(peer, true, 0);
+  CHECK(balance.may_hand_over(shard_id{1}, peer, 7, 0));
+  balance.link_changed(peer, false, 1);
+  balance.link_changed(peer, true, 2);
+  CHECK_FALSE(balance.may_hand_over(shard_id{1}, peer, 7, calm + 1));
+  CHECK(balance.may_hand_over(shard_id{1}, peer, 7, calm + 2));
 }
 
-TEST_CASE("a leader that did not move is not asked again immediately") {
+TEST_CASE("a group that comes back waits, unless the map is new") {
   constexpr auto calm = ms(limits::leader_settle);
-  const std::vector wanted{hand_over{shard_id{1}, node_id{2}, replica_id{22}}};
+  const node_id peer{2};
   leader_balance balance;
-  balance.led(shard_id{1}, true, 0);
-  balance.link_changed(node_id{2}, true, 0);
-  CHECK(balance.pick(wanted, calm));
-  balance.led(shard_id{1}, true, calm + 1);
-  CHECK_FALSE(balance.pick(wanted, calm + 5000));
-  CHECK(balance.pick(wanted, 2 * calm));
-}
-
-TEST_CASE("a node that was unreachable must be back for a while") {
-  constexpr auto calm = ms(limits::leader_settle);
-  const std::vector wanted{hand_over{shard_id{1}, node_id{2}, replica_id{22}}};
-  leader_balance balance;
-  balance.led(shard_id{1}, true, 0);
-  balance.link_changed(node_id{2}, true, 0);
-  balance.link_changed(node_id{2}, false, calm - 1);
-  CHECK_FALSE(balance.pick(wanted, calm));
-  balance.link_changed(node_id{2}, true, calm);
-  CHECK_FALSE(balance.pick(wanted, 2 * calm - 1));
-  CHECK(balance.pick(wanted, 2 * calm));
+  balance.link_changed(peer, true, 0);
+  balance.note_hand_over(shard_id{1}, 7, 0);
+  CHECK_FALSE(balance.may_hand_over(shard_id{1}, peer, 7, calm - 1));
+  CHECK(balance.may_hand_over(shard_id{1}, peer, 7, calm));
+  CHECK(balance.may_hand_over(shard_id{1}, peer, 8, 1));
+  CHECK(balance.may_hand_over(shard_id{2}, peer, 7, 1));
 }
 
 TEST_CASE("leadership moves in several steps if there is no direct one") {

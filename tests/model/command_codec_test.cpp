@@ -115,6 +115,7 @@ std::vector<command> one_of_each() {
     advance_job{},
     start_purge{5},
     raise_version{{2, 64}, 9},
+    forget_node{node_id{2}, 9},
     delete_message{conv, ann, message_seq{1}, message_id{2}},
     remove_people{conv, ann, {ann, bob}, message_id{2}},
     remove_contact{ann, bob},

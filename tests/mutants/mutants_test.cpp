@@ -20,7 +20,7 @@ namespace {
 constexpr std::array common_faults{
   fault_to_find{"G1", scenario::churn, 100, mutant::g1_whole_messages},
   fault_to_find{"G3", scenario::churn, 300, mutant::g3_untrimmed},
-  fault_to_find{"G5, waits for all", scenario::growth, 50,
+  fault_to_find{"G5, changes wait", scenario::growth, 50,
                 mutant::g5_hasty_changes},
   fault_to_find{"G5, standby votes", scenario::pair, 50,
                 mutant::g5_standby_without_vote},

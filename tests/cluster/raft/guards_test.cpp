@@ -174,11 +174,11 @@ TEST_CASE("G5: a standby is promoted when it has nearly all entries") {
   CHECK_FALSE(it.may_become(promoted));
 }
 
-TEST_CASE("G5: every remaining voter must have the previous change") {
+TEST_CASE("G5: a majority of the new voters must have the previous change") {
   leading it{{voter(1), voter(2), voter(3)}};
   it.match[2] = 49;
   CHECK_FALSE(it.may_become({voter(1), voter(2)}));
-  CHECK_FALSE(it.may_become({voter(1), voter(2), voter(3), standby(4)}));
+  CHECK(it.may_become({voter(1), voter(2), voter(3), standby(4)}));
   CHECK(it.may_become({voter(1), voter(3)})); // a dead voter can be removed
   CHECK(it.may_become({voter(1), standby(2), voter(3)}));
 }

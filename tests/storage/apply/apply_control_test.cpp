@@ -78,10 +78,43 @@ TEST_CASE_FIXTURE(of_control, "a repeated join gets the same number") {
   CHECK(test::content_of<admission_result>(run(join)).node == node_id{1});
 }
 
-TEST_CASE_FIXTURE(of_control, "a node is refused when all numbers are used") {
+TEST_CASE_FIXTURE(
+  of_control,
+  "when all numbers are used, those of forgotten nodes are given out") {
   for (std::uint16_t i = 0; i < limits::node_count_max; ++i)
     rows.committed[keys.node(node_id{i})] = encode(node_record{});
   CHECK(run(admit_node{"a:1"}).error == errc::node_taken);
+  run(forget_node{node_id{9}, version()});
+  run(forget_node{node_id{4}, version()});
+  CHECK(admit("a:1") == node_id{9});
+  CHECK(row<node_record>(keys.node(node_id{9}))->row.since_ms > 0);
+}
+
+TEST_CASE_FIXTURE(of_control, "a forgotten node returns under its number") {
+  const admit_node join{"a:1", "", node_id{0}, 5, 42};
+  run(join);
+  CHECK(run(forget_node{node_id{0}, version() + 1}).error == errc::unavailable);
+  CHECK(run(forget_node{node_id{0}, version()}).fresh);
+  const place_shards place{{{shard_id{1}, just_zero}}};
+  CHECK(run(place).error == errc::node_not_found);
+  CHECK(admit("b:1") == node_id{1});
+  CHECK(test::content_of<admission_result>(run(join)).node == node_id{0});
+  CHECK(run(place).fresh);
+}
+
+TEST_CASE_FIXTURE(
+  of_control,
+  "a new node supersedes the one at its address, until that reports") {
+  const auto is_superseded = [this](node_id node) {
+    return row<node_record>(keys.node(node))->row.is_superseded;
+  };
+  const auto old = admit("a:1");
+  const auto other = admit("b:1");
+  CHECK_FALSE(is_superseded(admit("a:1")));
+  CHECK_FALSE(is_superseded(other));
+  CHECK(is_superseded(old));
+  run(set_node_address{old, "c:1", ""});
+  CHECK_FALSE(is_superseded(old));
 }
 
 TEST_CASE_FIXTURE(of_control, "invalid nodes are refused") {

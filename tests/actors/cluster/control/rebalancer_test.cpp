@@ -179,4 +179,15 @@ TEST_CASE_FIXTURE(
   }
 }
 
+TEST_CASE_FIXTURE(rebalancer_node,
+                  "a node that stops asks the others to give nothing back") {
+  place({here, there});
+  tell(rebalancer, quiesce{});
+  tell(rebalancer, node_fitness{here, lead_obstacle::none});
+  advance(2 * limits::quiesce_time);
+  const auto told = theirs->all<node_fitness>();
+  REQUIRE(told.size() == 1);
+  CHECK(told[0].obstacle == lead_obstacle::stopping);
+}
+
 } // namespace rebalancer_test
