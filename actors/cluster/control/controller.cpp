@@ -234,7 +234,7 @@ private:
           if (deps_.services->settings.cluster_version()
               >= setting_row::added_in)
             mine.options = deps_.options();
-          mine.zone = deps_.address.zone;
+          mine.zone = deps_.address().zone;
           mine.overdue.assign(absences_.overdue().begin(),
                               absences_.overdue().end());
           on_report(mine);
