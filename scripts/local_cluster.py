@@ -152,12 +152,14 @@ def judge(nodes, status):
         reached = {row["client_url"] for row in rows if row["up"]}
         missing = [str(node.number) for node in nodes if node.url not in reached]
         return f"the others do not reach node {', '.join(missing)}"
-    if not all(node.answers("/readyz") for node in nodes):
+    if status["health"] == "critical":
         return "not all shards have a leader yet"
     # A group is settled when its leader has made all its replicas voters.
     if status["unsettled"] or any(
             row["replicas"] != row["placed"] or (row["state"] == "active" and not row["placed"])
             for row in rows):
+        return MOVING
+    if not all(node.answers("/readyz") for node in nodes):
         return MOVING
     return SAFE
 

@@ -362,10 +362,12 @@ struct node_report {
   std::optional<setting_rows> options{};
   std::string zone{};
   std::vector<node_id> overdue{}; // see cluster/healing/absence_watch.hpp
+  std::optional<node_notices> notices{};
 
   static constexpr std::tuple added_fields{
     added_field{&node_report::options, 3}, added_field{&node_report::zone, 3},
-    added_field{&node_report::overdue, 3}};
+    added_field{&node_report::overdue, 3},
+    added_field{&node_report::notices, 3}};
 };
 
 /// To a backup actor: copies its node's store into the new folder `dir`/node-N.

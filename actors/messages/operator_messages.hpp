@@ -34,6 +34,15 @@ struct admin_call {
   std::string setting_after{};
 };
 
+/// What only one node may know, and the status of every node must show.
+struct node_notices {
+  static constexpr version_number added_in = 3;
+
+  std::string other_cluster{};  // where it has met one of the same name
+  std::string backup_problem{}; // see `backup_status`
+  unix_ms last_backup_ms = 0;
+};
+
 /// A node, as an operator sees it.
 struct admin_node {
   node_row row;
@@ -50,9 +59,10 @@ struct admin_node {
   std::optional<store_report> files{};
   /// As in its report.
   std::optional<setting_rows> options{};
+  std::optional<node_notices> notices{};
 
   static constexpr std::tuple added_fields{
-    added_field{&admin_node::options, 3}};
+    added_field{&admin_node::options, 3}, added_field{&admin_node::notices, 3}};
 };
 
 struct admin_answer {

@@ -1,6 +1,7 @@
 // What actors publish about the state of their node.
 #pragma once
 
+#include "actors/messages/operator_messages.hpp"
 #include "actors/services/overload_signal.hpp"
 #include "actors/services/read_floor.hpp"
 #include "cluster/disk_judge.hpp"
@@ -42,8 +43,12 @@ private:
 /// Other threads read these values instead of asking an actor. Thread safe.
 struct node_status {
   /// How many shards some node is known to serve, without the control group.
-  /// The router updates the number, and /readyz waits for all.
+  /// The router updates the number.
   std::atomic<std::uint32_t> shards_ready{0};
+
+  /// The replicas here have caught up once since the start. The health monitor
+  /// sets it, and /readyz waits for it.
+  std::atomic<bool> has_caught_up{false};
 
   /// Flags that say what readers of the event feed wait for: a stored event, or
   /// a live one such as typing. The router sets them. The relays tell the
@@ -56,6 +61,9 @@ struct node_status {
 
   overload_signal overload;
 
+  /// The address of a node of another cluster with this name. Empty: none.
+  synchronized<std::string> other_cluster;
+
   /// How much room the disk of this node has. The disk guard updates it.
   std::atomic<disk_room> room{disk_room::enough};
   std::atomic<bool> has_room_for_uploads{true};
@@ -66,6 +74,11 @@ struct node_status {
   /// The node is stopping. Links no longer dial, because a try blocks for
   /// seconds if the other node is gone, and a purge ends its compaction.
   std::atomic<bool> stopping{false};
+
+  [[nodiscard]] node_notices notices() const {
+    const auto backup = backups.get();
+    return {other_cluster.get(), backup.problem, backup.last_ms};
+  }
 };
 
 } // namespace caucus

@@ -280,6 +280,8 @@ void node::start_all(found_on_disk found) {
     services_->settings.map_lease_end = 0;
   if (identity_.map.version != 0) // replicas need the cluster version at once
     services_->settings.map.put(identity_.map);
+  const bool is_empty = std::ranges::all_of(
+    found.logs, [](const auto& log) { return log.replica == replica_id{}; });
   start_disk(found.horizon_ms);
   start_search();
   start_pusher();
@@ -293,6 +295,7 @@ void node::start_all(found_on_disk found) {
   start_store_keeper();
   start_disk_guard();
   start_accounts();
+  start_health_monitor(is_empty);
   supervisor_ = system_->spawn<supervisor_impl>(die);
   for (const auto& actor : core_)
     caf::anon_send(supervisor_, caf::monitor_atom_v, actor.handle, actor.name);

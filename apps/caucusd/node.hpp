@@ -123,6 +123,7 @@ private:
   void start_store_keeper();
   void start_disk_guard();
   void start_accounts();
+  void start_health_monitor(bool is_empty);
   void obey(const parsed_settings& values, const setting_rows& changed);
   void replace_relying_party(const std::optional<auth::oidc::options>& oidc);
   std::string open_cluster();
@@ -156,6 +157,7 @@ private:
   std::unique_ptr<search::node_index> index_;
   std::optional<refreshed_text> store_sizes_; // from `start` on
   cluster_gauges gauges_;
+  synchronized<std::string> health_metrics_; // empty before the first report
   certificate_gauges certificates_;
   backup_record backups_{db_->node()};
   unix_ms started_ms_ = 0;

@@ -1,6 +1,7 @@
 // Gathers /metrics from the parts of a node.
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_folder/disk_space.hpp"
+#include "apps/caucusd/health/health_monitor.hpp"
 #include "apps/caucusd/node.hpp"
 #include "apps/caucusd/release.hpp"
 #include "model/limits.hpp"
@@ -17,6 +18,22 @@ void append_search_metrics(std::string& out, const search::node_index& index) {
            "Shards whose search index has work left.", index.shards_behind()},
           {"caucus_search_index_failures_total",
            "Search indexes that failed, and were deleted.", index.failures()}});
+}
+
+std::string format_health_metrics(const cluster::health_report& report) {
+  std::vector<metric> numbers{
+    {"caucus_health",
+     "The level of `admin status`. 0: ok, 1: warning, 2: critical.",
+     static_cast<std::uint64_t>(report.level)},
+    {"caucus_survivable_node_failures",
+     "Nodes that may fail now, whichever they are.", report.survives.nodes}};
+  if (report.survives.zones)
+    numbers.push_back({"caucus_survivable_zone_failures",
+                       "Zones that may fail now, whichever they are.",
+                       *report.survives.zones});
+  std::string out;
+  append_numbers(out, numbers);
+  return out;
 }
 
 } // namespace
@@ -43,6 +60,14 @@ void node::start_metrics() {
         return out;
       };
   store_sizes_.emplace(measure, limits::store_sizes_interval);
+}
+
+void node::start_health_monitor(bool is_empty) {
+  const auto on_report = [this](const cluster::health_report& report) {
+    health_metrics_.set(format_health_metrics(report));
+  };
+  keep(spawn_health_monitor(*system_,
+                            {services_, settings_, is_empty, on_report}));
 }
 
 void node::append_identity(std::string& out) const {
@@ -95,6 +120,7 @@ std::string node::metrics_text() {
   std::string out;
   append_identity(out);
   append_state(out);
+  out += health_metrics_.get();
   certificates_.append(out);
   backups_.append(out);
   append_command_metrics(out, services_->metrics.commands);

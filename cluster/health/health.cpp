@@ -4,60 +4,271 @@
 #include "model/limits.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
+#include <utility>
 
 namespace caucus::cluster {
 
 namespace {
 
-bool can_store(const placement_row& group, const health_facts& facts) {
-  std::size_t usable = 0;
-  for (const auto& node : facts.nodes)
-    if (node.is_up && !node.has_low_disk
-        && std::ranges::count(group.nodes, node.node) > 0)
-      ++usable;
-  return 2 * usable > group.nodes.size();
+std::string counted_noun(std::uint64_t count, const std::string& noun) {
+  return std::to_string(count) + ' ' + noun + (count == 1 ? "" : "s");
 }
 
-void add_node_problems(const node_condition& node,
-                       std::vector<std::string>& problems) {
-  const auto subject = "node " + std::to_string(node.node.value());
-  if (!node.is_up)
-    problems.push_back(subject + " is down");
-  if (node.has_low_disk)
-    problems.push_back(subject + " has less free disk space than --min-free");
-  if (node.has_files_problem)
-    problems.push_back(subject + " has a problem with the file store");
-  if (node.lag > limits::healthy_lag_max)
-    problems.push_back(subject + " is " + std::to_string(node.lag)
-                       + " entries behind");
+std::string node_words(node_id node) {
+  return "node " + std::to_string(node.value());
 }
+
+class health_judge {
+public:
+  explicit health_judge(const health_facts& facts) : facts_(facts) {}
+
+  health_report judge() && {
+    measure_margin();
+    check_majorities();
+    check_other_clusters();
+    const bool is_critical = !report_.problems.empty();
+    for (const auto& node : facts_.nodes)
+      check_node(node, is_critical);
+    if (!is_critical && facts_.nodes.size() > 1)
+      check_placement();
+    for (const auto& problem : facts_.settings_problems)
+      add_problem(problem);
+    // No warning: a cluster may do without uploads.
+    if (facts_.lacks_shared_files && facts_.nodes.size() > 1)
+      advise("files need a bucket or a shared folder: `caucus admin files move "
+             "URL`");
+    if (!report_.problems.empty())
+      report_.level
+        = is_critical ? health_level::critical : health_level::warning;
+    return std::move(report_);
+  }
+
+private:
+  // -- what may fail ----------------------------------------------------------
+
+  [[nodiscard]] std::string find_zone(node_id node) const {
+    const auto found
+      = std::ranges::find(facts_.nodes, node, &node_condition::node);
+    // No zone's name has a space.
+    return found == facts_.nodes.end() || found->zone.empty() ? node_words(node)
+                                                              : found->zone;
+  }
+
+  /// At worst, the zones with the most ready voters fail first.
+  [[nodiscard]] std::uint32_t
+  count_spare_zones(const group_condition& group) const {
+    std::map<std::string, std::ptrdiff_t> ready;
+    for (const auto& voter : group.voters)
+      if (voter.state == voter_state::ready)
+        ++ready[find_zone(voter.node)];
+    std::multiset<std::ptrdiff_t, std::greater<>> sizes;
+    for (const auto& [zone, size] : ready)
+      sizes.insert(size);
+    std::uint32_t zones = 0;
+    auto spare = group.count_spare();
+    for (const auto size : sizes) {
+      spare -= size;
+      zones += spare >= 0 ? 1 : 0;
+    }
+    return zones;
+  }
+
+  void measure_margin() {
+    auto nodes = std::ssize(facts_.nodes);
+    auto zones = static_cast<std::uint32_t>(nodes);
+    for (const auto& group : facts_.groups) {
+      nodes = std::min(nodes, group.count_spare());
+      zones = std::min(zones, count_spare_zones(group));
+    }
+    auto& survives = report_.survives;
+    if (std::ranges::any_of(facts_.nodes,
+                            [](auto& node) { return !node.zone.empty(); }))
+      survives.zones = zones;
+    if (nodes <= 0) {
+      report_.summary = facts_.nodes.size() == 1
+                          ? "survives no failure, as a single node"
+                          : "survives no failure";
+      return;
+    }
+    survives.nodes = static_cast<std::uint32_t>(nodes);
+    report_.summary
+      = "survives the failure of " + counted_noun(survives.nodes, "node");
+    if (survives.zones)
+      report_.summary += zones > 0 ? " or " + counted_noun(zones, "zone")
+                                   : ", but not of a zone";
+  }
+
+  // -- critical problems ------------------------------------------------------
+
+  void check_majorities() {
+    if (add_groups("no majority for ", &group_condition::has_lost_majority)) {
+      advise("start the nodes that are down, or repair the network; ask "
+             "another node too, because this one may be cut off");
+      advise("only if they are lost for good: `caucus admin recover`");
+    }
+    if (add_groups("no leader for ", [](const auto& group) {
+          return !group.has_leader && !group.has_lost_majority();
+        }))
+      advise("wait some seconds for the election; if it takes longer, read the "
+             "nodes' logs");
+    add_groups("too few nodes have room for ", [](const auto& group) {
+      const auto unusable
+        = group.count(voter_state::down) + group.count(voter_state::low_disk);
+      return 2 * unusable >= std::ssize(group.voters)
+             && !group.has_lost_majority();
+    });
+  }
+
+  void check_other_clusters() {
+    for (const auto& node : facts_.nodes)
+      if (!node.other_cluster.empty())
+        return add_problem(
+          node_words(node.node) + " has met another cluster of this name at "
+            + node.other_cluster,
+          "stop the nodes of the wrong cluster, and let them join with empty "
+          "folders; or give them another --cluster-name");
+  }
+
+  // -- warnings ---------------------------------------------------------------
+
+  [[nodiscard]] bool has_voter(node_id node, voter_state state) const {
+    return std::ranges::any_of(facts_.groups, [=](const auto& group) {
+      const auto* voter = group.find_voter(node);
+      return group.has_leader && voter != nullptr && voter->state == state;
+    });
+  }
+
+  /// Nodes that can take replicas now.
+  [[nodiscard]] std::size_t count_usable_nodes() const {
+    return static_cast<std::size_t>(
+      std::ranges::count_if(facts_.nodes, [](auto& node) {
+        return node.is_up && !node.is_draining;
+      }));
+  }
+
+  [[nodiscard]] std::string describe_healing(const std::string& name) const {
+    const auto seconds
+      = static_cast<std::uint64_t>(facts_.replace_after.count());
+    if (seconds == 0)
+      return "start " + name + ": nothing replaces it while healing is paused";
+    if (count_usable_nodes() < limits::replicas_wanted)
+      return "start " + name + ", or a new node to take its place";
+    return "start " + name
+           + ", or wait: others take its replicas when it has been away for "
+           + (seconds % 60 == 0 ? counted_noun(seconds / 60, "minute")
+                                : counted_noun(seconds, "second"));
+  }
+
+  /// With a critical problem, promises no healing.
+  void check_node(const node_condition& node, bool is_critical) {
+    const auto name = node_words(node.node);
+    if (!node.is_up)
+      return add_problem(name + " is down",
+                         is_critical ? "" : describe_healing(name));
+    const auto patience = "stop no other node until " + name + " has caught up";
+    if (has_voter(node.node, voter_state::down))
+      add_problem("replicas of " + name + " do not answer", patience);
+    else if (node.lag > limits::healthy_lag_max)
+      add_problem(name + " is " + std::to_string(node.lag) + " entries behind",
+                  patience);
+    else if (has_voter(node.node, voter_state::behind))
+      add_problem(name + " is catching up", patience);
+    if (node.has_low_disk)
+      add_problem(name + " has less free disk space than --min-free",
+                  "make room on the disk of " + name);
+    if (node.has_files_problem)
+      add_problem(name + " has a problem with the file store",
+                  "check that every node can use the file store");
+    if (!node.backup_problem.empty())
+      add_problem(
+        name + ": " + node.backup_problem,
+        "check the target of the backups, then try `caucus admin backup`");
+  }
+
+  void check_placement() {
+    const auto has_copies = [](std::ptrdiff_t copies) {
+      return [copies](const group_condition& group) {
+        return std::ssize(group.voters) - group.count(voter_state::down)
+               == copies;
+      };
+    };
+    add_groups("only one copy of ", has_copies(1));
+    add_groups("only two copies of ", has_copies(2));
+    const auto active
+      = std::ranges::count(facts_.nodes, false, &node_condition::is_draining);
+    if (std::cmp_less(active, limits::replicas_wanted))
+      advise("start another node: it takes three to survive a failure");
+    check_zones();
+    if (!facts_.has_controller)
+      add_problem("the controller does not answer");
+    else if (facts_.unsettled > 0)
+      add_problem(counted_noun(facts_.unsettled, "group") + " on the move");
+    if (facts_.replace_after.count() == 0)
+      add_problem("healing is paused",
+                  "resume healing, for example with `caucus admin settings "
+                  "replace-after 10m`");
+  }
+
+  /// Whoever has all nodes in one zone does not expect to survive its failure.
+  void check_zones() {
+    std::set<std::string> zones;
+    for (const auto& node : facts_.nodes)
+      if (!node.is_draining)
+        zones.insert(find_zone(node.node));
+    if (zones.size() < 2 || report_.survives.nodes == 0)
+      return;
+    const bool is_exposed
+      = add_groups("one zone has the majority of ", [this](const auto& group) {
+          return count_spare_zones(group) == 0;
+        });
+    if (is_exposed && zones.size() < limits::replicas_wanted)
+      advise("start a node in a third zone");
+  }
+
+  // -- writing the report -----------------------------------------------------
+
+  /// Names the groups that match after `prefix`. False: there are none.
+  bool add_groups(const std::string& prefix,
+                  const std::function<bool(const group_condition&)>& matches) {
+    std::size_t shards = 0;
+    std::string control;
+    for (std::size_t i = 0; i < facts_.groups.size(); ++i) {
+      if (!matches(facts_.groups[i]))
+        continue;
+      if (i == control_shard.value())
+        control = "the control group";
+      else
+        ++shards;
+    }
+    if (shards > 0)
+      add_problem(prefix + counted_noun(shards, "shard")
+                  + (control.empty() ? "" : " and " + control));
+    else if (!control.empty())
+      add_problem(prefix + control);
+    return shards > 0 || !control.empty();
+  }
+
+  void add_problem(std::string problem, const std::string& advice = {}) {
+    report_.problems.push_back(std::move(problem));
+    advise(advice);
+  }
+
+  void advise(const std::string& advice) {
+    if (!advice.empty() && std::ranges::count(report_.advice, advice) == 0)
+      report_.advice.push_back(advice);
+  }
+
+  const health_facts& facts_;
+  health_report report_;
+};
 
 } // namespace
 
 health_report judge_health(const health_facts& facts) {
-  std::vector<std::string> problems;
-  if (facts.shards_without_leader > 0)
-    problems.push_back("no leader for "
-                       + std::to_string(facts.shards_without_leader) + " of "
-                       + std::to_string(limits::shard_count) + " shards");
-  if (!std::ranges::all_of(facts.placement, [&facts](const auto& group) {
-        return can_store(group, facts);
-      }))
-    problems.emplace_back("too few nodes can store messages");
-  const bool is_critical = !problems.empty();
-  for (const auto& node : facts.nodes)
-    add_node_problems(node, problems);
-  problems.insert(problems.end(), facts.settings_problems.begin(),
-                  facts.settings_problems.end());
-  // A single node has nothing to move: its groups are only starting.
-  if (facts.unsettled > 0 && facts.nodes.size() > 1)
-    problems.push_back(std::to_string(facts.unsettled)
-                       + (facts.unsettled == 1 ? " group" : " groups")
-                       + " on the move");
-  if (problems.empty())
-    return {};
-  return {is_critical ? health_level::critical : health_level::warning,
-          std::move(problems)};
+  return health_judge{facts}.judge();
 }
 
 } // namespace caucus::cluster

@@ -1,10 +1,12 @@
 // Judges how a cluster is, for monitors and for `caucus admin status`.
 #pragma once
 
-#include "model/cluster.hpp"
+#include "cluster/health/voters.hpp"
 #include "model/message.hpp"
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,7 +15,7 @@ namespace caucus::cluster {
 enum class health_level : std::uint8_t {
   ok,
   warning,  // everybody can send, but an operator should look
-  critical, // some people cannot send
+  critical, // some people cannot send, or may be in another cluster
   last = critical,
 };
 
@@ -24,23 +26,41 @@ to_string(health_level level) noexcept {
 
 struct node_condition {
   node_id node{};
+  std::string zone{}; // empty: it counts as a zone of its own
   bool is_up = true;
+  bool is_draining = false;
   bool has_low_disk = false;
   bool has_files_problem = false;
-  std::uint64_t lag = 0; // committed entries that it has not applied
+  std::uint64_t lag = 0;       // committed entries that it has not applied
+  std::string other_cluster{}; // where it has met one of the same name
+  std::string backup_problem{};
 };
 
 struct health_facts {
   std::vector<node_condition> nodes{}; // without removed ones
-  std::vector<placement_row> placement{};
-  std::size_t shards_without_leader = 0;
-  std::size_t unsettled = 0;                    // groups
+  group_conditions groups{};
+  bool has_controller = true;
+  std::size_t unsettled = 0;            // groups, as the controller says
+  std::chrono::seconds replace_after{}; // 0: healing is paused
+  /// Uploads are allowed, but there is no store that several nodes could use.
+  bool lacks_shared_files = false;
   std::vector<std::string> settings_problems{}; // for people
+};
+
+/// How many more may fail now, whichever they are, while every group keeps a
+/// majority of ready voters.
+struct failure_margin {
+  std::uint32_t nodes = 0;
+  std::optional<std::uint32_t> zones{}; // empty: no node has a zone
 };
 
 struct health_report {
   health_level level = health_level::ok;
-  std::vector<std::string> problems{}; // for people, the worst first
+  failure_margin survives{};
+  // For people:
+  std::string summary{};               // `survives` in words
+  std::vector<std::string> problems{}; // the worst first
+  std::vector<std::string> advice{};   // what to do, in the same order
 };
 
 [[nodiscard]] health_report judge_health(const health_facts& facts);

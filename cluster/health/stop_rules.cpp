@@ -9,14 +9,12 @@ namespace caucus::cluster {
 
 namespace {
 
-bool keeps_majority_without(const raft_group_voters& voters,
+bool keeps_majority_without(const group_condition& group,
                             std::optional<node_id> node) {
-  std::size_t ready = 0;
-  for (const auto& voter : voters)
-    ready += voter.state == voter_state::ready && voter.node != node ? 1 : 0;
-  if (!node && ready > 0)
-    --ready;
-  return 2 * ready > voters.size();
+  const auto* voter = node ? group.find_voter(*node) : nullptr;
+  const bool loses_voter
+    = !node || (voter && voter->state == voter_state::ready);
+  return group.count_spare() >= (loses_voter ? 1 : 0);
 }
 
 std::string describe_voter(const voter_condition& voter) {
@@ -29,19 +27,20 @@ std::string describe_voter(const voter_condition& voter) {
 
 } // namespace
 
-std::vector<std::string>
-find_stop_obstacles(const std::vector<raft_group_voters>& groups,
-                    std::optional<node_id> node) {
+std::vector<std::string> find_stop_obstacles(const group_conditions& groups,
+                                             std::optional<node_id> node) {
   std::set<std::string> obstacles;
-  for (const auto& voters : groups) {
-    if (keeps_majority_without(voters, node))
+  for (const auto& group : groups) {
+    if (keeps_majority_without(group, node))
       continue;
-    if (voters.empty())
+    if (!group.has_leader) {
       obstacles.insert("some shards have no leader");
-    else if (voters.size() < 3)
+      continue;
+    }
+    if (group.voters.size() < 3)
       obstacles.insert("shards with fewer than three replicas pause while one "
                        "of them is stopped");
-    for (const auto& voter : voters)
+    for (const auto& voter : group.voters)
       if (voter.state != voter_state::ready && voter.node != node)
         obstacles.insert(describe_voter(voter));
   }

@@ -12,13 +12,13 @@ groups:
           summary: "No node of {{ $labels.job }} answers Prometheus."
           runbook: docs/guides/monitor.md#caucusdown
 
-      - alert: CaucusShardsWithoutLeader
-        expr: caucus_ready_shards < 64
+      - alert: CaucusStatusCritical
+        expr: caucus_health == 2 or caucus_ready_shards < 64
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} can reach only {{ $value }} of 64 shards."
-          runbook: docs/guides/monitor.md#caucusshardswithoutleader
+          summary: "{{ $labels.instance }} cannot use all shards, or there is another cluster of its name."
+          runbook: docs/guides/monitor.md#caucusstatuscritical
 
       - alert: CaucusWritesRefused
         expr: caucus_writes_refused == 1
@@ -54,6 +54,22 @@ groups:
           summary: "{{ $labels.instance }} does not answer Prometheus."
           runbook: docs/guides/monitor.md#caucusnodedown
 
+      - alert: CaucusSurvivesNoFailure
+        expr: max by (job) (caucus_survivable_node_failures) == 0 and on (job) caucus_link_up
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The next failure of a node may stop shards of {{ $labels.job }}."
+          runbook: docs/guides/monitor.md#caucussurvivesnofailure
+
+      - alert: CaucusStatusWarning
+        expr: min by (job) (caucus_health) == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "The status of {{ $labels.job }} has been a warning for an hour."
+          runbook: docs/guides/monitor.md#caucusstatuswarning
+
       - alert: CaucusNodeRestarting
         expr: changes(process_start_time_seconds{job=~"caucus.*"}[30m]) > 2
         labels: { severity: warning }
@@ -68,14 +84,6 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach node {{ $labels.peer }}."
           runbook: docs/guides/monitor.md#caucuslinkdown
-
-      - alert: CaucusReplicasStuck
-        expr: sum by (job) (caucus_raft_groups_unsettled) > 0
-        for: 2h
-        labels: { severity: warning }
-        annotations:
-          summary: "Replicas in {{ $labels.job }} have been moving for 2 hours."
-          runbook: docs/guides/monitor.md#caucusreplicasstuck
 
       - alert: CaucusSlowDelivery
         expr: histogram_quantile(0.99, sum by (job, le) (rate(caucus_delivery_duration_seconds_bucket[5m]))) > 1

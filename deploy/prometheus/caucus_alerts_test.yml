@@ -21,13 +21,13 @@ tests:
         exp_samples:
           - { labels: '{job="caucus"}', value: 1 }
 
-  - name: CaucusShardsWithoutLeader ignores an election
+  - name: CaucusStatusCritical ignores an election
     interval: 1m
     input_series:
-      - { series: 'caucus_ready_shards{job="caucus", instance="a"}', values: "63x9" }
+      - { series: 'caucus_health{job="caucus", instance="a"}', values: "2x9" }
       - { series: 'caucus_ready_shards{job="caucus", instance="b"}', values: "64x4 40 64" }
     promql_expr_test:
-      - expr: count by (job, instance) (ALERTS{alertname="CaucusShardsWithoutLeader", alertstate="firing"})
+      - expr: count by (job, instance) (ALERTS{alertname="CaucusStatusCritical", alertstate="firing"})
         eval_time: 5m
         exp_samples:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
@@ -103,14 +103,26 @@ tests:
         exp_samples:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
 
-  - name: CaucusReplicasStuck ignores a short move
-    interval: 5m
+  - name: CaucusSurvivesNoFailure ignores a single node
+    interval: 1m
     input_series:
-      - { series: 'caucus_raft_groups_unsettled{job="caucus", instance="a"}', values: "3x30" }
-      - { series: 'caucus_raft_groups_unsettled{job="caucus-well", instance="c"}', values: "0x20 9x9" }
+      - { series: 'caucus_survivable_node_failures{job="caucus", instance="a"}', values: "0x20" }
+      - { series: 'caucus_link_up{job="caucus", instance="a"}', values: "0x20" }
+      - { series: 'caucus_survivable_node_failures{job="caucus-well", instance="c"}', values: "0x20" }
     promql_expr_test:
-      - expr: count by (job, instance) (ALERTS{alertname="CaucusReplicasStuck", alertstate="firing"})
-        eval_time: 130m
+      - expr: count by (job, instance) (ALERTS{alertname="CaucusSurvivesNoFailure", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{job="caucus"}', value: 1 }
+
+  - name: CaucusStatusWarning ignores a cluster that has healed
+    interval: 1m
+    input_series:
+      - { series: 'caucus_health{job="caucus", instance="a"}', values: "1x65" }
+      - { series: 'caucus_health{job="caucus-well", instance="c"}', values: "1x30 0x35" }
+    promql_expr_test:
+      - expr: count by (job, instance) (ALERTS{alertname="CaucusStatusWarning", alertstate="firing"})
+        eval_time: 65m
         exp_samples:
           - { labels: '{job="caucus"}', value: 1 }
 

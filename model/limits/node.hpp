@@ -99,6 +99,13 @@ inline constexpr std::chrono::seconds admin_poll{1};
 inline constexpr std::chrono::seconds diagnosis_step_time{5};
 /// Entries that a node has yet to apply. Beyond: the status is a warning.
 inline constexpr std::uint64_t healthy_lag_max = 1000;
+/// How often a node surveys the replicas: for /metrics, and after its start
+/// until it has caught up.
+inline constexpr std::chrono::seconds health_interval{10};
+inline constexpr std::chrono::milliseconds catch_up_interval{500};
+/// How long a starting node that reaches most nodes waits for the others.
+/// Beyond: it becomes ready without the shards that have no majority.
+inline constexpr std::chrono::seconds start_patience{10};
 /// The token of `--metrics-token-file`. A shorter one is refused.
 inline constexpr std::size_t metrics_token_bytes_min = 16;
 /// How old the sizes of the store and the disk in /metrics may be.

@@ -171,10 +171,11 @@ http_response http_router::page(std::string_view path,
 }
 
 http_response http_router::readiness() const {
-  if (!service_.ready())
-    return http_text(503, "not ready");
-  const auto limitation = service_.limitation();
-  return http_text(200, limitation.empty() ? "ready" : "ready; " + limitation);
+  const bool is_ready = service_.ready();
+  std::string text = is_ready ? "ready" : "not ready";
+  if (const auto limitation = service_.limitation(); !limitation.empty())
+    text += "; " + limitation;
+  return http_text(is_ready ? 200 : 503, text);
 }
 
 } // namespace caucus::net

@@ -62,12 +62,11 @@ public:
   /// log. Thread safe, cheap.
   virtual void report_refused_origin(std::string_view /*origin*/) {}
 
-  /// Whether the node can serve: every shard has a leader that has applied its
-  /// log, on any node. Thread safe, cheap.
+  /// Whether this node should get clients. Thread safe, cheap.
   [[nodiscard]] virtual bool ready() const noexcept = 0;
 
-  /// What a ready node cannot do at present, as one line for people. Empty if
-  /// it can do everything. Thread safe, cheap.
+  /// Why the node is not ready, and what it cannot do at present, as one line
+  /// for people. May be empty. Thread safe, cheap.
   [[nodiscard]] virtual std::string limitation() const { return {}; }
 
   /// Where the clients of the cluster's nodes connect, this node first. Thread

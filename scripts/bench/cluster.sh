@@ -63,12 +63,13 @@ start_nodes() {
   done
 }
 
-# Waits until all replicas are placed and every node leads its share.
+# Waits until all replicas are placed and every node leads its share. Accepts a
+# warning, which two nodes always get.
 # Usage: await_settled COUNT
 await_settled() {
   local end=$((SECONDS + 180)) answer
   until answer="$("$caucus" admin status --url "http://127.0.0.1:$port" \
-    --data "$work/$1-0" --json 2>/dev/null)" && python3 -c '
+    --data "$work/$1-0" --json 2>/dev/null || [ $? = 1 ])" && python3 -c '
 import json, sys
 all, count = json.loads(sys.argv[1]), int(sys.argv[2])
 nodes = all["nodes"]

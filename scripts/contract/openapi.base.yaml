@@ -211,11 +211,11 @@ paths:
     get:
       operationId: readyz
       tags: [probes]
-      summary: Whether the node can serve
+      summary: Whether this node should get clients
       responses:
         "200": { $ref: "#/components/responses/Text" }
         "503":
-          description: "The node cannot serve yet, or is stopping."
+          description: "The node is starting, catching up, cut off, draining or stopping."
           headers: { Retry-After: { $ref: "#/components/headers/Retry-After" } }
           content:
             text/plain:

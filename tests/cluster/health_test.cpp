@@ -1,5 +1,6 @@
 // Behaviour of cluster/health/.
 #include "cluster/health/health.hpp"
+#include "cluster/health/readiness.hpp"
 #include "cluster/health/stop_rules.hpp"
 #include "model/limits.hpp"
 
@@ -11,54 +12,190 @@ using namespace caucus;
 using namespace caucus::cluster;
 using phrases = std::vector<std::string>;
 
-const node_id one{1}, two{2}, three{3};
+const node_id one{1}, two{2}, three{3}, four{4}, five{5};
 
-health_facts three_nodes() {
-  return {{{one}, {two}, {three}}, {{shard_id{0}, {one, two, three}}}};
+/// Three nodes, which all vote in all groups.
+struct trio : health_facts {
+  trio() {
+    nodes = {{one}, {two}, {three}};
+    groups.assign(limits::raft_group_count, {{{one}, {two}, {three}}});
+    replace_after = std::chrono::minutes{10};
+    map.placement = {{shard_id{0}, {one, two, four}}};
+  }
+
+  void set_state(std::size_t index, voter_state state) {
+    nodes[index].is_up = state != voter_state::down;
+    nodes[index].has_low_disk = state == voter_state::low_disk;
+    for (auto& group : groups)
+      group.voters[index].state = state;
+  }
+
+  [[nodiscard]] health_report judge() const { return judge_health(*this); }
+
+  readiness_facts here{3, 3, limits::shard_count};
+  cluster_map map;
+};
+
+// -- the status ---------------------------------------------------------------
+
+TEST_CASE_FIXTURE(trio, "the weakest group says what the cluster survives") {
+  CHECK(judge().level == health_level::ok);
+  CHECK(judge().summary == "survives the failure of 1 node");
+  groups[7].voters[2].state = voter_state::behind;
+  CHECK(judge().summary == "survives no failure");
+  CHECK(judge().problems == phrases{"node 3 is catching up"});
+  groups[7].voters.pop_back();
+  CHECK(judge().survives.nodes == 0);
+  CHECK(judge().level == health_level::warning);
+  CHECK(judge().problems == phrases{"only two copies of 1 shard"});
 }
 
-TEST_CASE(
-  "the loss of a node is a warning, and that of a majority is critical") {
-  auto facts = three_nodes();
-  CHECK(judge_health(facts).level == health_level::ok);
-  facts.nodes[0].is_up = false;
-  CHECK(judge_health(facts).level == health_level::warning);
-  facts.nodes[1].has_low_disk = true;
-  CHECK(judge_health(facts).level == health_level::critical);
-  CHECK(judge_health(facts).problems
-        == phrases{"too few nodes can store messages", "node 1 is down",
-                   "node 2 has less free disk space than --min-free"});
+TEST_CASE_FIXTURE(trio, "a single node is ok, and a pair is a warning") {
+  nodes.pop_back();
+  groups.assign(1, {{{one}, {two}}});
+  CHECK(judge().level == health_level::warning);
+  CHECK(judge().advice.at(0).starts_with("start another node"));
+  nodes.pop_back();
+  groups[0].voters.pop_back();
+  CHECK(judge().level == health_level::ok);
 }
 
-TEST_CASE("lag, moves and the file store warn, and no leader is critical") {
-  auto facts = three_nodes();
-  facts.nodes[0].lag = limits::healthy_lag_max;
-  facts.nodes[1].lag = limits::healthy_lag_max + 1;
-  facts.nodes[2].has_files_problem = true;
-  facts.unsettled = 1;
-  CHECK(judge_health(facts).level == health_level::warning);
-  CHECK(judge_health(facts).problems.size() == 3);
-  facts.shards_without_leader = 1;
-  CHECK(judge_health(facts).level == health_level::critical);
+TEST_CASE_FIXTURE(trio, "a zone may fail if the others have each majority") {
+  nodes = {{one, "a"}, {two, "b"}, {three, "c"}, {four, "a"}, {five, "b"}};
+  groups.back().voters = {{one}, {two}, {three}, {four}, {five}};
+  CHECK(judge().summary == "survives the failure of 1 node or 1 zone");
+  groups.back().voters[4].state = voter_state::behind;
+  CHECK(judge().summary == "survives the failure of 1 node, but not of a zone");
+  groups.back().voters[4].state = voter_state::ready;
+  nodes[2].zone = "a";
+  CHECK(judge().level == health_level::warning);
+  CHECK(judge().advice == phrases{"start a node in a third zone"});
+  nodes[1].zone = nodes[4].zone = "a";
+  CHECK(judge().level == health_level::ok);
 }
 
-TEST_CASE("a node may be stopped if the other ready voters are a majority") {
-  std::vector<raft_group_voters> groups(
-    2, raft_group_voters{{one}, {two}, {three}});
+TEST_CASE_FIXTURE(trio, "the advice for a dead node says whether it heals") {
+  set_state(0, voter_state::down);
+  CHECK(judge().level == health_level::warning);
+  CHECK(judge().advice
+        == phrases{"start node 1, or a new node to take its place"});
+  nodes.push_back({four});
+  CHECK(judge().advice.at(0).ends_with("away for 10 minutes"));
+  replace_after = {};
+  CHECK(judge().advice.at(0).ends_with("healing is paused"));
+}
+
+TEST_CASE_FIXTURE(trio, "only a lost majority points to `admin recover`") {
+  const auto advises_recovery = [this] {
+    CHECK(judge().level == health_level::critical);
+    return judge().advice.back().ends_with("`caucus admin recover`");
+  };
+  groups.back().has_leader = false;
+  CHECK(judge().problems == phrases{"no leader for the control group"});
+  CHECK_FALSE(advises_recovery());
+  groups.back().has_leader = true;
+  set_state(0, voter_state::down);
+  set_state(1, voter_state::low_disk);
+  CHECK_FALSE(advises_recovery());
+  set_state(1, voter_state::down);
+  CHECK(advises_recovery());
+}
+
+TEST_CASE_FIXTURE(
+  trio,
+  "lag, moves, files and backups warn, and a second cluster is critical") {
+  lacks_shared_files = true;
+  CHECK(judge().level == health_level::ok);
+  CHECK(judge().advice.at(0).starts_with("files need a bucket"));
+  nodes[0].lag = limits::healthy_lag_max;
+  nodes[1].lag = limits::healthy_lag_max + 1;
+  nodes[2].has_files_problem = true;
+  nodes[2].backup_problem = "the last backup has failed";
+  unsettled = 1;
+  CHECK(judge().level == health_level::warning);
+  CHECK(judge().problems.size() == 4);
+  nodes[1].other_cluster = "10.0.0.9:7600";
+  CHECK(judge().level == health_level::critical);
+}
+
+// -- stopping a node ----------------------------------------------------------
+
+TEST_CASE_FIXTURE(
+  trio, "a node may be stopped if the other ready voters are a majority") {
   CHECK(find_stop_obstacles(groups, std::nullopt).empty());
-  groups[1][2].state = voter_state::behind;
+  groups[1].voters[2].state = voter_state::behind;
   CHECK(find_stop_obstacles(groups, one) == phrases{"node 3 is catching up"});
   CHECK(find_stop_obstacles(groups, std::nullopt).size() == 1);
   CHECK(find_stop_obstacles(groups, three).empty());
-  CHECK(find_stop_obstacles(groups, node_id{4}).empty()); // no voter here
+  CHECK(find_stop_obstacles(groups, four).empty()); // no voter here
 }
 
 TEST_CASE("a group with no leader or fewer than three voters forbids a stop") {
-  std::vector<raft_group_voters> groups(1);
+  group_conditions groups(1, {{}, false});
   for (const auto node : {one, two, three}) {
     CHECK(find_stop_obstacles(groups, one).size() == 1);
-    groups[0].push_back({node});
+    groups[0].voters.push_back({node});
+    groups[0].has_leader = true;
   }
+}
+
+// -- readiness ----------------------------------------------------------------
+
+constexpr auto patience = in_ms(limits::start_patience);
+
+TEST_CASE("lost shards leave a node ready, unless it is on the small side") {
+  CHECK(judge_readiness({6, 4, 53}).is_ready);
+  CHECK(judge_readiness({6, 4, 53}).limitation
+        == "no leader for 11 of 64 shards");
+  CHECK(judge_readiness({3, 2, 0}).is_ready); // during elections
+  CHECK(judge_readiness({6, 3, 30}).is_ready);
+  CHECK(judge_readiness({7, 3, 64}).is_ready); // the others had no replicas
+  CHECK_FALSE(judge_readiness({6, 2, 11}).is_ready);
+  CHECK_FALSE(judge_readiness({2, 1, 0}).is_ready);
+}
+
+TEST_CASE_FIXTURE(trio, "a node that drains or catches up is not ready") {
+  SUBCASE("drains") {
+    here.is_draining = true;
+  }
+  SUBCASE("catches up") {
+    here.has_caught_up = false;
+  }
+  CHECK_FALSE(judge_readiness(here).is_ready);
+}
+
+TEST_CASE_FIXTURE(trio,
+                  "each group must have seen a restarted node up to date") {
+  catch_up_watch watch{one, false};
+  groups[0].voters[0].state = voter_state::behind;
+  CHECK_FALSE(watch.update(here, groups, map, 0));
+  CHECK_FALSE(watch.update(here, groups, map, 100 * patience));
+  std::swap(groups[0], groups[1]);
+  CHECK(watch.update(here, groups, map, 100 * patience));
+}
+
+TEST_CASE_FIXTURE(
+  trio,
+  "a starting node gives up on lost groups, but not while it is cut off") {
+  catch_up_watch watch{one, false};
+  groups.front() = groups.back() = {{}, false};
+  here.has_heard_controller = false;
+  for (const auto now : {mono_ms{0}, patience})
+    CHECK_FALSE(watch.update({3, 1, 0}, groups, map, now));
+  CHECK_FALSE(watch.update(here, groups, map, 2 * patience));
+  CHECK(watch.update(here, groups, map, 3 * patience));
+}
+
+TEST_CASE_FIXTURE(
+  trio, "an empty node waits for its replicas, and until no voter is dead") {
+  CHECK(catch_up_watch{four, false}.update(here, groups, map, 0));
+  catch_up_watch watch{four, true};
+  CHECK_FALSE(watch.update(here, groups, map, 0));
+  groups[0].voters[2] = {four};
+  groups[1].voters[2].state = voter_state::down;
+  CHECK_FALSE(watch.update(here, groups, map, patience));
+  groups[1].voters[2] = {four};
+  CHECK(watch.update(here, groups, map, patience));
 }
 
 } // namespace health_test

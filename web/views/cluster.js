@@ -27,32 +27,49 @@ function card(node, cluster, groups) {
            h("h2", {}, `Node ${node.node}`),
            h("p", { class: "node-tags" },
              h("span", { class: "tag state" }, node.state),
-             h("span", { class: "tag link" }, linkWords(node, cluster))),
+             h("span", { class: "tag link" }, linkWords(node, cluster)),
+             node.zone && h("span", { class: "tag" }, `zone ${node.zone}`)),
            gauge("Leaders", node.leaders, groups, String(node.leaders)),
            gauge("Replicas", node.replicas, groups,
                  `${node.replicas} of ${node.placed}`),
-           h("p", { class: "node-facts" },
+           "controller" in cluster && h("p", { class: "node-facts" },
              `${plural(node.connections, "client")}, lag ${node.lag}`),
            h("p", { class: "node-address" }, node.client_url),
            node.cluster_address !== "none" // a node without a cluster port
              && h("p", { class: "node-address" }, node.cluster_address));
 }
 
-const healthWords = cluster => cluster.problems.join("; ") || "all groups settled";
+const LEVELS = { ok: "OK", warning: "Warning", critical: "Critical" };
+
+/** What the cluster survives, then why, then what to do. */
+function verdict({ health, summary, problems, advice }) {
+  const items = texts => texts.map(text => h("li", {}, ...text.split("`").map(
+    (part, i) => i % 2 ? h("code", {}, part) : part)));
+  return h("section", { class: `cluster-health ${health}` },
+           h("h2", {}, `${LEVELS[health]}: ${summary}`),
+           problems.length > 0 && h("ul", {}, ...items(problems)),
+           advice.length > 0 && h("h3", {}, "To do"),
+           advice.length > 0 && h("ol", {}, ...items(advice)));
+}
 
 /** `draw(cluster)` takes the answer of /api/v1/admin/cluster. `stale(why)`:
  * what the page shows may be out of date. */
 export function clusterView() {
+  const health = h("div", {});
   const summary = h("p", { class: "cluster-summary" }, "Loading…");
   const problem = h("p", { class: "problem", role: "alert" });
   const nodes = h("ul", { class: "nodes" });
-  const element = h("div", { class: "cluster" }, summary, problem, nodes);
+  const element = h("div", { class: "cluster" }, problem, health, summary, nodes);
   function draw(cluster) {
     const groups = Math.max(...cluster.nodes.map(
       node => Math.max(node.leaders, node.replicas, node.placed)), 1);
     problem.textContent = "";
-    summary.textContent = `${cluster.cluster}, `
-      + `version ${cluster.cluster_version}, ${healthWords(cluster)}`;
+    summary.textContent = `${cluster.cluster}, version ${cluster.cluster_version}`;
+    reconcile(health, [{
+      key: "health",
+      version: JSON.stringify([cluster.summary, cluster.problems, cluster.advice]),
+      build: () => verdict(cluster),
+    }]);
     reconcile(nodes, cluster.nodes.map(node => ({
       key: node.node,
       version: JSON.stringify([node, cluster.controller, groups]),

@@ -237,6 +237,7 @@ private:
           mine.zone = deps_.address().zone;
           mine.overdue.assign(absences_.overdue().begin(),
                               absences_.overdue().end());
+          mine.notices = deps_.services->status.notices();
           on_report(mine);
           if (deps_.on_report)
             deps_.on_report(mine, map_);

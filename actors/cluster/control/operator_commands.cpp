@@ -164,6 +164,7 @@ task<admin_answer> operator_commands::answer(errc outcome) const {
       one.purging = report.purging;
       one.program = report.program;
       one.files = report.files;
+      one.notices = report.notices;
       if (row.state != node_state::removed)
         one.options = report.options;
       for (const auto& replica : report.replicas)

@@ -29,7 +29,7 @@ task<replica_survey> survey_replicas(caf::scheduled_actor* self,
     [&nodes](node_id node, const link_actor&) { nodes.push_back(node); });
   std::vector<std::pair<node_id, task<replica_status>>> requests;
   for (const auto node : nodes)
-    for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+    for (std::uint16_t i = 0; i < actors.replicas.size(); ++i)
       requests.emplace_back(node, ask_at_node(self, actors, node,
                                               actors.replicas.at(i),
                                               read_status{shard_id{i}}));
@@ -80,7 +80,7 @@ task<delivery_report> explain_delivery(caf::scheduled_actor* self,
   if (leader == nullptr)
     co_return error_with(errc::unavailable);
   report.leader = node_of(leader->self);
-  report.replicas = survey.find_voters(shard_of(query.conv));
+  report.replicas = survey.find_group(shard_of(query.conv)).voters;
   report.page
     = AWAIT(ask_at_node(self, actors, report.leader, actors.pusher, query));
   std::map<node_id, std::vector<user_id>> by_leader;

@@ -17,7 +17,11 @@ bool keeps_up_with(const replica_status& replica,
 } // namespace
 
 void replica_survey::add(node_id node, const replica_status& status) {
+  if (status.self == replica_id{})
+    return;
   replicas_[{status.shard, node}] = status;
+  if (auto& best = most_applied_[status.shard]; best.applied <= status.applied)
+    best = status;
   const auto* known = find_leader(status.shard);
   if (status.serves && (known == nullptr || known->term < status.term))
     leaders_[status.shard] = status;
@@ -28,29 +32,43 @@ const replica_status* replica_survey::find_leader(shard_id shard) const {
   return found == leaders_.end() ? nullptr : &found->second;
 }
 
-cluster::raft_group_voters
-replica_survey::find_voters(shard_id shard,
-                            const std::set<node_id>& low_disks) const {
+const replica_status* replica_survey::find_replica(shard_id shard,
+                                                   node_id node) const {
+  const auto found = replicas_.find({shard, node});
+  return found == replicas_.end() ? nullptr : &found->second;
+}
+
+cluster::group_condition
+replica_survey::find_group(shard_id shard,
+                           const std::set<node_id>& low_disks) const {
   using cluster::voter_state;
   const auto* leader = find_leader(shard);
-  if (leader == nullptr)
-    return {};
-  cluster::raft_group_voters voters;
-  for (const auto& member : leader->members) {
+  cluster::group_condition group{{}, leader != nullptr};
+  if (!most_applied_.contains(shard))
+    return group;
+  for (const auto& member :
+       (leader ? *leader : most_applied_.at(shard)).members) {
     if (!member.voter)
       continue;
     cluster::voter_condition voter{node_of(member.id)};
-    const auto found = replicas_.find({shard, voter.node});
-    if (found == replicas_.end())
+    const auto* replica = find_replica(shard, voter.node);
+    if (replica == nullptr || replica->self != member.id)
       voter.state = voter_state::down;
     else if (low_disks.contains(voter.node))
       voter.state = voter_state::low_disk;
-    else if (found->second.self != member.id
-             || !keeps_up_with(found->second, *leader))
+    else if (leader == nullptr || !keeps_up_with(*replica, *leader))
       voter.state = voter_state::behind;
-    voters.push_back(voter);
+    group.voters.push_back(voter);
   }
-  return voters;
+  return group;
+}
+
+cluster::group_conditions
+replica_survey::find_groups(const std::set<node_id>& low_disks) const {
+  cluster::group_conditions groups;
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+    groups.push_back(find_group(shard_id{i}, low_disks));
+  return groups;
 }
 
 } // namespace caucus

@@ -95,6 +95,14 @@ std::string line_of_upgrade(const json& cluster) {
            : "";
 }
 
+/// Empty if there is none.
+std::string line_of_last_backup(const json& cluster) {
+  if (!cluster.contains("last_backup"))
+    return {};
+  return "last backup: "
+         + field_time(cluster, "last_backup", "%Y-%m-%d %H:%M:%S UTC") + '\n';
+}
+
 std::string purge_text(const json& node) {
   const auto state = field_text(node, "state");
   if (state == "away")
@@ -154,14 +162,17 @@ std::string notes_on_member(const json& member) {
 
 } // namespace
 
-std::string line_of_health(const json& cluster) {
-  auto level = field_text(cluster, "health");
-  if (level == "ok")
-    return "OK: all nodes up, all groups settled\n";
-  for (auto& letter : level)
+std::string lines_of_health(const json& cluster) {
+  auto out = field_text(cluster, "health");
+  for (auto& letter : out)
     letter = std::toupper(letter, std::locale::classic());
-  return level + ": " + joined_phrases(cluster.at("problems").get<row>())
-         + '\n';
+  auto phrases = cluster.value("problems", row{});
+  if (cluster.contains("summary"))
+    phrases.insert(phrases.begin(), field_text(cluster, "summary"));
+  out += ": " + joined_phrases(phrases) + '\n';
+  for (const auto& step : cluster.value("advice", row{}))
+    out += "to do: " + step + '\n';
+  return out;
 }
 
 std::string line_of_stop_check(const json& answer, const std::string& subject) {
@@ -202,7 +213,7 @@ std::string line_of_file_store(const json& cluster) {
   const auto& last = stores.back();
   if (!last.contains("url"))
     return "files are in the data folder of node " + field_text(last, "node")
-           + "; with more nodes, uploads need `caucus admin files move`\n";
+           + '\n';
   if (stores.size() == 1)
     return "files are in " + field_text(last, "url") + '\n';
   return "files are moving to " + field_text(last, "url") + ": "
@@ -222,7 +233,8 @@ std::string lines_of_files(const json& cluster) {
 
 std::string table_of_nodes(const json& cluster) {
   std::vector<row> rows{{"NODE", "STATE", "LINK", "LEADS", "REPLICAS", "LAG",
-                         "CLIENTS", "VERSIONS", "URL", "CLUSTER ADDRESS"}};
+                         "CLIENTS", "VERSIONS", "URL", "CLUSTER ADDRESS",
+                         "ZONE"}};
   for (const auto& node : cluster.at("nodes"))
     rows.push_back(
       {field_text(node, "node"), field_text(node, "state"),
@@ -231,11 +243,17 @@ std::string table_of_nodes(const json& cluster) {
        field_text(node, "replicas") + '/' + field_text(node, "placed"),
        field_text(node, "lag"), field_text(node, "connections"),
        versions_text(node), field_text(node, "client_url"),
-       field_text(node, "cluster_address")});
+       field_text(node, "cluster_address"), node.value("zone", "-")});
+  if (!cluster.contains(json::json_pointer{"/survives/zones"}))
+    for (auto& line : rows)
+      line.pop_back();
   return "cluster " + field_text(cluster, "cluster") + ", version "
-         + field_text(cluster, "cluster_version") + ", controller on node "
-         + field_text(cluster, "controller") + '\n' + aligned(rows)
-         + line_of_upgrade(cluster) + lines_of_files(cluster)
+         + field_text(cluster, "cluster_version")
+         + (cluster.contains("controller")
+              ? ", controller on node " + field_text(cluster, "controller")
+              : ", no controller: lag and clients are unknown")
+         + '\n' + aligned(rows) + line_of_upgrade(cluster)
+         + lines_of_files(cluster) + line_of_last_backup(cluster)
          + lines_of_jobs(cluster);
 }
 

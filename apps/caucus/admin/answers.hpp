@@ -12,8 +12,9 @@
 
 namespace caucus::cli {
 
-/// `OK: ...`, or the level and all problems, as monitors show it.
-[[nodiscard]] std::string line_of_health(const nlohmann::json& cluster);
+/// One line for monitors, with the level, the failures that the cluster
+/// survives, and all problems. Then a line for each thing to do.
+[[nodiscard]] std::string lines_of_health(const nlohmann::json& cluster);
 
 /// Whether `subject`, such as "node 2", may be stopped, or why not.
 [[nodiscard]] std::string line_of_stop_check(const nlohmann::json& answer,

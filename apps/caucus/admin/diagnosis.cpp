@@ -32,7 +32,7 @@ int print_missing_status(const admin_options& options, bool is_critical,
   std::cout << (options.json
                   ? answer.dump(-1, ' ', false, json::error_handler_t::replace)
                       + '\n'
-                  : line_of_health(answer));
+                  : lines_of_health(answer));
   return is_critical ? monitor_critical : monitor_unknown;
 }
 
@@ -85,7 +85,7 @@ int print_status(const admin_options& options) {
     const auto health = answer.at("health").get<std::string>();
     std::cout << (options.json
                     ? text + '\n'
-                    : line_of_health(answer) + table_of_nodes(answer));
+                    : lines_of_health(answer) + table_of_nodes(answer));
     if (health == "ok")
       return monitor_ok;
     return health == "warning" ? monitor_warning : monitor_critical;

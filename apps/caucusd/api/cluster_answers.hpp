@@ -18,6 +18,7 @@ void describe(auto& d, const admin_node& node) {
   d.object("Node", "A node, as the leading controller sees it.");
   d.required("node", node.row.node, http_ops::node_number);
   d.required("state", node.row.state, api::all_but({node_state{}}));
+  d.optional("zone", node.row.zone);
   d.required("cluster_address", node.row.cluster_address);
   d.required("client_url", node.row.client_url);
   d.required("since", node.row.since_ms);
@@ -81,26 +82,48 @@ struct file_stores {
   }
 };
 
+struct survived_failures : cluster::failure_margin {
+  void describe(auto& d) const {
+    d.object("Survives",
+             "How many more may fail now, whichever they are, while every "
+             "shard keeps a majority that is up to date.");
+    d.required("nodes", nodes);
+    d.optional("zones", zones, "Missing if no node has a zone.");
+  }
+};
+
 struct cluster_state : admin_answer {
   std::string hex_id;
+  bool has_controller = true;
   caucus::cluster::health_report health;
   std::uint64_t files_moved = 0;
+  unix_ms last_backup_ms = 0;
 
   void describe(auto& d) const {
     d.object("Cluster", "The state of the cluster after the request.");
     d.required("cluster", hex_id, api::hex(1, 16));
-    d.required("health", health.level, "`critical`: some people cannot send.");
+    d.required(
+      "health", health.level,
+      "`critical`: some people cannot send, or may be in another cluster.");
+    d.required("survives", survived_failures{health.survives});
+    d.required("summary", health.summary, "The same for people.");
     d.required("problems", health.problems, "For people, the worst first.");
+    d.required("advice", health.advice, "What to do, the most urgent first.");
     d.required("cluster_version", format.version,
                "Says which commands and fields the nodes may use.");
     d.required("shards", format.shards);
     d.required("map_version", version, "Rises with each change of the map.");
-    d.required("controller", controller, "The node that answered.");
+    d.optional("controller", api::when(has_controller, controller),
+               "The node that leads the control group. If it is missing, the "
+               "answer has the asked node's view: all groups count as "
+               "unsettled, and clients, lag and jobs are unknown.");
     d.required("unsettled", unsettled,
                "Groups with replicas that are not where they should be.");
     d.required("nodes", nodes);
     d.required("jobs", jobs);
     d.required("files", file_stores{files, files_moved});
+    d.optional("last_backup", api::when(last_backup_ms != 0, last_backup_ms),
+               "When the newest complete backup began.");
   }
 };
 

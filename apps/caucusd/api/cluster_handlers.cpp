@@ -2,9 +2,13 @@
 #include "actors/cluster/control/backup.hpp"
 #include "actors/cluster/diagnosis/diagnosis.hpp"
 #include "apps/caucusd/api/handlers.hpp"
+#include "apps/caucusd/health/health_check.hpp"
+#include "cluster/health/stop_rules.hpp"
 #include "cluster/map_rules.hpp"
 
 #include <fmt/format.h>
+
+#include <algorithm>
 
 namespace caucus::http_ops {
 
@@ -14,38 +18,20 @@ namespace {
 constexpr caf::timespan backup_patience
   = limits::backup_time + std::chrono::seconds{5};
 
-/// Joins the controller's answer with what this node sees.
-cluster::health_report find_health(const node_services& services,
-                                   const admin_answer& answer,
-                                   std::vector<std::string> settings_problems) {
-  cluster::health_facts facts;
-  const auto low_disks = services.status.low_disks.get();
-  for (const auto& one : answer.nodes)
-    if (one.row.state != node_state::removed)
-      facts.nodes.push_back(
-        {one.row.node, one.up, low_disks.contains(one.row.node),
-         one.files && !one.files->problem.empty(), one.lag});
-  // The placement of another map may name nodes that the answer lacks.
-  if (const auto map = services.settings.map.get();
-      map && map->version == answer.version)
-    facts.placement = map->placement;
-  facts.shards_without_leader
-    = limits::shard_count - services.status.shards_ready.load();
-  facts.unsettled = answer.unsettled;
-  facts.settings_problems = std::move(settings_problems);
-  return cluster::judge_health(facts);
-}
-
-task<cluster_state> show_cluster(api_context at, task<admin_answer> request) {
-  const auto answer = AWAIT(std::move(request));
-  cluster_state state{
-    answer, fmt::format("{:x}", answer.cluster.value()),
-    find_health(at.services(), answer,
-                find_settings_problems(at.parts->settings->get(), answer))};
+task<cluster_state> show_cluster(api_context at, admin_call call) {
+  const auto checked = AWAIT(
+    node::check_health(at.self, at.parts->services, at.parts->settings, call));
+  const auto& answer = checked.answer;
+  cluster_state state{answer, fmt::format("{:x}", answer.cluster.value()),
+                      checked.has_controller, checked.health};
   for (const auto& node : answer.nodes)
     if (node.files && !answer.files.empty()
         && node.files->store == answer.files.back().id)
       state.files_moved += node.files->moved;
+  for (const auto& node : answer.nodes)
+    if (node.notices)
+      state.last_backup_ms
+        = std::max(state.last_backup_ms, node.notices->last_backup_ms);
   co_return state;
 }
 
@@ -63,23 +49,23 @@ push_state find_push_state(const receipt_page& page,
 } // namespace
 
 task<cluster_state> serve(const api_context& at, const cluster_status&) {
-  return show_cluster(at, at.ask_controller({}));
+  return show_cluster(at, {});
 }
 
 task<cluster_state> serve(const api_context& at, const node_drain& op) {
-  return show_cluster(at, at.ask_controller({admin_op::drain, op.node}));
+  return show_cluster(at, {admin_op::drain, op.node});
 }
 
 task<cluster_state> serve(const api_context& at, const node_undrain& op) {
-  return show_cluster(at, at.ask_controller({admin_op::undrain, op.node}));
+  return show_cluster(at, {admin_op::undrain, op.node});
 }
 
 task<cluster_state> serve(const api_context& at, const node_remove& op) {
-  return show_cluster(at, at.ask_controller({admin_op::remove, op.node}));
+  return show_cluster(at, {admin_op::remove, op.node});
 }
 
 task<cluster_state> serve(const api_context& at, const upgrade_finish&) {
-  return show_cluster(at, at.ask_controller({admin_op::finish_upgrade, {}}));
+  return show_cluster(at, {admin_op::finish_upgrade, {}});
 }
 
 task<stop_check> serve(api_context at, upgrade_check op) {
@@ -91,10 +77,7 @@ task<stop_check> serve(api_context at, upgrade_check op) {
                          "there is no node "
                            + std::to_string(op.node->value()));
   const auto survey = AWAIT(survey_replicas(at.self, at.actors()));
-  const auto low_disks = at.services().status.low_disks.get();
-  std::vector<cluster::raft_group_voters> groups;
-  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
-    groups.push_back(survey.find_voters(shard_id{i}, low_disks));
+  const auto groups = survey.find_groups(at.services().status.low_disks.get());
   co_return stop_check{cluster::find_stop_obstacles(groups, op.node)};
 }
 
@@ -121,12 +104,13 @@ task<backup_result> serve(api_context at, backup op) {
   co_return result;
 }
 
-task<cluster_state> serve(const api_context& at, const files_move& op) {
+task<cluster_state> serve(api_context at, files_move op) {
   move_files request = op;
   if (auto& secret = request.to.secret; !secret.empty())
     secret = at.parts->tokens->encrypt(secret);
-  return show_cluster(at, ask(at.self, at.parts->store_keeper, request,
-                              limits::store_answer_time));
+  AWAIT(
+    ask(at.self, at.parts->store_keeper, request, limits::store_answer_time));
+  co_return AWAIT(show_cluster(at, {}));
 }
 
 task<purge_report> serve(const api_context& at, const purge&) {

@@ -5,7 +5,7 @@
 #include "actors/delivery/push/push_stats.hpp"
 #include "actors/messages/delivery_messages.hpp"
 #include "cluster/activity/activity_history.hpp"
-#include "cluster/health/stop_rules.hpp"
+#include "cluster/health/voters.hpp"
 #include "net/http/operations/cluster.hpp"
 
 #include <cmath>

@@ -3,6 +3,7 @@
 #include "apps/caucusd/api/http_frontend.hpp"
 
 #include "apps/caucusd/api/handlers.hpp"
+#include "apps/caucusd/health/health_check.hpp"
 #include "auth/key_registry.hpp"
 #include "net/protocol/field_encoder.hpp"
 
@@ -206,15 +207,17 @@ bool http_frontend::awaits_setup() const {
 
 bool http_frontend::ready() const noexcept {
   const auto now = parts();
-  return now && now->services->status.shards_ready == limits::shard_count
-         && now->services->settings.map_lease_end != 0;
+  return now
+         && cluster::judge_readiness(read_readiness_facts(*now->services))
+              .is_ready;
 }
 
 std::string http_frontend::limitation() const {
   const auto now = parts();
-  return now && now->services->status.room != disk_room::enough
-           ? "writes are refused: the disk has less free space than --min-free"
-           : "";
+  if (!now)
+    return {};
+  return cluster::judge_readiness(read_readiness_facts(*now->services))
+    .limitation;
 }
 
 std::shared_ptr<net::file_service> http_frontend::file_transfers() const {

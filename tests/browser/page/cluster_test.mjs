@@ -39,6 +39,8 @@ function row(number, fields = {}) {
 
 function cluster(nodes, unsettled = 0) {
   return { cluster: "c0ffee", cluster_version: 4, controller: 0, unsettled,
+           health: unsettled ? "warning" : "ok", summary: "survives no failure",
+           advice: unsettled ? ["start node 2, or run `caucus admin remove 2`"] : [],
            problems: unsettled ? [`${unsettled} groups on the move`] : [], nodes };
 }
 
@@ -78,7 +80,7 @@ describe("the status page", {
     await page.locator(".problem", { hasText: /\w/ }).waitFor();
     await checkScreen(page, "cluster_token");
     await enter(await adminToken());
-    await sees("all groups settled");
+    await sees("OK: survives no failure, as a single node");
     await card(0).getByText("65 of 65").waitFor();
     await page.reload();
     await card(0).getByText("controller").waitFor();
@@ -95,11 +97,13 @@ describe("the status page", {
     assert.equal(await page.locator(".node").count(), 3);
     answer = { status: 200, json: cluster(
       [row(0), row(1, { state: "draining", leaders: 0, lag: 7 }),
-       row(2, { up: false })], 12) };
+       row(2, { up: false, zone: "c" })], 12) };
     await card(2).getByText("link down").waitFor();
     await card(1).getByText("draining").waitFor();
     await card(1).getByText("3 clients, lag 7").waitFor();
     await sees("12 groups on the move");
+    await sees("start node 2, or run caucus admin remove 2");
+    await card(2).getByText("zone c").waitFor();
     await checkScreen(page, "cluster");
     answer = { status: 503, json: { detail: "nobody leads" } };
     await sees("nobody leads");
@@ -112,7 +116,7 @@ describe("the status page", {
     let answer = { status: 200, json: cluster([row(0)]) };
     await page.route(PATH, route => route.fulfill(answer));
     await enter("any");
-    await sees("all groups settled");
+    await sees("OK: survives no failure");
     answer = { status: 401,
                json: { code: "token_expired", detail: "the token is old" } };
     await sees("the token is old");

@@ -45,12 +45,14 @@ before(async () => {
     "--connections-per-address", "1"];
   for (let i = 0; i < 3; ++i)
     await cluster.launch({ begins: i === 0, args });
+  await cluster.ready();
+  await cluster.settled();
+  for (const node of cluster.nodes)
+    await until("a node to catch up", async () => await node.readiness() === "ready");
   writeFileSync(join(folder, "haproxy.cfg"), configuration());
   haproxy = spawn("haproxy", ["-f", join(folder, "haproxy.cfg")]);
   haproxy.stderr.on("data", (bytes) => (said += bytes));
   await once(haproxy, "spawn");
-  await cluster.ready();
-  await cluster.settled();
   await until(() => `HAProxy to be ready; it said:\n${said}`, () => front.isReady());
   front = frontFrom("127.0.0.2");
   accounts = await front.accounts("ann", "bob");
@@ -93,13 +95,4 @@ test("a client whose node is killed goes on at the same address", async () => {
   const { messages } = await clients[1].ask("msg.history", { conv, linearizable: true });
   assert.deepEqual(messages.map(({ body }) => body.text).toSorted(), ["after", "before"]);
   await Promise.all(clients.map((client) => client.close()));
-});
-
-test("the proxy still passes requests on while no node is ready", async () => {
-  await cluster.ready();
-  const from = said.length;
-  await cluster.alive[0].kill();
-  await until(() => `HAProxy to find no ready node; it said:\n${said}`,
-    () => said.includes("'ready' has no server available", from));
-  assert.equal((await front.get("/")).status, 200);
 });

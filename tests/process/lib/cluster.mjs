@@ -79,7 +79,7 @@ export class Cluster {
       });
       body = await reply.json();
       unsure ||= reply.status === 504;
-      return reply.status !== 503 && reply.status !== 504;
+      return reply.status === 200 ? "controller" in body : ![503, 504].includes(reply.status);
     }, { pause: 100 });
     assert(reply.status === 200 || (unsure && reply.status === 404),
       `${path}: ${JSON.stringify(body)}`);

@@ -105,7 +105,7 @@ export class Node {
   #child;
   #gone; // resolves when the process has ended and its output is complete
   #said = "";
-  #readyz; // its last status, or why there was no answer
+  #readyz; // its last text, or why there was no answer
 
   /// Starts a node and waits until it is ready. The caller must `stop` or
   /// `kill` it, then `remove` its folder.
@@ -183,13 +183,18 @@ export class Node {
     await new Promise(setImmediate);
   }
 
+  /// Whether every command can succeed here. That is more than a 200 of /readyz,
+  /// because every shard must have a leader. It is also less, because tests talk
+  /// to nodes that still wait for their replicas.
   async isReady() {
-    const reply = await fetch(`${this.http}/readyz`,
-      { signal: AbortSignal.timeout(10000) })
-      .catch((error) => ({ status: error.cause ?? error }));
-    await reply.text?.().catch(() => null);
-    this.#readyz = reply.status;
-    return reply.status === 200;
+    this.#readyz = await this.readiness().catch((error) => `${error.cause ?? error}`);
+    return /^(ready|not ready; (catching up|draining))/.test(this.#readyz)
+      && !this.#readyz.includes("no leader");
+  }
+
+  /// The text of /readyz.
+  async readiness() {
+    return (await fetch(`${this.http}/readyz`, { signal: AbortSignal.timeout(10000) })).text();
   }
 
   /// Kills the node without a warning, like a crash.

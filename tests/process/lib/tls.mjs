@@ -36,10 +36,7 @@ export class TlsNode extends Node {
   get http() { return `https://${this.host}:${this.port}`; }
   get ws() { return `wss://${this.host}:${this.port}/ws`; }
 
-  async isReady() {
-    const reply = await this.get("/readyz").catch(() => null);
-    return reply?.status === 200;
-  }
+  async readiness() { return (await this.get("/readyz")).body; }
 
   get(path) { return this.#exchange("GET", path); }
   async metrics() {

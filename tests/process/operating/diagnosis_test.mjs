@@ -102,7 +102,9 @@ test("only operators may explain, and the audit log has it", async () => {
 });
 
 test("the next node may be stopped only when the last one is back", async () => {
-  await untilSays(["status"], 0, /^OK: all nodes up/);
+  await untilSays(["status"], 0, /^OK: survives the failure of 1 node\n/);
+  await until("the same in the metrics", async () =>
+    /^caucus_health 0$[^]*^caucus_survivable_node_failures 1$/m.test(await node.metrics()), { pause: 500 });
   await untilSays(["upgrade", "check"], 0, /^yes: the next node may be stopped now/);
   assert.equal((await get("upgrade/check?node=9")).body.code, "node_not_found");
   const [, other, stopped] = cluster.nodes;
@@ -111,10 +113,13 @@ test("the next node may be stopped only when the last one is back", async () => 
   assert.equal((await get("upgrade/check")).body.may_stop, false);
   await untilSays(["upgrade", "check", other.number], 1, RegExp(`^no: node ${number} is down\n`));
   await untilSays(["upgrade", "check", number], 0, /^yes/);
-  assert.doesNotMatch(await untilSays(["status"], 1, RegExp(`^WARNING: node ${number} is down`)), /settled/);
+  await untilSays(["status"], 1, RegExp(
+    `^WARNING: survives no failure; node ${number} is down; only two copies .*\nto do: start node ${number}`));
+  assert.match(await node.readiness(), /^ready/);
   await untilSays(["explain", conv, seq], 0, RegExp(`node ${number} is down[^]*given up`));
   const [check] = await Promise.all([adminAt(stopped, "upgrade", "check", "--wait", 100), stopped.up()]);
   assert.equal(check.code, 0, check.text);
+  await until("the node to have caught up", async () => await stopped.readiness() === "ready");
 });
 
 /// Runs `caucus admin status` against a server with this handler.
@@ -142,7 +147,8 @@ test("the status does not wait for a node that refuses and then hangs", async ()
   assert.equal(run.code, 2, run.text);
 });
 
-test("the status is critical without a majority", async () => {
+test("without a majority, the status still shows the nodes and what to do", async () => {
   await Promise.all(cluster.others(node).map((other) => other.kill()));
-  await untilSays(["status"], 2, /^CRITICAL: /);
+  await untilSays(["status"], 2, /^CRITICAL: survives no failure; no majority [^]*admin recover[^]* active +down /);
+  assert.match(await node.readiness(), /^not ready; cut off/);
 });

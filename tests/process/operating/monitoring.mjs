@@ -187,11 +187,11 @@ describe("a monitored cluster", () => {
     const alertAt = (name, node) =>
       prometheus.assertData(`ALERTS{alertname="${name}", instance="${addressOf(node)}"}`);
     await prometheus.assertData(
-      'absent(ALERTS{alertname=~".*(Down|Leader|Scraped|Missing|Expiring|Failing|Unfinished)"})');
+      'absent(ALERTS{alertname=~".*(Down|Critical|Scraped|Missing|Expiring|Failing|Unfinished)"})');
     await nodesUp(3);
     await Promise.all([first.kill(), second.kill()]);
     await alertAt("CaucusNodeDown", first);
-    await alertAt("CaucusShardsWithoutLeader", last);
+    await alertAt("CaucusStatusCritical", last);
     await nodesUp(1);
   });
 });

@@ -1,0 +1,113 @@
+// Gathers the facts that cluster/health/ judges.
+#include "apps/caucusd/health/health_check.hpp"
+
+#include "actors/cluster/diagnosis/diagnosis.hpp"
+#include "actors/services/requests.hpp"
+#include "apps/caucusd/api/handlers.hpp"
+#include "cluster/map_rules.hpp"
+#include "model/limits.hpp"
+
+namespace caucus::node {
+
+namespace {
+
+admin_answer answer_without_controller(const node_services& services,
+                                       const cluster_map& map,
+                                       const replica_survey& survey) {
+  admin_answer answer;
+  answer.cluster = map.cluster;
+  answer.version = map.version;
+  answer.unsettled = limits::raft_group_count;
+  answer.format = map.format;
+  answer.files = map.files;
+  answer.settings = map.settings;
+  for (const auto& row : map.nodes) {
+    admin_node seen{row, services.actors.reaches(row.node)};
+    seen.placed = static_cast<std::uint16_t>(cluster::placed_on(map, row.node));
+    for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+      if (const auto* replica = survey.find_replica(shard_id{i}, row.node)) {
+        ++seen.replicas;
+        seen.leaders += replica->leads() ? 1 : 0;
+      }
+    answer.nodes.push_back(std::move(seen));
+  }
+  return answer;
+}
+
+cluster::health_facts gather_health_facts(const node_services& services,
+                                          const checked_cluster& checked,
+                                          const replica_survey& survey) {
+  const auto& answer = checked.answer;
+  const auto low_disks = services.status.low_disks.get();
+  const auto settings = services.settings.get();
+  cluster::health_facts facts;
+  for (const auto& seen : answer.nodes) {
+    if (seen.row.state == node_state::removed)
+      continue;
+    const auto notices = seen.notices.value_or(node_notices{});
+    facts.nodes.push_back(
+      {.node = seen.row.node,
+       .zone = seen.row.zone,
+       .is_up = seen.up,
+       .is_draining = seen.row.state == node_state::draining,
+       .has_low_disk = low_disks.contains(seen.row.node),
+       .has_files_problem = seen.files && !seen.files->problem.empty(),
+       .lag = seen.lag,
+       .other_cluster = notices.other_cluster,
+       .backup_problem = notices.backup_problem});
+  }
+  facts.groups = survey.find_groups(low_disks);
+  facts.has_controller = checked.has_controller;
+  facts.unsettled = answer.unsettled;
+  facts.replace_after = settings.replace_after;
+  facts.lacks_shared_files
+    = settings.max_file != 0
+      && (answer.files.empty() || answer.files.back().is_local());
+  return facts;
+}
+
+} // namespace
+
+cluster::readiness_facts read_readiness_facts(const node_services& services) {
+  cluster::readiness_facts facts;
+  facts.shards_led = services.status.shards_ready;
+  facts.has_heard_controller = services.settings.map_lease_end != 0;
+  facts.has_caught_up = services.status.has_caught_up;
+  facts.has_low_disk = services.status.room != disk_room::enough;
+  const auto map = services.settings.map.get();
+  if (!map)
+    return facts;
+  for (const auto& row : map->nodes)
+    if (row.node == services.actors.node) {
+      facts.is_draining = row.state != node_state::active;
+    } else if (row.state != node_state::removed) {
+      ++facts.nodes;
+      facts.nodes_reached += services.actors.reaches(row.node) ? 1 : 0;
+    }
+  return facts;
+}
+
+task<checked_cluster>
+check_health(caf::scheduled_actor* self, services_ptr services,
+             std::shared_ptr<const node_settings> settings, admin_call call) {
+  const auto answer = AWAIT_RESULT(
+    ask(self, services->actors.controller, call, limits::admin_timeout));
+  const auto map = services->settings.map.get();
+  if (!answer && (call.op != admin_op::list || !map))
+    co_return answer.error();
+  const auto survey = AWAIT(survey_replicas(self, services->actors));
+  checked_cluster checked;
+  checked.has_controller = static_cast<bool>(answer);
+  checked.answer
+    = answer ? *answer : answer_without_controller(*services, *map, survey);
+  for (auto& seen : checked.answer.nodes)
+    if (seen.row.node == services->actors.node) // newer than its last report
+      seen.notices = services->status.notices();
+  auto facts = gather_health_facts(*services, checked, survey);
+  facts.settings_problems
+    = http_ops::find_settings_problems(settings->get(), checked.answer);
+  checked.health = cluster::judge_health(facts);
+  co_return checked;
+}
+
+} // namespace caucus::node

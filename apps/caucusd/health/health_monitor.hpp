@@ -1,0 +1,29 @@
+// Keeps /readyz and the health in /metrics up to date, so that neither waits.
+#pragma once
+
+#include "actors/services/services.hpp"
+#include "apps/caucusd/settings/node_settings.hpp"
+#include "cluster/health/health.hpp"
+
+#include <functional>
+#include <memory>
+
+namespace caucus::node {
+
+struct health_monitor_deps {
+  services_ptr services;
+  std::shared_ptr<const node_settings> settings;
+  bool is_empty = false; // the node has started without a replica
+  std::function<void(const cluster::health_report&)> on_report;
+};
+
+using health_monitor_actor = caf::typed_actor<
+  // INTERNAL: starts the work.
+  caf::result<void>(caf::tick_atom)>;
+
+/// Sets `node_status::has_caught_up`. Judges the cluster then, and every
+/// limits::health_interval. `services` must be complete.
+health_monitor_actor spawn_health_monitor(caf::actor_system& system,
+                                          health_monitor_deps deps);
+
+} // namespace caucus::node

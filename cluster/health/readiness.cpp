@@ -1,0 +1,88 @@
+// Decides whether one node should get clients: the answer to /readyz.
+#include "cluster/health/readiness.hpp"
+
+#include "cluster/map_rules.hpp"
+#include "model/limits.hpp"
+
+#include <algorithm>
+
+namespace caucus::cluster {
+
+namespace {
+
+/// Whether the node is on the small side of a split. Shards alone cannot tell,
+/// because they lack leaders during an election. Nodes alone cannot tell,
+/// because those that are away may have no replicas any more.
+bool is_cut_off(const readiness_facts& facts) {
+  if (2 * facts.nodes_reached == facts.nodes)
+    return facts.shards_led == 0;
+  return 2 * facts.nodes_reached < facts.nodes
+         && 2 * facts.shards_led <= limits::shard_count;
+}
+
+/// Empty: the node is ready.
+std::string find_readiness_obstacle(const readiness_facts& facts) {
+  if (facts.is_draining)
+    return "draining";
+  if (is_cut_off(facts))
+    return "cut off from most nodes";
+  // A single node has nobody to catch up with, and need not wait for a survey.
+  const bool leads_all = facts.nodes == 1 && facts.has_heard_controller
+                         && facts.shards_led == limits::shard_count;
+  return facts.has_caught_up || leads_all ? "" : "catching up";
+}
+
+} // namespace
+
+readiness judge_readiness(const readiness_facts& facts) {
+  auto text = find_readiness_obstacle(facts);
+  const bool is_ready = text.empty();
+  const auto add = [&text](const std::string& phrase) {
+    text += (text.empty() ? "" : "; ") + phrase;
+  };
+  if (facts.shards_led < limits::shard_count)
+    add("no leader for "
+        + std::to_string(limits::shard_count - facts.shards_led) + " of "
+        + std::to_string(limits::shard_count) + " shards");
+  if (!facts.has_heard_controller)
+    add("no leader of the control group has sent the settings");
+  if (facts.has_low_disk)
+    add("writes are refused: the disk has less free space than --min-free");
+  return {is_ready, std::move(text)};
+}
+
+bool catch_up_watch::update(const readiness_facts& facts,
+                            const group_conditions& groups,
+                            const cluster_map& map, mono_ms now) {
+  if (is_cut_off(facts)) {
+    in_touch_since_.reset();
+    return false;
+  }
+  in_touch_since_ = in_touch_since_.value_or(now);
+  // At first, a node may look dead only because its link is not up yet.
+  const bool is_early = now - *in_touch_since_ < in_ms(limits::start_patience);
+  const bool awaits_plan = is_empty_ && placed_on(map, self_) == 0;
+  bool waits
+    = is_early && (awaits_plan || facts.shards_led < limits::shard_count);
+  for (std::uint16_t i = 0; i < groups.size(); ++i) {
+    const shard_id shard{i};
+    const auto& group = groups[i];
+    if (group.has_lost_majority()) {
+      waits |= is_early;
+      continue;
+    }
+    waits |= shard == control_shard && !facts.has_heard_controller;
+    if (const auto* own = group.find_voter(self_)) {
+      if (own->state == voter_state::ready)
+        caught_up_.insert(shard);
+      waits |= !caught_up_.contains(shard);
+    } else if (is_empty_) {
+      waits |= std::ranges::count(nodes_of(map, shard), self_) > 0;
+    }
+    // The dead voter may be this machine, before it lost its disk.
+    waits |= is_empty_ && group.count(voter_state::down) > 0;
+  }
+  return !waits;
+}
+
+} // namespace caucus::cluster

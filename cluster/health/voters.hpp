@@ -1,0 +1,59 @@
+// The voters of a Raft group, and how many of them it can spare.
+#pragma once
+
+#include "model/ids.hpp"
+#include "model/message.hpp"
+
+#include <algorithm>
+#include <vector>
+
+namespace caucus::cluster {
+
+enum class voter_state : std::uint8_t {
+  ready, // follows the leader, and has applied nearly all that is committed
+  down,
+  behind,
+  low_disk,
+  last = low_disk
+};
+
+[[nodiscard]] constexpr std::string_view to_string(voter_state state) noexcept {
+  return name_in({"ready", "down", "behind", "low_disk"}, state);
+}
+
+struct voter_condition {
+  node_id node{};
+  voter_state state = voter_state::ready;
+};
+
+using raft_group_voters = std::vector<voter_condition>;
+
+struct group_condition {
+  raft_group_voters voters{}; // empty: no replica answers
+  bool has_leader = true;     // if not, no voter is ready
+
+  [[nodiscard]] std::ptrdiff_t count(voter_state state) const {
+    return std::ranges::count(voters, state, &voter_condition::state);
+  }
+
+  /// Ready voters beyond a majority. Negative: they are no majority.
+  [[nodiscard]] std::ptrdiff_t count_spare() const {
+    return count(voter_state::ready) - (std::ssize(voters) / 2 + 1);
+  }
+
+  /// No election can help: a node must come back.
+  [[nodiscard]] bool has_lost_majority() const {
+    return 2 * count(voter_state::down) >= std::ssize(voters);
+  }
+
+  /// Null: the node does not vote here.
+  [[nodiscard]] const voter_condition* find_voter(node_id node) const {
+    const auto found = std::ranges::find(voters, node, &voter_condition::node);
+    return found == voters.end() ? nullptr : &*found;
+  }
+};
+
+/// By shard, with the control group last.
+using group_conditions = std::vector<group_condition>;
+
+} // namespace caucus::cluster
