@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev soak: disturbs a cluster of five nodes at random while clients write,
+# ./dev soak: disturbs six nodes in three zones at random while clients write,
 # read, come and go. Checks that no acknowledged message is lost, and that every
 # session knows its messages and who is online. CAUCUSD names the program to
 # test; without it, the release build is made and tested.

@@ -1,28 +1,32 @@
-// ./dev soak: random faults in a cluster of five nodes while clients write,
+// ./dev soak: random faults in six nodes in three zones while clients write,
 // change and read, and sessions come and go. Before and after each fault, checks
 // that every session knows its messages and who is online. After every few
 // faults, checks that nothing is lost.
 // Others upload, search and delete. At the end, every confirmed file is read back.
 // Others stream messages, and their readers check each piece.
 // Others use the real client on two devices, whose pictures must be right after each fault.
+// Nobody gives an operator's command. At the end, all messages are read once more,
+// and every shard must have a copy in each zone.
 // Usage: node soak.mjs MINUTES [SEED]; CAUCUSD is the path of the program.
-import { existsSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { makeCerts } from "../lib/certs.mjs";
-import { Cluster } from "../lib/cluster.mjs";
+import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import { call } from "../lib/back_end.mjs";
+import { Client } from "../lib/client.mjs";
 import { Network } from "../lib/faults/network.mjs";
-import { binary } from "../lib/node.mjs";
+import { ZonedCluster, machineFaults, networkFaults, zones } from "../lib/faults/zoned_cluster.mjs";
+import { readAll } from "../lib/log.mjs";
+import { shardOf } from "../lib/shards.mjs";
+import { adminToken, mint } from "../lib/token.mjs";
 import { Devices } from "../lib/traffic/devices.mjs";
 import { Random } from "../lib/traffic/random.mjs";
 import { Sharers } from "../lib/traffic/sharers.mjs";
 import { Streamers } from "../lib/traffic/streamers.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { Visitors } from "../lib/traffic/visitors.mjs";
-import { parallel, rest } from "../lib/wait.mjs";
+import { rest } from "../lib/wait.mjs";
 
-const count = 5;
 const faultsPerRound = 4; // few, so that the checks after each round stay fast
-const linkPort = 7685;
+const writerPauseMs = 40; // two cores must have time left to copy shards
 const writableMs = 30000; // ms after a fault, on a busy machine
 const calmMs = 2000; // before a fault, whose `resync` would hide an earlier loss
 
@@ -31,7 +35,10 @@ const random = new Random(process.argv[3] && Number(process.argv[3]));
 const begin = Date.now();
 const end = begin + minutes * 60000;
 
-let cluster, network, certs, visitors, devices;
+const cluster = new ZonedCluster();
+const finished = []; // { user, conv, hash } of conversations that no longer change
+const unplayed = []; // faults
+let visitors, devices;
 
 function say(text) {
   const seconds = Math.round((Date.now() - begin) / 1000);
@@ -39,124 +46,97 @@ function say(text) {
     String(seconds % 60).padStart(2, "0")} ${text}`);
 }
 
-async function start() {
-  const problem = existsSync(join(dirname(binary), "caucus"))
-    ? Network.problem() : "there is no caucus beside caucusd";
-  if (problem) {
-    say(`no network faults, because ${problem}`);
-    cluster = await Cluster.start(count);
-    return;
-  }
-  network = new Network(count);
-  const hosts = Array.from({ length: count }, (_, i) => network.host(i));
-  certs = makeCerts(hosts);
-  cluster = new Cluster();
-  for (const [i, host] of hosts.entries())
-    await cluster.launch({ begins: i === 0, host, wrap: network.wrap(i),
-      links: `${host}:${linkPort}`,
-      args: ["--discovery-seed", `${hosts[0]}:${linkPort}`, ...certs.args] });
-  await cluster.ready();
-  await cluster.settled();
+/// Every fault comes once before any comes again.
+function drawFault() {
+  if (unplayed.length === 0)
+    unplayed.push(...Object.values({ ...machineFaults, ...(cluster.network && networkFaults) }));
+  return unplayed.splice(random.below(unplayed.length), 1)[0];
 }
 
-async function remove() {
-  try {
-    network?.heal();
-    for (const node of cluster?.alive ?? []) process.kill(node.pid, "SIGCONT");
-    await cluster?.remove();
-  } finally {
-    network?.remove();
-    if (certs) rmSync(certs.dir, { recursive: true, force: true });
-  }
+async function hashHistory(user, conv) {
+  const node = random.pick(cluster.nodes);
+  const client = await Client.open(node, mint(node, user));
+  await client.ask("msg.history", { conv, limit: 1, linearizable: true });
+  const messages = (await readAll(client, conv)).inOrder();
+  client.terminate();
+  return createHash("sha256").update(JSON.stringify(messages)).digest("hex");
 }
 
-const name = (i) => `node ${cluster.nodes[i].number ?? i}`;
+async function noteFinished(user, convs) {
+  for (const conv of convs) finished.push({ user, conv, hash: await hashHistory(user, conv) });
+}
 
-/// Each function takes its random numbers before it waits for anything, so that
-/// a seed always gives the same faults. Returns a description, and a function
-/// that ends the fault.
-const faults = {
-  async kill() {
-    const i = random.below(count);
-    await cluster.nodes[i].kill();
-    return [`kill -9 of ${name(i)}`, () => cluster.nodes[i].up()];
-  },
-  async killAll() {
-    await Promise.all(cluster.nodes.map((node) => node.kill()));
-    await parallel(cluster.nodes, count, (node) => node.up());
-    return ["kill -9 of all nodes at once, and their start", () => {}];
-  },
-  async killMost() {
-    const spared = random.below(count);
-    const victims = cluster.nodes.filter((_, i) => i !== spared);
-    await Promise.all(victims.map((node) => node.kill()));
-    // A shard has three replicas, so only one node may stay away.
-    await parallel(victims.slice(1), count, (node) => node.up());
-    return [`kill -9 of all but ${name(spared)}, and the start of all but one`,
-      () => victims[0].up()];
-  },
-  async freeze() {
-    const i = random.below(count);
-    const { pid } = cluster.nodes[i];
-    process.kill(pid, "SIGSTOP");
-    return [`${name(i)} is frozen`, () => process.kill(pid, "SIGCONT")];
-  },
-  async restart() {
-    const i = random.below(count);
-    await cluster.nodes[i].stop();
-    return [`stop of ${name(i)}`, () => cluster.nodes[i].up()];
-  },
-  async cut() {
-    const one = random.below(count);
-    const other = (one + 1 + random.below(count - 1)) % count;
-    const alone = random.chance(0.5);
-    const oneWay = random.chance(0.3);
-    for (let i = 0; i < count; ++i) {
-      if (i === one || (!alone && i !== other)) continue;
-      network.cut(one, i);
-      if (!oneWay) network.cut(i, one);
-    }
-    return [`${name(one)} is cut off from ${alone ? "all" : name(other)}${
-      oneWay ? ", one way" : ""}`, () => network.heal()];
-  },
-};
+/// Stores a message in every shard. Returns { conv, seq } of each.
+async function markShards() {
+  const [node] = cluster.nodes;
+  const { shards } = await cluster.status();
+  await node.register("marker");
+  const client = await Client.open(node, mint(node, "marker"));
+  const markers = new Map();
+  while (markers.size < shards) {
+    const { conv } = await client.ask("conv.create", { kind: "group", title: "marker", members: [] });
+    if (!markers.has(shardOf(conv)))
+      markers.set(shardOf(conv), { conv, seq: (await client.send(conv, "first")).seq });
+  }
+  client.terminate();
+  await noteFinished("marker", [...markers.values()].map(({ conv }) => conv));
+  return [...markers.values()];
+}
+
+/// Trusts neither the map nor the verdict of the status: compares each shard's real
+/// voters with the zones in which this script has started the nodes.
+async function checkCopies(markers) {
+  const [node] = cluster.nodes;
+  const zoneOf = (number) => cluster.nodes.find((other) => other.number === number)?.zone;
+  for (const { conv, seq } of markers) {
+    const { body } = await call(node, adminToken(node), "GET", `admin/deliveries/${conv}/${seq}`);
+    assert.deepEqual(body.replicas?.map((voter) => `${zoneOf(voter.node)} ${voter.state}`).sort(),
+      zones.map((zone) => `${zone} ready`), JSON.stringify(body));
+  }
+}
 
 async function round() {
-  const kinds = Object.keys(faults).filter((kind) => kind !== "cut" || network);
-  const traffic = await Traffic.begin(cluster, { pause: 10 });
+  const traffic = await Traffic.begin(cluster, { pause: writerPauseMs });
   try {
     for (let i = 0; i < faultsPerRound && Date.now() < end; ++i) {
-      const kind = random.pick(kinds);
+      const fault = drawFault();
       const stay = random.below(8000);
       devices.start();
       await rest(calmMs);
       await visitors.check();
       const from = performance.now();
-      const [what, heal] = await faults[kind]();
+      const [what, heal] = await fault(cluster, random);
+      say(what);
       const took = await traffic.everyoneWrites(from, writableMs);
       await rest(stay);
       await heal();
       const healed = performance.now();
-      await cluster.settled();
+      await cluster.whole();
+      const wholeMs = performance.now() - healed;
       await traffic.everyoneWrites(healed, writableMs);
-      say(`${what}: clients could write again after ${Math.round(took)} ms`);
+      say(`  clients could write again after ${Math.round(took)} ms; the cluster was whole ${
+        Math.round(wholeMs / 1000)} s after the fault had ended`);
       await visitors.check();
       await devices.check();
     }
     say(await traffic.end(cluster));
+    await noteFinished(traffic.accounts[0].user, traffic.convs);
   } finally {
     await traffic.close();
   }
 }
 
 for (const signal of ["SIGINT", "SIGTERM"])
-  process.once(signal, () => remove().finally(() => process.exit(130)));
+  process.once(signal, () => cluster.remove().finally(() => process.exit(130)));
 
 console.log(`seed ${random.seed}: ./dev soak ${minutes} --seed ${random.seed}`);
 let code = 0;
 try {
-  await start();
-  say(`${count} nodes are ready`);
+  const problem = Network.problem();
+  if (problem) say(`no network faults, because ${problem}`);
+  await cluster.found({ hasNetwork: !problem });
+  say(`${cluster.nodes.length} nodes in ${zones.length} zones are ready`);
+  const markers = await markShards();
   visitors = await Visitors.begin(cluster, random.fork());
   const sharers = await Sharers.begin(cluster, random.fork());
   const streamers = await Streamers.begin(cluster, random.fork());
@@ -165,18 +145,22 @@ try {
     await round();
     await Promise.all([sharers.check(), streamers.check()]);
   } while (Date.now() < end);
-  await cluster.leadersPlaced();
   devices.close();
   say(`no device kept a wrong picture in ${devices.acted} actions`);
   say(await sharers.end());
   say(await streamers.end());
+  for (const { user, conv, hash } of finished)
+    assert.equal(await hashHistory(user, conv), hash, `${conv} has changed since its round`);
+  await cluster.whole();
+  await checkCopies(markers);
+  say(`each of ${markers.length} shards has three copies in three zones`);
   say(`passed: nothing that was acknowledged is lost, doubled or out of order; ${
     await visitors.close()} sessions came and went, and missed nothing silently`);
 } catch (error) {
   say(`FAILED with seed ${random.seed}: ${error.stack}`);
   code = 1;
 }
-await remove().catch((error) => {
+await cluster.remove().catch((error) => {
   say(`FAILED at the end, seed ${random.seed}: ${error.message}`);
   code = 1;
 });

@@ -9,6 +9,7 @@ export const part = (object) =>
 
 /// The newest key. In the file, 16 bytes follow each key but the first.
 export function keyOf(node) {
+  if (node.tokenKey) return node.tokenKey; // of a test that wipes the folder
   const ring = readFileSync(join(node.data, "token.key"));
   return ring.length > 32 ? ring.subarray(-48, -16) : ring;
 }
