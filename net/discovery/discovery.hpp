@@ -52,7 +52,7 @@ public:
   discovery(const discovery&) = delete;
   discovery& operator=(const discovery&) = delete;
 
-  /// Returns one line for people if multicast does not work here, else nothing.
+  /// Returns one line for people if multicast's port is taken, else nothing.
   [[nodiscard]] std::string start();
 
   /// HOST:PORT at which other nodes reach this one. `found` never returns it.
