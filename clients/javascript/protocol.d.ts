@@ -2303,6 +2303,14 @@ export interface PushKey {
 export interface ClusterStatusFields {
 }
 
+/** How many more may fail now, whichever they are, while every shard keeps a majority that is
+ * up to date. */
+export interface Survives {
+  nodes: number;
+  /** Missing if no node has a zone. */
+  zones?: number;
+}
+
 /** The cluster versions that a node's program knows. */
 export interface Versions {
   lowest: number;
@@ -2313,6 +2321,7 @@ export interface Versions {
 export interface Node {
   node: number;
   state: "active" | "draining" | "removed";
+  zone?: string;
   cluster_address: string;
   client_url: string;
   since: number;
@@ -2365,23 +2374,33 @@ export interface FileStores {
 /** The state of the cluster after the request. */
 export interface Cluster {
   cluster: string;
-  /** `critical`: some people cannot send. */
+  /** `critical`: some people cannot send, or may be in another cluster. */
   health: "ok" | "warning" | "critical";
+  /** How many more may fail now, whichever they are, while every shard keeps a majority that is
+   * up to date. */
+  survives: Survives;
+  /** The same for people. */
+  summary: string;
   /** For people, the worst first. */
   problems: string[];
+  /** What to do, the most urgent first. */
+  advice: string[];
   /** Says which commands and fields the nodes may use. */
   cluster_version: number;
   shards: number;
   /** Rises with each change of the map. */
   map_version: number;
-  /** The node that answered. */
-  controller: number;
+  /** The node that leads the control group. If it is missing, the answer has the asked node's
+   * view: all groups count as unsettled, and clients, lag and jobs are unknown. */
+  controller?: number;
   /** Groups with replicas that are not where they should be. */
   unsettled: number;
   nodes: Node[];
   jobs: Job[];
   /** Where the uploaded files are. */
   files: FileStores;
+  /** When the newest complete backup began. */
+  last_backup?: number;
 }
 
 /** Moves leaders, then clients, then replicas to other nodes. */
@@ -2394,13 +2413,8 @@ export interface NodeUndrainFields {
   node: number;
 }
 
-/** Forgets a node that was drained. Its number is never used again. */
+/** Removes a node that is drained or down. It can never return. */
 export interface NodeRemoveFields {
-  node: number;
-}
-
-/** Forgets a node that is lost, and makes its replicas again elsewhere. */
-export interface NodeReplaceFields {
   node: number;
 }
 

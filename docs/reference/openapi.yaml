@@ -361,12 +361,12 @@ paths:
       operationId: readyz
       tags:
         - probes
-      summary: Whether the node can serve
+      summary: Whether this node should get clients
       responses:
         "200":
           $ref: "#/components/responses/Text"
         "503":
-          description: The node cannot serve yet, or is stopping.
+          description: The node is starting, catching up, cut off, draining or stopping.
           headers:
             Retry-After:
               $ref: "#/components/headers/Retry-After"
@@ -2054,69 +2054,14 @@ paths:
       operationId: remove
       tags:
         - operators
-      summary: Forgets a node that was drained. Its number is never used again.
+      summary: Removes a node that is drained or down. It can never return.
       description: |-
         - `node_not_found`: There is no such node.
-        - `conflict`: The node is not drained yet.
+        - `conflict`: The node is up and not drained, or a shard may need its data.
       security:
         - operator: []
       x-caucus:
         name: node.remove
-        sender: admin_keys
-        effect: signals
-        price: request
-        audit: "yes"
-      parameters:
-        - name: node
-          in: path
-          required: true
-          schema:
-            type: integer
-            minimum: 0
-            maximum: 1023
-            format: int64
-      responses:
-        "200":
-          description: Done.
-          content:
-            application/json:
-              schema:
-                $ref: "#/components/schemas/Cluster"
-        "400":
-          $ref: "#/components/responses/Problem"
-        "401":
-          $ref: "#/components/responses/Unauthorized"
-        "403":
-          $ref: "#/components/responses/Problem"
-        "404":
-          $ref: "#/components/responses/Problem"
-        "409":
-          $ref: "#/components/responses/Problem"
-        "410":
-          $ref: "#/components/responses/Problem"
-        "413":
-          $ref: "#/components/responses/Problem"
-        "429":
-          $ref: "#/components/responses/TryAgain"
-        "500":
-          $ref: "#/components/responses/Problem"
-        "503":
-          $ref: "#/components/responses/TryAgain"
-        "504":
-          $ref: "#/components/responses/Problem"
-  /api/v1/admin/nodes/{node}/replace:
-    post:
-      operationId: replace
-      tags:
-        - operators
-      summary: Forgets a node that is lost, and makes its replicas again elsewhere.
-      description: |-
-        - `node_not_found`: There is no such node.
-        - `conflict`: The node is up, or a shard may need its data.
-      security:
-        - operator: []
-      x-caucus:
-        name: node.replace
         sender: admin_keys
         effect: signals
         price: request
@@ -3998,11 +3943,13 @@ components:
       required:
         - cluster
         - health
+        - survives
+        - summary
         - problems
+        - advice
         - cluster_version
         - shards
         - map_version
-        - controller
         - unsettled
         - nodes
         - jobs
@@ -4019,12 +3966,22 @@ components:
             - ok
             - warning
             - critical
-          description: "`critical`: some people cannot send."
+          description: "`critical`: some people cannot send, or may be in another cluster."
+        survives:
+          $ref: "#/components/schemas/Survives"
+        summary:
+          type: string
+          description: The same for people.
         problems:
           type: array
           items:
             type: string
           description: For people, the worst first.
+        advice:
+          type: array
+          items:
+            type: string
+          description: What to do, the most urgent first.
         cluster_version:
           type: integer
           minimum: 0
@@ -4042,7 +3999,7 @@ components:
         controller:
           type: integer
           minimum: 0
-          description: The node that answered.
+          description: "The node that leads the control group. If it is missing, the answer has the asked node's view: all groups count as unsettled, and clients, lag and jobs are unknown."
           format: int64
         unsettled:
           type: integer
@@ -4059,6 +4016,11 @@ components:
             $ref: "#/components/schemas/Job"
         files:
           $ref: "#/components/schemas/FileStores"
+        last_backup:
+          type: integer
+          minimum: 0
+          description: When the newest complete backup began.
+          format: int64
     Command:
       oneOf:
         - $ref: "#/components/schemas/SyncCommand"
@@ -7095,6 +7057,8 @@ components:
             - active
             - draining
             - removed
+        zone:
+          type: string
         cluster_address:
           type: string
         client_url:
@@ -8218,6 +8182,21 @@ components:
         - cancelled
         - failed
       description: Only streamed messages have it.
+    Survives:
+      type: object
+      description: How many more may fail now, whichever they are, while every shard keeps a majority that is up to date.
+      required:
+        - nodes
+      properties:
+        nodes:
+          type: integer
+          minimum: 0
+          format: int64
+        zones:
+          type: integer
+          minimum: 0
+          description: Missing if no node has a zone.
+          format: int64
     SyncCommand:
       type: object
       description: Returns the conversations that have changed.

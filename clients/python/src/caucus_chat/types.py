@@ -1676,6 +1676,15 @@ PushKey = TypedDict("PushKey", {
 })
 """The `applicationServerKey`, the same on all nodes."""
 
+Survives = TypedDict("Survives", {
+    "nodes": int,
+    "zones": NotRequired[int],
+})
+"""How many more may fail now, whichever they are, while every shard keeps a majority
+that is up to date.
+
+`zones`: Missing if no node has a zone."""
+
 Versions = TypedDict("Versions", {
     "lowest": int,
     "highest": int,
@@ -1685,6 +1694,7 @@ Versions = TypedDict("Versions", {
 Node = TypedDict("Node", {
     "node": int,
     "state": Literal["active", "draining", "removed"],
+    "zone": NotRequired[str],
     "cluster_address": str,
     "client_url": str,
     "since": int,
@@ -1742,25 +1752,36 @@ FileStores = TypedDict("FileStores", {
 Cluster = TypedDict("Cluster", {
     "cluster": str,
     "health": Literal["ok", "warning", "critical"],
+    "survives": Survives,
+    "summary": str,
     "problems": list[str],
+    "advice": list[str],
     "cluster_version": int,
     "shards": int,
     "map_version": int,
-    "controller": int,
+    "controller": NotRequired[int],
     "unsettled": int,
     "nodes": list[Node],
     "jobs": list[Job],
     "files": FileStores,
+    "last_backup": NotRequired[int],
 })
 """The state of the cluster after the request.
 
-`health`: `critical`: some people cannot send.
+`health`: `critical`: some people cannot send, or may be in another cluster.
+`survives`: How many more may fail now, whichever they are, while every shard keeps
+a majority that is up to date.
+`summary`: The same for people.
 `problems`: For people, the worst first.
+`advice`: What to do, the most urgent first.
 `cluster_version`: Says which commands and fields the nodes may use.
 `map_version`: Rises with each change of the map.
-`controller`: The node that answered.
+`controller`: The node that leads the control group. If it is missing, the answer
+has the asked node's view: all groups count as unsettled, and clients, lag and jobs
+are unknown.
 `unsettled`: Groups with replicas that are not where they should be.
-`files`: Where the uploaded files are."""
+`files`: Where the uploaded files are.
+`last_backup`: When the newest complete backup began."""
 
 StopCheck = TypedDict("StopCheck", {
     "may_stop": bool,
