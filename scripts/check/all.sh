@@ -22,6 +22,7 @@ step check upgrade
 step check s3
 step check openapi
 step check monitoring
+step check helm
 step check sim
 step check fuzz
 step check tsan

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Fails when a client package has another version than CMakeLists.txt.
+"""Fails when a client package or the chart has another version than CMakeLists.txt.
 
 Usage: version.py [--update]
 
-npm and pip need the number in their own files. --update writes it there.
+npm, pip and Helm need the number in their own files. --update writes it there.
 """
 import pathlib
 import re
@@ -11,7 +11,7 @@ import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 COPIES = ["clients/javascript/package.json", "clients/python/pyproject.toml",
-          "examples/marketplace/package-lock.json"]
+          "examples/marketplace/package-lock.json", "deploy/helm/caucus/Chart.yaml"]
 
 
 def main():
@@ -19,7 +19,7 @@ def main():
                         (ROOT / "CMakeLists.txt").read_text())[1]
     for name in COPIES:
         text = (ROOT / name).read_text()
-        found = re.search(r'"caucus-chat",?\s+(?:"version":|version =) "(.*)"', text)
+        found = re.search(r'(?:"caucus-chat",?|name: caucus)\s+"?version"? ?[:=] "(.*)"', text)
         if "--update" in sys.argv:
             (ROOT / name).write_text(
                 text[:found.start(1)] + version + text[found.end(1):])

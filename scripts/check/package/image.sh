@@ -90,13 +90,13 @@ a_backup_is_restored() {
   compose down
 }
 
-is_cluster_whole() { [[ "$(admin_at n1 status)" =~ 8081.*8082.*8083 ]] && admin_at n1 upgrade check; }
+is_cluster_whole() { [[ "$(admin_at n1 status)" = *"survives the failure of 1 node"* ]]; }
 
 three_nodes_survive_the_death_of_one() {
-  compose run --rm -T certs >/dev/null
+  on_host podman run --rm --entrypoint caucus localhost/caucus admin secret >"$work/cluster.secret"
   compose up -d
   wait_until is_cluster_whole
-  on_host "${visit[@]}" first "$(setup_link_of n1)"
+  on_host "${visit[@]}" first "$(admin_at n1 setup-link | grep -o 'http\S*#setup=\S*')"
   compose kill n1
   wait_until is_healthy n2
   wait_until visit_again 8082
@@ -116,6 +116,7 @@ run_test one_node_is_healthy_and_not_root
 run_test a_node_that_hangs_is_unhealthy
 run_test the_data_outlives_the_container
 run_test a_backup_is_restored
-COMPOSE_FILE="$packages/compose.cluster.yaml"
+cp "$packages/compose.cluster.yaml" "$work/" # its secret lies beside it
+COMPOSE_FILE="$work/compose.cluster.yaml"
 run_test three_nodes_survive_the_death_of_one
 run_test three_new_containers_find_each_other_again

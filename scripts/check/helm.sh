@@ -1,0 +1,18 @@
+# shellcheck shell=bash
+# ./dev check helm: tests the chart with a real control plane of Kubernetes and real
+# nodes. CAUCUSD may name a program that is built already. Source lib.sh first.
+
+[ $# = 0 ] || fail "usage: ./dev check helm"
+[ "$(id -u)" = 0 ] || fail "./dev check helm needs root rights"
+. "$root/scripts/deps/conda.sh"
+. "$root/scripts/deps/node.sh"
+"$root/scripts/deps/install.sh" node
+[ -n "${CAUCUSD:-}" ] || "$root/dev" build
+use_node
+install_npm_packages "$root/tests/process"
+use_conda_packages kubernetes-helm=4.2.0 kubernetes-server=1.34.3 etcd=3.4.16
+helm lint --strict "$root/deploy/helm/caucus"
+# In namespaces of its own all ports are free, and no process outlives the test.
+CAUCUSD="${CAUCUSD:-$root/build/release/caucusd}" \
+  unshare --net --pid --mount-proc --kill-child sh -ec 'ip link set lo up; "$@"' sh \
+  node --test-reporter=spec "$root/tests/process/kubernetes/helm.mjs"

@@ -1,0 +1,123 @@
+// ./dev check helm: installs and updates the chart, while a back end sends messages.
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { CaucusServer } from "../../../clients/javascript/server.js";
+import { caucus } from "../lib/caucus.mjs";
+import { Network } from "../lib/faults/network.mjs";
+import { rest, until } from "../lib/wait.mjs";
+import { ControlPlane } from "./control_plane.mjs";
+import { Kubelet } from "./kubelet.mjs";
+
+const chart = fileURLToPath(new URL("../../../deploy/helm/caucus", import.meta.url));
+const zones = ["zone-a", "zone-b", "zone-c"];
+const addresses = 4; // so few that a pod gets the former address of another one
+const conv = "a:tea";
+const survivesOne = /survives the failure of 1 node or 1 zone/;
+
+const dir = mkdtempSync(join(tmpdir(), "caucus-helm-"));
+const api = new ControlPlane(dir);
+const network = new Network(addresses);
+const kubelet = new Kubelet({ api, network, addresses, dir });
+const admin = (...args) => kubelet.containers.get("chat-0").exec("caucus", "admin", ...args);
+let shop;
+let lastSent;
+
+/// Two machines and one disk for each zone, and the strictest rules for pods.
+async function prepareKubernetes() {
+  await api.ask("PATCH", "/api/v1/namespaces/default",
+    { metadata: { labels: { "pod-security.kubernetes.io/enforce": "restricted" } } });
+  for (const zone of zones) {
+    for (const name of [`${zone}-1`, `${zone}-2`])
+      await api.ask("POST", "/api/v1/nodes", {
+        metadata: { name, labels: { "kubernetes.io/hostname": name, "topology.kubernetes.io/zone": zone } },
+        status: { capacity: { cpu: "8", memory: "8Gi", pods: "10" } } });
+    await api.ask("POST", "/api/v1/persistentvolumes", { metadata: { name: zone },
+      spec: { capacity: { storage: "1Ti" }, accessModes: ["ReadWriteOnce"], hostPath: { path: "/unused" } } });
+  }
+  await api.ask("POST", "secrets",
+    { metadata: { name: "caucus" }, stringData: { secret: (await caucus("admin", "secret")).text } });
+}
+
+/// Runs `action`, and waits until `count` pods have been replaced and all are ready.
+async function replacePods(count, action) {
+  const before = [...kubelet.containers.values()];
+  await action();
+  await until("new pods that are ready", () => {
+    const ready = [...kubelet.containers.values()].filter(({ isReady }) => isReady);
+    return ready.length === 3 && ready.filter((one) => !before.includes(one)).length === count;
+  }, { ms: 180000 });
+}
+
+/// A lost or doubled message would change the next `seq`.
+async function sendNext() {
+  const { seq } = await shop.send(conv, { text: "Tea?" });
+  assert.equal(seq, (lastSent ?? seq - 1) + 1);
+  lastSent = seq;
+}
+
+const steps = {
+  async "the pods found one cluster in three zones"() {
+    await api.helm("install", "chat", chart, "--wait");
+    const status = await admin("status");
+    for (const zone of zones) assert.match(status, new RegExp(zone));
+    assert.match(await admin("setup-link"), /http:\/\/127.0.0.1:8080\/#setup=/);
+    const [key] = (await admin("key", "add", "shop")).match(/ck_\S+/);
+    shop = new CaucusServer(
+      { key, url: Array.from({ length: addresses }, (_, index) => `http://${network.host(index)}:8080`) });
+    await until("the key to arrive", () => shop.putConversation(conv).catch(() => null));
+    await sendNext();
+  },
+
+  async "a rolling update stops a pod only when the others have caught up"() {
+    const statuses = [];
+    kubelet.beforeStop = async (container) => statuses.push(await container.exec("caucus", "admin", "status"));
+    const update = api.helm("upgrade", "chat", chart, "--wait", "--set", "requireZones=true",
+      "--set-json", 'options={"min-free":10000000,"trusted-proxy":["192.0.2.1","192.0.2.2"]}');
+    while (!await Promise.race([update, rest(20)])) await sendNext();
+    kubelet.beforeStop = () => {};
+    assert.equal(statuses.length, 3);
+    for (const status of statuses) assert.match(status, survivesOne);
+  },
+
+  async "the budget allows one eviction, and a pod that lost its disk is ready with its replicas"() {
+    const evict = (name) => api.ask("POST", `pods/${name}/eviction`,
+      { apiVersion: "policy/v1", kind: "Eviction", metadata: { name } });
+    kubelet.beforeMount = (folder) => rmSync(folder, { recursive: true });
+    await replacePods(1, async () => {
+      await until("the first eviction", () => evict("chat-0").catch(() => null));
+      await assert.rejects(evict("chat-1"), /disruption budget/);
+    });
+    kubelet.beforeMount = () => {};
+    assert.match(await admin("status"), survivesOne);
+    await sendNext();
+  },
+
+  async "pods that all restart at once find each other again"() {
+    await replacePods(3, () => api.ask("DELETE", "pods"));
+    await sendNext();
+  },
+};
+
+test("the Helm chart", async () => {
+  console.log(`After a failure, the logs stay in ${dir}`);
+  let running;
+  try {
+    await api.start();
+    await prepareKubernetes();
+    running = kubelet.run();
+    for (const [name, step] of Object.entries(steps)) {
+      await Promise.race([step(), running]);
+      console.log(`ok: ${name}`);
+    }
+  } finally {
+    kubelet.stop();
+    await Promise.allSettled([running]);
+    api.stop();
+    network.remove();
+  }
+  rmSync(dir, { recursive: true, maxRetries: 5 });
+});

@@ -1,0 +1,167 @@
+// Plays the kubelets and the DNS of Kubernetes. Each pod is a real node with the pod's
+// arguments, variables, user, volumes and probes, in a root and a network of its own.
+import assert from "node:assert/strict";
+import { execFile, spawn } from "node:child_process";
+import { chmodSync, chownSync, mkdirSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { binary } from "../lib/node.mjs";
+import { rest } from "../lib/wait.mjs";
+
+const imageEnv = Object.fromEntries(
+  readFileSync(new URL("../../../deploy/packaging/image/Dockerfile", import.meta.url), "utf8")
+    .match(/^ENV (.*\\\n)*.*/m)[0].match(/\w+=\S+/g).map((pair) => pair.split("=")));
+
+/// The downward API.
+function fieldOf({ metadata }, path) {
+  const [, field, key] = path.match(/^metadata\.(\w+)(?:\['(.*)'\])?$/);
+  return key ? metadata[field][key] ?? "" : metadata[field];
+}
+
+class Container {
+  isReady = false;
+  #spec;
+  #enter; // the command that runs another one in the container
+  #hasStarted = false;
+
+  /// `mounts` has the folder for each path. `wrap` enters the network, and a new
+  /// mount namespace: so the mounts never appear on the host.
+  constructor(pod, { root, mounts, wrap, ip }) {
+    [this.#spec] = pod.spec.containers;
+    this.ip = ip;
+    const { runAsUser, runAsGroup } = pod.spec.securityContext;
+    const env = { ...imageEnv };
+    for (const { name, valueFrom } of this.#spec.env) env[name] = fieldOf(pod, valueFrom.fieldRef.fieldPath);
+    const script = Object.entries(mounts).map(([path, from]) => `mount --rbind --mkdir '${from}' "$0${path}"`);
+    this.#enter = [...wrap, "sh", "-ec",
+      `${script.join(";")}; exec chroot --userspec=${runAsUser}:${runAsGroup} "$0" env -i "$@"`,
+      root, ...Object.entries(env).map((pair) => pair.join("="))];
+    const args = this.#spec.args.map((arg) => arg.replace(/\$\((\w+)\)/g, (_, name) => env[name]));
+    const log = openSync(`${root}.log`, "a");
+    this.process = spawn(this.#enter[0], [...this.#enter.slice(1), "caucusd", ...args],
+      { stdio: ["ignore", log, log] });
+  }
+
+  /// Like `kubectl exec`. Returns the output, whatever the exit code is.
+  async exec(...command) {
+    const { stdout, stderr } = await promisify(execFile)(
+      this.#enter[0], [...this.#enter.slice(1), ...command]).catch((error) => error);
+    return stdout + stderr;
+  }
+
+  /// Stricter than a kubelet: one failure counts.
+  async probe() {
+    this.#hasStarted ||= await this.#passes(this.#spec.startupProbe);
+    if (!this.#hasStarted) return;
+    assert(await this.#passes(this.#spec.livenessProbe), "the liveness probe has failed");
+    this.isReady = await this.#passes(this.#spec.readinessProbe);
+  }
+
+  #passes({ httpGet, timeoutSeconds }) {
+    const { containerPort } = this.#spec.ports.find(({ name }) => name === httpGet.port);
+    return fetch(`http://${this.ip}:${containerPort}${httpGet.path}`,
+      { signal: AbortSignal.timeout(1000 * timeoutSeconds) })
+      .then((reply) => reply.text().then(() => reply.ok)).catch(() => false);
+  }
+}
+
+export class Kubelet {
+  /// By the name of their pod.
+  containers = new Map();
+  /// Awaited with the container before it gets SIGTERM.
+  beforeStop = () => {};
+  /// Called with the folder of a persistent volume before its pod starts.
+  beforeMount = () => {};
+  #options;
+  #starts = 0;
+  #isStopped = false;
+
+  /// The `network` has `addresses` namespaces, which new pods take in turn.
+  constructor({ api, network, addresses, dir }) {
+    this.#options = { api, network, addresses, dir };
+    mkdirSync(join(dir, "etc"));
+    writeFileSync(join(dir, "etc/nsswitch.conf"), "hosts: files\n");
+    writeFileSync(join(dir, "etc/host.conf"), "multi on\n");
+  }
+
+  /// Resolves after `stop`. Rejects if a node fails.
+  async run() {
+    try {
+      for (; !this.#isStopped; await rest(200)) {
+        await this.#publishNames();
+        for (const pod of (await this.#options.api.ask("GET", "pods")).items)
+          if (pod.spec.nodeName) await this.#sync(pod);
+      }
+    } finally {
+      for (const { process } of this.containers.values()) process.kill("SIGKILL");
+    }
+  }
+
+  stop() { this.#isStopped = true; }
+
+  async #sync(pod) {
+    const { api } = this.#options;
+    const { name, deletionTimestamp } = pod.metadata;
+    if (!this.containers.has(name)) this.containers.set(name, await this.#start(pod));
+    const container = this.containers.get(name);
+    const { process, ip } = container;
+    if (process.killed && process.exitCode === 0) {
+      this.containers.delete(name);
+      return api.ask("DELETE", `pods/${name}?gracePeriodSeconds=0`);
+    }
+    assert.equal(process.exitCode ?? process.signalCode, null, `${name} has ended`);
+    if (process.killed)
+      return assert(Date.now() < Date.parse(deletionTimestamp), `${name} overruns its grace period`);
+    if (deletionTimestamp) {
+      await this.beforeStop(container);
+      container.isReady = false;
+      return process.kill();
+    }
+    await container.probe();
+    const status = container.isReady ? "True" : "False";
+    if (status !== pod.status.conditions?.find(({ type }) => type === "Ready")?.status)
+      await api.ask("PATCH", `pods/${name}/status`, { status: {
+        phase: "Running", podIP: ip, podIPs: [{ ip }], conditions: [{ type: "Ready", status }] } });
+  }
+
+  async #start(pod) {
+    const { network, addresses, dir } = this.#options;
+    const mounts = { "/etc": join(dir, "etc"), [imageEnv.PATH]: dirname(binary) };
+    for (const path of ["/usr", "/lib", "/lib64", "/dev", "/proc"]) mounts[path] = path;
+    for (const { name, mountPath } of pod.spec.containers[0].volumeMounts)
+      mounts[mountPath] = await this.#prepareVolume(pod, name);
+    const taken = [...this.containers.values()].map(({ ip }) => ip);
+    let index;
+    do index = this.#starts++ % addresses;
+    while (taken.includes(network.host(index)));
+    return new Container(pod,
+      { root: join(dir, pod.metadata.name), mounts, wrap: network.wrap(index), ip: network.host(index) });
+  }
+
+  async #prepareVolume({ metadata, spec }, name) {
+    const { secret } = spec.volumes.find((volume) => volume.name === name);
+    const folder = join(this.#options.dir, `${name}-${metadata.name}`);
+    if (!secret) this.beforeMount(folder);
+    mkdirSync(folder, { recursive: true });
+    chownSync(folder, 0, spec.securityContext.fsGroup);
+    chmodSync(folder, secret ? 0o750 : 0o2770);
+    const { data = {} } = secret ? await this.#options.api.ask("GET", `secrets/${secret.secretName}`) : {};
+    for (const [key, value] of Object.entries(data))
+      writeFileSync(join(folder, key), value, { encoding: "base64", mode: secret.defaultMode });
+    return folder;
+  }
+
+  /// Writes the names of headless services into the pods' /etc/hosts.
+  async #publishNames() {
+    const { api, dir } = this.#options;
+    const { items } = await api.ask("GET",
+      "/apis/discovery.k8s.io/v1/endpointslices?labelSelector=service.kubernetes.io/headless");
+    const lines = items.flatMap(({ metadata, endpoints }) => {
+      const service = metadata.labels["kubernetes.io/service-name"];
+      return (endpoints ?? []).filter(({ conditions }) => conditions.ready)
+        .map(({ addresses, hostname }) => `${addresses[0]} ${hostname}.${service} ${service}\n`);
+    });
+    writeFileSync(join(dir, "hosts"), lines.join(""));
+    renameSync(join(dir, "hosts"), join(dir, "etc/hosts"));
+  }
+}
