@@ -89,8 +89,8 @@ export class Cluster {
   /// Returns the cluster's status, as an operator sees it.
   status(node = this.alive[0]) { return this.#admin(node, "GET", "cluster"); }
 
-  /// Runs an operator's command for the node with this number: drain, undrain,
-  /// remove or replace. Returns the cluster's status.
+  /// Runs an operator's command for the node with this number: drain, undrain
+  /// or remove. Returns the cluster's status.
   operate(number, what, node = this.alive[0]) {
     return this.#admin(node, "POST", `nodes/${number}/${what}`);
   }
@@ -110,8 +110,8 @@ export class Cluster {
       }, { ms, pause: 200 });
   }
 
-  /// Like `settled`, and every node leads some groups. The first node leads all
-  /// of them for limits::leader_settle after the others have joined.
+  /// Like `settled`, and every node leads some groups. A node that has returned
+  /// leads none for limits::leader_settle.
   balanced() {
     return until("every node to lead", async () => {
       const status = await this.settled();

@@ -203,9 +203,10 @@ test("law 2: beyond the daily limit, no command stores more and more", async () 
 // -- law 1 --------------------------------------------------------------------
 
 test("law 1: no answer is larger than 1 MiB, and none cuts a link", async () => {
-  const other = await cluster.launch({ args });
+  // Without room it takes no replica, so all answers cross the link.
+  const other = await cluster.launch({ args: [...args, "--min-free", "1000T"] });
   await cluster.ready();
-  await connect(other); // the first node leads, so all answers cross the link
+  await connect(other);
   const from = cluster.nodes.map(({ said }) => said.length);
   for (const command of commands) {
     const answer = await run(command, await prepare(command), other);

@@ -10,7 +10,7 @@ import { Bulk } from "../lib/traffic/bulk.mjs";
 import { Cluster, moveMs } from "../lib/cluster.mjs";
 import { shardOf } from "../lib/shards.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
-import { add, replace, settled } from "../lib/traffic/under_load.mjs";
+import { add, removeDead, settled } from "../lib/traffic/under_load.mjs";
 import { until } from "../lib/wait.mjs";
 
 const mib = 1024 * 1024;
@@ -66,7 +66,7 @@ async function loseAndCopy(cluster) {
   const { number } = lost;
   await lost.kill();
   cluster.forget(lost);
-  await replace(cluster, number);
+  await removeDead(cluster, number);
 
   const begin = Date.now();
   const fresh = await cluster.launch();

@@ -2,15 +2,17 @@
 // acknowledged message may be lost, and every group must have all its replicas
 // at the end.
 import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
 import { test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster, moveMs } from "../lib/cluster.mjs";
 import { SlowDisks } from "../lib/faults/slow_disk.mjs";
-import { add, replace, settled, underLoad } from "../lib/traffic/under_load.mjs";
+import { Traffic } from "../lib/traffic/traffic.mjs";
+import { removeDead, settled, underLoad } from "../lib/traffic/under_load.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-/// Restarts a replaced node with its old folder. It must learn that it is no
+/// Restarts a removed node with its old folder. It must learn that it is no
 /// longer part of the cluster, and end.
 async function comesBack(node) {
   const begin = Date.now();
@@ -35,29 +37,51 @@ async function fillShards(node) {
   await client.close();
 }
 
-test("a lost node is replaced by a new one", () =>
-  underLoad("replace", 3, async (cluster, traffic) => {
+test("the survivors share the leaders, and a wiped node takes its own place at once", () =>
+  underLoad("wipe", 3, async (cluster) => {
     const [, victim] = cluster.nodes;
-    const { number } = victim;
-    const killed = performance.now();
     await victim.kill();
-    cluster.leaveOut(victim);
-    await traffic.everyoneWrites(killed);
-    await add(cluster, 1);
-    await replace(cluster, number);
-    await settled(cluster, "replace", 3);
-    await comesBack(victim);
-    await victim.remove();
+    await until("the survivors to lead half each", async () =>
+      (await cluster.status()).nodes.filter((one) => one.leaders >= 32).length === 2);
+    rmSync(victim.data, { recursive: true });
+    await victim.up();
+    await settled(cluster, "wipe", 3);
   }));
 
-test("a replaced node learns of it even if it waits for others to connect", async () => {
+test("a zone fails, its copies are made elsewhere, and it returns with its old disks", async (t) => {
+  const cluster = new Cluster();
+  let traffic;
+  t.after(async () => {
+    await traffic?.close();
+    await cluster.remove();
+  });
+  for (const [i, zone] of [..."aabbc"].entries())
+    await cluster.launch({ begins: i === 0, args: ["--zone", zone, "--replace-after", "2s"] });
+  await cluster.ready();
+  await settled(cluster, "three zones", 5);
+  traffic = await Traffic.begin(cluster, { users: 3 });
+  const zone = cluster.nodes.slice(0, 2); // the controller, and two of its five voters
+  const numbers = zone.map((node) => node.number);
+  await Promise.all(zone.map((node) => node.kill()));
+  await settled(cluster, "without the zone", 3);
+  assert.deepEqual((await cluster.status()).nodes.map((one) => one.replicas), [65, 65, 65]);
+
+  await Promise.all(zone.map((node) => node.up()));
+  await settled(cluster, "with the zone", 5);
+  const back = (await cluster.status()).nodes.filter((one) => numbers.includes(one.node));
+  assert.deepEqual(back.map((one) => one.replicas), [33, 33]);
+  await traffic.everyoneWrites();
+  await traffic.end(cluster);
+});
+
+test("a removed node learns of it even if it waits for others to connect", async () => {
   const cluster = await Cluster.start(3);
   try {
     const [victim] = cluster.nodes;
     // The other nodes connect to node 0, not the other way round.
     assert.equal(victim.number, 0);
     await victim.kill();
-    await replace(cluster, 0);
+    await removeDead(cluster, 0);
     await comesBack(victim);
   } finally {
     await cluster.remove();
