@@ -145,11 +145,16 @@ private:
   [[nodiscard]] std::size_t count_usable_nodes() const {
     return static_cast<std::size_t>(
       std::ranges::count_if(facts_.nodes, [](auto& node) {
-        return node.is_up && !node.is_draining;
+        return node.is_up && !node.is_draining && !node.has_low_disk;
       }));
   }
 
-  [[nodiscard]] std::string describe_healing(const std::string& name) const {
+  [[nodiscard]] std::string describe_healing(node_id node) const {
+    const auto name = node_words(node);
+    if (!has_voter(node, voter_state::down))
+      return "start " + name
+             + ", or if it is lost for good: `caucus admin remove "
+             + std::to_string(node.value()) + '`';
     const auto seconds
       = static_cast<std::uint64_t>(facts_.replace_after.count());
     if (seconds == 0)
@@ -167,7 +172,7 @@ private:
     const auto name = node_words(node.node);
     if (!node.is_up)
       return add_problem(name + " is down",
-                         is_critical ? "" : describe_healing(name));
+                         is_critical ? "" : describe_healing(node.node));
     const auto patience = "stop no other node until " + name + " has caught up";
     if (has_voter(node.node, voter_state::down))
       add_problem("replicas of " + name + " do not answer", patience);
@@ -224,8 +229,10 @@ private:
       = add_groups("one zone has the majority of ", [this](const auto& group) {
           return count_spare_zones(group) == 0;
         });
-    if (is_exposed && zones.size() < limits::replicas_wanted)
-      advise("start a node in a third zone");
+    if (is_exposed)
+      advise(zones.size() < limits::replicas_wanted
+               ? "start a node in a third zone"
+               : "stop no zone until the replicas have spread over three");
   }
 
   // -- writing the report -----------------------------------------------------

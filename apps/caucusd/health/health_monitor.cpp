@@ -7,6 +7,8 @@
 #include "apps/caucusd/health/health_check.hpp"
 #include "model/limits.hpp"
 
+#include <algorithm>
+
 namespace caucus::node {
 
 namespace {
@@ -31,8 +33,12 @@ private:
   task<> await_catch_up() {
     auto& services = *deps_.services;
     cluster::catch_up_watch watch{services.actors.node, deps_.is_empty};
+    caf::timespan pause = limits::catch_up_interval;
     while (!services.status.has_caught_up) {
-      AWAIT(delay(self_, limits::catch_up_interval));
+      AWAIT(delay(self_, pause));
+      // A copy may take hours.
+      pause
+        = std::min<caf::timespan>(pause + pause / 16, limits::health_interval);
       const auto survey = AWAIT(survey_replicas(self_, services.actors));
       if (const auto map = services.settings.map.get())
         services.status.has_caught_up
