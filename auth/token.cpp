@@ -38,22 +38,6 @@ std::string failure(const std::filesystem::path& file,
   return "secret file " + file.string() + ": " + std::string{problem};
 }
 
-/// Writes a new file, syncs and renames it, so a crash leaves no half secret.
-bool write_file(const std::filesystem::path& file, std::string_view bytes) {
-  const auto aside = file.string() + ".new";
-  ::unlink(aside.c_str());
-  const fd out{
-    ::open(aside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
-  if (out.raw() < 0
-      || ::write(out.raw(), bytes.data(), bytes.size())
-           != static_cast<ssize_t>(bytes.size())
-      || ::fsync(out.raw()) != 0 || ::rename(aside.c_str(), file.c_str()) != 0)
-    return false;
-  const fd folder{
-    ::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-  return folder.raw() >= 0 && ::fsync(folder.raw()) == 0;
-}
-
 std::string seal_with(std::string_view key, std::string_view purpose,
                       std::string_view bytes) {
   const auto text = std::string{purpose} + '\0' + std::string{bytes};
@@ -420,12 +404,29 @@ errc token_authority::open(std::string_view token, unix_ms now,
 
 // -- the secret ---------------------------------------------------------------
 
+bool replace_private_file(const std::filesystem::path& file,
+                          std::string_view bytes) {
+  const auto aside = file.string() + ".new";
+  ::unlink(aside.c_str());
+  const fd out{
+    ::open(aside.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
+  if (out.raw() < 0
+      || ::write(out.raw(), bytes.data(), bytes.size())
+           != static_cast<ssize_t>(bytes.size())
+      || ::fsync(out.raw()) != 0 || ::rename(aside.c_str(), file.c_str()) != 0)
+    return false;
+  const fd folder{
+    ::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+  return folder.raw() >= 0 && ::fsync(folder.raw()) == 0;
+}
+
 std::string store_secret(const std::filesystem::path& file,
                          std::string_view bytes) {
   if (!key_ring::has_valid_size(bytes.size()))
     return failure(file, "the new content has a wrong size");
-  return write_file(file, bytes) ? std::string{}
-                                 : failure(file, std::strerror(errno));
+  return replace_private_file(file, bytes)
+           ? std::string{}
+           : failure(file, std::strerror(errno));
 }
 
 secret load_secret(const std::filesystem::path& file) {

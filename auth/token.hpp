@@ -36,6 +36,11 @@ struct secret {
 [[nodiscard]] std::string store_secret(const std::filesystem::path& file,
                                        std::string_view bytes);
 
+/// Writes a new file with mode 0600, syncs and renames it, so a crash leaves no
+/// half secret. False: see errno.
+[[nodiscard]] bool replace_private_file(const std::filesystem::path& file,
+                                        std::string_view bytes);
+
 /// The `iss` claim of this cluster's tokens. External issuers cannot use it.
 inline constexpr const char* own_issuer = "caucus";
 

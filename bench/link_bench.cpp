@@ -48,7 +48,8 @@ public:
     lock_down(system_);
     keeper_ = spawn_link_keeper(
       system_, parts_.deps([this] { return spawn_dialer(system_); }));
-    gate_ = spawn_gate(system_, keeper_, parts_.join);
+    gate_ = spawn_gate(
+      system_, [parts = gate_parts{keeper_, parts_.join}] { return parts; });
     port_ = std::get<std::uint16_t>(open_gate(system_, gate_, options));
   }
 

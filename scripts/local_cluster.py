@@ -71,9 +71,9 @@ class Node:
         line = [programs / "caucusd", "--data", data, "--cluster-name", cluster_name,
                 "--files", self.folder.parent / "files",
                 "--listen", f"127.0.0.1:{self.port}",
-                "--cluster-listen", f"127.0.0.1:{self.link_port}"]
-        if not (data / "token.key").exists():  # it has never been in the cluster
-            line += ["--node", str(self.number)] + ["--bootstrap"] * (self.number == 1)
+                "--cluster-listen", f"127.0.0.1:{self.link_port}",
+                "--node", str(self.number),
+                "--bootstrap-expect", str(len(find_nodes(self.folder.parent)))]
         with open(self.folder / "log", "ab") as log:
             self.log = open(log.name, errors="replace")
             self.log.seek(0, os.SEEK_END)

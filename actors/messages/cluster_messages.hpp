@@ -7,6 +7,7 @@
 #include "cluster/activity/activity_sample.hpp"
 #include "cluster/best_copies.hpp"
 #include "cluster/disk_judge.hpp"
+#include "cluster/founding/greeting.hpp"
 #include "cluster/membership_step.hpp"
 #include "cluster/pubsub/pubsub_mail.hpp"
 #include "cluster/raft/raft_peer.hpp"
@@ -191,6 +192,8 @@ struct join_request {
   std::string zone{};
 
   static constexpr std::tuple added_fields{added_field{&join_request::zone, 3}};
+  /// The gate of any other cluster refuses the request.
+  cluster_id cluster{};
 };
 
 /// What the new node stores on disk before it starts.

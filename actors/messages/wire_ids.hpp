@@ -45,6 +45,7 @@ CAUCUS_WIRE_ID(207, caucus::link_ack)
 CAUCUS_WIRE_ID(208, caucus::link_ping)
 CAUCUS_WIRE_ID(209, caucus::link_bye)
 CAUCUS_WIRE_ID(210, caucus::link_forward)
+CAUCUS_WIRE_ID(376, caucus::cluster::greeting)
 
 // What links carry: see link_actor.
 CAUCUS_WIRE_ID(211, caucus::conv_call)

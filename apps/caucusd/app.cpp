@@ -5,6 +5,7 @@
 #include "apps/caucusd/config/config.hpp"
 #include "apps/caucusd/data_folder/address_file.hpp"
 #include "apps/caucusd/data_folder/repair.hpp"
+#include "apps/caucusd/data_folder/unused_folder.hpp"
 #include "apps/caucusd/file_limit.hpp"
 #include "apps/caucusd/log.hpp"
 #include "apps/caucusd/node.hpp"
@@ -76,16 +77,23 @@ int await_signal(const node& self, bool& has_announced) {
   }
 }
 
-/// Serves clients until a signal stops the node.
-void serve(node& self, const config& settings) {
-  spdlog::info("msg=listening url={}{}/ data={} node={} pid={}", self.scheme(),
-               join_address({settings.host, self.port()}),
-               settings.data.string(), self.number(), ::getpid());
+/// Tells the operator's commands and systemd that the client port answers.
+/// Once.
+void announce_port(const node& self, const config& settings) {
   const auto here = join_address({reachable_host(settings.host), self.port()});
   if (const auto why = leave_address(settings.data, self.scheme() + here);
       !why.empty())
     spdlog::warn("msg=address_not_left reason=\"{}\"", why);
   notify_service_ready();
+}
+
+/// Serves clients until a signal stops the node.
+void serve(node& self, const config& settings, bool has_waited) {
+  spdlog::info("msg=listening url={}{}/ data={} node={} pid={}", self.scheme(),
+               join_address({settings.host, self.port()}),
+               settings.data.string(), self.number(), ::getpid());
+  if (!has_waited)
+    announce_port(self, settings);
   bool has_announced = false;
   int signal = await_signal(self, has_announced);
   for (; sigismember(&stop_signals, signal) == 0;
@@ -116,6 +124,31 @@ void log_limits(const config& settings, std::size_t files,
                sizes.block_cache_mib);
 }
 
+/// Returns the exit code.
+int run_node(node& self, const config& settings, std::size_t files,
+             const file_shares& shares) {
+  bool asked = false;
+  const auto stopped = [&asked] {
+    const timespec now{};
+    asked = asked || sigtimedwait(&stop_signals, nullptr, &now) > 0;
+    return asked;
+  };
+  bool has_waited = false;
+  const auto on_waiting = [&] {
+    has_waited = true;
+    announce_port(self, settings);
+  };
+  if (auto error = self.start({on_waiting, stopped}); !error.empty()) {
+    if (!asked)
+      return refuse_to_start(error);
+    spdlog::info("msg=stopped reason=\"{}\"", error);
+    return 0;
+  }
+  log_limits(settings, files, shares);
+  serve(self, settings, has_waited);
+  return 0;
+}
+
 } // namespace
 
 int run(int argc, const char* const* argv) {
@@ -142,26 +175,12 @@ int run(int argc, const char* const* argv) {
   options.block_cache_bytes = settings.value->sizes.block_cache_mib << 20;
   options.cache_percent = settings.value->sizes.cache_percent;
   options.open_files_max = shares.store;
-  auto opened = storage::database::open(options);
+  auto opened = open_data_folder(options, settings.value->cluster);
   if (!opened.db)
     return refuse_to_start(opened.text);
 
   node self{*settings.value, std::move(opened.db), shares};
-  bool asked = false;
-  const auto stopped = [&asked] {
-    const timespec now{};
-    asked = asked || sigtimedwait(&stop_signals, nullptr, &now) > 0;
-    return asked;
-  };
-  if (auto error = self.start(stopped); !error.empty()) {
-    if (!asked)
-      return refuse_to_start(error);
-    spdlog::info("msg=stopped reason=\"{}\"", error);
-    return 0;
-  }
-  log_limits(*settings.value, files, shares);
-  serve(self, *settings.value);
-  return 0;
+  return run_node(self, *settings.value, files, shares);
 }
 
 } // namespace caucus::node

@@ -14,4 +14,9 @@ namespace caucus::node {
     .count();
 }
 
+/// Milliseconds of the monotonic clock, outside actors. Thread safe.
+[[nodiscard]] inline mono_ms steady_ms() {
+  return in_ms(std::chrono::steady_clock::now().time_since_epoch());
+}
+
 } // namespace caucus::node

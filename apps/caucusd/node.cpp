@@ -157,22 +157,6 @@ private:
   std::map<node_id, link_report> last_;
 };
 
-/// Returns the addresses that discovery has found since the last call, and
-/// starts a new search. An address without a cluster comes from the operator.
-std::function<std::vector<std::string>()>
-address_finder(const std::weak_ptr<net::discovery>& from, cluster_id cluster) {
-  return [from, cluster] {
-    std::vector<std::string> addresses;
-    if (const auto discovery = from.lock()) {
-      for (auto& seen : discovery->found(std::chrono::milliseconds{0}))
-        if (seen.cluster == cluster || seen.cluster == cluster_id{})
-          addresses.push_back(std::move(seen.address));
-      discovery->look_again();
-    }
-    return addresses;
-  };
-}
-
 /// Copies the store and the files into a new folder. Returns a one-line message
 /// if it fails.
 std::string copy_store_to(storage::database& db,
@@ -201,20 +185,22 @@ node::node(config options, std::unique_ptr<storage::database> db,
            file_shares open_files)
   : options_(std::move(options)), remoting_(remoting_of(options_.cluster)),
     db_(std::move(db)), open_files_(open_files),
-    server_(std::make_unique<net::server>(
-      net::server_options{
-        options_.host,
-        options_.port,
-        options_.sizes.io_threads,
-        open_files.connections,
-        {options_.access.tls_cert.string(), options_.access.tls_key.string()},
-        {}, // `obey` sets the limits and origins
-        options_.access.addresses,
-        {},
-        options_.cluster.client_url.starts_with("https://")},
-      frontend_, find_asset)),
+    server_(std::make_unique<net::server>(make_server_options(), frontend_,
+                                          find_asset)),
     system_(std::make_unique<caf::actor_system>(
       configure(caf_config_, options_, remoting_, remoting_problem_))) {}
+
+net::server_options node::make_server_options() const {
+  return {options_.host,
+          options_.port,
+          options_.sizes.io_threads,
+          open_files_.connections,
+          {options_.access.tls_cert.string(), options_.access.tls_key.string()},
+          {}, // `obey` sets the limits and origins
+          options_.access.addresses,
+          {},
+          options_.cluster.client_url.starts_with("https://")};
+}
 
 node::~node() {
   if (options_.cluster.listen)
@@ -230,16 +216,17 @@ struct node::found_on_disk {
   std::vector<shard_log> logs{}; // by shard
 };
 
-std::string node::start(const std::function<bool()>& stopped) {
+std::string node::start(const wait_hooks& hooks) {
   found_on_disk found;
   try {
     const auto bound = server_->bind();
     stop_if(bound.error);
     port_ = bound.port;
     start_metrics();
-    find_identity(stopped);
+    find_identity(hooks);
     load(found);
   } catch (const std::exception& why) {
+    close_cluster_port();
     return why.what();
   }
   start_all(std::move(found));
@@ -249,11 +236,9 @@ std::string node::start(const std::function<bool()>& stopped) {
   caf::anon_send(store_keeper_, caf::tick_atom_v);
   caf::anon_send(services_->actors.maintenance, caf::tick_atom_v);
   caf::anon_send(services_->actors.purger, caf::tick_atom_v);
-  auto error = open_cluster();
-  server_->start(acceptors_); // also to stop: pinned actors need its threads
-  if (!error.empty())
-    stop();
-  return error;
+  open_cluster();
+  server_->start(acceptors_);
+  return {};
 }
 
 void node::load(found_on_disk& out) const {
@@ -560,7 +545,10 @@ void node::start_cluster() {
                        .on_removed = [this] { leave(); }}));
     deps.keeper = keeper_;
     deps.dialer = keep(spawn_dialer(*system_));
-    deps.addresses = address_finder(discovery_, identity_.cluster);
+    deps.addresses = [this] {
+      const auto found = neighbours_->find_addresses();
+      return std::vector(found.begin(), found.end());
+    };
   }
   deps.services = services_;
   deps.cluster = identity_.cluster;
@@ -583,8 +571,6 @@ void node::start_cluster() {
     = std::bind_front(&files::guarded_store::report, services_->file_store);
   services_->actors.controller
     = keep(spawn_controller(*system_, std::move(deps)));
-  if (keeper_)
-    gate_ = keep(spawn_gate(*system_, keeper_, services_->actors.controller));
 }
 
 void node::connect_metrics(controller_deps& deps) {
@@ -613,21 +599,18 @@ void node::start_store_keeper() {
     services_->file_store));
 }
 
-/// Opens the cluster port: from here on other nodes can connect.
-std::string node::open_cluster() {
+/// From here on other nodes can have a link to this one, and join through it.
+void node::open_cluster() {
   if (!gate_)
-    return {};
-  cluster_port_.share();
-  const auto opened = open_gate(*system_, gate_, remoting_);
-  cluster_port_.release();
-  if (const auto* error = std::get_if<std::string>(&opened))
-    return *error;
-  gate_port_ = std::get<std::uint16_t>(opened);
+    return;
+  gate_parts_.set({keeper_, services_->actors.controller, identity_.cluster,
+                   gate_parts_.get().greet});
+  neighbour_watch_
+    = std::jthread{std::bind_front(&neighbours::watch, &*neighbours_)};
   discovery_->announce(identity_.cluster);
   spdlog::info("msg=cluster_port address={} cluster={:x} tls={}",
                address().cluster_address, identity_.cluster.value(),
                remoting_.tls.any());
-  return {};
 }
 
 // -- stopping -----------------------------------------------------------------
@@ -635,6 +618,7 @@ std::string node::open_cluster() {
 void node::stop() {
   services_->status.stopping = true;
   server_->stop_accepting();
+  neighbour_watch_.request_stop();
   if (discovery_)
     discovery_->fall_silent(); // no node should be sent here
   hand_over();
@@ -691,16 +675,15 @@ void node::end_actors() {
     self->wait_for(supervisor_);
   }
   supervisor_ = nullptr;
-  if (gate_port_ != 0)
-    close_gate(*system_, gate_, std::exchange(gate_port_, 0));
+  close_cluster_port();
   for (const auto& actor : core_ | std::views::reverse)
     caf::anon_send_exit(caf::actor_cast<caf::actor>(actor.handle),
                         caf::exit_reason::user_shutdown);
   core_.clear();
   accounts_ = nullptr;
-  gate_ = nullptr;
   keeper_ = nullptr;
   store_keeper_ = nullptr;
+  neighbour_watch_ = {}; // waits for its last round
   system_->await_all_actors_done();
   for (const auto& line : services_->events.take_all())
     write_event(line);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/cluster/control/controller.hpp"
+#include "actors/cluster/link/link_keeper.hpp"
 #include "actors/cluster/link/remoting.hpp"
 #include "actors/connection/connection.hpp"
 #include "actors/delivery/push/push_stats.hpp"
@@ -9,12 +10,12 @@
 #include "actors/replica/disk_stats.hpp"
 #include "actors/runtime/pinned.hpp"
 #include "actors/runtime/supervisor.hpp"
-#include "actors/runtime/transport/held_port.hpp"
 #include "actors/services/services.hpp"
 #include "apps/caucusd/api/http_frontend.hpp"
 #include "apps/caucusd/config/config.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
 #include "apps/caucusd/file_limit.hpp"
+#include "apps/caucusd/founding/neighbours.hpp"
 #include "apps/caucusd/metrics/backup_record.hpp"
 #include "apps/caucusd/metrics/metrics.hpp"
 #include "apps/caucusd/metrics/refreshed_text.hpp"
@@ -37,9 +38,16 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 namespace caucus::node {
+
+/// How a node that waits for a cluster keeps in touch with its process.
+struct wait_hooks {
+  std::function<void()> on_waiting; // the client port answers from now on
+  std::function<bool()> stopped;    // whether the process must stop
+};
 
 /// A running node. Main thread only.
 ///
@@ -54,11 +62,10 @@ public:
   node(const node&) = delete;
   node& operator=(const node&) = delete;
 
-  /// Joins a cluster if the folder is new and the node should not start one.
+  /// Joins or founds a cluster if the folder is new.
   /// Then creates the actors, from the disk upwards, and serves sockets last.
-  /// Returns a one-line message if it fails; then do not call `stop`. While the
-  /// node waits for a cluster, it asks `stopped` whether the process must stop.
-  [[nodiscard]] std::string start(const std::function<bool()>& stopped);
+  /// Returns a one-line message if it fails; then do not call `stop`.
+  [[nodiscard]] std::string start(const wait_hooks& hooks);
 
   /// Hands over shards, sends clients away and ends the actors. Takes a few
   /// seconds at most. The destructor closes the store.
@@ -95,11 +102,19 @@ private:
   };
 
   // node_join.cpp
-  void find_identity(const std::function<bool()>& stopped);
+  void find_identity(const wait_hooks& hooks);
   std::string check_folder();
   void start_discovery();
-  void join(const std::function<bool()>& stopped);
-  void begin_cluster();
+  void open_cluster_port();
+  void close_cluster_port();
+  void join(const wait_hooks& hooks);
+  void refuse_other_cluster();
+  void complete_charter(cluster::charter& draft) const;
+  void take_seat(const cluster::founding_vote& vote);
+  void begin_cluster(node_id self, cluster_id id);
+  [[nodiscard]] std::shared_ptr<node_settings>
+  make_settings(std::shared_ptr<const auth::token_authority> tokens,
+                cluster_map map) const;
   void load_secret();
   void load_settings();
   [[nodiscard]] std::string data_folder() const;
@@ -107,6 +122,7 @@ private:
   [[nodiscard]] cluster::node_address address() const;
   [[nodiscard]] std::string page_url() const;
 
+  [[nodiscard]] net::server_options make_server_options() const;
   struct found_on_disk;
   void load(found_on_disk& out) const;
   // `start_all` calls the others
@@ -126,7 +142,7 @@ private:
   void start_health_monitor(bool is_empty);
   void obey(const parsed_settings& values, const setting_rows& changed);
   void replace_relying_party(const std::optional<auth::oidc::options>& oidc);
-  std::string open_cluster();
+  void open_cluster();
   void leave(std::string_view event = "removed",
              std::string_view reason = "the cluster has removed this node");
 
@@ -188,11 +204,13 @@ private:
   supervisor_actor supervisor_;
   accounts_actor accounts_;
   relying_party_actor relying_party_;         // null: no single sign-on
-  std::shared_ptr<net::discovery> discovery_; // null: no cluster port
+  std::unique_ptr<net::discovery> discovery_; // null: no cluster port
+  std::optional<neighbours> neighbours_;      // likewise
+  std::jthread neighbour_watch_;
   link_keeper_actor keeper_;
   store_keeper_actor store_keeper_;
   gate_actor gate_;
-  held_port cluster_port_;      // until the gate is open
+  synchronized<gate_parts> gate_parts_;
   std::uint16_t gate_port_ = 0; // 0: the gate is not open
   std::uint16_t port_ = 0;
   std::atomic<bool> removed_{false};

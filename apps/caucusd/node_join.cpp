@@ -2,19 +2,21 @@
 #include "actors/cluster/link/remoting.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/config/config_checks.hpp"
 #include "apps/caucusd/data_folder/address_file.hpp"
+#include "apps/caucusd/founding/cluster_search.hpp"
+#include "apps/caucusd/founding/waiting_room.hpp"
 #include "apps/caucusd/log.hpp"
 #include "apps/caucusd/node.hpp"
 #include "auth/signed_codes.hpp"
 #include "cluster/map_rules.hpp"
 #include "model/limits.hpp"
-#include "net/discovery/discovery_schedule.hpp"
 
+#include <caf/scoped_actor.hpp>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <chrono>
 #include <filesystem>
 #include <variant>
 
@@ -22,99 +24,38 @@ namespace caucus::node {
 
 namespace {
 
-/// The address in the map of a node without a cluster port.
-constexpr const char* no_address = "none";
-
 bool knows_others(const cluster_map& map, node_id self) {
   return std::ranges::any_of(map.nodes, [self](const node_row& row) {
     return row.node != self && row.state != node_state::removed;
   });
 }
 
-using steady = std::chrono::steady_clock;
-
-/// How often the search checks whether the process must stop.
-constexpr std::chrono::milliseconds stop_check_interval{200};
-
-/// Searches for a cluster that admits this node. Logs what it waits for.
-class searcher {
-public:
-  searcher(caf::actor_system& system, net::discovery& discovery,
-           join_request request)
-    : system_(system), discovery_(discovery), request_(std::move(request)),
-      schedule_(request_.cluster_address) {}
-
-  /// Tries all addresses that it finds, for as long as it takes. Throws if the
-  /// process must stop, or if the node can never be admitted. A node with
-  /// `may_begin` stops searching after a while if it finds no cluster of this
-  /// name, and gets nothing. Blocks; main thread.
-  std::optional<join_answer> run(const std::function<bool()>& stopped,
-                                 bool may_begin) {
-    const auto begin_at = steady::now() + limits::discovery_bootstrap_listen;
-    while (!stopped()) {
-      for (const auto& one : discovery_.found(stop_check_interval)) {
-        const auto rumour = one.cluster != cluster_id{};
-        cluster_seen_ = cluster_seen_ || rumour;
-        schedule_.add(one.address, steady::now(), rumour);
-      }
-      if (const auto address = schedule_.next(steady::now()))
-        if (auto joined = ask(*address))
-          return joined;
-      if (may_begin && !cluster_seen_ && steady::now() >= begin_at)
-        return std::nullopt;
-      log_progress();
-    }
-    stop_with("stopped before a cluster was found");
-  }
-
-private:
-  std::optional<join_answer> ask(const std::string& address) {
-    auto answer = ask_to_join(system_, address, request_, limits::join_timeout);
-    if (auto* admitted = std::get_if<join_answer>(&answer))
-      return std::move(*admitted);
-    auto& problem = std::get<dial_problem>(answer);
-    cluster_seen_ = cluster_seen_ || problem.answered;
-    if (problem.code == errc::node_taken || problem.code == errc::node_removed
-        || problem.code == errc::incompatible)
-      stop_with(problem.text);
-    if (problem.text != last_problem_)
-      spdlog::info("msg=not_joined reason=\"{}\"", problem.text);
-    last_problem_ = std::move(problem.text);
-    return std::nullopt;
-  }
-
-  void log_progress() {
-    const auto now = steady::now();
-    if (now < next_log_)
-      return;
-    next_log_ = now + limits::discovery_say_interval;
-    spdlog::info("msg=looking_for_cluster name={} addresses={}",
-                 request_.cluster_name, schedule_.size());
-  }
-
-  caf::actor_system& system_;
-  net::discovery& discovery_;
-  const join_request request_;
-  net::discovery_schedule schedule_;
-  steady::time_point next_log_{};
-  std::string last_problem_;
-  bool cluster_seen_ = false; // one of this name
-};
-
 } // namespace
 
 // If the start fails, these functions throw: see `stop_with`.
 
-void node::find_identity(const std::function<bool()>& stopped) {
+void node::find_identity(const wait_hooks& hooks) {
   // A bad option must end the start before the node joins a cluster.
   (void)load_options(options_.settings, net::is_loopback(options_.host));
   if (const auto& file = options_.access.metrics_token_file; !file.empty())
     stop_if(frontend_.load_metrics_token(file));
   stop_if(check_folder(), data_folder());
-  if (options_.cluster.listen)
+  if (options_.cluster.listen) {
     start_discovery();
-  if (!identity_.node)
-    join(stopped);
+    open_cluster_port();
+    if (!identity_.node)
+      join(hooks);
+    else if (was_single(identity_) && options_.cluster.has_discovery())
+      refuse_other_cluster();
+  } else if (!identity_.node) {
+    begin_cluster(node_id{options_.node.value_or(0)},
+                  cluster_id{random_number()});
+  }
+  if (const auto self = identity_.node->value();
+      options_.node.value_or(self) != self)
+    spdlog::warn("msg=other_node_number wanted={} node={} reason=\"a number "
+                 "belongs to one data folder, also after that is lost\"",
+                 *options_.node, self);
   load_secret();
   load_settings();
 }
@@ -134,7 +75,8 @@ std::string node::check_folder() {
   }
   const auto self = *identity_.node;
   const auto name = "node " + std::to_string(self.value());
-  if (options_.node.value_or(self.value()) != self.value())
+  if (!options_.cluster.listen
+      && options_.node.value_or(self.value()) != self.value())
     return "belongs to " + name + ", not to node "
            + std::to_string(*options_.node);
   const auto* row = cluster::find_node(identity_.map, self);
@@ -148,13 +90,7 @@ std::string node::check_folder() {
   return save_identity(db_->node(), identity_);
 }
 
-/// Makes sure that links work and that others can reach this node. Otherwise
-/// the cluster could get a member that never appears.
 void node::start_discovery() {
-  stop_if(problem_of(remoting_));
-  stop_if(remoting_problem_);
-  stop_if(cluster_port_.take(remoting_.host, remoting_.port));
-  lock_down(*system_);
   const auto& given = options_.cluster;
   net::discovery_options options;
   options.cluster_name = given.name;
@@ -168,50 +104,126 @@ void node::start_discovery() {
   options.dns = given.dns;
   options.multicast = given.multicast;
   options.interface = given.interface;
-  options.on_other = [](const std::string& address, cluster_id other) {
-    spdlog::warn("msg=another_cluster_of_this_name address={} cluster={:x}",
-                 address, other.value());
-  };
-  discovery_ = std::make_shared<net::discovery>(std::move(options));
+  discovery_ = std::make_unique<net::discovery>(std::move(options));
   stop_if(discovery_->start());
 }
 
-/// Joins a cluster, or begins one.
-void node::join(const std::function<bool()>& stopped) {
-  const auto& given = options_.cluster;
-  std::optional<join_answer> joined;
-  if (discovery_
-      && (!given.bootstrap || !given.seeds.empty() || given.dns
-          || given.multicast)) {
+/// Before the node joins, or the cluster could get a member that nobody can
+/// reach. Until `open_cluster`, the gate answers only greetings.
+void node::open_cluster_port() {
+  stop_if(problem_of(remoting_));
+  stop_if(remoting_problem_);
+  lock_down(*system_);
+  const auto folder = join_attempt(db_->node());
+  if (folder == 0)
+    stop_with(data_folder() + "cannot be written");
+  cluster::greeting own{.cluster_name = options_.cluster.name,
+                        .cluster
+                        = identity_.node ? identity_.cluster : cluster_id{},
+                        .vote = load_vote(options_.data, folder),
+                        .expected = options_.cluster.bootstrap_expect,
+                        .program = this_program()};
+  if (options_.node)
+    own.wanted = node_id{*options_.node};
+  neighbours_.emplace(*system_, *discovery_, services_, [this] {
     const auto here = address();
-    join_request request;
-    request.cluster_name = given.name;
-    request.cluster_address = here.cluster_address;
-    request.client_url = here.client_url;
-    request.zone = here.zone;
-    if (options_.node)
-      request.wanted = node_id{*options_.node};
-    request.program = this_program();
-    request.attempt = join_attempt(db_->node());
-    if (request.attempt == 0)
-      stop_with(data_folder() + "cannot be written");
-    searcher work{*system_, *discovery_, std::move(request)};
-    joined = work.run(stopped, given.bootstrap);
+    return node_row{.cluster_address = here.cluster_address,
+                    .client_url = here.client_url,
+                    .since_ms = now_ms(),
+                    .zone = here.zone};
+  });
+  neighbours_->set_own_greeting(std::move(own));
+  gate_parts_.set(
+    {.greet = std::bind_front(&neighbours::answer, &*neighbours_)});
+  gate_ = spawn_gate(*system_, [this] { return gate_parts_.get(); });
+  const auto opened = open_gate(*system_, gate_, remoting_);
+  if (const auto* error = std::get_if<std::string>(&opened))
+    stop_with(*error);
+  gate_port_ = std::get<std::uint16_t>(opened);
+}
+
+void node::close_cluster_port() {
+  if (!gate_)
+    return;
+  if (gate_port_ != 0)
+    close_gate(*system_, gate_, std::exchange(gate_port_, 0));
+  caf::scoped_actor self{*system_};
+  self->send_exit(gate_, caf::exit_reason::user_shutdown);
+  self->wait_for(gate_);
+  gate_ = nullptr;
+  gate_parts_.set({});
+}
+
+/// A used single node can only be the first of its cluster.
+void node::refuse_other_cluster() {
+  if (const auto other = find_other_cluster(*neighbours_); !other.empty())
+    stop_with(
+      data_folder() + "has data of its own, but " + other
+      + " belongs to another cluster of this name, and clusters cannot merge. "
+        "To join that one, move this folder away. To keep this data instead, "
+        "stop the other nodes, move their folders away, and start this node "
+        "first. To keep both, change --cluster-name");
+}
+
+/// Joins a cluster, or founds one.
+void node::join(const wait_hooks& hooks) {
+  auto serving = make_server_options();
+  serving.io_threads = 1;
+  waiting_room room{std::move(serving)};
+  stop_if(room.open(*server_));
+  hooks.on_waiting();
+  const auto& given = options_.cluster;
+  const bool is_alone = given.bootstrap_expect == 1 && !given.has_discovery();
+  const auto joined = search_cluster(
+    {*system_, *neighbours_,
+     cluster::founding{
+       steady_ms() + (is_alone ? 0 : in_ms(limits::discovery_listen_time)),
+       std::bind_front(&node::complete_charter, this)},
+     options_.data, hooks.stopped,
+     std::bind_front(&waiting_room::set_status, &room)});
+  auto own = neighbours_->own_greeting();
+  stop_if(auth::store_secret(options_.data / "token.key",
+                             joined ? joined->token_secret
+                                    : own.vote.proposal.token_secret));
+  if (joined) {
+    identity_ = {joined->node, joined->cluster, joined->map};
+    stop_if(save_identity(db_->node(), identity_));
+  } else {
+    take_seat(own.vote);
   }
-  if (!joined)
-    return begin_cluster();
-  stop_if(
-    auth::store_secret(options_.data / "token.key", joined->token_secret));
-  identity_ = {joined->node, joined->cluster, joined->map};
-  spdlog::info("msg=joined node={} cluster={:x}", joined->node.value(),
-               joined->cluster.value());
+  spdlog::info("msg={} node={} cluster={:x}", joined ? "joined" : "founded",
+               identity_.node->value(), identity_.cluster.value());
+  own.cluster = identity_.cluster;
+  own.addresses.clear();
+  neighbours_->set_own_greeting(std::move(own));
+}
+
+void node::complete_charter(cluster::charter& draft) const {
+  const auto secret = auth::load_or_create_secret(options_.data / "token.key");
+  stop_if(secret.error);
+  draft.token_secret = secret.bytes;
+  draft.map.cluster = cluster_id{random_number()};
+  if (draft.seats.size() > 1) // a lone node follows its options anyway
+    draft.map.settings
+      = make_settings(std::make_shared<auth::token_authority>(secret.bytes), {})
+          ->find_update({});
+}
+
+void node::take_seat(const cluster::founding_vote& vote) {
+  const auto& charter = vote.proposal;
+  const auto self = cluster::find_seat(charter, vote.folder)->node;
+  stop_if(find_incompatibility(this_program(), charter.map.format),
+          "this program ");
+  if (charter.seats.size() == 1)
+    return begin_cluster(self, charter.map.cluster);
+  identity_ = {self, charter.map.cluster, charter.map};
+  stop_if(begin_chartered_groups(db_->log(), charter, self), data_folder());
   stop_if(save_identity(db_->node(), identity_));
 }
 
-void node::begin_cluster() {
-  identity_.node = node_id{options_.node.value_or(0)};
-  identity_.cluster = cluster_id{random_number()};
-  stop_if(begin_raft_groups(db_->log(), *identity_.node), data_folder());
+void node::begin_cluster(node_id self, cluster_id id) {
+  identity_ = {self, id};
+  stop_if(begin_raft_groups(db_->log(), self), data_folder());
   stop_if(save_identity(db_->node(), identity_));
 }
 
@@ -248,11 +260,18 @@ void node::load_settings() {
   const auto applied = db_->state().cluster();
   const bool is_ahead
     = applied.version > identity_.map.version && !applied.settings.empty();
-  settings_ = std::make_shared<node_settings>(
-    node_settings::machine{*identity_.node, options_.cluster.listen.has_value(),
-                           net::is_loopback(options_.host), tokens_,
+  settings_ = make_settings(tokens_, is_ahead ? applied : identity_.map);
+}
+
+std::shared_ptr<node_settings>
+node::make_settings(std::shared_ptr<const auth::token_authority> tokens,
+                    cluster_map map) const {
+  return std::make_shared<node_settings>(
+    node_settings::machine{identity_.node.value_or(node_id{}),
+                           options_.cluster.listen.has_value(),
+                           net::is_loopback(options_.host), std::move(tokens),
                            options_.initial_registration},
-    options_.settings, is_ahead ? applied : identity_.map);
+    options_.settings, std::move(map));
 }
 
 bool node::reload() {
@@ -290,7 +309,8 @@ bool node::reload() {
 
 cluster::node_address node::address() const {
   const auto& given = options_.cluster;
-  const std::string links = discovery_ ? discovery_->own_address() : no_address;
+  const std::string links
+    = discovery_ ? discovery_->own_address() : no_cluster_address;
   if (!given.client_url.empty())
     return {links, given.client_url, given.zone};
   auto host = options_.host;

@@ -3,7 +3,7 @@
 
 namespace caucus::node {
 
-/// Reports that the node accepts clients, so that `systemctl start` returns.
+/// Reports that the client port answers, so that `systemctl start` returns.
 /// Does nothing without NOTIFY_SOCKET in the environment. Logs a failure.
 void notify_service_ready();
 

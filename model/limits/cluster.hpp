@@ -89,19 +89,34 @@ inline constexpr std::size_t cluster_name_bytes_max = 64;
 inline constexpr std::size_t address_bytes_max = 256;
 inline constexpr std::size_t discovery_addresses_max = 256;
 inline constexpr std::size_t discovery_datagram_bytes_max = 512;
-/// How often a node asks by multicast, and how often it asks the name server.
+/// Addresses from multicast at which no node has answered yet.
+inline constexpr std::size_t discovery_rumours_max = 32;
+/// How often a waiting node asks by multicast, and asks the name server.
 inline constexpr auto discovery_ask_interval = 1s;
-inline constexpr auto discovery_dns_interval = 5s;
 /// How often a node looks for changes of its machine's addresses.
 inline constexpr auto discovery_interface_interval = 2s;
+/// How often a member does that, and greets the nodes that it has no link to.
+inline constexpr auto discovery_watch_interval = 5s;
+/// How long a node remembers an address, or another cluster of its name.
+inline constexpr auto discovery_memory = 3 * discovery_watch_interval;
 /// Shortest time between two answers. Each one goes to all nodes that ask.
 inline constexpr auto discovery_answer_interval = 200ms;
-/// Pause between two tries to join at one address.
-inline constexpr auto discovery_retry_min = 200ms;
-inline constexpr auto discovery_retry_max = 5s;
 /// How long a node that may start a cluster looks for an existing one first.
-inline constexpr auto discovery_bootstrap_listen = 1500ms;
+inline constexpr auto discovery_listen_time = 1500ms;
 /// How often a node that waits for a cluster says so in its log.
 inline constexpr auto discovery_say_interval = 10s;
+/// Addresses without an answer that a waiting node names.
+inline constexpr std::size_t discovery_problems_shown = 3;
+
+// -- founding -----------------------------------------------------------------
+
+/// The highest `--bootstrap-expect`. Further nodes simply join.
+inline constexpr std::uint16_t founding_expected_max = 32;
+/// Mean pause between two rounds of greetings.
+inline constexpr auto founding_round_pause = 200ms;
+/// How long a node that has fallen silent holds up a founding: an empty one,
+/// and one that may be a member of a cluster.
+inline constexpr auto founding_voter_patience = 5s;
+inline constexpr auto founding_member_patience = 60s;
 
 } // namespace caucus::limits

@@ -142,22 +142,12 @@ struct discovery::impl {
     learn_from_peer(sender.address().to_string());
     if (note->type == discovery_note::kind::ask)
       return answer();
-    if (member != cluster_id{} && note->cluster != member)
-      report_other_cluster(*note);
     keep({note->address, note->cluster});
-  }
-
-  void report_other_cluster(const discovery_note& note) {
-    const auto now = std::chrono::steady_clock::now();
-    if (!options.on_other || now < next_other)
-      return;
-    next_other = now + limits::discovery_say_interval;
-    options.on_other(note.address, note.cluster);
   }
 
   void answer() {
     const auto now = std::chrono::steady_clock::now();
-    if (member == cluster_id{} || now < next_answer)
+    if (now < next_answer)
       return;
     next_answer = now + limits::discovery_answer_interval;
     send({discovery_note::kind::here, options.cluster_name, member,
@@ -175,12 +165,6 @@ struct discovery::impl {
     }
   }
 
-  /// Repeats the question until this node is a member. A member asks only once.
-  void ask() {
-    send({discovery_note::kind::ask, options.cluster_name, {}, {}});
-    repeat(&impl::ask, ask_timer, limits::discovery_ask_interval);
-  }
-
   // -- DNS --------------------------------------------------------------------
 
   void resolve() {
@@ -194,8 +178,6 @@ struct discovery::impl {
                              if (!error)
                                for (const auto& one : results)
                                  keep({text_of(one.endpoint()), {}});
-                             repeat(&impl::resolve, dns_timer,
-                                    limits::discovery_dns_interval);
                            });
   }
 
@@ -204,18 +186,6 @@ struct discovery::impl {
   }
 
   // -- both -------------------------------------------------------------------
-
-  /// Searches again after `wait`, unless this node is a member by then.
-  void repeat(void (impl::*search)(), asio::steady_timer& timer,
-              std::chrono::milliseconds wait) {
-    if (member != cluster_id{})
-      return;
-    timer.expires_after(wait);
-    timer.async_wait([this, search](error_code error) {
-      if (!error)
-        (this->*search)();
-    });
-  }
 
   void keep(sighting sighting) {
     std::lock_guard guard{mutex};
@@ -231,7 +201,7 @@ struct discovery::impl {
     for (const auto& seed : options.seeds)
       keep({seed, {}});
     if (options.multicast)
-      ask();
+      send({discovery_note::kind::ask, options.cluster_name, {}, {}});
     if (options.dns)
       resolve();
   }
@@ -247,12 +217,9 @@ struct discovery::impl {
   udp::endpoint sender;
   // One byte more than allowed, to recognize a datagram that is too long.
   std::array<char, limits::discovery_datagram_bytes_max + 1> datagram{};
-  asio::steady_timer ask_timer{context};
-  asio::steady_timer dns_timer{context};
   asio::steady_timer interface_timer{context};
   tcp::resolver resolver{context};
   std::chrono::steady_clock::time_point next_answer{};
-  std::chrono::steady_clock::time_point next_other{};
   cluster_id member{};
   bool resolving = false;
   std::mutex mutex;
@@ -299,8 +266,6 @@ std::vector<sighting> discovery::found(std::chrono::milliseconds wait) {
 void discovery::announce(cluster_id cluster) {
   asio::post(impl_->context, [impl = impl_.get(), cluster] {
     impl->member = cluster;
-    impl->ask_timer.cancel();
-    impl->dns_timer.cancel();
     if (impl->options.multicast)
       impl->answer();
   });

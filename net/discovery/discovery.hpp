@@ -6,7 +6,6 @@
 #include "support/host_port.hpp"
 
 #include <chrono>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -27,20 +26,18 @@ struct discovery_options {
   std::optional<host_port> multicast{};
   /// The IPv4 address of multicast's interface. Empty: all interfaces.
   std::string interface = "127.0.0.1";
-  /// Called when another cluster with the same name is on this network, on
-  /// discovery's thread, at most once per limits::discovery_say_interval.
-  std::function<void(const std::string& address, cluster_id)> on_other{};
 };
 
-/// An address where a node may be. `cluster` is 0 if it is not known.
+/// An address where a node may be.
 struct sighting {
   std::string address{};
-  cluster_id cluster{};
+  /// What a datagram claims; 0: the node waits. Not set: a seed or a record.
+  std::optional<cluster_id> cluster{};
 
   bool operator==(const sighting&) const = default;
 };
 
-/// Looks for nodes until `announce`, and answers other nodes from then on. Its
+/// Looks for nodes at `start` and `look_again`, and answers other nodes. Its
 /// own thread sleeps until a datagram arrives or a timer is due. Only the main
 /// thread may call `start` and `announce`; any thread may call the others.
 class discovery {
@@ -63,7 +60,7 @@ public:
   /// The addresses found since the last call. Waits for one, at most `wait`.
   [[nodiscard]] std::vector<sighting> found(std::chrono::milliseconds wait);
 
-  /// Answers other nodes from now on: this node is a member of `cluster`.
+  /// Tells other nodes that this one is a member of `cluster`.
   void announce(cluster_id cluster);
 
   /// Searches once more, for example because other nodes may have moved.

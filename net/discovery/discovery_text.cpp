@@ -17,8 +17,9 @@ namespace {
 constexpr std::string_view magic = "caucus1";
 
 bool parse_cluster(std::string_view text, cluster_id& out) {
-  out = cluster_id{parse_number<std::uint64_t>(text, 16).value_or(0)};
-  return text.size() == 16 && out != cluster_id{};
+  const auto number = parse_number<std::uint64_t>(text, 16);
+  out = cluster_id{number.value_or(0)};
+  return text.size() == 16 && number;
 }
 
 /// Whether `text` looks like HOST:PORT: printable, not too long, a valid port.

@@ -15,7 +15,7 @@ struct discovery_note {
   enum class kind { ask, here };
   kind type = kind::ask;
   std::string cluster_name{};
-  /// Only in `here`, like `address`.
+  /// Only in `here`, like `address`. 0: the node has no cluster yet.
   cluster_id cluster{};
   std::string address{}; // HOST:PORT for links to this node
 

@@ -13,6 +13,7 @@
 #include <optional>
 #include <random>
 #include <thread>
+#include <unistd.h>
 #include <utility>
 
 namespace caucus::net {
@@ -90,6 +91,16 @@ public:
       acceptor_.bind(where, error);
     if (!error)
       acceptor_.listen(asio::socket_base::max_listen_connections, error);
+    return error;
+  }
+
+  /// Instead of `open`: takes connections from the queue of `owner`.
+  [[nodiscard]] error_code share(listener& owner) {
+    error_code error;
+    const auto where = owner.acceptor_.local_endpoint(error);
+    if (!error)
+      acceptor_.assign(where.protocol(), ::dup(owner.acceptor_.native_handle()),
+                       error);
     return error;
   }
 
@@ -212,7 +223,7 @@ struct server::impl {
         });
   }
 
-  std::string listen() {
+  std::string listen(server* owner) {
     if (uses_tls())
       if (auto error = keys.load(options.tls); !error.empty())
         return error;
@@ -225,7 +236,8 @@ struct server::impl {
     if (error)
       return "no address for " + options.host + ": " + error.message();
     client_port.emplace(threads, gauge, guard, options.connections_max);
-    error = client_port->open(found.begin()->endpoint());
+    error = owner != nullptr ? client_port->share(*owner->impl_->client_port)
+                             : client_port->open(found.begin()->endpoint());
     return error ? text_of(options, error) : std::string{};
   }
 
@@ -262,9 +274,9 @@ server::~server() {
   stop(std::chrono::milliseconds{0});
 }
 
-bind_result server::bind() {
+bind_result server::bind(server* owner) {
   auto& in = *impl_;
-  auto error = in.listen();
+  auto error = in.listen(owner);
   if (!error.empty()) {
     in.client_port.reset();
     return {0, std::move(error)};

@@ -66,7 +66,8 @@ public:
   /// Opens the port. Clients may connect from now on, but wait until `start`.
   /// Returns an error if the port is in use, the address does not exist, the
   /// permission is missing, or the certificate cannot be used.
-  [[nodiscard]] bind_result bind();
+  /// With `owner`, shares the port of that server, which has not started yet.
+  [[nodiscard]] bind_result bind(server* owner = nullptr);
 
   /// Reads the certificate and key files again, for new connections. If they
   /// cannot be used, returns one line for people and keeps the old ones.

@@ -47,18 +47,16 @@ print(total)' "${links[@]}"
 
 # Starts COUNT nodes. Sets `ports`, and `port` to that of the first node.
 start_nodes() {
-  local count="$1" i options
+  local count="$1" i
   # shellcheck disable=SC2207 # numbers
   ports=($(free_ports $((2 * count))))
   port="${ports[0]}"
   links=("${ports[@]:count}")
   for ((i = 0; i < count; ++i)); do
-    options=()
-    [ "$i" != 0 ] || options=(--bootstrap)
     "$build/caucusd" --data "$work/$count-$i" --listen "127.0.0.1:${ports[i]}" \
       --cluster-listen "127.0.0.1:${ports[i + count]}" \
       --cluster-name "$(basename "$work")-$count" --log-level warn "${no_limits[@]}" \
-      ${options[@]+"${options[@]}"} >"$work/$count-$i.log" 2>&1 &
+      --bootstrap-expect "$count" --node "$i" >"$work/$count-$i.log" 2>&1 &
     nodes+=($!)
   done
 }

@@ -1,6 +1,7 @@
 // Runs the simulator many times on all cores: ./dev check sim. The seed also
 // chooses the scenario, so the seed alone is enough to repeat a run.
 #include "tests/fixtures/bad_seed.hpp"
+#include "tests/fixtures/simulator/sim_founding.hpp"
 #include "tests/fixtures/simulator/sim_pubsub.hpp"
 #include "tests/fixtures/simulator/sim_scenarios.hpp"
 
@@ -23,15 +24,17 @@ scenario scenario_of(std::uint64_t seed) {
   return static_cast<scenario>(seed % scenario_names.size());
 }
 
-/// Runs one seed, for replication and for subscriptions. Returns true and
+/// Runs one seed, for replication, subscriptions and founding. Returns true and
 /// prints the violation if it fails.
 bool fails(std::uint64_t seed) {
   const auto where = scenario_of(seed);
   sim_raft sim{seed, options_of(where)};
   torment(sim, plan_of(where));
-  const auto failure = sim.failure().empty()
-                         ? sim_pubsub{seed, pubsub_mutant::none}.run()
-                         : sim.failure();
+  std::string failure = sim.failure();
+  if (failure.empty())
+    failure = sim_pubsub{seed, pubsub_mutant::none}.run();
+  if (failure.empty())
+    failure = sim_founding{seed, founding_mutant::none}.run();
   if (failure.empty())
     return false;
   std::fprintf(stderr, "%s\n", failure.c_str());

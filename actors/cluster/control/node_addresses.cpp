@@ -59,7 +59,8 @@ task<> node_addresses::introduce_at(std::string address) {
                              deps.attempt,
                              false,
                              core_.services().settings.program,
-                             deps.address().zone};
+                             deps.address().zone,
+                             deps.cluster};
   const auto answer
     = AWAIT_RESULT(ask(core_.self(), gate, request, limits::join_timeout));
   if (answer)

@@ -165,25 +165,42 @@ class gate_state {
 public:
   static inline const char* name = "gate";
 
-  gate_state(gate_actor::pointer self, link_keeper_actor keeper,
-             join_actor join)
-    : self_(self), keeper_(std::move(keeper)), join_(std::move(join)) {}
+  gate_state(gate_actor::pointer self, std::function<gate_parts()> find_parts)
+    : self_(self), find_parts_(std::move(find_parts)) {}
 
   gate_actor::behavior_type make_behavior() {
     return {
-      [this](const link_hello& hello, const link_peer_actor& peer) {
-        return self_->delegate(keeper_, hello, peer);
+      [this](const link_hello& hello, const link_peer_actor& peer)
+        -> caf::result<link_welcome, link_peer_actor> {
+        if (const auto keeper = find_parts_().keeper)
+          return self_->delegate(keeper, hello, peer);
+        return refuse(errc::unavailable, "this node is starting");
       },
-      [this](const join_request& request) {
-        return self_->delegate(join_, request);
+      [this](
+        const cluster::greeting& visitor) -> caf::result<cluster::greeting> {
+        if (auto own = find_parts_().greet(visitor))
+          return std::move(*own);
+        return refuse(errc::forbidden, "it has another --cluster-name");
+      },
+      [this](const join_request& request) -> caf::result<join_answer> {
+        const auto parts = find_parts_();
+        if (!parts.join)
+          return refuse(errc::unavailable, "this node is starting");
+        if (request.cluster != parts.member_of)
+          return refuse(errc::forbidden,
+                        "this node belongs to another cluster");
+        return self_->delegate(parts.join, request);
       },
     };
   }
 
 private:
+  static caf::error refuse(errc code, std::string text) {
+    return caf::make_error(code, std::move(text));
+  }
+
   gate_actor::pointer self_;
-  link_keeper_actor keeper_;
-  join_actor join_;
+  std::function<gate_parts()> find_parts_;
 };
 
 } // namespace
@@ -194,10 +211,10 @@ link_keeper_actor spawn_link_keeper(caf::actor_system& system,
     std::move(deps));
 }
 
-gate_actor spawn_gate(caf::actor_system& system, link_keeper_actor keeper,
-                      join_actor join) {
-  return system.spawn<gate_actor::stateful_impl<gate_state>>(std::move(keeper),
-                                                             std::move(join));
+gate_actor spawn_gate(caf::actor_system& system,
+                      std::function<gate_parts()> find_parts) {
+  return system.spawn<gate_actor::stateful_impl<gate_state>>(
+    std::move(find_parts));
 }
 
 } // namespace caucus

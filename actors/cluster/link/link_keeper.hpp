@@ -5,6 +5,7 @@
 #include "actors/services/services.hpp"
 
 #include <functional>
+#include <optional>
 
 namespace caucus {
 
@@ -29,8 +30,19 @@ struct link_keeper_deps {
 link_keeper_actor spawn_link_keeper(caf::actor_system& system,
                                     link_keeper_deps deps);
 
-/// The only actor that a node can reach before it has a link to this one.
-gate_actor spawn_gate(caf::actor_system& system, link_keeper_actor keeper,
-                      join_actor join);
+/// Where the gate passes messages. The actors are null until the node runs.
+struct gate_parts {
+  link_keeper_actor keeper{};
+  join_actor join{};
+  cluster_id member_of{};
+  /// Returns this node's greeting, or nothing to refuse the visitor.
+  std::function<std::optional<cluster::greeting>(const cluster::greeting&)>
+    greet{};
+};
+
+/// The only actor that a node can reach before it has a link to this one. It
+/// calls `find_parts` for each message.
+gate_actor spawn_gate(caf::actor_system& system,
+                      std::function<gate_parts()> find_parts);
 
 } // namespace caucus

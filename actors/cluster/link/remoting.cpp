@@ -43,6 +43,26 @@ to_gate(const std::string& address, caf::strong_actor_ptr found,
   return caf::actor_cast<gate_actor>(std::move(found));
 }
 
+template <class Answer, class Request>
+std::variant<Answer, dial_problem>
+ask_gate(caf::actor_system& system, const std::string& address,
+         const Request& request, std::chrono::milliseconds limit) {
+  auto found = dial(system, address);
+  if (auto* problem = std::get_if<dial_problem>(&found))
+    return std::move(*problem);
+  std::variant<Answer, dial_problem> result;
+  caf::scoped_actor self{system, true};
+  self->request(std::get<gate_actor>(found), limit, request)
+    .receive([&](const Answer& answer) { result = answer; },
+             [&](const caf::error& why) {
+               auto text = text_of(why);
+               result = dial_problem{
+                 to_errc(why),
+                 address + ": " + (text.empty() ? to_string(why) : text), true};
+             });
+  return result;
+}
+
 struct dialer_state {
   static inline const char* name = "dialer";
 
@@ -166,20 +186,14 @@ std::variant<gate_actor, dial_problem> dial(caf::actor_system& system,
 std::variant<join_answer, dial_problem>
 ask_to_join(caf::actor_system& system, const std::string& address,
             const join_request& request, std::chrono::milliseconds limit) {
-  auto found = dial(system, address);
-  if (auto* problem = std::get_if<dial_problem>(&found))
-    return std::move(*problem);
-  std::variant<join_answer, dial_problem> result;
-  caf::scoped_actor self{system, true};
-  self->request(std::get<gate_actor>(found), limit, request)
-    .receive([&](const join_answer& answer) { result = answer; },
-             [&](const caf::error& why) {
-               auto text = text_of(why);
-               result = dial_problem{
-                 to_errc(why),
-                 address + ": " + (text.empty() ? to_string(why) : text), true};
-             });
-  return result;
+  return ask_gate<join_answer>(system, address, request, limit);
+}
+
+std::variant<cluster::greeting, dial_problem>
+ask_for_greeting(caf::actor_system& system, const std::string& address,
+                 const cluster::greeting& own) {
+  return ask_gate<cluster::greeting>(system, address, own,
+                                     limits::link_hello_timeout);
 }
 
 dialer_actor spawn_dialer(caf::actor_system& system) {

@@ -69,6 +69,12 @@ dial(caf::actor_system& system, const std::string& address);
 ask_to_join(caf::actor_system& system, const std::string& address,
             const join_request& request, std::chrono::milliseconds limit);
 
+/// Greets the node at `address`. Blocks as long as `dial`, and then for at most
+/// limits::link_hello_timeout.
+[[nodiscard]] std::variant<cluster::greeting, dial_problem>
+ask_for_greeting(caf::actor_system& system, const std::string& address,
+                 const cluster::greeting& own);
+
 /// A dialer with a thread of its own.
 [[nodiscard]] dialer_actor spawn_dialer(caf::actor_system& system);
 

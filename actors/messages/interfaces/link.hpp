@@ -112,7 +112,9 @@ using gate_actor = caf::typed_actor<
   // errc::incompatible; errc::node_removed; errc::unavailable: not in the map
   // yet.
   caf::result<link_welcome, link_peer_actor>(link_hello, link_peer_actor),
-  // To the node's own join_actor.
+  // Answers this node's greeting. errc::forbidden: another cluster name.
+  caf::result<cluster::greeting>(cluster::greeting),
+  // To the node's own join_actor. errc::forbidden: for another cluster.
   caf::result<join_answer>(join_request)>;
 
 /// DIALER: connects to other nodes. This blocks, so it has its own thread.

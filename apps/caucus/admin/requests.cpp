@@ -89,16 +89,26 @@ std::string ask(const admin_options& options, std::string_view method,
   const auto where = node_to_ask(options);
   const auto until = steady_clock::now() + retry_time;
   for (;;) {
+    // A node that waits for its cluster has no key yet, and says so to anybody.
+    std::error_code unreadable;
+    const bool has_no_key
+      = where.own
+        && !std::filesystem::exists(
+          std::filesystem::path{options.data} / "token.key", unreadable);
     const auto token
-      = options.data.empty()
-          ? options.token
-          : make_token(options.data, limits::admin_token_default);
+      = options.data.empty() ? options.token
+        : has_no_key         ? "none"
+                     : make_token(options.data, limits::admin_token_default);
     http_client node{where,
                      std::min(steady_clock::now() + answer_time, deadline),
                      token, options.ca_file};
     auto reply = send_to_node(node, method, path, body);
     if (reply.status == 200)
       return std::move(reply.body);
+    if (reply.status == 401 && has_no_key) {
+      (void)authority_of(options.data); // throws, unless it has just joined
+      continue;
+    }
     if (reply.status == 401) // nobody logs in with a password here
       throw std::runtime_error{
         "the node refuses this token: it belongs to another cluster, or it has "

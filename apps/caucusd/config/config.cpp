@@ -70,17 +70,6 @@ text_check check_if_given(Good good, const char* form) {
     form);
 }
 
-/// Like `add`, for a flag, which may also be set to true or false.
-void add_flag(CLI::App& app, const char* name, bool& into, const char* help) {
-  const auto is_bool = [](const std::string& text) {
-    bool value = false;
-    return CLI::detail::lexical_cast(text, value);
-  };
-  app.add_flag(std::string{"--"} + name, into, help)
-    ->envname(env_of(name))
-    ->check(check_that(is_bool, "not true or false"));
-}
-
 /// Whether another process can connect to this HOST:PORT.
 bool is_address(const std::string& text) {
   const auto where = split_address(text);
@@ -284,9 +273,18 @@ void describe_cluster(CLI::App& app, cluster_config& c) {
       "name that differs between the clusters of one network")
     ->check(check_that(net::valid_cluster_name,
                        "not 1 to 64 letters, digits, dots, dashes"));
-  add_flag(
-    app, "bootstrap", c.bootstrap,
-    "begin a new cluster if the data folder is new and no cluster is found");
+  add(app, "bootstrap-expect", c.bootstrap_expect,
+      "found a cluster when this many empty nodes have met and see no existing "
+      "one; default: only join one")
+    ->default_str("")
+    ->check(CLI::Range(1, int{limits::founding_expected_max}));
+  app.add_flag("--bootstrap")
+    ->envname(env_of("bootstrap"))
+    ->group("")
+    ->check([](const std::string&) -> std::string {
+      return "no longer exists: give every node --bootstrap-expect with the "
+             "number of nodes, such as 3";
+    });
   add(app, "tls-ca", c.tls_ca,
       "instead of a secret: certificate of your own authority for nodes, PEM");
   add(app, "tls-cert", c.tls_cert, "this node's certificate, PEM");

@@ -30,10 +30,10 @@ struct cluster_config {
   std::optional<host_port> listen{};
   std::string advertise{}; // HOST:PORT; empty: discovery finds it
   std::string client_url{};
-  std::string zone{};          // empty: none
-  std::string name = "caucus"; // not a secret
-  bool bootstrap = false;
-  std::vector<std::string> seeds{}; // HOST:PORT each
+  std::string zone{};                 // empty: none
+  std::string name = "caucus";        // not a secret
+  std::uint16_t bootstrap_expect = 0; // 0: the node only joins
+  std::vector<std::string> seeds{};   // HOST:PORT each
   std::optional<host_port> dns{};
   std::optional<host_port> multicast{};
   std::string interface {}; // IPv4 address for multicast; empty: all
@@ -43,6 +43,10 @@ struct cluster_config {
   std::filesystem::path tls_ca{};
   std::filesystem::path tls_cert{};
   std::filesystem::path tls_key{};
+
+  [[nodiscard]] bool has_discovery() const {
+    return !seeds.empty() || dns || multicast;
+  }
 };
 
 /// How clients connect.

@@ -42,7 +42,7 @@ bool is_any_address(const std::string& host) {
 void check_alone(const cluster_config& cluster, const std::string& multicast) {
   const std::pair<const char*, bool> given[]{
     {"cluster-advertise", !cluster.advertise.empty()},
-    {"bootstrap", cluster.bootstrap},
+    {"bootstrap-expect", cluster.bootstrap_expect != 0},
     {"discovery-seed", !cluster.seeds.empty()},
     {"discovery-dns", cluster.dns.has_value()},
     {"discovery-multicast", multicast != "auto"},
@@ -157,7 +157,6 @@ void check_cluster(cluster_config& cluster, const std::string& multicast) {
   choose_listen(cluster);
   if (!cluster.listen) {
     check_alone(cluster, multicast);
-    cluster.bootstrap = true; // a cluster of one, which nobody can join
     return;
   }
   if (cluster.seeds.size() > limits::discovery_addresses_max)
@@ -168,9 +167,10 @@ void check_cluster(cluster_config& cluster, const std::string& multicast) {
 }
 
 std::string problem_of_fresh(const cluster_config& in) {
-  if (!in.listen || in.bootstrap || !in.seeds.empty() || in.dns || in.multicast)
+  if (!in.listen || in.bootstrap_expect != 0 || in.has_discovery())
     return {};
-  return "this node has no cluster yet: begin one with --bootstrap, or find "
+  return "this node has no cluster yet: found one with --bootstrap-expect, or "
+         "find "
          "one with --discovery-seed, --discovery-dns or --discovery-multicast";
 }
 

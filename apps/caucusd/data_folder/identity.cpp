@@ -1,13 +1,18 @@
 // What a data folder says about its node and its cluster.
 #include "apps/caucusd/data_folder/identity.hpp"
 
+#include "auth/token.hpp"
+#include "cluster/map_rules.hpp"
 #include "cluster/raft/raft_peer.hpp"
 #include "model/limits.hpp"
 #include "support/codec.hpp"
+#include "support/file.hpp"
 #include "support/text.hpp"
 
+#include <cerrno>
 #include <random>
 #include <string_view>
+#include <system_error>
 #include <vector>
 
 namespace caucus::node {
@@ -18,6 +23,24 @@ constexpr std::string_view node_key = "node_id";
 constexpr std::string_view cluster_key = "cluster_id";
 constexpr std::string_view map_key = "cluster_map";
 constexpr std::string_view attempt_key = "join_attempt";
+constexpr std::string_view vote_file = "founding.vote";
+
+/// The commands from which apply makes the charter's map.
+std::string encode_charter(const cluster::charter& charter) {
+  const auto& map = charter.map;
+  std::vector commands{
+    encode_command(raise_version{map.format, 0}),
+    encode_command(set_setting{std::string{setting_cluster_id},
+                               std::to_string(map.cluster.value())}),
+    encode_command(set_setting{std::string{setting_server}, map.settings})};
+  for (std::size_t i = 0; i < map.nodes.size(); ++i) {
+    const auto& row = map.nodes[i];
+    commands.push_back(
+      encode_command(admit_node{row.cluster_address, row.client_url, row.node,
+                                row.since_ms, charter.seats.at(i), row.zone}));
+  }
+  return encode_batch(commands, map.format.version);
+}
 
 } // namespace
 
@@ -25,6 +48,12 @@ std::uint64_t random_number() {
   std::random_device source;
   const auto number = (std::uint64_t{source()} << 32) | source();
   return number == 0 ? 1 : number;
+}
+
+bool was_single(const identity& self) {
+  const auto* row
+    = self.node ? cluster::find_node(self.map, *self.node) : nullptr;
+  return row != nullptr && row->cluster_address == no_cluster_address;
 }
 
 std::string load_identity(storage::node_store& facts, identity& out) {
@@ -88,7 +117,8 @@ std::string forget_groups(storage::log_store& log) {
       return status.error;
     if (found.replica == replica_id{})
       continue;
-    if (found.snapshot || found.entries.size() > 1)
+    if (found.snapshot
+        || found.entries.size() > (shard_id{i} == control_shard ? 2U : 1U))
       return "shard " + std::to_string(i)
              + " has a log, but there is no node number";
     jobs.push_back({.shard = shard_id{i}, .drop = true});
@@ -117,6 +147,55 @@ std::string begin_raft_groups(storage::log_store& log, node_id node) {
       return shard_label(i) + status.error;
   }
   return {};
+}
+
+std::string begin_chartered_groups(storage::log_store& log,
+                                   const cluster::charter& charter,
+                                   node_id node) {
+  std::vector<log_write> jobs;
+  for (std::uint16_t group = 0; group < limits::raft_group_count; ++group) {
+    auto& job = jobs.emplace_back();
+    job.shard = shard_id{group};
+    job.state = hard_state{.term = log_term{1}};
+    const auto append = [&job](entry_kind kind, std::string payload) {
+      job.entries.push_back(
+        {log_index{job.entries.size() + 1}, log_term{1}, kind,
+         std::make_shared<const std::string>(std::move(payload))});
+    };
+    std::vector<replication::member> voters;
+    for (std::size_t i = 0; i < charter.seats.size(); ++i) {
+      const auto seat = charter.map.nodes.at(i).node;
+      voters.push_back({make_replica_id(seat, charter.seats[i] + group)});
+      if (seat == node)
+        job.create = voters.back().id;
+    }
+    append(entry_kind::change, replication::encode_configuration(voters));
+    if (job.shard == control_shard)
+      append(entry_kind::command, encode_charter(charter));
+  }
+  if (auto status = log.write(jobs); !status.ok())
+    return status.error;
+  return log.sync().error;
+}
+
+cluster::founding_vote load_vote(const std::filesystem::path& data,
+                                 std::uint64_t folder) {
+  const auto file = data / vote_file;
+  cluster::founding_vote vote;
+  if (std::filesystem::exists(file)
+      && !from_bytes(read_whole_file(file.string()), vote))
+    stop_with(file.string()
+              + " cannot be read. If the node has been in a cluster, remove "
+                "this file; else remove the whole folder");
+  return vote.folder == folder ? vote : cluster::founding_vote{folder};
+}
+
+std::string save_vote(const std::filesystem::path& data,
+                      const cluster::founding_vote& vote) {
+  const auto file = data / vote_file;
+  if (auth::replace_private_file(file, to_bytes(vote)))
+    return {};
+  return file.string() + ": " + std::generic_category().message(errno);
 }
 
 } // namespace caucus::node

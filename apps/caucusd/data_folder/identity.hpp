@@ -1,9 +1,11 @@
 // What a data folder says about its node and its cluster.
 #pragma once
 
+#include "cluster/founding/greeting.hpp"
 #include "model/cluster.hpp"
 #include "storage/rocks/database.hpp"
 
+#include <filesystem>
 #include <optional>
 #include <stdexcept>
 #include <string>
@@ -40,6 +42,12 @@ struct identity {
 /// decimal.
 inline constexpr const char* fact_recovered_from = "recovered_from";
 
+/// The address in the map of a node without a cluster port.
+inline constexpr const char* no_cluster_address = "none";
+
+/// Whether the node has last run without a cluster port.
+[[nodiscard]] bool was_single(const identity& self);
+
 /// Returns a one-line message if a stored fact is damaged.
 [[nodiscard]] std::string load_identity(storage::node_store& facts,
                                         identity& out);
@@ -57,13 +65,29 @@ inline constexpr const char* fact_recovered_from = "recovered_from";
 
 /// Deletes the groups of a start that was cut short before the folder got its
 /// number. With them the node would lead a cluster of its own within the one
-/// that it joins. Fails if the groups have more than a first entry.
+/// that it joins. Fails if the groups have more than their first entries.
 [[nodiscard]] std::string forget_groups(storage::log_store& log);
 
 /// Creates the first replicas of a cluster: this node is the only voter of
 /// every group. Existing replicas stay. Returns a one-line message if it fails.
 [[nodiscard]] std::string begin_raft_groups(storage::log_store& log,
                                             node_id node);
+
+/// Creates the replicas of the seat `node`. All seats write the same first
+/// entries. Returns a one-line message if it fails.
+[[nodiscard]] std::string
+begin_chartered_groups(storage::log_store& log, const cluster::charter& charter,
+                       node_id node);
+
+/// The vote is a file beside the store, because no backup may have its secret.
+/// `folder` is the `join_attempt`: the vote of an earlier store does not count.
+/// Throws if the file is damaged.
+[[nodiscard]] cluster::founding_vote
+load_vote(const std::filesystem::path& data, std::uint64_t folder);
+
+/// Synced. Returns a one-line message if it fails.
+[[nodiscard]] std::string save_vote(const std::filesystem::path& data,
+                                    const cluster::founding_vote& vote);
 
 /// Unpredictable 64 bits, not 0. Not for secrets.
 [[nodiscard]] std::uint64_t random_number();

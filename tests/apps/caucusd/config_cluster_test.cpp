@@ -37,7 +37,6 @@ TEST_CASE(
   "a node without cluster options creates a cluster and searches for none") {
   const auto got = accepted({});
   CHECK_FALSE(got.listen);
-  CHECK(got.bootstrap);
   CHECK_FALSE(got.multicast);
 }
 
@@ -47,7 +46,8 @@ TEST_CASE("options that need a cluster are refused without one") {
     change(options);
     return refused(options);
   };
-  CHECK(with([](auto& o) { o["bootstrap"] = "true"; }) == "bootstrap");
+  CHECK(with([](auto& o) { o["bootstrap-expect"] = "3"; })
+        == "bootstrap-expect");
   CHECK(with([](auto& o) { o["discovery-seed"] = "a:1"; }) == "discovery-seed");
   CHECK(with([](auto& o) { o["discovery-dns"] = "a:1"; }) == "discovery-dns");
   CHECK(with([](auto& o) { o["discovery-multicast"] = "off"; })
@@ -61,7 +61,7 @@ TEST_CASE("on loopback, a node uses multicast by default") {
   auto got = accepted(options);
   CHECK(got.multicast);
   CHECK(got.advertise == "127.0.0.1:9000");
-  CHECK_FALSE(got.bootstrap);
+  CHECK(got.bootstrap_expect == 0);
   options["discovery-multicast"] = "239.1.2.3:77";
   got = accepted(options);
   CHECK(got.multicast == caucus::host_port{"239.1.2.3", 77});
@@ -79,9 +79,9 @@ TEST_CASE("only a new node must be able to create or find a cluster") {
   auto options = on_loopback();
   options["discovery-multicast"] = "off";
   CHECK_FALSE(problem_of_fresh(accepted(options)).empty());
-  options["bootstrap"] = "true";
+  options["bootstrap-expect"] = "3";
   CHECK(problem_of_fresh(accepted(options)).empty());
-  options["bootstrap"] = "false";
+  options.erase("bootstrap-expect");
   options["discovery-seed"] = "a:1";
   CHECK(problem_of_fresh(accepted(options)).empty());
   CHECK(problem_of_fresh(accepted({})).empty());
@@ -94,7 +94,7 @@ TEST_CASE("links without TLS are allowed on loopback only") {
     auto options = on_loopback();
     options["cluster-listen"] = where;
     options["cluster-advertise"] = "10.0.0.1:9000";
-    options["bootstrap"] = "true";
+    options["bootstrap-expect"] = "3";
     CHECK(refused(options) == "cluster-listen");
     give_tls(options);
     CHECK(accepted(options).tls_key == "key.pem");

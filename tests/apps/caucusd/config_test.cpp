@@ -163,11 +163,11 @@ TEST_CASE("an error in a file names the file") {
 
 TEST_CASE("an error for an invalid value says where it comes from") {
   CHECK(complaint_of({"--node", "5000"}).rfind("caucusd: --node: ", 0) == 0);
-  CHECK(complaint_of({"--bootstrap=maybe"})
-          .rfind("caucusd: --bootstrap: maybe is not true or false", 0)
+  CHECK(complaint_of({"--bootstrap"})
+          .rfind("caucusd: --bootstrap: no longer exists", 0)
         == 0);
-  CHECK(complaint_of({}, "CAUCUS_BOOTSTRAP", "maybe")
-          .rfind("caucusd: CAUCUS_BOOTSTRAP: maybe is not true or false", 0)
+  CHECK(complaint_of({}, "CAUCUS_BOOTSTRAP", "true")
+          .rfind("caucusd: CAUCUS_BOOTSTRAP: no longer exists", 0)
         == 0);
   CHECK(
     complaint_of({}, "CAUCUS_NODE", "5000").rfind("caucusd: CAUCUS_NODE: ", 0)
@@ -210,7 +210,6 @@ TEST_CASE(
                          "unlimited-address = 192.0.2.1, 192.0.2.2\n"
                          "jwt-issuer = \"issuer=a,key=k\"\n"
                          "jwt-issuer = \"issuer=b,key=k\"\n"
-                         "bootstrap = true\n"
                          "push-private = true\n";
   const auto read = [&file](std::vector<const char*> args) {
     args.insert(args.begin(), {"caucusd", "--config", file.c_str()});
@@ -223,7 +222,6 @@ TEST_CASE(
   CHECK(from_file.cluster.seeds == std::vector<std::string>{"a:1", "b:1"});
   CHECK(from_file.settings.at("jwt-issuer")
         == "issuer=a,key=k\nissuer=b,key=k");
-  CHECK(from_file.cluster.bootstrap);
 
   const std::pair<const char*, const char*> variables[]{
     {"CAUCUS_LISTEN", "127.0.0.1:2"},
@@ -232,17 +230,15 @@ TEST_CASE(
     {"CAUCUS_DISCOVERY_SEED", "c:2"},
     {"CAUCUS_UNLIMITED_ADDRESS", "192.0.2.3"},
     {"CAUCUS_JWT_ISSUER", "issuer=c,key=k"},
-    {"CAUCUS_BOOTSTRAP", "false"},
     {"CAUCUS_PUSH_PRIVATE", "off"},
   };
   for (const auto& [name, value] : variables)
     ::setenv(name, value, 1);
   const auto from_env = read({});
-  const auto from_flags
-    = read({"--listen", "127.0.0.1:3", "--node=3", "--discovery-seed", "d:3",
-            "--unlimited-address", "192.0.2.4,192.0.2.5", "--bootstrap",
-            "--push-private=true", "--jwt-issuer", "issuer=d,key=k",
-            "--jwt-issuer", "issuer=e,key=k"});
+  const auto from_flags = read(
+    {"--listen", "127.0.0.1:3", "--node=3", "--discovery-seed", "d:3",
+     "--unlimited-address", "192.0.2.4,192.0.2.5", "--push-private=true",
+     "--jwt-issuer", "issuer=d,key=k", "--jwt-issuer", "issuer=e,key=k"});
   for (const auto& [name, value] : variables)
     ::unsetenv(name);
 
@@ -253,7 +249,6 @@ TEST_CASE(
   CHECK(from_env.cluster.seeds == std::vector<std::string>{"c:2"});
   CHECK(from_env.access.addresses.free.size() == 1);
   CHECK(from_env.settings.at("jwt-issuer") == "issuer=c,key=k");
-  CHECK_FALSE(from_env.cluster.bootstrap);
   CHECK(from_env.settings.at("push-private") == "off");
 
   CHECK(from_flags.port == 3);
@@ -262,7 +257,6 @@ TEST_CASE(
   CHECK(from_flags.access.addresses.free.size() == 2);
   CHECK(from_flags.settings.at("jwt-issuer")
         == "issuer=d,key=k\nissuer=e,key=k");
-  CHECK(from_flags.cluster.bootstrap);
   CHECK(from_flags.settings.at("push-private") == "true");
 }
 
@@ -305,7 +299,6 @@ TEST_CASE("the cluster options are parsed, and --seed can be repeated") {
   CHECK(got.value->cluster.seeds
         == std::vector<std::string>{"127.0.0.1:9001", "127.0.0.1:9002"});
   CHECK(got.value->cluster.name == "chat");
-  CHECK_FALSE(got.value->cluster.bootstrap);
   CHECK_FALSE(got.value->node);
 }
 

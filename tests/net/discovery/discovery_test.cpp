@@ -1,16 +1,12 @@
 // Tests how nodes find each other.
 #include "net/discovery/discovery.hpp"
-#include "net/discovery/discovery_text.hpp"
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/multicast.hpp>
 #include <boost/asio/ip/udp.hpp>
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
-#include <future>
 #include <string>
 
 namespace discovery_test {
@@ -40,15 +36,12 @@ discovery_options on_loopback(std::uint16_t port, std::string own,
   return options;
 }
 
-std::string address_of(int number) {
-  return "127.0.0.2:" + std::to_string(number);
-}
-
 /// Waits until discovery finds `wanted`. Returns false after 10 s.
 bool finds(discovery& who, const sighting& wanted) {
   const auto end = std::chrono::steady_clock::now() + 10s;
   while (std::chrono::steady_clock::now() < end) {
-    const auto found = who.found(1s);
+    who.look_again();
+    const auto found = who.found(100ms);
     if (std::find(found.begin(), found.end(), wanted) != found.end())
       return true;
   }
@@ -72,47 +65,13 @@ TEST_CASE("a new node finds a member on the same machine") {
     CHECK(seen.address == "127.0.0.1:1001");
 }
 
-TEST_CASE("members of two clusters with the same name are told of each other") {
+TEST_CASE("nodes without a cluster find each other") {
   const auto port = free_udp_port();
-  std::promise<cluster_id> told;
-  std::atomic<bool> once{false};
-  auto options = on_loopback(port, "127.0.0.1:1001");
-  options.on_other = [&](const std::string&, cluster_id other) {
-    if (!once.exchange(true))
-      told.set_value(other);
-  };
-  discovery one{std::move(options)};
-  REQUIRE(one.start().empty());
-  one.announce(cluster_id{7});
+  discovery one{on_loopback(port, "127.0.0.1:1001")};
   discovery two{on_loopback(port, "127.0.0.1:1002")};
+  REQUIRE(one.start().empty());
   REQUIRE(two.start().empty());
-  two.announce(cluster_id{8});
-  auto future = told.get_future();
-  REQUIRE(future.wait_for(10s) == std::future_status::ready);
-  CHECK(future.get() == cluster_id{8});
-}
-
-TEST_CASE("many messages of another cluster are reported once") {
-  const auto port = free_udp_port();
-  std::atomic<int> told{0};
-  auto options = on_loopback(port, "127.0.0.1:1001");
-  options.on_other = [&](const std::string&, cluster_id) { ++told; };
-  discovery member{std::move(options)};
-  REQUIRE(member.start().empty());
-  member.announce(cluster_id{7});
-  namespace ip = boost::asio::ip;
-  boost::asio::io_context context;
-  ip::udp::socket socket{context, ip::udp::v4()};
-  socket.set_option(
-    ip::multicast::outbound_interface{ip::address_v4::loopback()});
-  const ip::udp::endpoint group{ip::make_address(group_address), port};
-  for (int i = 1; i <= 50; ++i) {
-    const auto note = encode_note(
-      {discovery_note::kind::here, "chat", cluster_id{8}, address_of(i)});
-    socket.send_to(boost::asio::buffer(note), group);
-  }
-  REQUIRE(finds(member, {address_of(50), cluster_id{8}}));
-  CHECK(told == 1);
+  CHECK(finds(one, {"127.0.0.1:1002", cluster_id{}}));
 }
 
 TEST_CASE("seeds and DNS records are found, without the node's own address") {

@@ -15,6 +15,7 @@ using kind = discovery_note::kind;
 TEST_CASE("a message is the same after encoding and decoding") {
   for (const discovery_note& note :
        {discovery_note{kind::ask, "chat", {}, {}},
+        {kind::here, "chat", {}, "h:1"},
         {kind::here, "a.B_9-z", cluster_id{1}, "127.0.0.1:9000"},
         {kind::here, "chat", cluster_id{~std::uint64_t{0}}, "[::1]:1"}}) {
     const auto text = encode_note(note);
@@ -50,7 +51,6 @@ TEST_CASE("any other text is refused") {
          "caucus1 here a",
          "caucus1 here a" + id,
          "caucus1 here a 0 h:1",
-         "caucus1 here a 0000000000000000 h:1",
          "caucus1 here a -0000000000000ff h:1",
          "caucus1 here a" + id + "h",
          "caucus1 here a" + id + "h:0",

@@ -39,8 +39,9 @@ export class Cluster {
 
   /// Starts one more node without waiting for it. `links` is the HOST:PORT for
   /// connections between nodes; `wrap` and `program`: see Node. `files` is the
-  /// value of --files, or null for none.
-  async launch({ begins = false, args = [], data = tempDir(),
+  /// value of --files, or null for none. `expect` is that of --bootstrap-expect.
+  /// A node that `begins` founds the cluster alone, and so becomes node 0.
+  async launch({ begins = false, expect = begins ? 1 : 0, args = [], data = tempDir(),
     host = "127.0.0.1", links, wrap, program, files = this.filesDir } = {}) {
     const node = new Node({
       data,
@@ -49,7 +50,7 @@ export class Cluster {
       wrap,
       program,
       args: ["--cluster-listen", links ?? `${host}:${await freePort()}`,
-        "--cluster-name", this.name, ...(begins ? ["--bootstrap"] : []),
+        "--cluster-name", this.name, ...(expect ? [`--bootstrap-expect=${expect}`] : []),
         ...(files && !args.includes("--files") ? ["--files", files] : []), ...args],
     });
     this.nodes.push(node);

@@ -146,7 +146,7 @@ test("a certificate's end is the earliest of the chain that the node has loaded"
     .map((name) => join(dir, name));
   const node = await TlsNode.start({ data: join(dir, "data"), port: await freePort(),
     ca: readFileSync(ca),
-    args: [...args, "--client-tls-cert", cert, "--client-tls-key", key, "--bootstrap",
+    args: [...args, "--client-tls-cert", cert, "--client-tls-key", key, "--bootstrap-expect=1",
       "--cluster-listen", `127.0.0.1:${await freePort()}`, "--cluster-name", new Cluster().name] });
   t.after(() => node.remove().finally(() => rmSync(dir, { recursive: true })));
   assert.equal(await expiryAt(node, "cluster_ca"), expiryIn(ca));

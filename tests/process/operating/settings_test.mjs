@@ -17,7 +17,7 @@ import { parallel, until } from "../lib/wait.mjs";
 const machineOptions = RegExp(`^(${[
   "help|version|config|repair|log-level|data|files|min-free|block-cache-mib|.*-threads",
   "listen|client-url|(client-)?tls-.*|.*-proxy|unlimited-address|metrics-token-file",
-  "initial-registration|node|zone|bootstrap|cluster-.*|discovery-.*"].join("|")})$`);
+  "initial-registration|node|zone|bootstrap-expect|cluster-.*|discovery-.*"].join("|")})$`);
 
 const work = tempDir();
 after(() => rmSync(work, { recursive: true }));

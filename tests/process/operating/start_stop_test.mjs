@@ -52,7 +52,7 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
     await once(other, "listening");
     t.after(() => other.close());
     const { port } = other.address();
-    const { code, stderr } = await run([...await flags(t), "--bootstrap",
+    const { code, stderr } = await run([...await flags(t), "--bootstrap-expect=1",
       "--discovery-multicast", "off", "--cluster-listen", `127.0.0.1:${port}`,
       "--log-level", "warn"]);
     assert.equal(code, 2, stderr);

@@ -23,7 +23,10 @@ public:
         return system().spawn<name_dialer>(known[i]);
       })));
     for (std::uint16_t i = 0; i < count; ++i) {
-      gate[i] = keep(spawn_gate(system(), keepers[i], nodes[i].join));
+      gate[i] = keep(
+        spawn_gate(system(), [parts = gate_parts{keepers[i], nodes[i].join}] {
+          return parts;
+        }));
       for (auto& list : known)
         (*list)[std::to_string(i)] = gate[i];
     }

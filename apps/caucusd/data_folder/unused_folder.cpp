@@ -1,0 +1,103 @@
+// Sets aside the folder of a single node that nobody has used.
+#include "apps/caucusd/data_folder/unused_folder.hpp"
+
+#include "apps/caucusd/config/config_checks.hpp"
+#include "apps/caucusd/data_folder/identity.hpp"
+#include "model/limits.hpp"
+#include "model/webhook.hpp"
+#include "storage/files/folder.hpp"
+#include "storage/format/ownership.hpp"
+#include "storage/rocks/folder_lock.hpp"
+#include "storage/search/node_index.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <string>
+#include <string_view>
+
+namespace caucus::node {
+
+namespace {
+
+/// Whether a person or a conversation owns a row of the shard. After a power
+/// cut, a confirmed command may be only in the log.
+bool is_shard_used(storage::database& db, shard_id shard) {
+  constexpr storage::data_table tables[]{
+#define CAUCUS_TABLE(number, name, ...) storage::data_table::name,
+#include "storage/format/table_list.hpp"
+  };
+  for (const auto table : tables)
+    if (!storage::owners_of(table).of_shard
+        && !db.state().positions(shard, {table}, {}, 1).empty())
+      return true;
+  shard_log log;
+  return !db.log().load(shard, log).ok()
+         || std::ranges::any_of(log.entries, [&](const log_entry& entry) {
+              return entry.kind == entry_kind::command
+                     && entry.index > log.applied;
+            });
+}
+
+/// Settings do not count: nothing tells them from the package's options.
+bool is_map_used(const cluster_map& map) {
+  return map.nodes.size() > 1 || !map.keys.empty() || !map.setup.empty()
+         || std::ranges::any_of(map.files, [](const auto& store) {
+              return !store.access.url.empty();
+            });
+}
+
+bool may_set_aside(storage::database& db, const cluster_config& cluster) {
+  identity self;
+  if (!cluster.listen || !problem_of_fresh(cluster).empty()
+      || !load_identity(db.node(), self).empty() || !self.node
+      || (!was_single(self) && cluster.bootstrap_expect <= 1))
+    return false;
+  if (is_map_used(self.map) || is_map_used(db.state().cluster())
+      || db.state().setting(setting_webhooks))
+    return false;
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+    if (is_shard_used(db, shard_id{i}))
+      return false;
+  return true;
+}
+
+/// The folder itself stays: it may be a mount point, or have the operator's
+/// files. The store goes last, so the start after a crash finishes the work.
+void set_store_aside(const std::filesystem::path& data) {
+  storage::folder_lock lock;
+  if (std::string holder;
+      lock.take(data, holder) != storage::folder_lock::outcome::taken)
+    stop_with("cannot be locked: " + holder);
+  auto aside = data / "unused-1";
+  for (int next = 2; !std::filesystem::create_directory(aside); ++next)
+    aside = data / ("unused-" + std::to_string(next));
+  const std::string_view names[]{search::folder_name, files::local_folder,
+                                 "token.key", "db"};
+  for (const auto name : names)
+    if (std::filesystem::exists(data / name))
+      std::filesystem::rename(data / name, aside / name);
+  spdlog::info("msg=folder_set_aside to={} reason=\"it has no user, "
+               "conversation or key; its settings no longer hold\"",
+               aside.string());
+}
+
+} // namespace
+
+storage::database::result
+open_data_folder(const storage::database_options& options,
+                 const cluster_config& cluster) {
+  auto opened = storage::database::open(options);
+  if (!opened.db || !may_set_aside(*opened.db, cluster))
+    return opened;
+  opened.db.reset();
+  try {
+    set_store_aside(options.dir);
+  } catch (const std::exception& why) {
+    return {nullptr, "data folder " + options.dir.string() + ": " + why.what()};
+  }
+  return storage::database::open(options);
+}
+
+} // namespace caucus::node

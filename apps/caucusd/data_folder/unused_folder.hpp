@@ -1,0 +1,16 @@
+// Sets aside the folder of a single node that nobody has used, such as the one
+// that the package starts. The node can then found or join a cluster.
+#pragma once
+
+#include "apps/caucusd/config/config.hpp"
+#include "storage/rocks/database.hpp"
+
+namespace caucus::node {
+
+/// Opens the store. If `cluster` asks for a cluster and the store is unused,
+/// moves it to the subfolder `unused-N` first, and opens an empty one.
+[[nodiscard]] storage::database::result
+open_data_folder(const storage::database_options& options,
+                 const cluster_config& cluster);
+
+} // namespace caucus::node

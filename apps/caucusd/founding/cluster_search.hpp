@@ -1,0 +1,35 @@
+// Finds the cluster of a node that has none.
+#pragma once
+
+#include "actors/messages/cluster_messages.hpp"
+#include "apps/caucusd/founding/neighbours.hpp"
+#include "cluster/founding/founding.hpp"
+
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+
+namespace caucus::node {
+
+struct search_deps {
+  caf::actor_system& system;
+  neighbours& others;
+  cluster::founding founding;
+  std::filesystem::path data;
+  /// Whether the process must stop.
+  std::function<bool()> stopped;
+  /// Gets one line for people: what the node waits for, and whom it has found.
+  std::function<void(std::string)> on_status;
+};
+
+/// Blocks until a cluster admits this node. Empty: the node must take its seat
+/// in the charter of its own vote instead. Throws if the process must stop, or
+/// if the node can never be admitted.
+[[nodiscard]] std::optional<join_answer> search_cluster(search_deps deps);
+
+/// Looks for limits::discovery_listen_time. Returns the address of a member of
+/// another cluster, or nothing.
+[[nodiscard]] std::string find_other_cluster(neighbours& others);
+
+} // namespace caucus::node
