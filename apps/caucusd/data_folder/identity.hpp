@@ -38,16 +38,6 @@ struct identity {
   cluster_map map{};
 };
 
-/// A fact of a folder from `caucus admin recover`: the old cluster's id, in
-/// decimal.
-inline constexpr const char* fact_recovered_from = "recovered_from";
-
-/// The address in the map of a node without a cluster port.
-inline constexpr const char* no_cluster_address = "none";
-
-/// Whether the node has last run without a cluster port.
-[[nodiscard]] bool was_single(const identity& self);
-
 /// Returns a one-line message if a stored fact is damaged.
 [[nodiscard]] std::string load_identity(storage::node_store& facts,
                                         identity& out);

@@ -240,9 +240,6 @@ private:
     if (horizon_ms != 0)
       stop_if(
         facts.put(fact_sequencer_horizon, std::to_string(horizon_ms)).error);
-    const auto old_id = plan_.sources().front().owner.cluster.value();
-    if (!request_.survivors.empty())
-      stop_if(facts.put(fact_recovered_from, std::to_string(old_id)).error);
     stop_if(save_identity(facts, {self_, cluster_id{random_number()}, {}}));
   }
 
