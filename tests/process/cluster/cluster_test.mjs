@@ -7,7 +7,7 @@ import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { readAll } from "../lib/log.mjs";
 import { freePort, promptMs } from "../lib/node.mjs";
-import { parallel, rest, until } from "../lib/wait.mjs";
+import { parallel, until } from "../lib/wait.mjs";
 
 describe("three nodes that find each other by multicast", () => {
   let cluster, accounts, conv;
@@ -136,26 +136,6 @@ test("three nodes find each other by DNS", async (t) => {
   });
 });
 
-test("nodes without --bootstrap wait until some node creates a cluster",
-  async (t) => {
-    const cluster = new Cluster();
-    t.after(() => cluster.remove());
-    const waiting = [await cluster.launch(), await cluster.launch()];
-    await until("both to look for a cluster", () =>
-      waiting.every((node) => /msg=looking_for_cluster/.test(node.said)));
-    // Longer than a node with --bootstrap looks for a cluster before it
-    // creates one.
-    await rest(4000);
-    for (const node of waiting) {
-      assert.equal(node.cluster, undefined);
-      assert.equal(await node.isReady(), false);
-    }
-    const first = await cluster.launch({ begins: true });
-    await cluster.ready();
-    assert.equal(waiting[0].cluster, first.cluster);
-    assert.equal(waiting[1].cluster, first.cluster);
-  });
-
 test("a node that waits for a cluster can be stopped", async (t) => {
   const cluster = new Cluster();
   t.after(() => cluster.remove());
@@ -185,16 +165,6 @@ test("a node whose cluster port is taken ends before it joins the cluster", asyn
     !node.alive && /caucusd: cannot listen on/.test(node.said));
   assert.doesNotMatch(node.said, /msg=joined/);
   assert.deepEqual(await members(), [first.number]);
-});
-
-test("a second node with --bootstrap joins the existing cluster", async (t) => {
-  const cluster = new Cluster();
-  t.after(() => cluster.remove());
-  const first = await cluster.launch({ begins: true });
-  await first.ready();
-  const second = await cluster.launch({ begins: true });
-  await second.ready();
-  assert.equal(second.cluster, first.cluster);
 });
 
 test("clusters with different names stay separate", async (t) => {

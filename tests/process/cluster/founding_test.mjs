@@ -1,0 +1,85 @@
+// Real nodes with --bootstrap-expect. tests/cluster/founding/ simulates the orders and the faults.
+import assert from "node:assert/strict";
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { describe, test } from "node:test";
+import { caucus } from "../lib/caucus.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { Node, freePort } from "../lib/node.mjs";
+import { until } from "../lib/wait.mjs";
+
+function newCluster(t) {
+  const cluster = new Cluster();
+  t.after(() => cluster.remove());
+  return cluster;
+}
+
+const says = (node, pattern) => until(() => `${pattern} in:\n${node.said}`, () => pattern.test(node.said));
+const status = (node) => caucus("admin", "status", "--data", node.data);
+
+/// Returns the folder of a single node that has run, and has these users.
+async function singleFolder(...users) {
+  const node = await Node.start();
+  try {
+    await node.accounts(...users);
+    await until("the node to be in its map", async () => (await status(node)).code === 0);
+  } finally {
+    await node.stop();
+  }
+  return node.data;
+}
+
+describe("founding", { concurrency: true }, () => {
+  test("nodes wait for the third, and the cluster survives the loss of a founder's disk", async (t) => {
+    const cluster = newCluster(t);
+    const launch = (number) => cluster.launch({ expect: 3, args: ["--node", `${number}`] });
+    const [first, second] = [await launch(0), await launch(1)];
+    const waits = /waiting for a cluster, or 1 more of 3 empty nodes; found 127.0.0.1:\d+ \(empty\)/;
+    await says(first, waits);
+    assert.equal((await fetch(`${first.http}/healthz`)).status, 200);
+    assert.match(await first.readiness(), waits);
+    assert.match((await status(first)).text, waits);
+
+    await launch(2);
+    await says(first, /msg=founded/);
+    await first.kill();
+    rmSync(first.data, { recursive: true });
+    first.launch();
+    await cluster.ready();
+    await second.register("ann");
+    await first.login("ann");
+    assert.equal(first.number, 3);
+    assert.equal(new Set(cluster.nodes.flatMap(({ said }) => said.match(/cluster=\w+/g))).size, 1);
+  });
+
+  test("a used node grows, an unused folder is set aside, and a second used one is refused", async (t) => {
+    const cluster = newCluster(t);
+    const folders = await Promise.all([singleFolder("ann"), singleFolder(), singleFolder("bob")]);
+    const launch = (data) => cluster.launch({ expect: 3, data, files: null });
+    await launch(folders[0]);
+    const unused = await launch(folders[1]);
+    await cluster.ready();
+    await unused.login("ann");
+    assert(existsSync(join(unused.data, "unused-1/db")));
+
+    const rival = await launch(folders[2]);
+    await says(rival, /has data of its own.*move this folder away/);
+    await until("it to end", () => !rival.alive);
+    rival.args = [];
+    await rival.up();
+    await rival.login("bob");
+  });
+
+  test("two clusters of one name are critical, if one has the other as a seed", async (t) => {
+    const cluster = newCluster(t);
+    const links = `127.0.0.1:${await freePort()}`;
+    await cluster.launch({ begins: true, files: null, args: ["--discovery-seed", links] });
+    await cluster.ready();
+    await cluster.launch({ begins: true, files: null, links, args: ["--discovery-multicast", "off"] });
+    for (const node of cluster.nodes) {
+      await says(node, /msg=another_cluster_of_this_name/);
+      await until("a critical status", async () => /CRITICAL.*another cluster/.test((await status(node)).text));
+      assert.equal((await cluster.status(node)).nodes.length, 1);
+    }
+  });
+});
