@@ -165,7 +165,9 @@ std::string begin_chartered_groups(storage::log_store& log,
     std::vector<replication::member> voters;
     for (std::size_t i = 0; i < charter.seats.size(); ++i) {
       const auto seat = charter.map.nodes.at(i).node;
-      voters.push_back({make_replica_id(seat, charter.seats[i] + group)});
+      // These bits break ties in elections, so their order must vary by group.
+      const auto bits = stable_hash(std::to_string(charter.seats[i] + group));
+      voters.push_back({make_replica_id(seat, bits)});
       if (seat == node)
         job.create = voters.back().id;
     }
