@@ -43,9 +43,10 @@ caucus_library(outbound PUBLIC caucus_model
                        nlohmann_json::nlohmann_json)
 caucus_library(search PUBLIC caucus_storage
                PRIVATE PkgConfig::sqlite unistring)
+caucus_library(backup PUBLIC caucus_storage caucus_files PRIVATE PkgConfig::sodium)
 caucus_library(actors PUBLIC caucus_model caucus_cluster caucus_replication
                              caucus_storage caucus_net caucus_auth caucus_outbound
-                             caucus_search caucus_files CAF::core CAF::io
+                             caucus_search caucus_backup CAF::core CAF::io
                PRIVATE OpenSSL::SSL)
 target_precompile_headers(caucus_actors PRIVATE <actors/services/services.hpp>
                           <actors/messages/type_ids.hpp>)

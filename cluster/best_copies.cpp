@@ -1,4 +1,4 @@
-// Finds the best copy of each shard when a cluster is restored.
+// Finds the best copy of each Raft group for a backup.
 #include "cluster/best_copies.hpp"
 
 #include "model/limits.hpp"
@@ -13,8 +13,8 @@ best_copies(const std::vector<std::vector<raft_group_copy>>& copies) {
     log_term newest; // of any replica
     log_term led;    // of a replica that leads; 0: no leader
   };
-  std::vector<best_copy> found(limits::shard_count);
-  std::vector<terms> seen(limits::shard_count);
+  std::vector<best_copy> found(limits::raft_group_count);
+  std::vector<terms> seen(limits::raft_group_count);
   for (std::size_t i = 0; i < copies.size(); ++i)
     for (const auto& copy : copies[i]) {
       const auto at = copy.shard.value();

@@ -1,4 +1,4 @@
-// Finds the best copy of each shard when a cluster is restored.
+// Finds the best copy of each Raft group for a backup.
 #pragma once
 
 #include "model/ids.hpp"
@@ -22,7 +22,7 @@ struct raft_group_copy {
   bool operator==(const raft_group_copy&) const = default;
 };
 
-/// The copy from which to restore a shard.
+/// The copy from which to read a shard.
 struct best_copy {
   /// Index into the list of copies. Empty if no copy contains the shard.
   std::optional<std::size_t> from{};
@@ -34,8 +34,7 @@ struct best_copy {
 
 /// Picks for each shard the copy that has applied most. Skips replicas that
 /// have applied nothing: they are still waiting for their first snapshot. A
-/// leader does not count if another copy has a newer term. Leaves out the
-/// control group, because a restored cluster starts a new one.
+/// leader does not count if another copy has a newer term.
 [[nodiscard]] std::vector<best_copy>
 best_copies(const std::vector<std::vector<raft_group_copy>>& copies);
 

@@ -3,6 +3,7 @@
 # The folder of each library that is not named like its folder.
 set(caucus_folder_replication cluster/raft)
 set(caucus_folder_files storage/files)
+set(caucus_folder_backup storage/backup)
 set(caucus_folder_search storage/search)
 set(caucus_folder_outbound net/outbound)
 set(caucus_folder_node apps/caucusd)

@@ -110,6 +110,7 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/tests/main.cpp")
     ${vector_tests} PROPERTIES COMPILE_DEFINITIONS
     CAUCUS_VECTORS="${PROJECT_SOURCE_DIR}/tests/vectors")
   caucus_tests(files caucus_test_main)
+  caucus_tests(backup caucus_test_main)
   caucus_tests(outbound caucus_test_main OpenSSL::Crypto
                nlohmann_json::nlohmann_json)
   caucus_tests(cli caucus_test_main nlohmann_json::nlohmann_json

@@ -12,6 +12,7 @@
 #include "cluster/pubsub/pubsub_mail.hpp"
 #include "cluster/raft/raft_peer.hpp"
 #include "model/cluster.hpp"
+#include "storage/rocks/frozen_store.hpp"
 #include "storage/rocks/purge_store.hpp"
 
 #include <caf/message.hpp>
@@ -373,15 +374,22 @@ struct node_report {
     added_field{&node_report::notices, 3}};
 };
 
-/// To a backup actor: copies its node's store into the new folder `dir`/node-N.
-/// Only `dir` itself may exist before.
-struct copy_store {
-  std::string dir; // an absolute path
+/// To a backup source: freezes its node's tables for `reader`, in place of any
+/// earlier state.
+struct freeze_store {
+  node_id reader;
+  bool releases = false; // only drops the earlier one
 };
 
-/// The groups in the copy of one node's store.
+/// What is in the frozen state.
 struct store_copy {
-  std::vector<cluster::raft_group_copy> groups;
+  std::vector<cluster::raft_group_copy> groups{};
+  unix_ms horizon_ms = 0; // of the sequencer
+};
+
+struct read_frozen {
+  node_id reader;
+  storage::frozen_query query;
 };
 
 /// Gives a controller the sender's `token.key`. Answered when the keys are on

@@ -56,7 +56,7 @@
 #include "actors/messages/interfaces/checker.hpp"
 
 // CONTROLLER admits nodes and plans where replicas go. REBALANCER moves them.
-// BACKUP copies the store.
+// BACKUP copies the cluster, which it reads from each BACKUP SOURCE.
 #include "actors/messages/interfaces/control.hpp"
 
 // MAINTENANCE does the background work of shards. PURGER takes removed text out

@@ -2,7 +2,6 @@
 // the description of the API can be made without a build.
 #pragma once
 
-#include "cluster/best_copies.hpp"
 #include "cluster/operator_rules.hpp"
 #include "model/cluster.hpp"
 #include "model/webhook.hpp"
@@ -81,24 +80,17 @@ struct admin_answer {
     added_field{&admin_answer::settings, 3}};
 };
 
-/// From an operator to the backup actor of any node: copies the stores of all
-/// reachable nodes, each into `dir` on its own machine. Never crosses a link.
+/// From an operator to the backup actor of any node. Never crosses a link.
 struct back_up {
-  std::string dir; // an absolute path
+  std::string dir; // an absolute path; empty: the node's `--backup-to`
 };
 
-/// One node's part of a backup.
-struct node_copy {
-  node_id node;
-  /// Why the copy failed, for people. Empty: it succeeded.
-  std::string problem{};
-  std::vector<cluster::raft_group_copy> groups{};
-};
-
-/// The result of a backup, with a row for each node.
 struct backup_report {
-  std::string dir;
-  std::vector<node_copy> nodes;
+  std::string to{}; // the folder or bucket
+  std::string name{};
+  bool is_complete = false;
+  std::uint64_t sent_bytes = 0;
+  std::string problem{}; // for people: what it lacks, or why pruning has failed
 };
 
 /// From an operator to the purge coordinator of any node. Never crosses a link.

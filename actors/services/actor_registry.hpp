@@ -37,6 +37,7 @@ struct actor_handles {
   controller_actor controller;
   rebalancer_actor rebalancer;
   backup_actor backup;
+  backup_source_actor backup_source;
   transfers_actor transfers;
   maintenance_actor maintenance;
   purger_actor purger;

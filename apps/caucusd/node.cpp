@@ -7,7 +7,8 @@
 
 #include "actors/accounts/accounts.hpp"
 #include "actors/accounts/sign_on/relying_party.hpp"
-#include "actors/cluster/control/backup.hpp"
+#include "actors/backup/backup.hpp"
+#include "actors/backup/backup_source.hpp"
 #include "actors/cluster/control/controller.hpp"
 #include "actors/cluster/control/rebalancer.hpp"
 #include "actors/cluster/link/link_keeper.hpp"
@@ -39,8 +40,6 @@
 #include "apps/caucusd/log.hpp"
 #include "auth/group_id.hpp"
 #include "model/limits.hpp"
-#include "storage/files/backup.hpp"
-#include "storage/files/backup_checksums.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/files/store_url.hpp"
 #include "web/web_assets.hpp"
@@ -157,28 +156,6 @@ private:
   std::map<node_id, link_report> last_;
 };
 
-/// Copies the store and the files into a new folder. Returns a one-line message
-/// if it fails.
-std::string copy_store_to(storage::database& db,
-                          const files::guarded_store& file_store, node_id self,
-                          const std::string& dir) {
-  const auto begun = std::chrono::steady_clock::now();
-  auto error = db.checkpoint(dir).error;
-  if (error.empty()) {
-    error = files::back_up_files(file_store, self, dir).problem;
-    if (error.empty())
-      error = files::write_checksums(dir).problem;
-    if (std::error_code ignored; !error.empty())
-      std::filesystem::remove_all(dir, ignored);
-  }
-  const auto took_ms = in_ms(std::chrono::steady_clock::now() - begun);
-  if (error.empty())
-    spdlog::info("msg=store_copied dir={} ms={}", dir, took_ms);
-  else
-    spdlog::warn("msg=store_not_copied dir={} reason=\"{}\"", dir, error);
-  return error;
-}
-
 } // namespace
 
 node::node(config options, std::unique_ptr<storage::database> db,
@@ -234,6 +211,7 @@ std::string node::start(const wait_hooks& hooks) {
     caf::anon_send(replica, caf::tick_atom_v); // `services` is complete
   caf::anon_send(services_->actors.controller, caf::tick_atom_v);
   caf::anon_send(store_keeper_, caf::tick_atom_v);
+  caf::anon_send(services_->actors.backup, caf::tick_atom_v);
   caf::anon_send(services_->actors.maintenance, caf::tick_atom_v);
   caf::anon_send(services_->actors.purger, caf::tick_atom_v);
   open_cluster();
@@ -268,6 +246,7 @@ void node::start_all(found_on_disk found) {
   const bool is_empty = std::ranges::all_of(
     found.logs, [](const auto& log) { return log.replica == replica_id{}; });
   start_disk(found.horizon_ms);
+  start_backups();
   start_search();
   start_pusher();
   start_webhooks();
@@ -311,12 +290,19 @@ void node::start_disk(unix_ms horizon_ms) {
   services_->actors.snapshot_fetch
     = keep(spawn_snapshot_fetch(*system_, services_->actors.links,
                                 services_->status, &db.snapshots(), die));
+}
+
+void node::start_backups() {
+  const auto& given = options_.backup;
+  const auto url = files::complete_url(given.to);
+  services_->actors.backup_source
+    = keep(spawn_backup_source(*system_, services_, db_.get()));
   services_->actors.backup = keep(spawn_backup(
     *system_,
-    {services_->actors, services_->settings.map,
-     std::bind_front(copy_store_to, std::ref(db),
-                     std::cref(*services_->file_store), services_->actors.node),
-     [this](const backup_report& report) { backups_.add(report, now_ms()); }}));
+    {services_, identity_.cluster,
+     url ? files::open_store(*url, services_->status.stopping, options_.proxy)
+         : nullptr,
+     given.key, given.rules, options_.data / "token.key", &db_->node()}));
 }
 
 void node::start_search() {

@@ -16,7 +16,6 @@
 #include "apps/caucusd/data_folder/identity.hpp"
 #include "apps/caucusd/file_limit.hpp"
 #include "apps/caucusd/founding/neighbours.hpp"
-#include "apps/caucusd/metrics/backup_record.hpp"
 #include "apps/caucusd/metrics/metrics.hpp"
 #include "apps/caucusd/metrics/refreshed_text.hpp"
 #include "apps/caucusd/settings/node_settings.hpp"
@@ -128,6 +127,7 @@ private:
   // `start_all` calls the others
   void start_all(found_on_disk found);
   void start_disk(unix_ms horizon_ms);
+  void start_backups();
   void start_search();
   void start_pusher();
   void start_webhooks();
@@ -175,7 +175,6 @@ private:
   cluster_gauges gauges_;
   synchronized<std::string> health_metrics_; // empty before the first report
   certificate_gauges certificates_;
-  backup_record backups_{db_->node()};
   unix_ms started_ms_ = 0;
   std::uint64_t min_free_ = 0; // bytes
   http_frontend frontend_;

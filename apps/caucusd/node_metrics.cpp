@@ -36,6 +36,22 @@ std::string format_health_metrics(const cluster::health_report& report) {
   return out;
 }
 
+void append_backup_metrics(std::string& out, const backup_status& status,
+                           std::chrono::seconds interval) {
+  append_numbers(
+    out, {{"caucus_last_backup_timestamp_seconds",
+           "Start of the last complete backup that this node knows of.",
+           static_cast<std::uint64_t>(status.last_ms / 1000)},
+          {"caucus_backup_interval_seconds",
+           "Time between backups. 0: this node has no --backup-to.",
+           static_cast<std::uint64_t>(status.is_on ? interval.count() : 0)},
+          {"caucus_backup_failures_total",
+           "Backups of this node that have failed, or whose pruning has.",
+           status.failures},
+          {"caucus_backup_sent_bytes_total",
+           "Bytes that this node has written to backups.", status.sent_bytes}});
+}
+
 } // namespace
 
 /// Call it when TLS has just read the certificates: the files may change later.
@@ -122,7 +138,8 @@ std::string node::metrics_text() {
   append_state(out);
   out += health_metrics_.get();
   certificates_.append(out);
-  backups_.append(out);
+  append_backup_metrics(out, services_->status.backups.get(),
+                        options_.backup.rules.interval);
   append_command_metrics(out, services_->metrics.commands);
   append_hook_metrics(out, services_->metrics.hook_posts);
   if (services_->settings.get().has_search)

@@ -2481,38 +2481,22 @@ export interface SettingPutFields {
   confirm?: boolean;
 }
 
-/** Makes every reachable node copy its store. */
+/** Makes this node back up the whole cluster now. */
 export interface BackupFields {
-  /** An absolute path. Each node creates `dir`/node-N on its own machine. */
-  dir: string;
-}
-
-/** One node's part of a backup. */
-export interface NodeCopy {
-  node: number;
+  /** An absolute path on the node's machine. Default: its `--backup-to`. */
   dir?: string;
-  groups?: number;
-  problem?: string;
 }
 
-/** Which node's copy has most of a shard, and up to which index of its log. */
-export interface ShardCopy {
-  shard: number;
-  node: number;
-  applied: number;
-}
-
-/** What each node has copied. */
+/** A backup that can be restored. */
 export interface Backup {
-  dir: string;
-  /** Whether every shard is in the backup. */
+  /** The folder or bucket. */
+  to: string;
+  name: string;
+  /** Whether it has all that was confirmed before it began. */
   complete: boolean;
-  /** Shards that no copy contains. */
-  missing: number[];
-  /** Shards whose leader took no part. */
-  behind: number[];
-  nodes: NodeCopy[];
-  shards: ShardCopy[];
+  sent_bytes: number;
+  /** What it lacks, or what is wrong with older ones. */
+  problem?: string;
 }
 
 /** Moves the files from their folder to another store. */

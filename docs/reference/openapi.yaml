@@ -2311,8 +2311,8 @@ paths:
       operationId: backup
       tags:
         - operators
-      summary: Makes every reachable node copy its store.
-      description: Answers when all have finished, or after 10 minutes.
+      summary: Makes this node back up the whole cluster now.
+      description: Answers when it has finished. After 10 minutes it answers `timeout`, and goes on.
       security:
         - operator: []
       x-caucus:
@@ -2323,7 +2323,7 @@ paths:
         audit: "yes"
       parameters: []
       requestBody:
-        required: true
+        required: false
         content:
           application/json:
             schema:
@@ -3767,53 +3767,37 @@ components:
       description: The id of a picture. In a command or in `conv.updated`, an empty one removes the picture.
     Backup:
       type: object
-      description: What each node has copied.
+      description: A backup that can be restored.
       required:
-        - dir
+        - to
+        - name
         - complete
-        - missing
-        - behind
-        - nodes
-        - shards
+        - sent_bytes
       properties:
-        dir:
+        to:
+          type: string
+          description: The folder or bucket.
+        name:
           type: string
         complete:
           type: boolean
-          description: Whether every shard is in the backup.
-        missing:
-          type: array
-          items:
-            type: integer
-            minimum: 0
-            format: int64
-          description: Shards that no copy contains.
-        behind:
-          type: array
-          items:
-            type: integer
-            minimum: 0
-            format: int64
-          description: Shards whose leader took no part.
-        nodes:
-          type: array
-          items:
-            $ref: "#/components/schemas/NodeCopy"
-        shards:
-          type: array
-          items:
-            $ref: "#/components/schemas/ShardCopy"
+          description: Whether it has all that was confirmed before it began.
+        sent_bytes:
+          type: integer
+          minimum: 0
+          format: int64
+        problem:
+          type: string
+          description: What it lacks, or what is wrong with older ones.
     BackupRequest:
       type: object
-      required:
-        - dir
       properties:
         dir:
           type: string
           minLength: 1
           maxLength: 4096
           pattern: ^/
-          description: An absolute path. Each node creates `dir`/node-N on its own machine.
+          description: "An absolute path on the node's machine. Default: its `--backup-to`."
     BlockAddCommand:
       type: object
       description: Blocks a person.
@@ -7104,24 +7088,6 @@ components:
         files_problem:
           type: string
           description: What the node finds wrong with the file store.
-    NodeCopy:
-      type: object
-      description: One node's part of a backup.
-      required:
-        - node
-      properties:
-        node:
-          type: integer
-          minimum: 0
-          format: int64
-        dir:
-          type: string
-        groups:
-          type: integer
-          minimum: 0
-          format: int64
-        problem:
-          type: string
     NodeOption:
       type: object
       description: The value that a node's options give a setting.
@@ -8100,26 +8066,6 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Setting"
-    ShardCopy:
-      type: object
-      description: Which node's copy has most of a shard, and up to which index of its log.
-      required:
-        - shard
-        - node
-        - applied
-      properties:
-        shard:
-          type: integer
-          minimum: 0
-          format: int64
-        node:
-          type: integer
-          minimum: 0
-          format: int64
-        applied:
-          type: integer
-          minimum: 0
-          format: int64
     SignOnProvider:
       type: object
       description: The server has single sign-on.

@@ -13,7 +13,7 @@ namespace caucus {
 struct store_access {
   std::string url{};    // see storage/files/store_url.hpp
   std::string key_id{}; // empty: the key in the node's environment
-  std::string secret{}; // encrypted in a `store_row`, because backups have it
+  std::string secret{}; // encrypted in a `store_row`
 
   bool operator==(const store_access&) const = default;
 };

@@ -110,7 +110,7 @@ inline constexpr std::chrono::seconds start_patience{10};
 inline constexpr std::size_t metrics_token_bytes_min = 16;
 /// How old the sizes of the store and the disk in /metrics may be.
 inline constexpr std::chrono::seconds store_sizes_interval{2};
-/// Time for a node to copy its store for a backup. Beyond: the copy failed.
+/// An operator waits this long for a backup. Beyond: `timeout`, but it goes on.
 inline constexpr std::chrono::minutes backup_time{10};
 /// Copies of stores in one restore. Beyond: it is refused.
 inline constexpr std::size_t restore_copies_max = node_count_max;

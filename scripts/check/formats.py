@@ -20,12 +20,13 @@ from clang.cindex import AccessSpecifier, CursorKind, Diagnostic, TranslationUni
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PINNED = ROOT / "tests/formats.txt"
 HEADERS = ["model/limits/*.hpp", "model/webhook.hpp", "model/files/upload_part.hpp",
-           "cluster/raft/message.hpp", "storage/format/*s.hpp",
+           "cluster/raft/message.hpp", "storage/format/*s.hpp", "storage/backup/format.hpp",
            "actors/messages/*_messages.hpp", "actors/cluster/link/link_item_kind.hpp"]
 # Besides those with a line CAUCUS_ROW or CAUCUS_WIRE_ID.
 STORED = ["command", "cluster_map", "webhook", "webhook_progress", "stored_settings",
           "cluster::founding_vote",
-          "storage::raft_table", "storage::data_table", "storage::node_table"]
+          "storage::raft_table", "storage::data_table", "storage::node_table",
+          "backups::manifest", "backups::shard_index", "backups::log_segment", "backups::claim"]
 SENT = ["replication::message", "link_item_kind"]
 # These decide what apply writes. apply_view has only the sizes of its caches.
 APPLY = ["storage/apply/*.?pp", "storage/format/*.?pp", "model/key_grant.?pp",

@@ -10,16 +10,17 @@ import sys
 # The folder of each library, and the others that it may include. Each knows
 # only those above it. All may include support/.
 BELOW_ACTORS = {"model", "cluster", "cluster/raft", "storage", "storage/files",
-                "storage/search", "auth", "net", "net/outbound"}
+                "storage/search", "storage/backup", "auth", "net", "net/outbound"}
 NODE, CLI, REDIS = "apps/caucusd", "apps/caucus", "apps/caucus-redis"
 MAY_INCLUDE = {
     "support": set(),
     **{folder: {"model"} for folder in sorted(BELOW_ACTORS)},
     "storage/search": {"storage", "model"},
+    "storage/backup": {"storage", "storage/files", "model"},
     "actors": BELOW_ACTORS,
     "web": set(),
     NODE: BELOW_ACTORS | {"actors", "web"},
-    CLI: {NODE, "storage/files", "net", "auth", "model"},
+    CLI: {NODE, "storage/files", "storage/backup", "net", "auth", "model"},
     # Of actors/ only headers that need no other file.
     REDIS: {"actors", "web", "net", "auth", "model"},
 }
@@ -44,6 +45,7 @@ SUBFOLDERS = {
         **dict.fromkeys(["services", "sequencer", "conversation", "presence",
                          "replica", "delivery", "search", "files", "accounts",
                          "maintenance", "cluster"], SHARED),
+        "backup": SHARED | {"sequencer"},
         "connection": SHARED | {"accounts"},
         "integrations": SHARED | {"connection", "accounts", "delivery"},
         "reading": SHARED | {"integrations"},
@@ -67,7 +69,7 @@ LIBRARIES = {
     "rocksdb": ({"storage"}, {".cpp"}),
     "sqlite3.h": ({"storage/search"}, {".cpp"}),
     "sodium": ({"auth"}, NOT_IN_HEADERS),
-    "sodium.h": ({"support", "auth"}, NOT_IN_HEADERS),
+    "sodium.h": ({"support", "storage/backup", "auth"}, NOT_IN_HEADERS),
     "jwt.h": ({"auth"}, NOT_IN_HEADERS),
     "curses.h": ({CLI}, {".cpp"}),
     "curl": ({"storage/files", "net/outbound", CLI}, {".cpp"}),

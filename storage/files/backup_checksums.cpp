@@ -1,4 +1,4 @@
-// Writes and verifies the file SHA256SUMS in a node's copy.
+// Verifies the file SHA256SUMS in a node's copy.
 #include "storage/files/backup_checksums.hpp"
 
 #include "storage/files/digest.hpp"
@@ -7,7 +7,6 @@
 #include "support/file.hpp"
 
 #include <algorithm>
-#include <fcntl.h>
 #include <functional>
 
 namespace caucus::files {
@@ -28,15 +27,6 @@ void visit_listed_files(const fs::path& copy,
       if (entry.is_regular_file() && entry.path().extension() != ".sst")
         visit(folder / entry.path().filename());
   }
-}
-
-std::string expected_hash(const fs::path& file) {
-  if (const auto name = file.filename().string(); name.size() >= sha256_digits)
-    return name.substr(0, sha256_digits);
-  const auto found = measure_file(file.string());
-  if (!found)
-    throw std::system_error{EIO, std::generic_category(), file.string()};
-  return found->sha256;
 }
 
 /// Verifies the files whose names begin with `prefix`, and counts them.
@@ -61,22 +51,6 @@ result verify_lines(const fs::path& copy, std::string_view prefix,
 }
 
 } // namespace
-
-result write_checksums(const fs::path& copy) {
-  const auto path = copy / checksums_name;
-  try {
-    const fd list{static_cast<int>(checked(
-      ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666),
-      "open"))};
-    visit_listed_files(copy, [&](const fs::path& name) {
-      write_all(list, expected_hash(copy / name) + "  " + name.string() + '\n');
-    });
-    checked(::fsync(list.raw()), "fsync");
-    return {};
-  } catch (const std::system_error& error) {
-    return failure(path.string() + ": " + error.what());
-  }
-}
 
 result verify_checksums(const fs::path& copy) {
   std::size_t listed = 0;

@@ -1,6 +1,6 @@
-// The file SHA256SUMS in a node's copy, in the format of `sha256sum`. It lists
-// all files but RocksDB's tables, which have checksums of their own. These
-// functions block.
+// The file SHA256SUMS in a backup of 1.0.0-rc.1, in the format of `sha256sum`.
+// It lists all files but RocksDB's tables, which have checksums of their own.
+// These functions block.
 #pragma once
 
 #include "storage/files/file_store.hpp"
@@ -8,9 +8,6 @@
 #include <filesystem>
 
 namespace caucus::files {
-
-/// Reads only small files, because an upload has its hash in its name.
-result write_checksums(const std::filesystem::path& copy);
 
 /// Reads every listed file. The problem names the first damaged or missing one.
 result verify_checksums(const std::filesystem::path& copy);

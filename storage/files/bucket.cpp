@@ -25,6 +25,7 @@ using curl_handle = std::unique_ptr<CURL, freed_by<&curl_easy_cleanup>>;
 using input_stream = std::unique_ptr<std::FILE, freed_by<&std::fclose>>;
 
 constexpr std::size_t error_bytes_max = 16 * 1024;
+constexpr std::size_t listing_bytes_max = 4 * 1024 * 1024; // 1,000 names
 
 struct s3_call {
   const char* method;
@@ -33,6 +34,7 @@ struct s3_call {
   std::FILE* upload = nullptr;
   std::uint64_t upload_bytes = 0;
   std::string range{};
+  std::string query{}; // not empty: the call is about the whole bucket
   std::size_t answer_bytes_max = error_bytes_max;
   // The answer.
   long status = 0;
@@ -98,6 +100,24 @@ public:
     return removed.code == outcome::missing ? result{} : removed;
   }
 
+  result list(const std::string& folder, const std::string& prefix,
+              std::vector<std::string>& names) override {
+    const auto path
+      = (parts_.value_or(bucket_url{}).prefix + '/' + folder).substr(1);
+    std::string next;
+    do {
+      s3_call call{"GET", {}};
+      call.query = make_list_query(path + prefix, next);
+      call.answer_bytes_max = listing_bytes_max;
+      const auto page = perform(call);
+      if (!page.ok())
+        return failure(page.problem);
+      if (!read_s3_listing(page.bytes, path, names, next))
+        return failure(url() + ": the server's list of objects is malformed");
+    } while (!next.empty());
+    return {};
+  }
+
 private:
   result upload(s3_call call) {
     if (call.upload == nullptr)
@@ -151,7 +171,10 @@ private:
   }
 
   void set_request(CURL* curl, s3_call& call) const {
-    const auto address = parts_->http_url() + call.name;
+    auto place = *parts_;
+    if (!call.query.empty())
+      place.prefix.clear();
+    const auto address = place.http_url() + call.name + call.query;
     const auto scope = "aws:amz:" + parts_->region + ":s3";
     curl_easy_setopt(curl, CURLOPT_URL, address.c_str());
     if (auto host = host_in(address); !proxy_.url.empty()) {
@@ -209,6 +232,13 @@ object_store_ptr open_bucket(const store_access& access,
                              const std::atomic<bool>& stopping,
                              const outbound_proxy& proxy) {
   return std::make_shared<bucket_store>(access, stopping, proxy);
+}
+
+object_store_ptr open_store(const std::string& url,
+                            const std::atomic<bool>& stopping,
+                            const outbound_proxy& proxy) {
+  return is_bucket(url) ? open_bucket({url}, stopping, proxy)
+                        : open_folder(url);
 }
 
 } // namespace caucus::files

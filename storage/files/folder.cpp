@@ -6,6 +6,7 @@
 #include "storage/files/object_store.hpp"
 #include "support/file.hpp"
 
+#include <algorithm>
 #include <fcntl.h>
 #include <filesystem>
 #include <functional>
@@ -36,7 +37,10 @@ void sync_path(const fs::path& path) {
 }
 
 void create_private_folder(const fs::path& folder) {
-  if (!fs::create_directories(folder))
+  if (folder.empty() || fs::is_directory(folder))
+    return;
+  create_private_folder(folder.parent_path());
+  if (!fs::create_directory(folder))
     return;
   fs::permissions(folder, fs::perms::owner_all);
   sync_path(folder / "..");
@@ -62,7 +66,8 @@ public:
   }
 
   result write(const std::string& name, const std::string& text) override {
-    if (auto made = catch_errors(url(), [&] { create_private_folder(root_); });
+    if (auto made = catch_errors(
+          url(), [&] { create_private_folder((root_ / name).parent_path()); });
         !made.ok())
       return made;
     return install(name, [&](const fs::path& draft) {
@@ -74,7 +79,10 @@ public:
   result read(const std::string& name, std::uint64_t offset,
               std::size_t length) override {
     try {
-      const auto file = open_path(root_ / name);
+      // A pipe in place of the object must not block.
+      const auto file = open_path(root_ / name, O_RDONLY | O_NONBLOCK);
+      const auto size = checked(::lseek(file.raw(), 0, SEEK_END), "lseek");
+      length = std::min(length, static_cast<std::size_t>(size));
       std::string bytes(length, '\0');
       std::size_t filled = 0;
       for (long count = 1; count > 0 && filled < length;) {
@@ -99,20 +107,34 @@ public:
           if (draft.path().stem() == name && fs::remove(draft.path()))
             sync_path(drafts_);
       fs::remove(root_ / name);
-      sync_path(root_);
+      sync_path((root_ / name).parent_path());
+    });
+  }
+
+  result list(const std::string& folder, const std::string& prefix,
+              std::vector<std::string>& names) override {
+    return catch_errors(url(), [&] {
+      if (!fs::exists(root_ / folder))
+        return;
+      for (const auto& entry : fs::directory_iterator{root_ / folder})
+        if (auto name = entry.path().filename().string();
+            name.starts_with(prefix))
+          names.push_back(std::move(name));
     });
   }
 
 private:
   result install(const std::string& name,
                  const std::function<void(const fs::path&)>& fill) {
-    const auto draft = drafts_ / (name + '.' + random_hex());
+    const auto path = root_ / name;
+    const auto draft = path.parent_path() / drafts_folder
+                       / (path.filename().string() + '.' + random_hex());
     auto installed = catch_errors(url(), [&] {
-      fs::create_directory(drafts_);
+      fs::create_directory(draft.parent_path());
       fill(draft);
       sync_path(draft);
-      fs::rename(draft, root_ / name);
-      sync_path(root_);
+      fs::rename(draft, path);
+      sync_path(path.parent_path());
     });
     // Also after success: a rename does nothing if both are the same file.
     ::unlink(draft.c_str());

@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <memory>
+#include <vector>
 
 namespace caucus::files {
 
@@ -28,9 +29,15 @@ public:
     = 0;
   virtual result remove(const std::string& name) = 0;
 
-  /// Creates or replaces a small object, atomically and durably. Also creates
-  /// the folder, but never a bucket.
+  /// Creates or replaces an object, atomically and durably. Its name may have
+  /// slashes. Also creates the folders, but never a bucket.
   virtual result write(const std::string& name, const std::string& text) = 0;
+
+  /// Adds the names of the objects and subfolders in `folder` that begin with
+  /// `prefix`. `folder` is empty or ends with a slash, and need not exist.
+  virtual result list(const std::string& folder, const std::string& prefix,
+                      std::vector<std::string>& names)
+    = 0;
 
 private:
   std::string url_;
@@ -38,11 +45,15 @@ private:
 
 using object_store_ptr = std::shared_ptr<object_store>;
 
-/// Neither function does any I/O. Calls to a bucket fail once `stopping` is
+/// None of these does any I/O. Calls to a bucket fail once `stopping` is
 /// set, which must outlive them.
 [[nodiscard]] object_store_ptr open_folder(std::string path);
 [[nodiscard]] object_store_ptr open_bucket(const store_access& access,
                                            const std::atomic<bool>& stopping,
                                            const outbound_proxy& proxy);
+/// Either kind. The key of a bucket comes from the environment.
+[[nodiscard]] object_store_ptr open_store(const std::string& url,
+                                          const std::atomic<bool>& stopping,
+                                          const outbound_proxy& proxy);
 
 } // namespace caucus::files

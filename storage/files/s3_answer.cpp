@@ -1,6 +1,8 @@
 // Decides what an answer of an S3 server means.
 #include "storage/files/s3_answer.hpp"
 
+#include "support/text.hpp"
+
 #include <algorithm>
 #include <cctype>
 #include <string_view>
@@ -21,7 +23,52 @@ std::string error_code_in(std::string_view body) {
           })};
 }
 
+/// The contents of all elements `name`. Entities stay: our names have none.
+std::vector<std::string_view> find_elements(std::string_view xml,
+                                            const std::string& name) {
+  std::vector<std::string_view> found;
+  const auto tag = '<' + name + '>';
+  for (auto at = xml.find(tag); at != xml.npos; at = xml.find(tag)) {
+    xml.remove_prefix(at + tag.size());
+    found.push_back(xml.substr(0, xml.find("</" + name + '>')));
+  }
+  return found;
+}
+
+std::string escape_for_query(std::string_view text) {
+  constexpr const char* digits = "0123456789ABCDEF";
+  std::string out;
+  for (const char c : text)
+    if (is_letter_or_digit(c) || c == '-' || c == '_' || c == '.' || c == '~')
+      out += c;
+    else
+      out += {'%', digits[(c >> 4) & 15], digits[c & 15]};
+  return out;
+}
+
 } // namespace
+
+std::string make_list_query(std::string_view prefix, std::string_view next) {
+  return (next.empty() ? "?"
+                       : "?continuation-token=" + escape_for_query(next) + '&')
+         + "delimiter=%2F&list-type=2&prefix=" + escape_for_query(prefix);
+}
+
+bool read_s3_listing(std::string_view body, std::string_view folder,
+                     std::vector<std::string>& names, std::string& next) {
+  auto paths = find_elements(body, "Key");
+  for (const auto subfolder : find_elements(body, "CommonPrefixes"))
+    for (const auto path : find_elements(subfolder, "Prefix"))
+      paths.push_back(path.substr(0, path.size() - 1));
+  for (const auto path : paths)
+    if (path.starts_with(folder) && path != folder)
+      names.emplace_back(path.substr(folder.size()));
+  const auto truncated = find_elements(body, "IsTruncated");
+  const auto tokens = find_elements(body, "NextContinuationToken");
+  const bool is_last = !truncated.empty() && truncated.front() == "false";
+  next = is_last || tokens.empty() ? std::string_view{} : tokens.front();
+  return is_last || !next.empty();
+}
 
 result read_s3_answer(long status, std::string body) {
   if (status == 200 || status == 204 || status == 206)

@@ -17,7 +17,6 @@
 #include <rocksdb/compaction_filter.h>
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
-#include <rocksdb/utilities/checkpoint.h>
 
 #include <algorithm>
 #include <chrono>
@@ -341,7 +340,7 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
     env = memory.get();
     handles.in_memory = true;
   }
-  ordered = with_wal_order(env, (dir / "db").string());
+  ordered = with_wal_order(env);
   open_stores(options, ordered.get(), on_disk, filter.get(), handles);
   if (on_disk && !options.read_only)
     mark.open(dir / "db");
@@ -382,32 +381,6 @@ node_store& database::node() {
 
 const rocks_handles& database::handles() const noexcept {
   return parts_->handles;
-}
-
-// -- backups ------------------------------------------------------------------
-
-io_status database::checkpoint(const std::filesystem::path& dir) {
-  std::error_code error;
-  // Several nodes on one machine can put their copies into the same folder.
-  std::filesystem::create_directory(dir.parent_path(), error);
-  if (!std::filesystem::create_directory(dir, error))
-    return {dir.string() + ": "
-            + (error ? error.message() : "it is there already")};
-  auto* db = handles().db;
-  const auto written = db->GetLatestSequenceNumber();
-  rocksdb::Checkpoint* made = nullptr;
-  auto status = rocksdb::Checkpoint::Create(db, &made);
-  std::unique_ptr<rocksdb::Checkpoint> checkpoint{made};
-  if (status.ok())
-    status = checkpoint->CreateCheckpoint((dir / "db").string());
-  if (!status.ok()) {
-    std::filesystem::remove_all(dir, error);
-  } else { // so that a damaged copy is noticed when it is opened
-    sync_mark mark;
-    mark.open(dir / "db");
-    mark.write(written);
-  }
-  return status_of(status);
 }
 
 io_status database::verify_tables() {

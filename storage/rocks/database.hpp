@@ -94,13 +94,6 @@ public:
   std::string sizes();
   /// This class's own counters, in the same format. Never waits.
   std::string counters();
-  /// Copies the whole database to `dir`, while the node runs. `dir` must not
-  /// exist; its parent folder is created if missing. To restore the copy, open
-  /// it as a database. `db` appears in the folder only when the copy is
-  /// complete, and after a failure nothing is left. Files that never change are
-  /// hard links if possible. Any thread may call it; it blocks until RocksDB
-  /// has written its memtables.
-  io_status checkpoint(const std::filesystem::path& dir);
   /// Reads all table files, and compares each block with its checksum.
   io_status verify_tables();
   /// For the repair and for tests.

@@ -253,4 +253,18 @@ void scan_rows(const rocks_handles& handles, const std::string& begin,
     fatal("cannot read: " + status.error);
 }
 
+shard_state read_shard_state(const rocks_handles& handles, shard_id shard,
+                             const rocksdb::Snapshot* as_of) {
+  const auto key = shard_state_key(shard);
+  shard_state state;
+  scan_rows(
+    handles, key, key + '\0',
+    [&state](std::string_view, std::string_view value) {
+      decode_or_end(value, state);
+      return true;
+    },
+    as_of);
+  return state;
+}
+
 } // namespace caucus::storage

@@ -148,6 +148,11 @@ void scan_rows(const rocks_handles& handles, const std::string& begin,
                const std::string& end, const row_visitor& visit,
                const rocksdb::Snapshot* as_of = nullptr);
 
+/// Has the applied index 0 if the node has no tables of the shard.
+[[nodiscard]] shard_state read_shard_state(const rocks_handles& handles,
+                                           shard_id shard,
+                                           const rocksdb::Snapshot* as_of);
+
 /// Reads at most `limit` rows whose keys start with `prefix`, which `end_of`
 /// must accept. Starts after the row whose key ends with `after`, if that
 /// is not empty. `take(rest, row)` gets the rest of the key and returns the

@@ -34,15 +34,7 @@ struct snapshot_store::frozen {
 std::shared_ptr<snapshot_store::frozen> snapshot_store::freeze(shard_id shard,
                                                                mono_ms now) {
   auto made = std::make_shared<frozen>(handles_.db);
-  auto key = shard_state_key(shard);
-  shard_state state;
-  scan_rows(
-    handles_, key, key + '\0',
-    [&state](std::string_view, std::string_view value) {
-      decode_or_end(value, state);
-      return true;
-    },
-    made->as_of.snapshot());
+  const auto state = read_shard_state(handles_, shard, made->as_of.snapshot());
   made->generation = state.generation;
   made->meta = state.as_snapshot();
   made->since = made->used = now;

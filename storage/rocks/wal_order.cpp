@@ -4,8 +4,6 @@
 #include <rocksdb/env.h>
 #include <rocksdb/file_system.h>
 
-#include <filesystem>
-
 namespace caucus::storage {
 
 namespace {
@@ -19,8 +17,8 @@ struct shared_wal final : rocksdb::FSWritableFileWrapper {
 
 class wal_ordering_files final : public rocksdb::FileSystemWrapper {
 public:
-  wal_ordering_files(rocksdb::Env* below, const std::string& dir)
-    : FileSystemWrapper(below->GetFileSystem()), dir_(dir) {}
+  explicit wal_ordering_files(rocksdb::Env* below)
+    : FileSystemWrapper(below->GetFileSystem()) {}
 
   const char* Name() const override { return "caucus.wal_order"; }
 
@@ -28,9 +26,7 @@ public:
   NewWritableFile(const std::string& name, const rocksdb::FileOptions& options,
                   std::unique_ptr<rocksdb::FSWritableFile>* result,
                   rocksdb::IODebugContext* debug) override {
-    // A backup writes copies of WALs into another folder.
-    if (!name.ends_with(".log")
-        || std::filesystem::path{name}.parent_path() != dir_)
+    if (!name.ends_with(".log"))
       return target()->NewWritableFile(name, options, result, debug);
     const auto older = current_.lock();
     auto status = older ? older->Sync({}, debug) : rocksdb::IOStatus::OK();
@@ -45,15 +41,13 @@ public:
   }
 
 private:
-  std::filesystem::path dir_;
   /// RocksDB begins one WAL at a time, and holds back all writes meanwhile.
   std::weak_ptr<rocksdb::FSWritableFile> current_;
 };
 
 struct wal_ordering_env final : rocksdb::EnvWrapper {
-  wal_ordering_env(rocksdb::Env* below, const std::string& dir)
-    : EnvWrapper(below) {
-    file_system_ = std::make_shared<wal_ordering_files>(below, dir);
+  explicit wal_ordering_env(rocksdb::Env* below) : EnvWrapper(below) {
+    file_system_ = std::make_shared<wal_ordering_files>(below);
     system_clock_ = below->GetSystemClock();
   }
 
@@ -62,9 +56,8 @@ struct wal_ordering_env final : rocksdb::EnvWrapper {
 
 } // namespace
 
-std::unique_ptr<rocksdb::Env> with_wal_order(rocksdb::Env* below,
-                                             const std::string& dir) {
-  return std::make_unique<wal_ordering_env>(below, dir);
+std::unique_ptr<rocksdb::Env> with_wal_order(rocksdb::Env* below) {
+  return std::make_unique<wal_ordering_env>(below);
 }
 
 } // namespace caucus::storage

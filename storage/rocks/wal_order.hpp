@@ -2,7 +2,6 @@
 #pragma once
 
 #include <memory>
-#include <string>
 
 namespace rocksdb {
 class Env;
@@ -14,9 +13,8 @@ namespace caucus::storage {
 /// one, but syncs the older one only later. If it wrote a MANIFEST in between,
 /// the store would not open after a power cut: "SST file is ahead of WALs".
 ///
-/// Returns `below`, with that sync for the WALs in `dir`. `below` must outlive
+/// Returns `below`, with that sync. `below` must outlive
 /// the result, and the result the store.
-[[nodiscard]] std::unique_ptr<rocksdb::Env>
-with_wal_order(rocksdb::Env* below, const std::string& dir);
+[[nodiscard]] std::unique_ptr<rocksdb::Env> with_wal_order(rocksdb::Env* below);
 
 } // namespace caucus::storage

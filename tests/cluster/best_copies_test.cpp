@@ -1,4 +1,4 @@
-// Tests which copies of the stores are used to restore a cluster.
+// Tests which copies of the stores are read by a backup.
 #include "cluster/best_copies.hpp"
 #include "model/limits.hpp"
 
@@ -20,11 +20,10 @@ raft_group_copy of(std::uint16_t shard, std::uint64_t applied,
 
 } // namespace
 
-TEST_CASE(
-  "each shard is restored from the copy that has applied the most entries") {
+TEST_CASE("each shard comes from the copy that has applied the most entries") {
   const auto best
     = best_copies({{of(0, 5), of(1, 9)}, {of(0, 7), of(1, 9)}, {of(2, 1)}});
-  REQUIRE(best.size() == limits::shard_count);
+  REQUIRE(best.size() == limits::raft_group_count);
   CHECK(best[0].from == 1);
   CHECK(best[0].applied == log_index{7});
   CHECK(best[1].from == 0); // the first of two equal copies
@@ -54,10 +53,10 @@ TEST_CASE("a leader of an older term does not count as the leader") {
   CHECK(best_copies({{of(0, 9, 3, true)}, {of(0, 6, 4, true)}})[0].current);
 }
 
-TEST_CASE("the control group and unknown groups are ignored") {
+TEST_CASE("unknown groups are ignored") {
   const auto best
-    = best_copies({{of(limits::shard_count, 9), of(9999, 9), of(63, 1)}});
-  CHECK(best.size() == limits::shard_count);
+    = best_copies({{of(limits::raft_group_count, 9), of(9999, 9), of(63, 1)}});
+  CHECK(best.size() == limits::raft_group_count);
   CHECK(best[63].from == 0);
 }
 

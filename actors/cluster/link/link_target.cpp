@@ -52,7 +52,8 @@ link_target to_actor_of_node(const actor_registry& actors,
     case caf::type_id_v<check_token>: return to(actors.reader());
     case caf::type_id_v<snapshot_chunk_request>:
       return to(actors.snapshot_source);
-    case caf::type_id_v<copy_store>: return to(actors.backup);
+    case caf::type_id_v<freeze_store>:
+    case caf::type_id_v<read_frozen>: return to(actors.backup_source);
     case caf::type_id_v<read_receipts>:
     case caf::type_id_v<read_recipients>: return to(actors.pusher);
     case caf::type_id_v<count_expired>:

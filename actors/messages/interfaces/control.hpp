@@ -52,13 +52,21 @@ using rebalancer_actor = caf::typed_actor<
   // INTERNAL: every limits::rebalancer_tick.
   caf::result<void>(caf::tick_atom)>;
 
-/// BACKUP: one per node: copies its store, and asks other nodes to do the same.
+/// BACKUP SOURCE: one per node: lets any node's backup read its shards.
+using backup_source_actor = caf::typed_actor<
+  // Answers which groups the frozen state has.
+  caf::result<store_copy>(freeze_store),
+  // errc::conflict, with a text: the state is gone, or cannot be read.
+  caf::result<storage::frozen_page>(read_frozen),
+  // INTERNAL: drops the states whose readers are gone.
+  caf::result<void>(caf::tick_atom)>;
+
+/// BACKUP: one per node: backs up the whole cluster.
 using backup_actor = caf::typed_actor<
-  // Answers when the copy is complete. errc::conflict, with a text for people:
-  // the copy failed, and nothing is left of it.
-  caf::result<store_copy>(copy_store),
-  // From an operator. Answers when every node has answered or failed.
-  // errc::conflict: another backup is under way.
+  // INTERNAL: the node sends the first one, when `services` is complete.
+  caf::result<void>(caf::tick_atom),
+  // From an operator. Waits for a backup that is under way, and makes another.
+  // errc::conflict, with a text for people: it has failed.
   caf::result<backup_report>(back_up)>;
 
 } // namespace caucus

@@ -42,8 +42,9 @@ using link_actor = caf::typed_actor<
   caf::result<frame::reply>(check_token),
   // To the peer's snapshot source.
   caf::result<snapshot_chunk>(snapshot_chunk_request),
-  // To the peer's backup actor.
-  caf::result<store_copy>(copy_store),
+  // To the peer's backup source.
+  caf::result<store_copy>(freeze_store),
+  caf::result<storage::frozen_page>(read_frozen),
   // To the peer's pusher.
   caf::result<receipt_page>(read_receipts),
   caf::result<recipient_list>(read_recipients),

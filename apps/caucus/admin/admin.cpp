@@ -2,6 +2,7 @@
 #include "apps/caucus/admin/admin.hpp"
 
 #include "apps/caucus/admin/answers.hpp"
+#include "apps/caucus/admin/backups.hpp"
 #include "apps/caucus/admin/diagnosis.hpp"
 #include "apps/caucus/admin/erasures.hpp"
 #include "apps/caucus/admin/local_node.hpp"
@@ -383,36 +384,32 @@ int rewind_webhook(const admin_options& options) {
 // -- backups ------------------------------------------------------------------
 
 int backup(const admin_options& options) {
-  if (options.dir.empty())
-    throw wrong_options{"give --dir, the folder for the backup"};
-  if (!options.dir.starts_with('/'))
-    throw wrong_options{"--dir must be an absolute path: it is a folder on the "
-                        "nodes' machines"};
-  (void)node_to_ask(options); // checks the other options
-  std::cerr << "  every node copies its store to " << options.dir
-            << "/node-N, within "
-            << std::chrono::minutes{limits::backup_time}.count() << " min"
-            << std::endl;
-  const auto answer = ask(options, "POST", "/api/v1/admin/backup",
-                          {{"dir", options.dir}}, backup_time, seconds{0});
+  auto request = json::object();
+  if (options.dir.starts_with('/'))
+    request["dir"] = options.dir;
+  else if (!options.dir.empty())
+    throw wrong_options{
+      "--dir must be an absolute path: it is a folder on the node's machine"};
+  const auto answer = ask(options, "POST", "/api/v1/admin/backup", request,
+                          backup_time, seconds{0});
   print(options, answer, lines_of_backup);
-  return exit_code_of_backup(json::parse(answer));
+  return json::parse(answer).contains("problem") ? 3 : 0;
 }
 
 int restore(const admin_options& options) {
   const auto say
     = [](const std::string& line) { std::cerr << "  " << line << std::endl; };
-  const std::vector<std::filesystem::path> from(options.from.begin(),
-                                                options.from.end());
-  const auto erasures = options.erasures.empty()
-                          ? std::vector<remove_user>{}
-                          : read_erasures(options.erasures);
-  if (const auto why = node::restore(from, options.data, say, erasures);
+  const auto folder = std::filesystem::absolute(options.data);
+  if (std::filesystem::exists(folder)) // before the long download
+    throw std::runtime_error{options.data + ": this folder exists already"};
+  const fetched_backup fetched{options, (folder / "..").lexically_normal()};
+  if (const auto why
+      = node::restore(fetched.folders, options.data, say, fetched.erasures);
       !why.empty())
     throw std::runtime_error{why};
   std::cout << options.data << " is ready: caucusd --data " << options.data
             << " starts a new cluster with it\n";
-  if (!erasures.empty())
+  if (!fetched.erasures.empty())
     say("the erasures are done. The node's next purge takes their text off the "
         "disk");
   return 0;
@@ -659,30 +656,30 @@ void add_keys(CLI::App& admin, admin_options& into) {
 
 void add_copies(CLI::App& admin, admin_options& into) {
   auto& copy = add_query(admin, into, "backup", backup,
-                         "Copies the stores of all nodes of the cluster");
+                         "Backs up the whole cluster now");
   copy.add_option("--dir", into.dir,
-                  "Absolute path of a folder on each node's machine. Node N "
-                  "copies to the new folder DIR/node-N");
+                  "Absolute path of a folder on the node's machine; default: "
+                  "the node's --backup-to");
+  auto& list
+    = *copy.add_subcommand("list", "Lists the backups in a folder or bucket");
+  list.add_option("--from", into.store, "As for caucusd --backup-to")
+    ->required();
+  list.add_option("--backup-key-file", into.backup_key_file, "As for caucusd");
   auto& verify = *copy.add_subcommand(
     "verify", "Restores a backup into a temporary folder in TMPDIR or "
               "/var/tmp, and reads all of it");
-  copy.callback([&into, &verify] {
-    into.command = verify.parsed() ? verify_backup : backup;
+  copy.callback([&into, &verify, &list] {
+    into.command = verify.parsed() ? verify_backup
+                   : list.parsed() ? list_backups
+                                   : backup;
   });
   auto& renewed
     = add_verb(admin, into, "restore", restore,
                "Makes a data folder from a backup, for a new cluster with one "
                "node");
   for (auto* command : {&verify, &renewed})
-    command
-      ->add_option(
-        "--from", into.from,
-        "A node's copy, or a folder with copies in node-N; can be repeated")
-      ->required();
+    add_backup_options(*command, into)->required();
   renewed.add_option("--data", into.data, "The new data folder")->required();
-  renewed.add_option(
-    "--erasures", into.erasures,
-    "A list from `caucus admin erasures`: removes these people again");
   add_request(admin, into, "erasures", print_erasures,
               "Lists the people who were removed, for `restore --erasures`");
 }

@@ -53,12 +53,15 @@ struct admin_options {
   std::vector<std::string> survivors{};
   bool gives_up_shards = false;
   bool has_lost_file_store = false;
-  // -- files move
+  // -- files move, backup list
   std::string store{};
   bool takes_over = false;
   // -- backup, restore
   std::string dir{};
   std::vector<std::string> from{};
+  std::string cluster{}; // its id in hex
+  std::string backup{};
+  std::string backup_key_file{};
   std::string erasures{}; // a file; empty: none
 };
 

@@ -352,32 +352,14 @@ bool drained(const json& node) {
 }
 
 std::string lines_of_backup(const json& answer) {
-  std::string out;
-  for (const auto& node : answer.at("nodes")) {
-    const auto problem = node.value("problem", "");
-    out += "node " + field_text(node, "node") + ": "
-           + (problem.empty() ? field_text(node, "dir") + ", "
-                                  + field_text(node, "groups") + " groups\n"
-                              : "no copy: " + problem + '\n');
-  }
-  if (const auto& missing = answer.at("missing"); !missing.empty())
-    return out
-           + "INCOMPLETE, cannot be restored: no copy contains these shards: "
-           + joined_shards(missing) + '\n';
-  if (const auto& behind = answer.at("behind"); !behind.empty())
-    return out
-           + "every shard is there. No leader took part for these, so they "
-             "may be behind: "
-           + joined_shards(behind) + '\n';
-  return out
-         + "complete: contains everything that was acknowledged before the "
+  auto out = "backup " + field_text(answer, "name") + " is in "
+             + field_text(answer, "to") + ", "
+             + field_text(answer, "sent_bytes") + " new bytes\n";
+  if (answer.at("complete").get<bool>())
+    out += "complete: contains everything that was acknowledged before the "
            "backup\n";
-}
-
-int exit_code_of_backup(const json& answer) {
-  if (!answer.at("missing").empty())
-    return 1;
-  return answer.at("behind").empty() ? 0 : 3;
+  return answer.contains("problem") ? out + field_text(answer, "problem") + '\n'
+                                    : out;
 }
 
 std::string lines_of_purge(const json& answer) {

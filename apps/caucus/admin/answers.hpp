@@ -52,12 +52,8 @@ namespace caucus::cli {
 /// The same with each node's problem. Empty if the node knows no files.
 [[nodiscard]] std::string lines_of_files(const nlohmann::json& cluster);
 
-/// Where the copies of a backup are, and whether they are complete.
+/// Where a backup is, and whether it is complete.
 [[nodiscard]] std::string lines_of_backup(const nlohmann::json& answer);
-
-/// 0: the backup has everything that was confirmed before it began. 3: it has
-/// every shard, but some may lack new messages. 1: it cannot be restored.
-[[nodiscard]] int exit_code_of_backup(const nlohmann::json& answer);
 
 /// A line for each node, and one for the result.
 [[nodiscard]] std::string lines_of_purge(const nlohmann::json& answer);

@@ -2,7 +2,8 @@
 // temporary folder has everybody's messages, and must go however the work ends.
 #include "apps/caucus/admin/verify.hpp"
 
-#include "apps/caucus/admin/erasures.hpp"
+#include "apps/caucus/admin/backups.hpp"
+#include "apps/caucus/admin/temporary_folder.hpp"
 #include "apps/caucusd/data_folder/verify_backup.hpp"
 #include "support/file.hpp"
 
@@ -18,51 +19,22 @@ namespace {
 
 namespace fs = std::filesystem;
 
-class temporary_folder {
-public:
-  temporary_folder() {
-    // /tmp is often in memory, and too small.
-    const fs::path large{"/var/tmp"};
-    const auto parent = std::getenv("TMPDIR") == nullptr && fs::exists(large)
-                          ? large
-                          : fs::temp_directory_path();
-    path_ = (parent / "caucus-verify-XXXXXX").string();
-    if (::mkdtemp(path_.data()) == nullptr)
-      throw std::system_error{errno, std::generic_category(),
-                              "set TMPDIR: cannot write to " + parent.string()};
-  }
-  ~temporary_folder() {
-    std::error_code error;
-    fs::remove_all(path_, error);
-    if (error)
-      std::cerr << "caucus: cannot remove " << path_ << '\n';
-  }
-  temporary_folder(const temporary_folder&) = delete;
-  temporary_folder& operator=(const temporary_folder&) = delete;
-
-  [[nodiscard]] fs::path path() const { return path_; }
-
-private:
-  std::string path_;
-};
-
-/// The timer of the Debian package saves this list beside the copies. A
-/// symbolic link could make root read any file.
-void check_erasures(const fs::path& backup) {
-  const auto list = backup / "erasures.jsonl";
-  const auto status = fs::symlink_status(list);
-  if (fs::is_regular_file(status))
-    (void)read_erasures(list.string());
-  else if (fs::exists(status))
-    throw std::runtime_error{list.string() + " is not a regular file"};
+/// /tmp is often in memory, and too small.
+fs::path find_scratch_place() {
+  const fs::path large{"/var/tmp"};
+  return std::getenv("TMPDIR") == nullptr && fs::exists(large)
+           ? large
+           : fs::temp_directory_path();
 }
 
-int read_backup(const admin_options& options, const fs::path& to) {
+int read_backup(const admin_options& options, const fs::path& scratch) {
   try {
-    for (const auto& backup : options.from)
-      check_erasures(backup);
+    const fetched_backup fetched{options, scratch};
+    if (fetched.lost_files > 0)
+      throw std::runtime_error{"uploaded files that are missing or damaged: "
+                               + std::to_string(fetched.lost_files)};
     const auto found = node::verify_backup(
-      {options.from.begin(), options.from.end()}, to,
+      fetched.folders, scratch / "data",
       [](const std::string& line) { std::cerr << "  " << line << '\n'; });
     std::cout << "the backup is intact and can be restored. Users: "
               << found.users << ", conversations: " << found.conversations
@@ -108,12 +80,12 @@ int wait_for_child(pid_t child, const sigset_t& signals) {
 
 int verify_backup(const admin_options& options) {
   const auto signals = block_end_signals();
-  const temporary_folder folder;
+  const temporary_folder folder{find_scratch_place() / "caucus-verify"};
   const auto child = static_cast<pid_t>(checked(::fork(), "fork"));
   if (child != 0)
     return wait_for_child(child, signals);
   ::sigprocmask(SIG_UNBLOCK, &signals, nullptr);
-  std::_Exit(read_backup(options, folder.path() / "data"));
+  std::_Exit(read_backup(options, folder.path()));
 }
 
 } // namespace caucus::cli

@@ -201,49 +201,16 @@ struct shown_settings {
 
 // -- data ---------------------------------------------------------------------
 
-struct copied_node : node_copy {
-  std::string dir;
-
+struct backup_result : backup_report {
   void describe(auto& d) const {
-    d.object("NodeCopy", "One node's part of a backup.");
-    d.required("node", node);
-    d.optional("dir", api::when(problem.empty(), dir));
-    d.optional("groups", api::when(problem.empty(), groups.size()));
-    d.optional("problem", problem);
-    d.either({"dir", "groups"}, {"problem"});
-  }
-};
-
-struct copied_shard {
-  shard_id shard;
-  node_id node;
-  log_index applied;
-
-  void describe(auto& d) const {
-    d.object("ShardCopy", "Which node's copy has most of a shard, and up to "
-                          "which index of its log.");
-    d.required("shard", shard);
-    d.required("node", node);
-    d.required("applied", applied.value());
-  }
-};
-
-struct backup_result {
-  std::string dir;
-  std::vector<shard_id> missing{};
-  std::vector<shard_id> behind{};
-  std::vector<copied_node> nodes{};
-  std::vector<copied_shard> shards{};
-
-  void describe(auto& d) const {
-    d.object("Backup", "What each node has copied.");
-    d.required("dir", dir);
-    d.required("complete", missing.empty(),
-               "Whether every shard is in the backup.");
-    d.required("missing", missing, "Shards that no copy contains.");
-    d.required("behind", behind, "Shards whose leader took no part.");
-    d.required("nodes", nodes);
-    d.required("shards", shards);
+    d.object("Backup", "A backup that can be restored.");
+    d.required("to", to, "The folder or bucket.");
+    d.required("name", name);
+    d.required("complete", is_complete,
+               "Whether it has all that was confirmed before it began.");
+    d.required("sent_bytes", sent_bytes);
+    d.optional("problem", problem,
+               "What it lacks, or what is wrong with older ones.");
   }
 };
 

@@ -1,5 +1,4 @@
 // Serves net/http/operations/cluster.hpp, except for the settings.
-#include "actors/cluster/control/backup.hpp"
 #include "actors/cluster/diagnosis/diagnosis.hpp"
 #include "apps/caucusd/api/handlers.hpp"
 #include "apps/caucusd/health/health_check.hpp"
@@ -13,10 +12,6 @@
 namespace caucus::http_ops {
 
 namespace {
-
-/// The time that each node has for its copy, and a margin for the answer.
-constexpr caf::timespan backup_patience
-  = limits::backup_time + std::chrono::seconds{5};
 
 task<cluster_state> show_cluster(api_context at, admin_call call) {
   const auto checked = AWAIT(
@@ -81,27 +76,8 @@ task<stop_check> serve(api_context at, upgrade_check op) {
   co_return stop_check{cluster::find_stop_obstacles(groups, op.node)};
 }
 
-task<backup_result> serve(api_context at, backup op) {
-  const auto made
-    = AWAIT(ask(at.self, at.actors().backup, back_up{op.dir}, backup_patience));
-  backup_result result{made.dir};
-  std::vector<std::vector<cluster::raft_group_copy>> copies;
-  for (const auto& copy : made.nodes) {
-    result.nodes.push_back({copy, backup_folder(made.dir, copy.node)});
-    copies.push_back(copy.groups);
-  }
-  std::uint16_t number = 0;
-  for (const auto& best : cluster::best_copies(copies)) {
-    const shard_id shard{number++};
-    if (!best.from)
-      result.missing.push_back(shard);
-    else
-      result.shards.push_back(
-        {shard, made.nodes[*best.from].node, best.applied});
-    if (best.from && !best.current)
-      result.behind.push_back(shard);
-  }
-  co_return result;
+task<backup_report> serve(const api_context& at, const backup& op) {
+  return ask(at.self, at.actors().backup, back_up{op.dir}, limits::backup_time);
 }
 
 task<cluster_state> serve(api_context at, files_move op) {

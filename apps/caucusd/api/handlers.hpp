@@ -82,7 +82,7 @@ task<cluster_state> serve(const api_context&, const node_undrain&);
 task<cluster_state> serve(const api_context&, const node_remove&);
 task<cluster_state> serve(const api_context&, const upgrade_finish&);
 task<stop_check> serve(api_context, upgrade_check);
-task<backup_result> serve(api_context, backup);
+task<backup_report> serve(const api_context&, const backup&);
 task<cluster_state> serve(api_context, files_move);
 task<purge_report> serve(const api_context&, const purge&);
 task<erasure_page> serve(api_context, erasure_list);

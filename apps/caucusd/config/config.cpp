@@ -4,6 +4,7 @@
 #include "apps/caucusd/config/config_checks.hpp"
 #include "apps/caucusd/release.hpp"
 #include "apps/caucusd/settings/setting_table.hpp"
+#include "model/limits/backups.hpp"
 #include "net/discovery/discovery_text.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/text.hpp"
@@ -210,6 +211,40 @@ void describe_setting(CLI::App& app, const setting& declared,
   option->default_str(type.default_text);
   if (!type.choices.empty())
     option->type_name(CLI::detail::join(type.choices, "|"));
+}
+
+void describe_backups(CLI::App& app, backup_config& c) {
+  const auto add_parsed
+    = [&app](const char* name, auto read, const char* help) {
+        const auto read_or_refuse = [=](const std::string& text) {
+          try {
+            read(text);
+          } catch (const std::exception& why) {
+            refuse_option(name, why.what());
+          }
+        };
+        return add_read<std::string>(app, name, read_or_refuse, help);
+      };
+  add(app, "backup-to", c.to,
+      "back up the whole cluster regularly, to s3://BUCKET or a folder")
+    ->check(check_if_given(files::complete_url, files::url_advice));
+  add_parsed(
+    "backup-interval",
+    [&c](const std::string& text) {
+      c.rules.interval = parse_time(text, limits::backup_interval_min,
+                                    limits::backup_interval_max);
+    },
+    "time between backups, such as 5m or 1d")
+    ->default_str(time_text(c.rules.interval));
+  add(app, "backup-keep", c.rules.keep, "how many of the newest backups stay")
+    ->check(CLI::Range(std::size_t{1}, limits::backups_kept_max));
+  add(app, "backup-keep-daily", c.rules.keep_daily,
+      "the last backup of this many earlier days stays too")
+    ->check(CLI::Range(std::size_t{0}, limits::backups_kept_max));
+  add_parsed(
+    "backup-key-file",
+    [&c](const std::string& path) { c.key = backups::cipher::from_file(path); },
+    "file with a secret that encrypts backups, from `caucus admin secret`");
 }
 
 void describe_proxy(CLI::App& app, outbound_proxy& c) {
@@ -431,6 +466,8 @@ parsed parse(int argc, const char* const* argv) {
   };
   group("Clients of this machine");
   describe_access(app, out.access);
+  group("Backups");
+  describe_backups(app, out.backup);
   group("Cluster");
   describe_cluster(app, out.cluster);
   describe_discovery(app, out.cluster, multicast);

@@ -8,6 +8,8 @@
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "net/admission/client_address.hpp"
+#include "storage/backup/cipher.hpp"
+#include "storage/backup/policy.hpp"
 #include "support/host_port.hpp"
 #include "support/outbound_proxy.hpp"
 
@@ -60,6 +62,13 @@ struct access_config {
   [[nodiscard]] bool tls() const { return !tls_cert.empty(); }
 };
 
+struct backup_config {
+  std::string
+    to{}; // see storage/files/store_url.hpp; empty: no regular backups
+  backups::policy rules{};
+  backups::cipher key{};
+};
+
 /// All options of a node.
 struct config {
   std::filesystem::path data = "caucus-data";
@@ -75,6 +84,7 @@ struct config {
   bool repair = false;
   std::string log_level = "info";
   access_config access{};
+  backup_config backup{};
   cluster_config cluster{};
   outbound_proxy proxy{};
   given_settings settings{};

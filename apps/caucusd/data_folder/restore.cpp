@@ -110,10 +110,12 @@ restore_plan plan_restore(const recovery& request) {
   return plan;
 }
 
-/// Each rotation makes the file longer. Empty: no survivor has one.
-std::string read_newest_token_key(const std::vector<fs::path>& survivors) {
+/// Each rotation makes the file longer. Empty: no folder has one.
+std::string read_newest_token_key(const recovery& request) {
+  auto folders = request.survivors;
+  folders.insert(folders.end(), request.backups.begin(), request.backups.end());
   std::string newest;
-  for (const auto& dir : survivors) {
+  for (const auto& dir : folders) {
     if (!fs::exists(dir / "token.key"))
       continue;
     const auto secret = auth::load_secret(dir / "token.key");
@@ -246,7 +248,7 @@ private:
   const recovery& request_;
   const restore_plan plan_ = plan_restore(request_);
   const node_id self_ = *plan_.sources().front().owner.node;
-  const std::string token_key_ = read_newest_token_key(request_.survivors);
+  const std::string token_key_ = read_newest_token_key(request_);
   restored_control control_ = read_control(plan_);
 };
 

@@ -6,6 +6,7 @@
 #include "storage/files/folder.hpp"
 #include "storage/files/store_url.hpp"
 #include "storage/format/checksum.hpp"
+#include "storage/rocks/folder_lock.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 
 #include <algorithm>
@@ -65,7 +66,8 @@ backup_contents verify_backup(const std::vector<fs::path>& from,
   restored_rows rows{to};
   for (const auto& copy : find_backup_copies(from, stop_with)) {
     progress("reading all files of " + copy.string());
-    stop_if(files::verify_checksums(copy).problem);
+    if (!storage::folder_lock::was_taken(copy)) // as 1.0.0-rc.1 has left it
+      stop_if(files::verify_checksums(copy).problem);
     const auto db = open_backup_copy(copy);
     stop_if(db->verify_tables().error, copy.string() + " is damaged: ");
     rows.has_bucket = rows.has_bucket || uses_bucket(*db);

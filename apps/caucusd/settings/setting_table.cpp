@@ -53,23 +53,6 @@ std::string with_unit(std::uint64_t count, std::span<const unit> units) {
   return std::to_string(count);
 }
 
-std::string time_text(std::chrono::seconds time) {
-  return with_unit(time.count(), time_units);
-}
-
-std::chrono::seconds parse_time(const std::string& text,
-                                std::chrono::seconds min,
-                                std::chrono::seconds max) {
-  const auto count
-    = parse_number<std::uint32_t>(text.substr(0, text.size() - 1));
-  for (const auto& [name, size] : time_units)
-    if (const std::chrono::seconds time(count.value_or(0) * size);
-        text.ends_with(name) && time >= min && time <= max)
-      return time;
-  throw bad_setting{text + " is no time from " + time_text(min) + " to "
-                    + time_text(max)};
-}
-
 std::uint32_t parse_count(const std::string& text, std::uint32_t max) {
   const auto count = parse_number<std::uint32_t>(text);
   if (!count || *count > max)
@@ -465,6 +448,23 @@ std::optional<std::uint64_t> size_of(std::string text) {
     return std::nullopt;
   }
   return parse_number<std::uint64_t>(text);
+}
+
+std::string time_text(std::chrono::seconds time) {
+  return with_unit(time.count(), time_units);
+}
+
+std::chrono::seconds parse_time(const std::string& text,
+                                std::chrono::seconds min,
+                                std::chrono::seconds max) {
+  const auto count
+    = parse_number<std::uint32_t>(text.substr(0, text.size() - 1));
+  for (const auto& [name, size] : time_units)
+    if (const std::chrono::seconds time(count.value_or(0) * size);
+        text.ends_with(name) && time >= min && time <= max)
+      return time;
+  throw bad_setting{text + " is no time from " + time_text(min) + " to "
+                    + time_text(max)};
 }
 
 } // namespace caucus::node

@@ -75,4 +75,10 @@ std::string read_setting_value(const setting& declared,
 /// Empty: the text is malformed.
 [[nodiscard]] std::optional<std::uint64_t> size_of(std::string text);
 
+/// Reads a time such as `30m` or `7d`. Throws `bad_setting`.
+[[nodiscard]] std::chrono::seconds parse_time(const std::string& text,
+                                              std::chrono::seconds min,
+                                              std::chrono::seconds max);
+[[nodiscard]] std::string time_text(std::chrono::seconds time);
+
 } // namespace caucus::node

@@ -168,13 +168,15 @@ struct backup {
   using answer = struct backup_result;
 
   void describe(auto& d) {
-    d.about("Makes every reachable node copy its store.",
-            "Answers when all have finished, or after 10 minutes.");
+    d.about("Makes this node back up the whole cluster now.",
+            "Answers when it has finished. After 10 minutes it answers "
+            "`timeout`, and goes on.");
     d.route("POST", "/api/v1/admin/backup", "backup");
-    d.required(
+    d.optional(
       "dir", dir, api::text(1, limits::admin_dir_bytes_max).matching("^/"),
-      "An absolute path. Each node creates `dir`/node-N on its own machine.");
-    d.check(dir.starts_with('/'), "`dir` must be an absolute path");
+      "An absolute path on the node's machine. Default: its `--backup-to`.");
+    d.check(dir.empty() || dir.starts_with('/'),
+            "`dir` must be an absolute path");
   }
 
   void audit(audit_line& line) const { line.add("dir", dir); }

@@ -220,30 +220,15 @@ TEST_CASE_FIXTURE(port, "each verb sends its own request") {
   }
 }
 
-TEST_CASE_FIXTURE(port,
-                  "a backup reports where the copies are and what is missing") {
-  const auto made = [](const char* missing, const char* behind) {
-    return scripted_answer{
-      errc::none,
-      {},
-      std::string{R"({"dir":"/var/b","complete":true,"missing":)"} + missing
-        + R"(,"behind":)" + behind
-        + R"(,"nodes":[{"node":1,"dir":"/var/b/node-1","groups":65},)"
-          R"({"node":2,"problem":"cannot be reached"}],"shards":[]})"};
-  };
-  admin.answers = {made("[]", "[]"), made("[]", "[4,9]"), made("[7]", "[4]")};
-  CHECK(run({"backup", "--dir", "/var/b", "--token", "t"}) == 0);
-  CHECK(admin.last<http_ops::backup>().dir == "/var/b");
-  CHECK(said("node 1: /var/b/node-1, 65 groups\n"));
-  CHECK(said("node 2: no copy: cannot be reached\n"));
-  CHECK(said(
-    "complete: contains everything that was acknowledged before the backup\n"));
+TEST_CASE_FIXTURE(
+  port, "the exit code of a backup says whether something is missing") {
+  admin.answers = {{errc::none,
+                    {},
+                    R"({"to":"/var/b","name":"7","sent_bytes":9,)"
+                    R"("complete":false,"problem":"it lacks a file"})"}};
   CHECK(run({"backup", "--dir", "/var/b", "--token", "t"}) == 3);
-  CHECK(said("may be behind: 4, 9\n"));
-  CHECK(run({"backup", "--dir", "/var/b", "--token", "t"}) == 1);
-  CHECK(said("no copy contains these shards: 7\n"));
-  CHECK(run({"backup", "--dir", "/var/b", "--json", "--token", "t"}) == 1);
-  CHECK(said(made("[7]", "[4]").json + '\n'));
+  CHECK(admin.last<http_ops::backup>().dir == "/var/b");
+  CHECK(said("backup 7 is in /var/b, 9 new bytes\nit lacks a file\n"));
   admin.answers = {{errc::conflict, "/var/b: this folder exists already", {}}};
   CHECK(run({"backup", "--dir", "/var/b", "--token", "t"}) == 1);
   CHECK(said("caucus: /var/b: this folder exists already (conflict)\n"));

@@ -23,7 +23,6 @@ TEST_CASE("a missing subcommand or an invalid option exits with 2") {
   CHECK(program.run({"admin", "drain", "--token", "t"}) == 2);
   CHECK(program.run({"admin", "drain", "1024", "--token", "t"}) == 2);
   CHECK(program.run({"admin", "token", "--minutes", "0"}) == 2);
-  CHECK(program.run({"admin", "backup", "--token", "t"}) == 2);
   CHECK(program.run({"admin", "backup", "--token", "t", "--dir", "here"}) == 2);
   CHECK(program.run({"admin", "restore", "--from", "x"}) == 2);
   CHECK(program.run({"admin", "key"}) == 2);

@@ -81,7 +81,7 @@ TEST_CASE_FIXTURE(rig, "an operator chooses the folder of a backup") {
   REQUIRE(service.calls.size() == 1);
   CHECK(service.last<http_ops::backup>().dir == "/var/backup/1");
   for (const auto* body :
-       {"", "[]", "{}", R"({"dir":7})", R"({"dir":""})", R"({"dir":"backup"})",
+       {"[]", R"({"dir":7})", R"({"dir":""})", R"({"dir":"backup"})",
         R"({"dir":"../backup"})", R"({"dir":"/a\u0000b"})"})
     CHECK_MESSAGE(backup(body).status == 400, body);
   CHECK(backup(R"({"dir":"/)" + std::string(5000, 'x') + R"("})").status

@@ -35,4 +35,22 @@ TEST_CASE("only NoSuchKey says that an object is missing") {
   CHECK(read_s3_answer(404, "<h1>nginx</h1>").code == outcome::failed);
 }
 
+TEST_CASE("a list of objects never ends by accident") {
+  CHECK(
+    make_list_query("a/b-", "x+=")
+    == "?continuation-token=x%2B%3D&delimiter=%2F&list-type=2&prefix=a%2Fb-");
+  const std::string page = "<Prefix>a/b-</Prefix><KeyCount>2</KeyCount><Key>a/"
+                           "b-1</Key><CommonPrefixes><Prefix>a/b-2/</Prefix></"
+                           "CommonPrefixes><IsTruncated>true</IsTruncated>";
+  std::vector<std::string> names;
+  std::string next;
+  CHECK(
+    read_s3_listing(page + "<NextContinuationToken>n</NextContinuationToken>",
+                    "a/", names, next));
+  CHECK(names == std::vector<std::string>{"b-1", "b-2"});
+  CHECK(next == "n");
+  CHECK(!read_s3_listing(page, "a/", names, next));
+  CHECK(!read_s3_listing("<html>Log in</html>", "a/", names, next));
+}
+
 } // namespace caucus::files::s3_test

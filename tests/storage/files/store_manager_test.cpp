@@ -139,7 +139,6 @@ TEST_CASE_FIXTURE(rig, "a share that is unmounted does not count as empty") {
   CHECK(!put(at(0), "new"));
   CHECK(!at(0).remove(name_for("old")).ok());
   CHECK(at(0).read(name_for("old"), 0, 1).code == outcome::failed);
-  CHECK(!back_up_files(at(0), node_id{0}, path("backup")).ok());
   CHECK(!move("shared"));
   start(0, "shared");
   settle();
@@ -188,7 +187,8 @@ TEST_CASE_FIXTURE(rig,
   SUBCASE("as with a bucket, the backup has no files") {}
   SUBCASE("the backup has the files") {
     has_copy = true;
-    REQUIRE(back_up_files(*live, node_id{0}, path("backup")).ok());
+    fs::create_directory(path("backup"));
+    fs::copy(path("shared"), path("backup/files"));
   }
   REQUIRE(restore_files({path("backup")}, path("0"), node_id{0}, layout).ok());
   cluster = cluster_id{2};

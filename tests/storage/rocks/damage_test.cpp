@@ -99,14 +99,15 @@ TEST_CASE_FIXTURE(folder, "a log that lost synced changes is corrupt") {
 
 TEST_CASE_FIXTURE(folder, "an older copy of the database can be opened") {
   const auto copy = dir.path() / "copy";
+  open_good();
+  std::filesystem::copy(dir.path() / "db", copy);
   {
     auto db = open_good();
-    REQUIRE(db->checkpoint(copy).ok());
     REQUIRE(db->node().put("later", "x").ok());
     REQUIRE(db->log().sync().ok());
   }
   std::filesystem::remove_all(dir.path() / "db");
-  std::filesystem::rename(copy / "db", dir.path() / "db");
+  std::filesystem::rename(copy, dir.path() / "db");
   CHECK_FALSE(open_good()->node().get("later"));
 }
 

@@ -138,53 +138,6 @@ TEST_CASE_FIXTURE(folder, "tables of a newer version count as a newer schema") {
   refuses("written by a newer Caucus");
 }
 
-TEST_CASE_FIXTURE(folder,
-                  "a backup of a running node is a folder that can be opened") {
-  auto backup = dir.path() / "all" / "node-1"; // both folders are created
-  auto db = open_good();
-  auto first = test::entry_with(1, 1, entry_kind::change, "c");
-  REQUIRE(db->log().create(shard_of(group), replica_id{1}, &first).ok());
-  REQUIRE(db->node().put("name", "n1").ok());
-  std::atomic<bool> done{false};
-  std::thread writer{[&] { // first the log, then the tables, like a node
-    auto make = create_conversation{group, conv_kind::group, ann, "", {ann}, 1};
-    for (std::uint64_t i = 2; !done; ++i) {
-      auto entry = test::entry_of(
-        i, 1, {make, said(std::to_string(i), snowflake::epoch_ms + 1)});
-      std::vector<log_write> job{
-        {.shard = shard_of(group), .entries = {entry}}};
-      std::vector<apply_request> requests{{shard_of(group), {entry}}};
-      if (i == 2)
-        requests[0].entries.insert(requests[0].entries.begin(), first);
-      std::vector<std::vector<applied_entry>> out;
-      if (!db->log().write(job).ok() || !db->log().sync().ok()
-          || !db->writer().apply(requests, out).ok())
-        break;
-    }
-  }};
-  while (db->state().applied(shard_of(group)) < log_index{50})
-    std::this_thread::yield();
-  auto before = db->state().applied(shard_of(group));
-  auto status = db->checkpoint(backup);
-  CHECK_MESSAGE(status.ok(), status.error);
-  CHECK_FALSE(db->checkpoint(backup).ok()); // never overwrites another backup
-  CHECK(std::filesystem::exists(backup / "db"));
-  CHECK_FALSE(db->checkpoint(dir.path() / "no" / "such" / "node-1").ok());
-  CHECK_FALSE(std::filesystem::exists(dir.path() / "no"));
-  done = true;
-  writer.join();
-
-  auto opened = database::open({.dir = backup}); // the node still has its own
-  REQUIRE_MESSAGE(opened.db, opened.text);
-  CHECK(opened.db->node().get("name") == "n1");
-  shard_log found;
-  REQUIRE(opened.db->log().load(shard_of(group), found).ok());
-  CHECK(found.applied >= before);
-  CHECK(found.entries.back().index >= found.applied);
-  CHECK(opened.db->state().conversation(group)->head.value()
-        == found.applied.value() - 1);
-}
-
 TEST_CASE("an in-memory database leaves nothing behind") {
   test::temp_dir dir;
   auto path = dir.path() / "none";

@@ -1819,34 +1819,18 @@ Settings = TypedDict("Settings", {
 })
 """All settings after the request."""
 
-NodeCopy = TypedDict("NodeCopy", {
-    "node": int,
-    "dir": NotRequired[str],
-    "groups": NotRequired[int],
+Backup = TypedDict("Backup", {
+    "to": str,
+    "name": str,
+    "complete": bool,
+    "sent_bytes": int,
     "problem": NotRequired[str],
 })
-"""One node's part of a backup."""
+"""A backup that can be restored.
 
-ShardCopy = TypedDict("ShardCopy", {
-    "shard": int,
-    "node": int,
-    "applied": int,
-})
-"""Which node's copy has most of a shard, and up to which index of its log."""
-
-Backup = TypedDict("Backup", {
-    "dir": str,
-    "complete": bool,
-    "missing": list[int],
-    "behind": list[int],
-    "nodes": list[NodeCopy],
-    "shards": list[ShardCopy],
-})
-"""What each node has copied.
-
-`complete`: Whether every shard is in the backup.
-`missing`: Shards that no copy contains.
-`behind`: Shards whose leader took no part."""
+`to`: The folder or bucket.
+`complete`: Whether it has all that was confirmed before it began.
+`problem`: What it lacks, or what is wrong with older ones."""
 
 NodePurge = TypedDict("NodePurge", {
     "node": int,

@@ -64,27 +64,6 @@ private:
 };
 using fake_controller = controller_actor::stateful_impl<fake_controller_state>;
 
-/// A fake backup actor. Without `copies`, a backup is already running.
-struct fake_backup_state {
-  static inline const char* name = "fake_backup";
-  fake_backup_state(backup_actor::pointer, std::vector<node_copy>* copies)
-    : copies_(copies) {}
-  backup_actor::behavior_type make_behavior() {
-    return {
-      [](const copy_store&) { return store_copy{}; },
-      [this](const back_up& request) -> caf::result<backup_report> {
-        if (copies_->empty())
-          return caf::make_error(errc::conflict, std::string{"under way"});
-        return backup_report{request.dir, *copies_};
-      },
-    };
-  }
-
-private:
-  std::vector<node_copy>* copies_;
-};
-using fake_backup = backup_actor::stateful_impl<fake_backup_state>;
-
 struct api_answer {
   errc error = errc::none;
   std::string text{};
@@ -96,7 +75,6 @@ public:
   frontend_node() {
     services->actors.node = node_id{1};
     services->now = [] { return now; };
-    services->actors.backup = spawn<fake_backup>(&copies);
     services->actors.controller = spawn<fake_controller>(script);
     frontend.open({.services = services,
                    .accounts = {},
@@ -150,7 +128,6 @@ public:
   }
 
   std::optional<api_answer> last;
-  std::vector<node_copy> copies;
   services_ptr services = std::make_shared<node_services>();
   std::shared_ptr<controller_script> script
     = std::make_shared<controller_script>();
@@ -329,44 +306,6 @@ TEST_CASE_FIXTURE(frontend_node, "reads from memory need no actor") {
   for (const auto* path :
        {"register", "nodes", "push/key", "admin/activity/hour"})
     CHECK(begin(path).value().error == errc::none);
-}
-
-TEST_CASE_FIXTURE(frontend_node,
-                  "a backup reports what it contains and what is missing") {
-  using cluster::raft_group_copy;
-  node_copy one{node_id{1}, {}, {}};
-  for (std::uint16_t i = 0; i < limits::shard_count; ++i)
-    one.groups.push_back({shard_id{i}, log_index{5}, log_term{1}, i != 7});
-  const node_copy two{
-    node_id{2}, {}, {raft_group_copy{shard_id{3}, log_index{9}, log_term{1}}}};
-  copies = {one, two, {node_id{3}, "cannot be reached", {}}};
-  auto made = json::parse(
-    administrate("backup", http_method::post, R"({"dir":"/b"})")->json);
-  CHECK(made["dir"] == "/b");
-  CHECK(made["complete"] == true);
-  CHECK(made["missing"].empty());
-  CHECK(made["behind"] == json{7});
-  CHECK(made["nodes"][0]
-        == json{{"node", 1}, {"dir", "/b/node-1"}, {"groups", 64}});
-  CHECK(made["nodes"][2]
-        == json{{"node", 3}, {"problem", "cannot be reached"}});
-  CHECK(made["shards"].size() == 64);
-  CHECK(made["shards"][3] == json{{"shard", 3}, {"node", 2}, {"applied", 9}});
-
-  copies[0].groups.pop_back();
-  made = json::parse(
-    administrate("backup", http_method::post, R"({"dir":"/b"})")->json);
-  CHECK(made["complete"] == false);
-  CHECK(made["missing"] == json{63});
-  CHECK(made["shards"].size() == 63);
-}
-
-TEST_CASE_FIXTURE(frontend_node, "a failed backup gives the reason") {
-  const auto answer
-    = administrate("backup", http_method::post, R"({"dir":"/b"})");
-  REQUIRE(answer);
-  CHECK(answer->error == errc::conflict);
-  CHECK(answer->text == "under way");
 }
 
 TEST_CASE_FIXTURE(frontend_node, "a closed frontend refuses all requests") {

@@ -1,0 +1,311 @@
+// Backs the cluster up. No node is chosen for this: each one looks at its
+// target, and begins when the newest backup there is too old.
+#include "actors/backup/backup.hpp"
+
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
+#include "actors/services/requests.hpp"
+#include "cluster/best_copies.hpp"
+#include "model/limits.hpp"
+#include "model/limits/backups.hpp"
+#include "storage/backup/pruning.hpp"
+#include "storage/backup/writer.hpp"
+#include "support/codec.hpp"
+#include "support/file.hpp"
+#include "support/text.hpp"
+
+#include <caf/scoped_actor.hpp>
+#include <sys/stat.h>
+
+#include <algorithm>
+
+namespace caucus {
+
+namespace {
+
+constexpr std::string_view last_backup_fact = "last_backup_ms";
+
+/// Keeps the tables of all nodes in reach frozen. Its functions block.
+class frozen_cluster {
+public:
+  frozen_cluster(caf::actor_system& system, const actor_registry& actors)
+    : self_(system), actors_(actors) {}
+
+  ~frozen_cluster() {
+    for (const auto& [node, source] : sources_) // the answer does not matter
+      self_->request(source, caf::infinite, freeze_store{actors_.node, true});
+  }
+
+  /// Asks all nodes at once, so that their shards fit together. Fills
+  /// `horizon_ms` and `behind`, and returns the shards that no node has.
+  std::set<shard_id> freeze(const cluster_map& map, backups::manifest& draft) {
+    // This node comes first, and so wins among equal replicas.
+    add_source(actors_.node, actors_.backup_source);
+    for (const auto& row : map.nodes)
+      if (const auto link = actors_.links.find(row.node))
+        add_source(row.node, link);
+    const auto request_freeze = [this](const caf::actor& source) {
+      return self_->request(source, limits::backup_answer_time,
+                            freeze_store{actors_.node});
+    };
+    std::vector<decltype(request_freeze({}))> requests;
+    for (const auto& [node, source] : sources_)
+      requests.push_back(request_freeze(source));
+    std::vector<std::vector<cluster::raft_group_copy>> copies;
+    for (auto& request : requests)
+      request.receive(
+        [&](const store_copy& copy) {
+          copies.push_back(copy.groups);
+          draft.horizon_ms = std::max(draft.horizon_ms, copy.horizon_ms);
+        },
+        // Other nodes have its shards, or `behind` names them.
+        [&](const caf::error&) { copies.emplace_back(); });
+    best_ = cluster::best_copies(copies);
+    std::set<shard_id> absent;
+    for (std::uint16_t i = 0; i < best_.size(); ++i) {
+      if (!best_[i].from)
+        absent.emplace(i);
+      if (!best_[i].current)
+        draft.behind.emplace_back(i);
+    }
+    return absent;
+  }
+
+  storage::frozen_page read(const storage::frozen_query& query) {
+    const auto& [node, source]
+      = sources_.at(best_.at(query.shard.value()).from.value());
+    storage::frozen_page page;
+    caf::error error;
+    self_
+      ->request(source, limits::backup_answer_time,
+                read_frozen{actors_.node, query})
+      .receive([&page](storage::frozen_page& got) { page = std::move(got); },
+               [&error](const caf::error& why) { error = why; });
+    if (error)
+      throw std::runtime_error{
+        "node " + std::to_string(node.value()) + ": "
+        + (text_of(error).empty() ? "it does not answer" : text_of(error))};
+    return page;
+  }
+
+private:
+  void add_source(node_id node, const auto& handle) {
+    sources_.emplace_back(node, caf::actor_cast<caf::actor>(handle));
+  }
+
+  caf::scoped_actor self_;
+  const actor_registry& actors_;
+  std::vector<std::pair<node_id, caf::actor>> sources_;
+  std::vector<cluster::best_copy> best_; // by shard
+};
+
+std::string describe_gaps(const backups::written_backup& backup) {
+  const auto& written = backup.written;
+  if (!written.behind.empty())
+    return "the backup may lack the newest changes of "
+           + std::to_string(written.behind.size())
+           + " shards, which had no leader in reach";
+  if (written.missing_files == 0)
+    return {};
+  return "the backup lacks " + std::to_string(written.missing_files)
+         + " uploaded files: "
+         + (backup.file_problem.empty() ? "the next one goes on with them"
+                                        : backup.file_problem);
+}
+
+bool is_on_same_disk(const std::string& first, const std::string& second) {
+  struct stat a {};
+  struct stat b {};
+  return ::stat(first.c_str(), &a) == 0 && ::stat(second.c_str(), &b) == 0
+         && a.st_dev == b.st_dev;
+}
+
+class backup_state {
+public:
+  static inline const char* name = "backup";
+
+  backup_state(backup_actor::pointer self, backup_deps deps)
+    : self_(self), deps_(std::move(deps)), services_(*deps_.services) {
+    status_.is_on = deps_.target != nullptr;
+    status_.last_ms
+      = parse_number<unix_ms>(deps_.facts->get(last_backup_fact).value_or(""))
+          .value_or(0);
+    services_.status.backups.set(status_);
+  }
+
+  backup_actor::behavior_type make_behavior() {
+    return {[this](const back_up& request) { return run_now(request); },
+            [this](caf::tick_atom) { tick(); }};
+  }
+
+private:
+  caf::result<backup_report> run_now(const back_up& request) {
+    const auto store
+      = request.dir.empty() ? deps_.target : files::open_folder(request.dir);
+    if (!store)
+      return error_with(errc::conflict, "this node has no --backup-to: give it "
+                                        "one, or name a folder with --dir");
+    const auto report = run(store);
+    if (report.name.empty())
+      return error_with(errc::conflict, report.problem);
+    return report;
+  }
+
+  void tick() {
+    if (!deps_.target || services_.status.stopping)
+      return;
+    if (!started_)
+      started_ = mono_now(self_);
+    const auto map = services_.settings.map.get();
+    const bool is_starting
+      = (!map || map->format.version == 0
+         || services_.status.shards_ready < limits::shard_count)
+        && mono_now(self_) - *started_ < in_ms(limits::backup_start_wait);
+    const std::chrono::milliseconds wait{
+      is_starting ? in_ms(limits::control_tick) : run_if_due()};
+    self_->delayed_send(self_, wait, caf::tick_atom_v);
+  }
+
+  /// Returns the ms until the next look.
+  unix_ms run_if_due() {
+    try {
+      backups::repository target{deps_.target, deps_.cluster, deps_.key};
+      const auto newest = target.load_newest(target.list_manifests());
+      if (newest && newest->is_complete()
+          && (newest->writer != node() || failures_in_a_row_ > 0)) {
+        note_complete(newest->began_ms());
+        if (services_.now() - newest->began_ms() < in_ms(deps_.rules.interval))
+          note_problem({});
+      }
+      const auto claimed = read_claim(target);
+      const auto now = services_.now();
+      const auto due = deps_.rules.find_due_time(newest, claimed, node(), now);
+      if (due > now)
+        return due - now;
+      if (run(deps_.target).is_complete) {
+        failures_in_a_row_ = 0;
+        return 0;
+      }
+    } catch (const std::exception& why) {
+      note_problem(note_failure(why));
+    }
+    return deps_.rules.retry_ms(++failures_in_a_row_);
+  }
+
+  static backups::claim read_claim(backups::repository& target) {
+    try {
+      return target.load<backups::claim>(backups::claim_path);
+    } catch (const backups::damage&) {
+      return {}; // no backup has taken long yet
+    }
+  }
+
+  /// A report without a name: there is no new backup.
+  backup_report run(const files::object_store_ptr& store) {
+    backups::repository target{store, deps_.cluster, deps_.key};
+    backup_report report{store->url()};
+    claimed_ms_ = services_.now();
+    try {
+      const auto backup = write(target, store == deps_.target);
+      report.name = backup.written.name();
+      report.is_complete = backup.written.is_complete();
+      report.problem = describe_gaps(backup);
+      if (report.is_complete)
+        note_complete(backup.written.began_ms());
+      services_.events.add(log_level::info, "backup_made", {},
+                           report.name + ' ' + report.problem);
+      backups::prune(target, backup.written, deps_.rules,
+                     [this] { throw_if_stopping(); });
+    } catch (const std::exception& why) {
+      report.problem = note_failure(why, !report.name.empty());
+    }
+    report.sent_bytes = target.sent_bytes();
+    status_.sent_bytes += report.sent_bytes;
+    note_problem(store == deps_.target ? report.problem : status_.problem);
+    return report;
+  }
+
+  backups::written_backup write(backups::repository& target, bool is_regular) {
+    const auto map = services_.settings.map.get();
+    if (!map || map->format.version == 0)
+      throw std::runtime_error{"this node is still starting"};
+    frozen_cluster frozen{self_->system(), services_.actors};
+    backups::manifest draft{.writer = node()};
+    const backups::source from{std::bind_front(&frozen_cluster::read, &frozen),
+                               *services_.file_store, services_.now,
+                               [&] { on_progress(target, is_regular); },
+                               frozen.freeze(*map, draft)};
+    // After the freeze, so that both are at least as new as the rows.
+    draft.format = services_.settings.map.get()->format;
+    draft.token_key = read_whole_file(deps_.token_key);
+    return backups::write_backup(target, from, draft, deps_.rules);
+  }
+
+  void on_progress(backups::repository& target, bool is_regular) {
+    throw_if_stopping();
+    if (!is_regular)
+      return;
+    if (!services_.status.has_room_for_uploads
+        && is_on_same_disk(deps_.target->url(), deps_.token_key))
+      throw std::runtime_error{"it would fill the disk of the data folder"};
+    // Not at the beginning, or a node that fails at once would keep others
+    // away.
+    if (services_.now() - claimed_ms_ > deps_.rules.grace_ms({}) / 10) {
+      claimed_ms_ = services_.now();
+      target.write(backups::claim_path,
+                   to_bytes(backups::claim{node(), claimed_ms_}));
+    }
+  }
+
+  void throw_if_stopping() const {
+    if (services_.status.stopping)
+      throw std::runtime_error{"the node stops"};
+  }
+
+  void note_complete(unix_ms began_ms) {
+    if (std::exchange(status_.last_ms, began_ms) == began_ms)
+      return;
+    services_.status.backups.set(status_);
+    if (const auto stored
+        = deps_.facts->put(last_backup_fact, std::to_string(began_ms));
+        !stored.ok())
+      services_.events.add(log_level::warning, "backup_time_not_stored", {},
+                           stored.error);
+  }
+
+  /// Returns a sentence for the operator.
+  std::string note_failure(const std::exception& why,
+                           bool was_pruning = false) {
+    ++status_.failures;
+    auto problem = std::string{was_pruning ? "the check of the kept backups"
+                                           : "the backup"}
+                   + " has failed: " + why.what();
+    if (!services_.status.stopping)
+      services_.events.add(log_level::warning, "backup_failed", {}, problem);
+    return problem;
+  }
+
+  void note_problem(std::string problem) {
+    status_.problem = std::move(problem);
+    services_.status.backups.set(status_);
+  }
+
+  [[nodiscard]] node_id node() const { return services_.actors.node; }
+
+  backup_actor::pointer self_;
+  backup_deps deps_;
+  node_services& services_;
+  backup_status status_;
+  std::optional<mono_ms> started_;
+  unix_ms claimed_ms_ = 0;
+  unsigned failures_in_a_row_ = 0;
+};
+
+} // namespace
+
+backup_actor spawn_backup(caf::actor_system& system, backup_deps deps) {
+  return spawn_blocking<backup_actor::stateful_impl<backup_state>>(
+    system, std::move(deps));
+}
+
+} // namespace caucus

@@ -1,0 +1,14 @@
+// Lets the node that makes a backup read this node's shards.
+#pragma once
+
+#include "actors/services/services.hpp"
+#include "storage/rocks/database.hpp"
+
+namespace caucus {
+
+/// Lives as long as the node, on its own thread, because reads block.
+backup_source_actor spawn_backup_source(caf::actor_system& system,
+                                        services_ptr services,
+                                        storage::database* db);
+
+} // namespace caucus

@@ -1,0 +1,163 @@
+// Finds backups in a folder or bucket, and fetches one.
+#include "apps/caucus/admin/backups.hpp"
+
+#include "apps/caucus/admin/erasures.hpp"
+#include "apps/caucus/commands.hpp"
+#include "apps/caucusd/data_folder/unpack_backup.hpp"
+#include "storage/files/store_url.hpp"
+
+#include <algorithm>
+#include <iostream>
+
+namespace caucus::cli {
+
+namespace {
+
+files::object_store_ptr open_backup_store(const std::string& from) {
+  static const std::atomic<bool> never_stops{false};
+  const auto url = files::complete_url(from);
+  if (!url)
+    throw wrong_options{from + " is " + files::url_advice};
+  return files::open_store(*url, never_stops, {});
+}
+
+/// A line for each of the newest `count` backups of each cluster. The size
+/// shows which cluster began with an empty disk.
+std::string describe_backups(const files::object_store_ptr& store,
+                             const backups::cipher& key, std::size_t count) {
+  std::string out;
+  for (const auto cluster : backups::repository::find_clusters(store)) {
+    out += "\ncluster " + backups::cluster_text(cluster);
+    backups::repository from{store, cluster, key};
+    try {
+      auto kept = from.load_newest(from.list_manifests()).value().kept;
+      kept.resize(std::min(kept.size(), count));
+      for (const auto& [name, began_ms] : kept) {
+        const auto backup
+          = from.load<backups::manifest>(backups::manifests_folder + name);
+        out += "\n  " + name + "  " + std::to_string(backup.bytes)
+               + " bytes without files"
+               + (backup.is_complete() ? "" : ", incomplete");
+      }
+    } catch (const std::runtime_error& why) { // others may have another key
+      out.append("\n  ").append(why.what());
+    }
+  }
+  return out;
+}
+
+/// Nothing: `url` has no folder of a cluster.
+std::optional<backups::repository> choose_cluster(const std::string& url,
+                                                  const admin_options& options,
+                                                  cluster_id wanted) {
+  const auto store = open_backup_store(url);
+  auto clusters = backups::repository::find_clusters(store);
+  if (clusters.empty())
+    return std::nullopt;
+  std::erase_if(clusters, [&](cluster_id id) {
+    return options.cluster.empty()
+             ? wanted != cluster_id{} && id != wanted
+             : backups::cluster_text(id) != options.cluster;
+  });
+  const auto key = backups::cipher::from_file(options.backup_key_file);
+  if (clusters.size() != 1)
+    throw std::runtime_error{
+      "choose one of these with --cluster. A node that starts with an empty "
+      "disk is a new cluster, so the newest backup may have nothing:"
+      + describe_backups(store, key, 1)};
+  return backups::repository{store, clusters.front(), key};
+}
+
+/// If the newest manifest is damaged, the operator must choose an older one.
+backups::manifest choose_backup(backups::repository& from,
+                                const std::string& name) {
+  const auto names = from.list_manifests();
+  const auto kept = from.load_newest(names).value().kept;
+  if (!name.empty()
+      && std::ranges::count(kept, name, &backups::kept_backup::name) == 0)
+    throw std::runtime_error{"there is no backup " + name
+                             + ": see `caucus admin backup list`"};
+  auto backup = from.load<backups::manifest>(
+    backups::manifests_folder + (name.empty() ? names.back() : name));
+  std::cerr << "  fetching backup " << backup.name() << " of cluster "
+            << backups::cluster_text(from.cluster()) << std::endl;
+  if (!backup.is_complete())
+    std::cerr << "  it is incomplete. Shards that may be out of date: "
+              << backup.behind.size()
+              << ", missing files: " << backup.missing_files << std::endl;
+  return backup;
+}
+
+/// `--erasures` is also the way around a damaged list.
+backups::erasure_list fetch_erasures(backups::repository& from,
+                                     const admin_options& options) {
+  try {
+    return from.load_erasures();
+  } catch (const backups::damage& found) {
+    if (options.erasures.empty())
+      throw std::runtime_error{std::string{found.what()}
+                               + ": give a list with --erasures"};
+    std::cerr << "  " << found.what() << std::endl;
+    return {};
+  }
+}
+
+} // namespace
+
+CLI::Option* add_backup_options(CLI::App& command, admin_options& into) {
+  auto* from = command.add_option(
+    "--from", into.from,
+    "A folder or bucket, as for caucusd --backup-to. Or copies of nodes, as "
+    "1.0.0-rc.1 and --repair make them; then it can be repeated");
+  command.add_option("--cluster", into.cluster,
+                     "Id of the cluster, if several have backups there");
+  command.add_option("--backup", into.backup,
+                     "Name of the backup; default: the newest");
+  command.add_option("--backup-key-file", into.backup_key_file,
+                     "As for caucusd");
+  command.add_option("--erasures", into.erasures,
+                     "A list from `caucus admin erasures`, in addition to the "
+                     "one beside the backups");
+  return from;
+}
+
+int list_backups(const admin_options& options) {
+  const auto lines = describe_backups(
+    open_backup_store(options.store),
+    backups::cipher::from_file(options.backup_key_file), SIZE_MAX);
+  if (lines.empty())
+    throw std::runtime_error{options.store + " has no backup"};
+  std::cout << lines.substr(1) << '\n';
+  return 0;
+}
+
+fetched_backup::fetched_backup(const admin_options& options,
+                               const std::filesystem::path& scratch,
+                               cluster_id wanted) {
+  if (!options.erasures.empty())
+    erasures = read_erasures(options.erasures);
+  for (const auto& url : options.from) {
+    auto from = choose_cluster(url, options, wanted);
+    if (!from) {
+      // With a key, the operator counts on a backup that nobody has forged.
+      if (files::is_bucket(url) || !options.backup_key_file.empty())
+        throw std::runtime_error{url + " has no backup"};
+      folders.emplace_back(url);
+      continue;
+    }
+    if (options.from.size() > 1)
+      throw wrong_options{url + " has whole backups: give only one --from"};
+    const auto backup = choose_backup(*from, options.backup);
+    for (auto& erasure : fetch_erasures(*from, options))
+      erasures.push_back(std::move(erasure));
+    lost_files = backup.missing_files;
+    folders = {folder_.emplace(scratch / "caucus-fetched").path() / "backup"};
+    node::unpack_backup(*from, backup, folders.front(),
+                        [this](const std::string& line) {
+                          ++lost_files;
+                          std::cerr << "  " << line << std::endl;
+                        });
+  }
+}
+
+} // namespace caucus::cli

@@ -1,0 +1,29 @@
+// Adds the facts of a node to the tables and files of a backup.
+#include "apps/caucusd/data_folder/unpack_backup.hpp"
+
+#include "actors/sequencer/sequencer.hpp"
+#include "apps/caucusd/data_folder/identity.hpp"
+#include "auth/token.hpp"
+#include "model/snowflake.hpp"
+#include "storage/backup/unpack.hpp"
+#include "storage/files/folder.hpp"
+
+namespace caucus::node {
+
+void unpack_backup(backups::repository& from, const backups::manifest& backup,
+                   const std::filesystem::path& to,
+                   const restore_progress& on_lost_file) {
+  const auto opened = storage::database::open({.dir = to});
+  stop_if(opened.text);
+  auto& db = *opened.db;
+  backups::unpack(from, backup, db, to / files::local_folder, on_lost_file);
+  if (backup.horizon_ms != 0)
+    stop_if(db.node()
+              .put(fact_sequencer_horizon, std::to_string(backup.horizon_ms))
+              .error);
+  if (!backup.token_key.empty())
+    stop_if(auth::store_secret(to / "token.key", backup.token_key));
+  stop_if(save_identity(db.node(), {backup.writer, from.cluster(), {}}));
+}
+
+} // namespace caucus::node

@@ -1,0 +1,90 @@
+// A sealed object is the nonce and the cipher text, or the checksum and the
+// plain text. libsodium does the work.
+#include "storage/backup/cipher.hpp"
+
+#include "model/limits/backups.hpp"
+#include "support/file.hpp"
+
+#include <cstdlib>
+#include <sodium.h>
+#include <stdexcept>
+
+namespace caucus::backups {
+
+namespace {
+
+constexpr std::size_t hash_bytes = crypto_generichash_BYTES;
+constexpr std::size_t nonce_bytes
+  = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES;
+constexpr std::size_t tag_bytes = crypto_aead_xchacha20poly1305_ietf_ABYTES;
+
+const unsigned char* input_of(std::string_view bytes) {
+  return reinterpret_cast<const unsigned char*>(bytes.data());
+}
+
+unsigned char* output_of(std::string& bytes) {
+  return reinterpret_cast<unsigned char*>(bytes.data());
+}
+
+std::string blake2b(std::string_view bytes, std::string_view key = {}) {
+  if (sodium_init() < 0)
+    std::abort(); // the system has no random numbers
+  std::string hash(hash_bytes, '\0');
+  crypto_generichash(output_of(hash), hash.size(), input_of(bytes),
+                     bytes.size(), input_of(key), key.size());
+  return hash;
+}
+
+} // namespace
+
+cipher::cipher(std::string_view secret)
+  : key_(blake2b("caucus backup key 1", blake2b(secret))),
+    hash_key_(blake2b("caucus backup names 1", blake2b(secret))) {
+  if (secret.size() < limits::backup_key_bytes_min)
+    throw std::runtime_error{"the key of the backups cannot be read, or is too "
+                             "short: `caucus admin secret` prints one"};
+}
+
+cipher cipher::from_file(const std::string& path) {
+  if (path.empty())
+    return {};
+  const auto text = read_whole_file(path);
+  return cipher{text.substr(0, text.find_last_not_of(" \r\n") + 1)};
+}
+
+std::string cipher::hash(std::string_view bytes) const {
+  return blake2b(bytes, hash_key_);
+}
+
+std::string cipher::seal(std::string_view path, std::string_view bytes) const {
+  if (!has_key())
+    return blake2b(bytes, blake2b(path)).append(bytes);
+  std::string box(nonce_bytes + bytes.size() + tag_bytes, '\0');
+  randombytes_buf(box.data(), nonce_bytes);
+  crypto_aead_xchacha20poly1305_ietf_encrypt(
+    output_of(box) + nonce_bytes, nullptr, input_of(bytes), bytes.size(),
+    input_of(path), path.size(), nullptr, input_of(box), input_of(key_));
+  return box;
+}
+
+std::optional<std::string> cipher::open(std::string_view path,
+                                        std::string_view box) const {
+  if (box.size() < (has_key() ? nonce_bytes + tag_bytes : hash_bytes))
+    return std::nullopt;
+  if (!has_key()) {
+    const auto bytes = box.substr(hash_bytes);
+    if (!box.starts_with(blake2b(bytes, blake2b(path))))
+      return std::nullopt;
+    return std::string{bytes};
+  }
+  std::string bytes(box.size() - nonce_bytes - tag_bytes, '\0');
+  if (crypto_aead_xchacha20poly1305_ietf_decrypt(
+        output_of(bytes), nullptr, nullptr, input_of(box) + nonce_bytes,
+        box.size() - nonce_bytes, input_of(path), path.size(), input_of(box),
+        input_of(key_))
+      != 0)
+    return std::nullopt;
+  return bytes;
+}
+
+} // namespace caucus::backups

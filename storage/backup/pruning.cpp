@@ -1,0 +1,161 @@
+// Prunes without a lock, and without trusting a clock.
+//
+// A backup has the number of its parent plus 1. It uses only objects of that
+// parent, and new ones, whose names begin with its own number. The last
+// manifest by name says which backups exist.
+//
+// Once manifest N is there, a writer can only become the last if its number is
+// at least N, and so its parent's at least N - 1. Therefore we keep all that is
+// numbered N or more, and all that the manifests N - 1 and N keep. A slower
+// writer leaves a manifest that nobody names, and the next pruning removes it.
+#include "storage/backup/pruning.hpp"
+
+#include "model/limits.hpp"
+#include "storage/files/folder.hpp"
+#include "support/text.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace caucus::backups {
+
+namespace {
+
+using path_set = std::set<std::string>;
+
+path_set find_used(repository& target, shard_id shard,
+                   const object_list& indexes) {
+  path_set used;
+  const auto use = [&](const object_list& objects) {
+    for (const auto& object : objects)
+      used.insert(path_of(shard, object));
+  };
+  // Not `used`, because an uploaded file may have the bytes of a list.
+  std::set<object_ref> opened{object_ref{}};
+  const auto is_new
+    = [&](const object_ref& list) { return opened.insert(list).second; };
+  for (const auto& object : indexes) {
+    if (!is_new(object))
+      continue;
+    const auto index = target.load<shard_index>(shard, object);
+    use(index.log);
+    if (is_new(index.rows))
+      use(target.load<object_list>(shard, index.rows));
+    if (is_new(index.files))
+      for (const auto& file : target.load<file_list>(shard, index.files))
+        use(file.pieces);
+    for (const auto& file : index.new_files)
+      use(file.pieces);
+  }
+  use({std::next(opened.begin()), opened.end()});
+  return used;
+}
+
+struct pruning {
+  repository& target;
+  std::uint64_t number;
+  const std::function<void()>& on_progress;
+
+  /// Empty if it is damaged, because then nobody can use it. A missing one
+  /// throws: a later pruning has overtaken us, and our view is out of date.
+  manifest load_manifest(const std::string& name) const {
+    on_progress();
+    try {
+      return target.load<manifest>(manifests_folder + name);
+    } catch (const damage& found) {
+      if (found.is_missing)
+        throw;
+      return {};
+    }
+  }
+
+  /// Returns those of `used` that are not there.
+  path_set remove_unused(const std::string& folder, path_set used) const {
+    for (const auto& place : {folder, folder + files::drafts_folder + '/'})
+      for (const auto& name : target.list(place)) {
+        on_progress();
+        const auto sender = leading_number(name);
+        if (used.erase(place + name) == 0 && sender != 0 && sender < number)
+          target.remove(place + name);
+      }
+    return used;
+  }
+
+  /// Damage in one shard must not keep the garbage of all others.
+  void sweep(const std::vector<object_list>& kept) const {
+    std::optional<damage> worst;
+    for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+      try {
+        const shard_id shard{i};
+        object_list indexes;
+        for (const auto& shards : kept)
+          if (!shards.empty())
+            indexes.push_back(shards.at(i));
+        const auto lost
+          = remove_unused(folder_of(shard), find_used(target, shard, indexes));
+        if (!lost.empty())
+          worst.emplace(*lost.begin(), true);
+      } catch (const damage& found) {
+        worst = found;
+      }
+    if (worst)
+      throw *worst;
+  }
+
+  [[nodiscard]] bool is_overtaken(const std::vector<std::string>& names) const {
+    return names.empty() || leading_number(names.back()) != number;
+  }
+
+  void run(const manifest& newest, const policy& rules) const {
+    const auto names = target.list_manifests();
+    if (is_overtaken(names))
+      return;
+    constexpr auto day = in_ms(std::chrono::days{1});
+    bool sweeps = number % rules.keep == 0;
+    path_set used;
+    for (const auto& name : names) {
+      if (leading_number(name) + 1 < number)
+        continue;
+      const auto root = load_manifest(name);
+      for (const auto& backup : root.kept)
+        used.insert(manifests_folder + backup.name);
+      if (!root.kept.empty()
+          && root.began_ms() / day != newest.began_ms() / day)
+        sweeps = true;
+    }
+    if (!used.contains(manifests_folder + newest.name()))
+      throw damage{newest.name(), false};
+    remove_unused(manifests_folder, used);
+    if (!sweeps)
+      return;
+    std::vector<object_list> kept;
+    for (const auto& name : names)
+      if (used.contains(manifests_folder + name))
+        kept.push_back(load_manifest(name).shards);
+    sweep(kept);
+  }
+};
+
+} // namespace
+
+void prune(repository& target, const manifest& newest, const policy& rules,
+           const std::function<void()>& on_progress) {
+  const pruning work{target, leading_number(newest.name()), on_progress};
+  try {
+    work.run(newest, rules);
+  } catch (const damage&) {
+    if (!work.is_overtaken(target.list_manifests()))
+      throw;
+  }
+}
+
+void check_objects(repository& target, shard_id shard,
+                   const object_ref& index) {
+  auto used = find_used(target, shard, {index});
+  for (const auto& name : target.list(folder_of(shard)))
+    used.erase(folder_of(shard) + name);
+  if (!used.empty())
+    throw damage{*used.begin(), true};
+}
+
+} // namespace caucus::backups

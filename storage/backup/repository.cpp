@@ -1,0 +1,187 @@
+// Names, seals and finds the objects of one cluster's backups.
+#include "storage/backup/repository.hpp"
+
+#include "model/limits/backups.hpp"
+#include "storage/files/digest.hpp"
+#include "storage/files/folder.hpp"
+#include "support/codec.hpp"
+#include "support/encoding/base64.hpp"
+#include "support/text.hpp"
+
+#include <algorithm>
+#include <iomanip>
+#include <sstream>
+#include <tuple>
+
+namespace caucus::backups {
+
+namespace {
+
+constexpr std::string_view cluster_prefix = "cluster-";
+
+void throw_if_failed(const files::result& step) {
+  if (!step.ok())
+    throw std::runtime_error{step.problem};
+}
+
+/// One for each person. `erase` beats `keep`.
+erasure_list without_repeats(erasure_list all) {
+  std::ranges::sort(all, [](const remove_user& a, const remove_user& b) {
+    return std::tie(a.user, b.mode, a.now_ms)
+           < std::tie(b.user, a.mode, b.now_ms);
+  });
+  all.erase(std::ranges::unique(all, {}, &remove_user::user).begin(),
+            all.end());
+  return all;
+}
+
+} // namespace
+
+std::string folder_of(shard_id shard) {
+  return "shard-" + std::to_string(shard.value()) + '/';
+}
+
+std::string path_of(shard_id shard, const object_ref& object) {
+  return folder_of(shard) + prefix_of(object.number) + to_hex(object.hash);
+}
+
+std::string prefix_of(std::uint64_t number) {
+  std::ostringstream out;
+  out << std::setfill('0') << std::setw(10) << number << '-';
+  return out.str();
+}
+
+std::string cluster_text(cluster_id cluster) {
+  std::ostringstream out;
+  out << std::hex << cluster.value();
+  return out.str();
+}
+
+repository::repository(files::object_store_ptr store, cluster_id cluster,
+                       cipher key)
+  : store_(std::move(store)), cluster_(cluster),
+    root_(std::string{cluster_prefix} + cluster_text(cluster) + '/'),
+    key_(std::move(key)) {}
+
+std::vector<cluster_id>
+repository::find_clusters(const files::object_store_ptr& store) {
+  std::vector<std::string> names;
+  throw_if_failed(store->list({}, std::string{cluster_prefix}, names));
+  std::vector<cluster_id> found;
+  for (const auto& name : names) {
+    const auto id
+      = parse_number<std::uint64_t>(name.substr(cluster_prefix.size()), 16);
+    if (id && !repository{store, cluster_id{*id}, {}}.list_manifests().empty())
+      found.emplace_back(*id);
+  }
+  return found;
+}
+
+std::string repository::describe(const std::string& path) const {
+  return store_->url() + ": " + root_ + path;
+}
+
+void repository::write(const std::string& path, std::string_view bytes) {
+  const auto box = key_.seal(root_ + path, bytes);
+  if (box.size() > limits::backup_object_bytes_max)
+    throw std::runtime_error{describe(path) + " would be too large"};
+  throw_if_failed(store_->write(root_ + path, box));
+  sent_ += box.size();
+}
+
+void repository::remove(const std::string& path) {
+  throw_if_failed(store_->remove(root_ + path));
+}
+
+std::vector<std::string> repository::list(const std::string& folder,
+                                          const std::string& prefix) {
+  std::vector<std::string> names;
+  throw_if_failed(store_->list(root_ + folder, prefix, names));
+  std::erase(names, files::drafts_folder);
+  std::ranges::sort(names);
+  return names;
+}
+
+std::string repository::read(const std::string& path) {
+  const auto found
+    = store_->read(root_ + path, 0, limits::backup_object_bytes_max);
+  if (found.code == files::outcome::missing)
+    throw damage{describe(path), true};
+  throw_if_failed(found);
+  auto bytes = key_.open(root_ + path, found.bytes);
+  if (!bytes)
+    throw damage{describe(path), false};
+  return std::move(*bytes);
+}
+
+template <class T>
+T repository::load(const std::string& path) {
+  T value;
+  if (!from_bytes(read(path), value))
+    throw std::runtime_error{describe(path) + " was written by a newer Caucus"};
+  return value;
+}
+
+template manifest repository::load(const std::string&);
+template shard_index repository::load(const std::string&);
+template object_list repository::load(const std::string&);
+template file_list repository::load(const std::string&);
+template log_segment repository::load(const std::string&);
+template claim repository::load(const std::string&);
+
+std::vector<std::string> repository::list_manifests() {
+  auto names = list(manifests_folder);
+  std::erase_if(names, [](auto& name) { return leading_number(name) == 0; });
+  return names;
+}
+
+std::optional<manifest>
+repository::load_newest(const std::vector<std::string>& names) {
+  for (auto name = names.rbegin(); name != names.rend(); ++name)
+    try {
+      return load<manifest>(manifests_folder + *name);
+    } catch (const damage& found) {
+      if (found.is_missing) // pruned in the meantime
+        throw;
+    }
+  if (names.empty())
+    return std::nullopt;
+  throw std::runtime_error{describe({})
+                           + (key_.has_key()
+                                ? " was not written with this --backup-key-file"
+                                : " needs its --backup-key-file")
+                           + ", or is damaged"};
+}
+
+erasure_list repository::join_erasures(const std::vector<std::string>& names) {
+  erasure_list all;
+  for (const auto& name : names) {
+    const auto part = load<erasure_list>(erasures_folder + name);
+    all.insert(all.end(), part.begin(), part.end());
+  }
+  return without_repeats(std::move(all));
+}
+
+erasure_list repository::load_erasures() {
+  const auto names = list(erasures_folder);
+  if (names.empty())
+    throw damage{describe(erasures_folder), true};
+  return join_erasures(names);
+}
+
+void repository::add_erasures(const erasure_list& found) {
+  const auto names = list(erasures_folder);
+  if (found.empty() && !names.empty())
+    return;
+  auto all = join_erasures(names);
+  const auto before = to_bytes(all);
+  all.insert(all.end(), found.begin(), found.end());
+  const auto after = to_bytes(without_repeats(std::move(all)));
+  if (after == before && !names.empty())
+    return;
+  write(erasures_folder + files::random_hex(), after);
+  for (const auto& name : names)
+    remove(erasures_folder + name);
+}
+
+} // namespace caucus::backups

@@ -1,0 +1,102 @@
+// Installs each shard's base as a snapshot, and applies its log.
+#include "storage/backup/unpack.hpp"
+
+#include "model/limits.hpp"
+#include "storage/files/marker.hpp"
+#include "storage/rocks/database.hpp"
+
+#include <filesystem>
+#include <fstream>
+
+namespace caucus::backups {
+
+namespace {
+
+void throw_if(const std::string& problem) {
+  if (!problem.empty())
+    throw std::runtime_error{problem};
+}
+
+void unpack_tables(repository& from, shard_id shard, const shard_index& index,
+                   storage::database& db) {
+  using staging = storage::snapshot_store::staging;
+  db.snapshots().begin(shard, index.base);
+  for (const auto& chunk : from.load<object_list>(shard, index.rows)) {
+    const auto path = path_of(shard, chunk);
+    staging how{};
+    throw_if(db.snapshots().stage(shard, from.read(path), how).error);
+    if (how != staging::good)
+      throw damage{path, false};
+  }
+  db.snapshots().complete(shard);
+  const log_write install{.shard = shard,
+                          .state = hard_state{index.base.term, {}},
+                          .install = index.base};
+  throw_if(db.log().write({&install, 1}).error);
+  for (const auto& segment : index.log) {
+    log_write job{.shard = shard,
+                  .entries = from.load<log_segment>(shard, segment).entries};
+    for (const auto& entry : job.entries) {
+      if (!entry.payload)
+        throw damage{path_of(shard, segment), false};
+      job.state = hard_state{entry.term, {}};
+    }
+    throw_if(db.log().write({&job, 1}).error);
+    const storage::apply_request request{shard, job.entries};
+    std::vector<std::vector<storage::applied_entry>> applied;
+    throw_if(db.writer().apply({&request, 1}, applied).error);
+  }
+}
+
+/// Returns a line if the file is damaged.
+std::string unpack_file(repository& from, shard_id shard,
+                        const stored_file& file, const std::string& uploads) {
+  if (file.name.find('/') != file.name.npos) // anybody can forge a plain backup
+    throw damage{"the name of a file", false};
+  const auto path = uploads + '/' + file.name;
+  std::ofstream out{path, std::ios::binary};
+  try {
+    for (const auto& piece : file.pieces)
+      out << from.read(path_of(shard, piece));
+  } catch (const damage& found) {
+    std::filesystem::remove(path);
+    return std::string{"an uploaded file is lost: "} + found.what();
+  }
+  if (!out.flush())
+    throw std::runtime_error{"cannot write " + path};
+  return {};
+}
+
+} // namespace
+
+void unpack(repository& from, const manifest& backup, storage::database& db,
+            const std::string& uploads,
+            const std::function<void(const std::string&)>& on_lost_file) {
+  if (auto why = find_incompatibility(this_program(), backup.format);
+      !why.empty())
+    throw std::runtime_error{"this program " + why};
+  throw_if(storage::save_format(db.node(), backup.format).error);
+  std::filesystem::create_directory(uploads);
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
+    const shard_id shard{i};
+    const auto index = from.load<shard_index>(shard, backup.shards.at(i));
+    if (index.applied == log_index{}) // no node in reach had the control group
+      continue;
+    const log_write create{.shard = shard,
+                           .create = make_replica_id(backup.writer, 1)};
+    throw_if(db.log().write({&create, 1}).error);
+    unpack_tables(from, shard, index, db);
+    auto stored = from.load<file_list>(shard, index.files);
+    stored.insert(stored.end(), index.new_files.begin(), index.new_files.end());
+    for (const auto& file : stored)
+      if (const auto line = unpack_file(from, shard, file, uploads);
+          !line.empty())
+        on_lost_file(line);
+  }
+  if (const auto layout = db.state().cluster().files; !layout.empty())
+    throw_if(files::write_marker(*files::open_folder(uploads),
+                                 {layout.back().id, files::no_owner})
+               .problem);
+}
+
+} // namespace caucus::backups

@@ -1,0 +1,349 @@
+// Writes one backup, a shard at a time.
+#include "storage/backup/writer.hpp"
+
+#include "model/files/store_layout.hpp"
+#include "model/limits.hpp"
+#include "model/limits/backups.hpp"
+#include "model/log/command.hpp"
+#include "model/log/job.hpp"
+#include "storage/backup/pruning.hpp"
+#include "storage/files/digest.hpp"
+#include "storage/format/keys.hpp"
+#include "storage/format/records.hpp"
+#include "support/bytes.hpp"
+#include "support/codec.hpp"
+#include "support/text.hpp"
+
+#include <algorithm>
+#include <ctime>
+#include <iomanip>
+#include <map>
+#include <sstream>
+#include <utility>
+
+namespace caucus::backups {
+
+namespace {
+
+using storage::data_table;
+
+/// The key of a row with a single name, as in `storage::chunk_rows`.
+std::string key_in(data_table table, std::string_view name = {}) {
+  return std::string(1, static_cast<char>(table)).append(name);
+}
+
+template <class Row>
+Row decode_row(std::string_view value) {
+  Row row;
+  if (!storage::decode(value, row))
+    throw std::runtime_error{"a row of a node's tables is damaged"};
+  return row;
+}
+
+std::string without_bucket_keys(std::string_view value) {
+  auto setting = decode_row<storage::setting_record>(value);
+  auto layout = decode_layout(setting.value);
+  for (auto& store : layout)
+    store.access = store_access{store.access.url};
+  setting.value = encode_layout(layout);
+  return storage::encode(setting);
+}
+
+/// What the shards of one backup share.
+struct backup_run {
+  repository& target;
+  const source& from;
+  std::uint64_t number = 0;
+  bool needs_all_erasures = false; // their list is lost
+  erasure_list erasures{};
+  unix_ms files_left_ms = in_ms(limits::backup_files_time);
+  std::string file_problem{};
+};
+
+/// Brings the index of one shard up to date.
+class shard_writer {
+public:
+  shard_writer(backup_run& run, shard_id shard) : run_(run), shard_(shard) {}
+
+  /// Stores the new index, and adds the shard to `draft`.
+  void write(const object_ref& earlier, manifest& draft) {
+    index_ = run_.target.load<shard_index>(shard_, earlier);
+    reuse({earlier, index_.rows, index_.files});
+    if (!run_.from.absent.contains(shard_))
+      update(std::ranges::count(draft.behind, shard_) > 0);
+    else if (earlier.number == 0 && shard_ != control_shard)
+      throw std::runtime_error{"no node in reach has shard "
+                               + std::to_string(shard_.value())};
+    draft.shards.push_back(put(to_bytes(index_)));
+    draft.missing_files += index_.missing_files.size();
+    draft.bytes += index_.bytes;
+  }
+
+private:
+  void update(bool may_be_behind) {
+    const auto jobs = find_row(key_in(data_table::job_queue));
+    const auto purge_through
+      = jobs ? decode_row<job_queue>(*jobs).purge_through : log_index{};
+    if (may_be_behind && state_.index < index_.applied)
+      return;
+    // The control group's log has the key of the bucket.
+    const bool needs_base = shard_ == control_shard || run_.needs_all_erasures
+                            || purge_through != index_.purge_through
+                            || !append_log();
+    if (needs_base)
+      write_base();
+    index_.purge_through = purge_through;
+    index_.applied = state_.index;
+    index_.applied_hash = hash_entry(state_.index);
+    write_files(needs_base);
+  }
+
+  // -- reading the cluster ----------------------------------------------------
+
+  storage::frozen_page read(const storage::frozen_query& query) {
+    run_.from.on_progress();
+    auto page = run_.from.read(query);
+    state_ = page.state;
+    return page;
+  }
+
+  std::optional<std::string> find_row(const std::string& key) {
+    const auto page = read({shard_, {}, key, key + '\0'});
+    byte_reader row{page.rows.rows};
+    if (row.bytes() != key)
+      return std::nullopt;
+    return std::string{row.bytes()};
+  }
+
+  std::uint64_t hash_entry(log_index index) {
+    const auto entries = read({shard_, index}).entries;
+    return entries.empty() ? 0 : stable_hash(to_bytes(entries.front()));
+  }
+
+  /// Notes a removed person, or a file.
+  void inspect_row(std::string_view key, std::string_view value) {
+    const auto table = static_cast<data_table>(key.at(0));
+    if (table == data_table::user) {
+      if (const auto removal = decode_row<user_row>(value).removal)
+        run_.erasures.push_back({user_id{std::string{key.substr(1)}},
+                                 removal->mode, removal->at_ms, true});
+    } else if (table == data_table::file) {
+      const auto file = decode_row<file_row>(value);
+      if (file.state != file_state::begun && !file.is_released())
+        wanted_[object_name(file.id, file.sha256)] = file.id;
+    }
+  }
+
+  void inspect_row(const std::string& key) {
+    if (const auto value = find_row(key))
+      inspect_row(key, *value);
+  }
+
+  /// Only the row says whether apply has accepted a command.
+  void inspect_entry(const log_entry& entry) {
+    if (entry.kind != entry_kind::command)
+      return;
+    const auto batch = decode_batch(*entry.payload);
+    for (const auto& change : batch.value())
+      if (const auto* stored = std::get_if<finish_storing>(&change))
+        inspect_row(key_in(data_table::file, stored->id.value()));
+      else if (const auto* removal = std::get_if<remove_user>(&change))
+        inspect_row(key_in(data_table::user, removal->user.value()));
+  }
+
+  // -- rows and entries -------------------------------------------------------
+
+  /// False: the log does not continue the backup. It was cut, or somebody has
+  /// put an older data folder back.
+  bool append_log() {
+    if (index_.applied == log_index{} || state_.index < index_.applied
+        || (index_.applied_hash != 0
+            && index_.applied_hash != hash_entry(index_.applied)))
+      return false;
+    while (index_.applied < state_.index) {
+      const auto entries
+        = read({shard_, log_index{index_.applied.value() + 1}}).entries;
+      if (entries.empty() || index_.log.size() >= limits::backup_segments_max)
+        return false;
+      for (const auto& entry : entries)
+        inspect_entry(entry);
+      const auto bytes = to_bytes(log_segment{entries});
+      index_.log.push_back(put(bytes));
+      index_.bytes += bytes.size();
+      index_.applied = entries.back().index;
+    }
+    for (const auto& id : index_.missing_files)
+      inspect_row(key_in(data_table::file, id.value()));
+    return true;
+  }
+
+  /// A row itself decides whether it ends a chunk. So a new row changes only
+  /// its own chunk, and all replicas make the same ones.
+  void write_base() {
+    reuse(run_.target.load<object_list>(shard_, index_.rows));
+    index_.base = state_;
+    index_.log.clear();
+    index_.bytes = 0;
+    const auto layout_key = key_in(data_table::setting, setting_files);
+    object_list chunks;
+    std::string chunk;
+    byte_writer out{chunk};
+    for (storage::chunk_rows page; !page.complete;) {
+      page = read({shard_, {}, page.last + '\0'}).rows;
+      index_.bytes += page.rows.size();
+      for (byte_reader rows{page.rows}; !rows.done();) {
+        const auto key = rows.bytes();
+        const auto value = rows.bytes();
+        inspect_row(key, value);
+        out.bytes(key);
+        if (key == layout_key)
+          out.bytes(without_bucket_keys(value));
+        else
+          out.bytes(value);
+        if (stable_hash(key) % limits::backup_chunk_bytes
+              < key.size() + value.size()
+            || chunk.size() >= limits::backup_page_bytes)
+          chunks.push_back(put(std::exchange(chunk, {})));
+      }
+    }
+    if (!chunk.empty())
+      chunks.push_back(put(chunk));
+    index_.rows = put_list(chunks);
+  }
+
+  // -- files ------------------------------------------------------------------
+
+  /// `wants_all`: `wanted_` has all files of the shard, so any other one goes.
+  void write_files(bool wants_all) {
+    auto known = std::exchange(index_.new_files, {});
+    const bool rewrites_list
+      = wants_all
+        || known.size() + wanted_.size() > limits::backup_new_files_max;
+    if (rewrites_list) {
+      const auto listed = run_.target.load<file_list>(shard_, index_.files);
+      known.insert(known.begin(), listed.begin(), listed.end());
+    }
+    for (auto& file : known)
+      if (wanted_.erase(file.name) > 0 || !wants_all)
+        index_.new_files.push_back(std::move(file));
+    index_.missing_files.clear();
+    for (const auto& [name, id] : wanted_) {
+      const auto began = run_.from.now();
+      if (run_.files_left_ms <= 0 || !copy_file(name))
+        index_.missing_files.push_back(id);
+      run_.files_left_ms -= run_.from.now() - began;
+    }
+    if (rewrites_list)
+      index_.files = put_list(std::exchange(index_.new_files, {}));
+  }
+
+  /// A bad file or a dead file store must not keep messages out of the backup.
+  bool copy_file(const std::string& name) {
+    stored_file file{name};
+    files::sha256_hasher hasher;
+    constexpr auto size = limits::backup_piece_bytes;
+    for (bool has_more = true; has_more;) {
+      const auto piece
+        = run_.from.uploads.read(name, file.pieces.size() * size, size);
+      if (piece.code == files::outcome::failed) {
+        run_.file_problem = piece.problem;
+        run_.files_left_ms -= in_ms(limits::backup_file_failure_time);
+        return false;
+      }
+      hasher.add(piece.bytes);
+      has_more = piece.bytes.size() == size;
+      if (!has_more && !name.starts_with(hasher.hex())) {
+        run_.file_problem = "the file store has lost or damaged " + name;
+        return false;
+      }
+      file.pieces.push_back(put(piece.bytes));
+    }
+    index_.new_files.push_back(std::move(file));
+    return true;
+  }
+
+  // -- objects ----------------------------------------------------------------
+
+  void reuse(const object_list& objects) {
+    for (const auto& object : objects)
+      numbers_.emplace(object.hash, object.number);
+  }
+
+  object_ref put_list(const auto& list) {
+    return list.empty() ? object_ref{} : put(to_bytes(list));
+  }
+
+  object_ref put(std::string_view bytes) {
+    run_.from.on_progress();
+    const auto [known, is_new]
+      = numbers_.emplace(run_.target.key().hash(bytes), run_.number);
+    object_ref object{known->second, known->first};
+    if (const auto path = path_of(shard_, object);
+        is_new && !was_sent(path, bytes.size()))
+      run_.target.write(path, bytes);
+    return object;
+  }
+
+  /// By an attempt that has failed. Only a large object is worth the question.
+  bool was_sent(const std::string& path, std::size_t bytes) {
+    const auto folder = folder_of(shard_);
+    if (!sent_ && bytes >= limits::backup_chunk_bytes)
+      sent_ = run_.target.list(folder, prefix_of(run_.number));
+    return sent_
+           && std::ranges::binary_search(*sent_, path.substr(folder.size()));
+  }
+
+  backup_run& run_;
+  shard_id shard_;
+  shard_index index_;
+  snapshot_meta state_;                          // of the frozen replica
+  std::map<std::string, file_id> wanted_;        // by name
+  std::map<std::string, std::uint64_t> numbers_; // of objects, by hash
+  std::optional<std::vector<std::string>> sent_;
+};
+
+std::string make_name(std::uint64_t number, unix_ms now, node_id writer) {
+  const std::time_t seconds = now / 1000;
+  std::tm fields{};
+  ::gmtime_r(&seconds, &fields);
+  std::ostringstream out;
+  out << prefix_of(number) << std::put_time(&fields, "%Y-%m-%dT%H%M%SZ-")
+      << writer.value();
+  return out.str();
+}
+
+} // namespace
+
+written_backup write_backup(repository& target, const source& from,
+                            manifest draft, const policy& rules) {
+  const auto began = from.now();
+  const auto names = target.list_manifests();
+  auto parent = target.load_newest(names).value_or(manifest{});
+  backup_run run{target, from,
+                 names.empty() ? 1 : leading_number(names.back()) + 1,
+                 target.list(erasures_folder).empty()};
+  // Pruning protects only the objects of the newest manifest for a writer.
+  if (names.empty() || parent.name() != names.back())
+    parent.shards.assign(limits::raft_group_count, {});
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+    try {
+      if (run.number % rules.keep == 0) // or a lost object stays lost for ever
+        check_objects(target, shard_id{i}, parent.shards.at(i));
+      shard_writer{run, shard_id{i}}.write(parent.shards.at(i), draft);
+    } catch (const damage&) { // in the last backup, so use nothing of it
+      shard_writer{run, shard_id{i}}.write({}, draft);
+    }
+  draft.kept = {{make_name(run.number, began, draft.writer), began}};
+  for (const auto& earlier : parent.kept)
+    if (std::ranges::binary_search(names, earlier.name))
+      draft.kept.push_back(earlier);
+  draft.kept = rules.choose_kept(draft.kept);
+  draft.horizon_ms = std::max(draft.horizon_ms, parent.horizon_ms);
+  if (!target.key().has_key())
+    draft.token_key.clear();
+  target.add_erasures(run.erasures);
+  target.write(manifests_folder + draft.name(), to_bytes(draft));
+  return {std::move(draft), std::move(run.file_problem)};
+}
+
+} // namespace caucus::backups

@@ -1,0 +1,36 @@
+// Writes one backup: what the newest one lacks, and then a manifest.
+#pragma once
+
+#include "storage/backup/policy.hpp"
+#include "storage/backup/repository.hpp"
+#include "storage/rocks/frozen_store.hpp"
+
+#include <functional>
+#include <set>
+
+namespace caucus::backups {
+
+/// A cluster whose nodes have frozen their tables.
+struct source {
+  /// Reads from the same replica of a shard each time. Throws if that fails.
+  std::function<storage::frozen_page(const storage::frozen_query&)> read;
+  files::file_store& uploads;
+  wall_clock now;
+  /// Called between any two steps. Throws to end the work.
+  std::function<void()> on_progress = [] {};
+  std::set<shard_id> absent{}; // no replica is in reach
+};
+
+struct written_backup {
+  manifest written;
+  std::string file_problem{}; // why a file is missing
+};
+
+/// `draft` has the fields `writer`, `format`, `horizon_ms`, `behind` and
+/// `token_key`. An absent shard stays as the last backup has it. After a
+/// failure the earlier backups are whole, and the next call uses what was sent.
+[[nodiscard]] written_backup write_backup(repository& target,
+                                          const source& from, manifest draft,
+                                          const policy& rules);
+
+} // namespace caucus::backups

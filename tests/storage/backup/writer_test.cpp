@@ -1,0 +1,272 @@
+// Writes, prunes and unpacks backups of a real store, with crashes and with
+// other writers at each step.
+#include "model/files/store_layout.hpp"
+#include "model/limits.hpp"
+#include "model/snowflake.hpp"
+#include "storage/backup/pruning.hpp"
+#include "storage/backup/unpack.hpp"
+#include "storage/backup/writer.hpp"
+#include "storage/files/guarded_store.hpp"
+#include "tests/fixtures/temp_dir.hpp"
+#include "tests/storage/store_fixture.hpp"
+
+#include <doctest/doctest.h>
+
+#include <map>
+
+namespace caucus::backups::writer_test {
+
+const user_id ann{"ann"};
+const conv_id group{"g:1"};
+
+struct memory_store final : files::object_store {
+  memory_store() : object_store("memory") {}
+
+  files::result put(const std::string&, const files::local_file&) override {
+    return files::failure("backups do not use it");
+  }
+  files::result read(const std::string& name, std::uint64_t,
+                     std::size_t) override {
+    step(name);
+    if (!objects.contains(name))
+      return {files::outcome::missing};
+    return {.bytes = objects[name]};
+  }
+  files::result remove(const std::string& name) override {
+    step(name);
+    objects.erase(name);
+    return {};
+  }
+  files::result write(const std::string& name,
+                      const std::string& text) override {
+    step(name);
+    objects[name] = text;
+    return {};
+  }
+  files::result list(const std::string& folder, const std::string& prefix,
+                     std::vector<std::string>& names) override {
+    step(folder);
+    for (auto at = objects.lower_bound(folder + prefix);
+         at != objects.end() && at->first.starts_with(folder + prefix); ++at)
+      names.push_back(at->first.substr(folder.size()));
+    return {};
+  }
+
+  /// Does not count the idle shards.
+  void step(const std::string& name) {
+    if ((name.find("shard-") == name.npos
+         || name.find(folder_of(shard_of(group))) != name.npos)
+        && --steps_left == 0)
+      interrupt();
+  }
+
+  [[nodiscard]] bool has_text(std::string_view text) const {
+    return std::ranges::any_of(objects, [text](const auto& object) {
+      return object.second.find(text) != text.npos;
+    });
+  }
+
+  std::map<std::string, std::string> objects;
+  int steps_left = 0;
+  std::function<void()> interrupt;
+};
+
+struct rig {
+  rig() {
+    commit(shard_of(ann), create_user{ann});
+    commit(shard_of(group),
+           create_conversation{group, conv_kind::group, ann, "", {ann}, 1});
+  }
+
+  void commit(shard_id shard, const command& change) {
+    const auto entry
+      = test::entry_of(db->state().applied(shard).value() + 1, 1, {change});
+    const log_write job{.shard = shard, .entries = {entry}};
+    const storage::apply_request request{shard, {entry}};
+    std::vector<std::vector<storage::applied_entry>> applied;
+    REQUIRE(db->log().write({&job, 1}).ok());
+    REQUIRE(db->writer().apply({&request, 1}, applied).ok());
+    REQUIRE(applied.at(0).at(0).results.at(0).error == errc::none);
+  }
+
+  void say(const std::string& text) {
+    append_message message;
+    message.conv = group;
+    message.from = ann;
+    message.id = snowflake::make(++now, node_id{0}, 0);
+    message.cid = std::to_string(now);
+    message.body = text;
+    commit(shard_of(group), message);
+  }
+
+  void cut_log() {
+    const log_write job{.shard = shard_of(group),
+                        .compact_to = db->state().applied(shard_of(group))};
+    REQUIRE(db->log().write({&job, 1}).ok());
+  }
+
+  /// Returns the bytes that were sent.
+  std::uint64_t back_up(std::uint16_t node = 0) {
+    const auto before = target.sent_bytes();
+    const storage::frozen_store frozen{*db};
+    const auto read = [&](const storage::frozen_query& query) {
+      storage::frozen_page page;
+      if (!frozen.read(query, page).ok())
+        FAIL("cannot read");
+      return page;
+    };
+    const manifest draft{.writer = node_id{node},
+                         .format = {newest_version, limits::shard_count},
+                         .token_key = "signs tokens"};
+    prune(target,
+          write_backup(target, {read, uploads, [] { return 0; }}, draft, rules)
+            .written,
+          rules, [] {});
+    return target.sent_bytes() - before;
+  }
+
+  manifest newest() {
+    return target.load_newest(target.list_manifests()).value();
+  }
+
+  void check_kept() {
+    for (const auto& backup : newest().kept)
+      check_objects(target, shard_of(group),
+                    target.load<manifest>(manifests_folder + backup.name)
+                      .shards.at(shard_of(group).value()));
+  }
+
+  static std::string rows_of(storage::database& from) {
+    const storage::frozen_store frozen{from};
+    std::string rows;
+    for (storage::frozen_page page; !page.rows.complete; rows += page.rows.rows)
+      REQUIRE(
+        frozen.read({shard_of(group), {}, page.rows.last + '\0'}, page).ok());
+    return rows;
+  }
+
+  bool restores_same_rows() {
+    const test::temp_dir dir;
+    const auto copy = test::open_in_memory();
+    unpack(target, newest(), *copy, dir.path(), {});
+    return rows_of(*copy) == rows_of(*db);
+  }
+
+  std::unique_ptr<storage::database> db = test::open_in_memory();
+  std::shared_ptr<memory_store> store = std::make_shared<memory_store>();
+  repository target{store, cluster_id{1}, {}};
+  files::guarded_store uploads;
+  policy rules{.keep = 1};
+  unix_ms now = snowflake::epoch_ms;
+};
+
+TEST_CASE_FIXTURE(rig, "only what is new is sent, also after the log was cut") {
+  for (int i = 0; i < 600; ++i)
+    say(std::string(10'000, 'x'));
+  CHECK(back_up() > 6'000'000);
+  CHECK(back_up() < 3000);
+  say("one more");
+  CHECK(back_up() < 4000);
+  CHECK(restores_same_rows());
+  say("and another");
+  cut_log();
+  CHECK(back_up() < 2'000'000);
+  CHECK(restores_same_rows());
+}
+
+TEST_CASE_FIXTURE(rig, "a crash or other writers at any step leave all whole") {
+  struct crash {};
+  const auto back_up_new_base = [this](std::uint16_t node) {
+    say("text");
+    cut_log();
+    back_up(node);
+  };
+  SUBCASE("a crash") {
+    store->interrupt = [] { throw crash{}; };
+  }
+  SUBCASE("a writer that loses the tie") {
+    store->interrupt = [&] { back_up_new_base(0); };
+  }
+  SUBCASE("a writer that overtakes") {
+    store->interrupt = [&] {
+      for (int i = 0; i < 3; ++i)
+        back_up_new_base(2);
+    };
+  }
+  back_up();
+  for (int step = 1; store->steps_left <= 0; ++step) {
+    CAPTURE(step);
+    say("text");
+    store->steps_left = step;
+    try {
+      back_up(1);
+    } catch (const crash&) {
+    } catch (const damage&) { // its parent was pruned
+    }
+    const auto left = std::exchange(store->steps_left, 0);
+    check_kept();
+    back_up();
+    store->steps_left = left;
+  }
+  store->steps_left = 0;
+  CHECK(restores_same_rows());
+  back_up_new_base(0);
+  back_up();
+  CHECK(target.list_manifests().size() == 2);
+  CHECK(target.list(folder_of(shard_of(group))).size() == 3); // one chunk
+}
+
+TEST_CASE_FIXTURE(rig, "the next backup mends a lost object, and reports it") {
+  back_up();
+  const auto shard = shard_of(group);
+  const auto index
+    = target.load<shard_index>(shard, newest().shards[shard.value()]);
+  target.remove(
+    path_of(shard, target.load<object_list>(shard, index.rows).at(0)));
+  CHECK_THROWS_AS(restores_same_rows(), damage);
+  CHECK_THROWS_AS(back_up(), damage);
+  CHECK(restores_same_rows());
+}
+
+TEST_CASE_FIXTURE(rig, "a log that has taken another course gets a new base") {
+  say("lost");
+  back_up();
+  db = rig{}.db;
+  say("other");
+  say("text");
+  back_up();
+  CHECK(restores_same_rows());
+}
+
+TEST_CASE_FIXTURE(rig, "a plain backup has no key") {
+  back_up();
+  commit(
+    control_shard,
+    set_setting{std::string{setting_files},
+                encode_layout({{"id", {"s3://chat", "KEY-ID", "SECRET"}}})});
+  back_up();
+  CHECK(store->has_text("s3://chat"));
+  for (const auto* text : {"KEY-ID", "SECRET", "signs tokens"})
+    CHECK(!store->has_text(text));
+}
+
+TEST_CASE("a sealed object opens only whole, at its path and with its key") {
+  const std::vector keys{cipher{}, cipher{std::string(32, 'a')},
+                         cipher{std::string(32, 'b')}};
+  for (const auto& key : keys) {
+    const auto box = key.seal("path", "plain text");
+    CHECK((box.find("plain text") == box.npos) == key.has_key());
+    for (const auto& other : keys)
+      CHECK((other.open("path", box) == "plain text") == (&other == &key));
+    CHECK(!key.open("other", box));
+    for (std::size_t i = 0; i < box.size(); ++i) {
+      auto flipped = box;
+      flipped[i] ^= 1;
+      CHECK(!key.open("path", flipped));
+      CHECK(!key.open("path", box.substr(0, i)));
+    }
+  }
+  CHECK_THROWS(cipher{"password"});
+}
+
+} // namespace caucus::backups::writer_test
