@@ -19,6 +19,21 @@ bool has_lost_its_disk(const node_row& row, const cluster_map& map,
             });
 }
 
+bool has_spare(const node_row& row, const cluster_map& map,
+               const absence_facts& facts) {
+  const auto has_shards = [&map](node_id node) {
+    return std::ranges::any_of(map.placement, [node](const auto& group) {
+      return group.shard != control_shard
+             && std::ranges::count(group.nodes, node) > 0;
+    });
+  };
+  return std::ranges::any_of(map.nodes, [&](const node_row& other) {
+    return other.state == node_state::active && other.zone == row.zone
+           && facts.reachable.contains(other.node)
+           && !facts.low_disks.contains(other.node) && !has_shards(other.node);
+  });
+}
+
 } // namespace
 
 void absence_watch::observe(const cluster_map& map, const absence_facts& facts,
@@ -43,6 +58,8 @@ void absence_watch::observe(const cluster_map& map, const absence_facts& facts,
     } else {
       known.back = 0;
       known.away += facts.has_majority ? passed : 0;
+      if (known.away >= return_time && has_spare(row, map, facts))
+        known.away = std::max(known.away, replace_after_);
     }
     if (replace_after_ != 0
         && (known.away >= replace_after_

@@ -16,6 +16,7 @@ struct absence_facts {
   /// This node hears a leading controller, so it is on the majority's side.
   bool has_majority = false;
   mono_ms replace_after = 0; // 0: healing is paused
+  std::set<node_id> low_disks{};
 };
 
 /// Every controller has one, so that a new leader need not count from 0. Time
@@ -30,9 +31,10 @@ public:
   /// seen `node` since its own start.
   void hear_overdue(node_id node);
 
-  /// The nodes that were away for `replace_after`, or whose address a new node
-  /// has taken, until they are back for limits::node_return_time. None while
-  /// healing is paused.
+  /// The nodes that were away for `replace_after`, until they are back for
+  /// limits::node_return_time. That short time is also all the wait if an empty
+  /// node of their zone stands by. There is no wait if it has joined at their
+  /// address. None while healing is paused.
   [[nodiscard]] const std::set<node_id>& overdue() const { return overdue_; }
 
 private:

@@ -191,7 +191,8 @@ private:
     const auto before = absences_.overdue();
     absences_.observe(map_,
                       {reachable_nodes(), settings.are_current(now),
-                       in_ms(settings.get().replace_after)},
+                       in_ms(settings.get().replace_after),
+                       deps_.services->status.low_disks.get()},
                       now);
     if (absences_.overdue() != before)
       plan_soon();

@@ -87,4 +87,17 @@ TEST_CASE_FIXTURE(
   CHECK_FALSE(is_overdue_after_visit(1));
 }
 
+TEST_CASE_FIXTURE(watching,
+                  "an empty node of the same zone shortens the wait") {
+  map.nodes.push_back({.node = node_id{2}, .zone = "other"});
+  facts.reachable = {node_id{2}};
+  CHECK_FALSE(is_overdue_after(20));
+  map.nodes[1].zone.clear();
+  CHECK(is_overdue_after(1));
+  map.placement = {{shard_id{1}, {node_id{2}}}};
+  CHECK(is_overdue_after(1));
+  CHECK_FALSE(is_overdue_after_visit(10));
+  CHECK_FALSE(is_overdue_after(20));
+}
+
 } // namespace absence_watch_test
