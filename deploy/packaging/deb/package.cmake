@@ -26,9 +26,7 @@ install_libraries(lib/caucus ${libraries})
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS /usr/lib/caucus)
 
 install(FILES deb/caucus.conf DESTINATION /etc/caucus)
-install(FILES deb/caucus.service deb/caucus-backup.service deb/caucus-backup.timer
-        DESTINATION lib/systemd/system)
-install(PROGRAMS deb/backup.sh DESTINATION libexec/caucus RENAME backup)
+install(FILES deb/caucus.service DESTINATION lib/systemd/system)
 
 file(READ "${tree}/LICENSE" licence)
 file(WRITE "${PROJECT_BINARY_DIR}/copyright" "${licence}

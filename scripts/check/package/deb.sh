@@ -51,8 +51,8 @@ admin_commands_need_root_and_no_options() {
 }
 
 the_service_is_confined() {
-  expect_output '^$' in_machine systemd-analyze verify --man=no caucus.service caucus-backup.{service,timer}
-  expect_output OK in_machine systemd-analyze security --threshold=20 caucus.service caucus-backup.service
+  expect_output '^$' in_machine systemd-analyze verify --man=no caucus.service
+  expect_output OK in_machine systemd-analyze security --threshold=20 caucus.service
   expect_output '^caucus$' in_machine stat -c %U "/proc/$(print_node_pid)"
   expect_output 'NoNewPrivs:.1.Seccomp:.2' in_machine cat "/proc/$(print_node_pid)/status"
   in_machine install -d -o caucus /srv/backups
@@ -68,33 +68,18 @@ the_service_survives_a_reload_and_returns_after_a_crash() {
   expect_output '^NRestarts=1$' in_machine systemctl show -p NRestarts caucus
 }
 
-the_timer_makes_up_for_a_missed_backup_and_removes_old_ones() {
-  expect_output '^active$' in_machine systemctl is-active caucus-backup.timer
-  in_machine systemctl stop caucus-backup.timer
-  in_machine install -d -o caucus "$backups"/{auto-old,auto-recent,mine}
-  in_machine touch -d '6 days ago' "$backups/auto-recent"
-  in_machine touch -d '8 days ago' "$backups"/{auto-old,mine} /var/lib/systemd/timers/stamp-caucus-backup.timer
-  printf '[Timer]\nRandomizedDelaySec=0\n' | add_drop_in caucus-backup.timer
-  in_machine systemctl start caucus-backup.timer
-  wait_until in_machine journalctl -u caucus-backup --grep Finished
-  expect_output 'Z.auto-recent.mine$' in_machine ls "$backups"
-}
-
-an_empty_number_of_days_removes_no_backup() {
-  in_machine install -d -o caucus /var/lib/caucus/other{,/auto-old}
-  in_machine touch -d '2 days ago' /var/lib/caucus/other/auto-old
-  expect_error 'must be a number' in_machine runuser -u caucus -- \
-    env -C / BACKUP_DIR=/var/lib/caucus/other BACKUP_DAYS= /usr/libexec/caucus/backup
-  expect_output 'auto-old.*erasures.jsonl' in_machine ls -R /var/lib/caucus/other
+the_node_backs_itself_up() {
+  wait_until in_machine caucus admin backup list --from "$backups"
 }
 
 # Runs the very commands of the guide.
 a_backup_is_restored_as_the_guide_says() {
-  local made=("$machine$backups"/auto-2*) commands
+  local commands
+  expect_output complete in_machine caucus admin backup
   in_machine caucus admin key remove shop >/dev/null # only the backup has it now
   commands=$(sed -n '/^## Restore/,/^## /s/^sudo //p' "$root/docs/guides/packages.md")
   commands=${commands//-u caucus/runuser -u caucus --} # a bare root has no sudo
-  expect_output 'is ready' in_machine sh -ec "${commands//auto-TIME/${made[-1]##*/}}"
+  expect_output 'is ready' in_machine sh -ec "$commands"
   expect_old_message
 }
 
@@ -108,15 +93,11 @@ the_service_takes_over_files_of_root_but_follows_no_link() {
 }
 
 backups_go_to_another_folder_as_the_guide_says() {
-  local unit
   in_machine install -d -o caucus -m 700 /srv/caucus
-  for unit in caucus caucus-backup; do
-    sed -n '/^\[Unit\]/,/^ReadWritePaths/p' "$root/docs/guides/packages.md" | add_drop_in "$unit.service"
-  done
-  echo BACKUP_DIR=/srv/caucus/backups >"$machine/etc/caucus/environment"
-  in_machine systemctl restart caucus caucus-backup # together, as after a boot
-  expect_output . in_machine sh -c 'caucus admin backup verify --from /srv/caucus/backups/auto-*'
-  rm "$machine/etc/caucus/environment"
+  sed -n '/^\[Unit\]/,/^ReadWritePaths/p' "$root/docs/guides/packages.md" | add_drop_in caucus.service
+  sed -i 's|^backup-to.*|backup-to = /srv/caucus/backups|' "$machine/etc/caucus/caucus.conf"
+  in_machine systemctl restart caucus
+  wait_until in_machine caucus admin backup verify --from /srv/caucus/backups
 }
 
 a_wrong_option_fails_the_restart() {
@@ -131,12 +112,15 @@ a_wrong_option_fails_the_restart() {
 an_upgrade_restarts_the_node_and_keeps_all_settings() {
   local before
   before=$(print_node_pid)
-  in_machine systemctl disable --quiet --now caucus-backup.timer
+  # As with 1.0.0-rc.1.
+  sed -i /^backup-to/d "$machine/etc/caucus/caucus.conf"
+  in_machine mkdir -p /etc/systemd/system/timers.target.wants
+  in_machine ln -s /lib/systemd/system/caucus-backup.timer /etc/systemd/system/timers.target.wants/
   cp "$work/next.deb" "$machine/root/"
   expect_output '1 upgraded' in_machine apt-get install -y ./next.deb
   [ "$(print_node_pid)" != "$before" ] || fail "the old node still runs"
   expect_old_message
-  expect_error '^inactive$' in_machine systemctl is-active caucus-backup.timer
+  expect_output "is in $backups" in_machine caucus admin backup
 }
 
 removing_stops_the_node_and_keeps_the_data() {
@@ -164,8 +148,7 @@ for suite in $(list_suites); do
   run_test admin_commands_need_root_and_no_options
   run_test the_service_is_confined
   run_test the_service_survives_a_reload_and_returns_after_a_crash
-  run_test the_timer_makes_up_for_a_missed_backup_and_removes_old_ones
-  run_test an_empty_number_of_days_removes_no_backup
+  run_test the_node_backs_itself_up
   run_test a_backup_is_restored_as_the_guide_says
   run_test the_service_takes_over_files_of_root_but_follows_no_link
   run_test backups_go_to_another_folder_as_the_guide_says
