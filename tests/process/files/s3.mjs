@@ -1,12 +1,13 @@
-// Tests files in a real bucket. `./dev check s3` runs this.
+// Tests files and backups in a real bucket. `./dev check s3` runs this.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { adminAt } from "../lib/caucus.mjs";
+import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { wordsIn } from "../lib/files.mjs";
 import { Node, promptMs } from "../lib/node.mjs";
 import { addressOf } from "../lib/uploads.mjs";
 import { until, within } from "../lib/wait.mjs";
+import { followBackupGuide } from "../operating/backup_guide.mjs";
 import { Album, objectsIn, startRestored, succeeds } from "./album.mjs";
 import { Garage } from "./garage.mjs";
 
@@ -32,25 +33,52 @@ async function statusOf(address) {
   return reply.status;
 }
 
-test("a bucket keeps files until a purge, and a restored copy only reads them", async (t) => {
+test("a bucket keeps files until a purge, and a restored copy leaves them alone", async (t) => {
   const { url } = await startGarage(t);
   const { node, album } = await startNode(t, url);
   for (const size of [0, 1, 5_000_001]) await album.add(node, size);
   const restored = await startRestored(t, node, ["--files", url]);
-  await album.untilOff(restored, /another cluster/);
   await album.check(restored);
 
-  const { id, seq } = album.files.at(-1);
-  const address = await addressOf(restored, album.account.token, id);
-  await album.ask(restored, "msg.delete", { conv: album.conv, seq });
-  assert.match((await adminAt(restored, "purge")).text, /another cluster/);
+  await album.ask(restored, "msg.delete", { conv: album.conv, seq: album.files[0].seq });
+  await succeeds(adminAt(restored, "purge"));
   await album.check(node);
 
   await succeeds(adminAt(restored, "files", "move", "--take-over", url));
   await album.untilOff(node, /another cluster/);
+  const { id, seq } = album.files.at(-1);
+  const address = await addressOf(node, album.account.token, id);
+  await album.ask(restored, "msg.delete", { conv: album.conv, seq });
   await until("the purge", async () => (await adminAt(restored, "purge")).code === 0);
-  assert.equal(await statusOf(address), 404);
+  assert.notEqual(await statusOf(address), 200);
   await album.add(restored);
+});
+
+test("the guide brings a dead node back from a bucket, with the files of another one", async (t) => {
+  const { garage, url } = await startGarage(t);
+  const { restored, album } = await followBackupGuide(t, await garage.createBucket("backups"), ["--files", url]);
+  garage.setAway(true);
+  assert.equal((await adminAt(restored, "backup")).code, 1);
+  garage.setAway(false);
+  Object.assign(garage, { delayMs: Infinity, pieces: 0 });
+  const hanging = adminAt(restored, "backup");
+  await until("a request to hang", () => garage.pieces > 0);
+  await within(10000, "a message", album.send(restored, {}));
+  await within(promptMs, "the node to stop", restored.stop());
+  await hanging;
+});
+
+test("a backup has more objects in one shard than a page of a list", async (t) => {
+  const { url } = await startGarage(t);
+  const target = url.replace("/chat", "");
+  const node = await Node.start({ args: ["--backup-to", target, "--backup-keep", "1"] });
+  t.after(() => node.remove());
+  const album = await Album.begin(node);
+  for (let i = 0; i < 1010; ++i) await album.add(node, 20);
+  await succeeds(adminAt(node, "backup"));
+  await album.add(node, 20);
+  assert(JSON.parse(await succeeds(adminAt(node, "backup", "--json"))).sent_bytes < 20_000);
+  assert.match(await succeeds(caucus("admin", "backup", "verify", "--from", target)), /files: 1011,/);
 });
 
 test("messages go on while the bucket hangs or is away, and uploads wait for it", async (t) => {

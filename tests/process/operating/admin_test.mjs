@@ -148,9 +148,6 @@ describe("a backup", () => {
     const made = await admin("backup", "--dir", dir);
     assert.equal(made.code, 0, made.text);
     assert.match(made.text, /complete: contains everything that was acknowledged/);
-    const twice = await admin("backup", "--dir", dir);
-    assert.equal(twice.code, 1);
-    assert.match(twice.text, /it is there already/);
     const old = await settled();
 
     const data = join(tempDir(), "restored");

@@ -1,9 +1,10 @@
 // Backs up five nodes under load, none of which has all data, and starts a new
 // cluster from the backup.
 import assert from "node:assert/strict";
-import { copyFileSync, existsSync, readdirSync, rmSync } from "node:fs";
+import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { succeeds } from "../files/album.mjs";
 import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
@@ -13,6 +14,7 @@ import { tempDir } from "../lib/node.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { until } from "../lib/wait.mjs";
 import { askWebhooks } from "../lib/webhook.mjs";
+import { followBackupGuide } from "./backup_guide.mjs";
 
 /// Checks that `found` has every acknowledged message once, at the seq and with
 /// the id of its acknowledgement. All other messages must come from these
@@ -57,6 +59,7 @@ async function goOn(node, traffic) {
 async function backUpUnderLoad(cluster, dir) {
   const traffic = await Traffic.begin(cluster, { users: 3 });
   try {
+    await succeeds(adminAt(cluster.nodes[0], "backup", "--dir", dir)); // another node goes on from here
     await traffic.everyoneWrites();
     const before = traffic.history.sends.filter((one) => one.acks.length > 0);
     const begin = Date.now();
@@ -65,8 +68,6 @@ async function backUpUnderLoad(cluster, dir) {
       before.length} messages were acknowledged before`);
     assert.equal(made.code, 0, made.text);
     assert.match(made.text, /complete: contains everything that was acknowledged/);
-    assert.equal([...made.text.matchAll(/^node \d: .*, \d+ groups$/mg)].length,
-      5, made.text);
     await traffic.everyoneWrites();
     console.log(`backup: ${await traffic.end(cluster)}`);
     return { traffic, before };
@@ -88,20 +89,13 @@ test("five nodes are backed up under load and restored into one", async () => {
       { url: "https://crm.example/" });
     assert.equal(hook.status, 200, JSON.stringify(hook.body));
     const { traffic, before } = await backUpUnderLoad(cluster, dir);
-    const [one, ...others] = readdirSync(dir).map((name) => join(dir, name));
-    const part = await caucus("admin", "restore", "--from", one,
-      "--data", data);
-    assert.equal(part.code, 1, part.text);
-    assert.match(part.text, /no copy contains these shards: \d+/);
-    assert(!existsSync(data));
     copyFileSync(join(cluster.nodes[0].data, "token.key"),
       join(place, "token.key"));
     await cluster.remove();
 
     const verified = await caucus("admin", "backup", "verify", "--from", dir);
     assert.equal(verified.code, 0, verified.text);
-    const back = await caucus("admin", "restore", "--from", one,
-      ...others.flatMap((each) => ["--from", each]), "--data", data);
+    const back = await caucus("admin", "restore", "--from", dir, "--data", data);
     assert.equal(back.code, 0, back.text);
     copyFileSync(join(place, "token.key"), join(data, "token.key"));
     const first = await restored.launch({ data });
@@ -148,27 +142,29 @@ test("a restored node shares the shards that nobody has written to", async () =>
   }
 });
 
-test("a backup without one of the nodes says what is missing", async () => {
+test("the guide brings a dead node back from a folder", async (t) => {
+  const folder = tempDir();
+  await followBackupGuide(t, folder).finally(() => t.after(() => rmSync(folder, { recursive: true })));
+});
+
+test("backups go on after a failure, a dead writer and a lost majority", async (t) => {
   const place = tempDir();
-  const cluster = await Cluster.start(3);
-  try {
-    const [asked, victim] = cluster.nodes;
-    await victim.kill();
-    await until("the others to miss it", async () =>
-      (await cluster.status()).nodes.some((one) =>
-        one.node === victim.number && !one.up));
-    await until("all shards to be led again", () => asked.isReady());
-    const dir = join(place, "backup");
-    const { code, text } = await adminAt(asked, "backup", "--dir", dir);
-    assert.equal(code, 0, text); // two of three nodes have all data
-    assert.match(text,
-      new RegExp(`node ${victim.number}: no copy: cannot be reached`));
-    const again = await adminAt(asked, "backup", "--dir", dir);
-    assert.equal(again.code, 1, again.text);
-    assert.match(again.text, /INCOMPLETE.* 0, 1, .*63/);
-    assert.match(again.text, /it is there already/);
-  } finally {
-    await cluster.remove();
-    rmSync(place, { recursive: true, force: true });
-  }
+  const dir = join(place, "backups");
+  writeFileSync(dir, "no folder");
+  const cluster = await Cluster.start(3, { args: ["--backup-to", dir, "--backup-interval", "1s", "--backup-keep", "2"] });
+  t.after(() => cluster.remove().finally(() => rmSync(place, { recursive: true })));
+  const untilStatus = (pattern) => until(`${pattern} in the status`, async () =>
+    pattern.test((await adminAt(cluster.alive[0], "status")).text), { pause: 200 });
+  const findWriter = () => until("a complete backup of a running node", async () => {
+    const { text } = await caucus("admin", "backup", "list", "--from", dir);
+    return cluster.alive.find(({ number }) => RegExp(`^cluster.*\\n.*Z-${number} .*files\\n`).test(text));
+  }, { pause: 200 });
+  await untilStatus(/the backup has failed: .*Not a directory/);
+  rmSync(dir);
+  await untilStatus(/^(?![^]*has failed)/);
+  await (await findWriter()).kill();
+  await (await findWriter()).kill();
+  await until("an incomplete backup", async () => (await adminAt(cluster.alive[0], "backup")).code === 3);
+  await cluster.alive[0].kill();
+  assert.match(await succeeds(caucus("admin", "backup", "verify", "--from", dir)), /it is incomplete/);
 });

@@ -12,7 +12,6 @@ import { fetch } from "../lib/contract/contract_http.mjs";
 import { makeKey } from "../lib/feed.mjs";
 import { wordsIn } from "../lib/files.mjs";
 import { Node, run, tempDir } from "../lib/node.mjs";
-import { shardOf } from "../lib/shards.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { parallel, until } from "../lib/wait.mjs";
@@ -211,13 +210,8 @@ test("three nodes", async (t) => {
     const word = newWord();
     const client = await connect(cluster.nodes[0]);
     await fill(client, conv, 250, word);
-    const backup = await adminAt(cluster.nodes[0], "backup", "--json", "--dir",
-      join(cluster.nodes[0].data, "..", `${cluster.name}-backup`));
-    const { dir, shards } = JSON.parse(backup.text.split("\n")[0]);
-    assert.deepEqual(await wordsIn(dir, [word]), [word]); // it is from before
-    rmSync(dir, { recursive: true });
-    const leader = cluster.nodes.find((node) =>
-      node.number === shards[shardOf(conv)].node);
+    const { text } = await adminAt(cluster.nodes[0], "explain", conv, "1");
+    const leader = cluster.nodes.find((node) => text.includes(`node ${node.number} leads`));
     const [asked] = cluster.others(leader);
     await client.ask("conv.delete", { conv });
     await leader.kill();

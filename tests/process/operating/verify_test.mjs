@@ -11,15 +11,16 @@ import { Node, binary, tempDir } from "../lib/node.mjs";
 
 const place = tempDir();
 const [backup, scratch] = [join(place, "backup"), join(place, "scratch")];
-const copy = join(backup, "node-0");
+const old = join(place, "rc.1", "backup");
+const copy = join(old, "node-0");
 const checksums = join(copy, "SHA256SUMS");
-const verifyArgs = ["admin", "backup", "verify", "--from", backup];
+const verifyArgs = ["admin", "backup", "verify", "--from"];
 
 const filesIn = (path) => statSync(path).isDirectory()
   ? readdirSync(path).flatMap((name) => filesIn(join(path, name))) : [path];
 
-async function verify() {
-  const run = await caucus(...verifyArgs);
+async function verify(from = old) {
+  const run = await caucus(...verifyArgs, from);
   assert.deepEqual(readdirSync(scratch), []);
   return run;
 }
@@ -32,14 +33,19 @@ async function withDamage(file, bytes, run = verify) {
   return run().finally(() => renameSync(kept, file));
 }
 
+let album;
 before(async () => {
   const node = await Node.start();
   try {
-    await (await Album.begin(node)).add(node);
+    album = await Album.begin(node);
+    await succeeds(adminAt(node, "backup", "--dir", backup));
+    await album.add(node);
     await succeeds(adminAt(node, "backup", "--dir", backup));
   } finally {
     await node.remove();
   }
+  mkdirSync(dirname(old));
+  execFileSync("tar", ["-C", dirname(old), "-xf", new URL("../../releases/1.0.0-rc.1/data.tar.xz", import.meta.url).pathname]);
   mkdirSync(scratch);
   process.env.TMPDIR = scratch;
 });
@@ -48,44 +54,43 @@ after(() => rmSync(place, { recursive: true }));
 test("an intact backup passes, and none of its files changes", async () => {
   const contents = () => filesIn(backup).map((file) => [file, readFileSync(file)]);
   const original = contents();
-  assert.match(await succeeds(verify()), /Users: 1, conversations: 1, messages and notices: 1, files: 1,/);
+  assert.match(await succeeds(verify(backup)), /Users: 1, conversations: 1, messages and notices: 1, files: 1,/);
   assert.deepEqual(contents(), original);
-  execFileSync("sha256sum", ["--check", checksums], { cwd: copy });
 });
 
-test("any file that is missing, cut or has a flipped bit is found", async () => {
-  for (const file of filesIn(backup)) {
-    const bytes = readFileSync(file);
-    const flipped = bytes.map((byte, i) => i === 5 ? byte ^ 1 : byte);
-    for (const damaged of bytes.length ? [null, bytes.subarray(0, bytes.length >> 1), flipped] : [null]) {
-      const { code, text } = await withDamage(file, damaged);
-      assert.equal(code, 1, `${file} with ${damaged?.length} bytes: ${text}`);
-      assert.match(text, /damaged|missing/);
-      assert.doesNotMatch(text, /remove this folder/);
+test("an object that is missing or has a flipped bit is found", async () => {
+  for (const file of filesIn(backup).filter((name) => /\/0+2-|erasures/.test(name))) {
+    const flipped = readFileSync(file).map((byte, i) => i === 5 ? byte ^ 1 : byte);
+    // Without its manifest, a backup was never made.
+    for (const damaged of file.includes("/backups/") ? [flipped] : [null, flipped]) {
+      const { code, text } = await withDamage(file, damaged, () => verify(backup));
+      assert.equal(code, 1, `${file}: ${text}`);
+      assert.match(text, /is (damaged|missing)/);
     }
   }
 });
 
-test("a backup that never had an attached file fails", async () => {
-  const upload = filesIn(backup).find((file) => /[0-9a-f]{64}/.test(file));
-  const others = readFileSync(checksums, "utf8").replace(RegExp(`.*${basename(upload)}\n`), "");
-  const { code, text } = await withDamage(checksums, others, () => withDamage(upload, null));
-  assert.equal(code, 1);
-  assert.match(text, /no copy contains the uploaded file/);
+test("a damaged upload does not stop a restore", async () => {
+  const piece = filesIn(backup).find((file) => readFileSync(file).includes(album.files[0].bytes));
+  assert.match(await succeeds(withDamage(piece, "other",
+    () => caucus("admin", "restore", "--from", backup, "--data", join(place, "without")))), /file is lost/);
 });
 
-test("a list of erasures that a restore would refuse is found", async () => {
-  const list = join(backup, "erasures.jsonl");
-  writeFileSync(list, '{"user":"ann","messages":"erase","ts":1}\n{"user":"bo');
-  const { code, text } = await verify().finally(() => rmSync(list));
-  assert.equal(code, 1);
-  assert.match(text, /erasures.jsonl, line 2/);
+// -- backups of 1.0.0-rc.1
+
+test("a damaged table or upload is found", async () => {
+  for (const kind of [/sst$/, /[0-9a-f]{64}/]) {
+    const file = filesIn(old).find((name) => kind.test(name));
+    const { code, text } = await withDamage(file, readFileSync(file).map((byte, i) => i === 1 ? byte ^ 1 : byte));
+    assert.equal(code, 1, text);
+    assert.match(text, /damaged/);
+  }
 });
 
 test("a restore refuses a MANIFEST that was cut short", async () => {
-  const manifest = filesIn(backup).find((file) => file.includes("MANIFEST"));
+  const manifest = filesIn(old).find((file) => file.includes("MANIFEST"));
   const { code, text } = await withDamage(manifest, readFileSync(manifest).subarray(0, -1),
-    () => caucus("admin", "restore", "--from", backup, "--data", join(place, "data")));
+    () => caucus("admin", "restore", "--from", old, "--data", join(place, "data")));
   assert.equal(code, 1);
   assert.match(text, /MANIFEST-\d+ is damaged/);
 });
@@ -93,10 +98,10 @@ test("a restore refuses a MANIFEST that was cut short", async () => {
 test("a symbolic link in a backup is neither restored nor written to", async () => {
   const [outside, lock] = [join(place, "outside"), join(copy, "caucus.lock")];
   writeFileSync(outside, "secret");
-  const upload = filesIn(backup).find((file) => /[0-9a-f]{64}/.test(file));
+  const upload = filesIn(old).find((file) => /[0-9a-f]{64}/.test(file));
   const { code, text } = await withDamage(upload, null, () => {
     symlinkSync(outside, upload);
-    return caucus("admin", "restore", "--from", backup, "--data", join(place, "data"));
+    return caucus("admin", "restore", "--from", old, "--data", join(place, "data"));
   });
   assert.equal(code, 1);
   assert.match(text, /is not a regular file/);
@@ -106,9 +111,7 @@ test("a symbolic link in a backup is neither restored nor written to", async () 
 });
 
 test("no list or folder of a backup may be a symbolic link or a pipe", async () => {
-  const list = join(backup, "erasures.jsonl");
-  writeFileSync(list, "");
-  for (const path of [list, checksums, join(copy, "files")])
+  for (const path of [checksums, join(copy, "files")])
     for (const [tool, ...args] of [["ln", "-s", join(place, basename(path))], ["mkfifo"]]) {
       const { code, text } = await withDamage(path, null, () => {
         execFileSync(tool, [...args, path]);
@@ -122,7 +125,7 @@ test("no list or folder of a backup may be a symbolic link or a pipe", async () 
 const current = join(copy, "db", "CURRENT");
 test("an interrupted run removes its temporary folder", () => withDamage(current, null, async () => {
   execFileSync("truncate", ["--size=1T", current]); // takes no room, but long to read
-  const run = execFile(join(dirname(binary), "caucus"), verifyArgs);
+  const run = execFile(join(dirname(binary), "caucus"), [...verifyArgs, old]);
   await once(run.stderr, "data");
   const during = readdirSync(scratch);
   run.kill();

@@ -68,6 +68,7 @@ for (const { version, dir } of releases) {
   test(`the data of ${version} has every kind of row`, () => {
     const formats = readFileSync(join(dir, "formats.txt"), "utf8");
     assert.deepEqual(missingRows(path("data"), formats), []);
+    if (version !== "1.0.0-rc.1") return; // later backups are no RocksDB
     const missing = missingRows(path("backup/node-0"), formats);
     assert(missing.length > 0 && missing.every(isTransient), `${missing}`);
   });

@@ -1,0 +1,60 @@
+// Follows docs/guides/backup.md with a folder or a bucket: a disk dies, and the
+// node starts again without its data.
+import assert from "node:assert/strict";
+import { readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { Album, succeeds } from "../files/album.mjs";
+import { adminAt, caucus } from "../lib/caucus.mjs";
+import { Client } from "../lib/client.mjs";
+import { makeKey } from "../lib/feed.mjs";
+import { Node, tempDir } from "../lib/node.mjs";
+import { until } from "../lib/wait.mjs";
+
+/// Returns the restored node and its album. `more`: options of the first node.
+export async function followBackupGuide(t, target, more = []) {
+  const place = tempDir();
+  const nodes = [];
+  t.after(() => Promise.all(nodes.map((node) => node.remove())).finally(() => rmSync(place, { recursive: true })));
+  const guide = readFileSync(new URL("../../../docs/guides/backup.md", import.meta.url), "utf8")
+    .replace(/\/(etc|var\/lib)\/caucus/g, place).replace(/"?s3:\/\/chat-backups"?/g, () => target);
+  const run = (verb, ...args) =>
+    caucus("admin", ...RegExp(`^sudo .*caucus admin (${verb} .*)$`, "m").exec(guide)[1].split(" "), ...args);
+  const options = [...guide.matchAll(/^(backup-\S+) = (.*)$/gm)].flatMap(([, name, value]) => [`--${name}`, value]);
+  const start = async (args, data) => {
+    nodes.push(await Node.start({ args, data }));
+    await until("a backup", async () => (await nodes.at(-1).counters("backup_sent_bytes"))[0] > 0);
+    return nodes.at(-1);
+  };
+  writeFileSync(join(place, "backup.key"), (await succeeds(caucus("admin", "secret"))).split("\n")[0]);
+
+  const node = await start([...options, ...more]);
+  const backUp = async () => JSON.parse(await succeeds(adminAt(node, "backup", "--json")));
+  const album = await Album.begin(node);
+  for (const size of [0, 5_000_000]) await album.add(node, size);
+  const shop = await Client.open(node, { token: await makeKey(node, "shop") });
+  await shop.ask("user.put", { user: "bob" });
+  const older = await backUp();
+  await album.add(node);
+  assert((await backUp()).sent_bytes < 20_000);
+  await shop.ask("user.remove", { user: "bob", messages: "erase" });
+  shop.terminate();
+  await backUp();
+  assert.match(await succeeds(run("backup verify")), /files: 3,/);
+  assert.match((await caucus("admin", "backup", "verify", "--from", target)).text, /needs its --backup-key-file/);
+  const listed = await succeeds(run("backup list"));
+  await node.kill();
+
+  const empty = await start(options.map((value) => value === "12" ? "1" : value));
+  for (let i = 0; i < 2; ++i) await succeeds(adminAt(empty, "backup"));
+  await empty.kill();
+  assert((await succeeds(run("backup list"))).includes(listed));
+  assert.match((await run("restore")).text, /choose one of these with --cluster/);
+
+  await succeeds(run("restore", "--cluster", /cluster (\w+)/.exec(listed)[1], "--backup", older.name));
+  assert.deepEqual(readdirSync(place), ["backup.key", "restored"]);
+  const restored = await start(options, join(place, "restored"));
+  album.files.pop();
+  await album.check(restored); // with the old token
+  assert.match(await succeeds(adminAt(restored, "erasures")), /"bob"/);
+  return { restored, album };
+}
