@@ -77,12 +77,14 @@ async function withNode(args, body) {
   }
 }
 
-test("a purge takes removed text out of a node and of its next backup", (t) =>
-  withNode([], async (node, client, key) => {
+test("a purge takes removed text out of a node and of its next backups", (t) =>
+  withNode(["--backup-keep", "1", "--backup-keep-daily", "0"], async (node, client, key) => {
     const place = tempDir();
     t.after(() => rmSync(place, { recursive: true, force: true }));
     const [old, fresh] = [new Story(), new Story()];
+    const backUp = async () => assert.equal((await adminAt(node, "backup", "--dir", place)).code, 0);
     await old.write(client);
+    await backUp();
     await node.stop(); // the next start moves the text to table files
     await node.up();
     client = await openService(node, key);
@@ -90,11 +92,12 @@ test("a purge takes removed text out of a node and of its next backup", (t) =>
     await fresh.write(client);
     await fresh.remove(client);
     const all = [...old.all, ...fresh.all];
-    assert.deepEqual(await wordsIn(node.data, all), all);
+    await backUp();
+    for (const dir of [node.data, place]) assert.deepEqual(await wordsIn(dir, all), all);
 
     assert.match(await purge(node), /^node 0: purged\ncomplete: /);
-    const backup = await adminAt(node, "backup", "--dir", join(place, "after"));
-    assert.equal(backup.code, 0, backup.text);
+    await backUp();
+    await backUp(); // an expired backup stays for one more
     await node.kill();
     for (const dir of [node.data, place])
       for (const story of [old, fresh]) await story.isGoneFrom(dir);
