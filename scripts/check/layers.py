@@ -132,6 +132,8 @@ def may_include_within(home, path, target):
 
 def problem(root, path, target):
     """Says what is wrong with one include, or None."""
+    if target == "net/if.h":  # the system's header, not one of our net/
+        return None
     home, other = library_of(path.relative_to(root)), library_of(target)
     top = target.split("/")[0]
     if other and other not in MAY_INCLUDE[home] | {home, "support"}:
