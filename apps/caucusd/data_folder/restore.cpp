@@ -230,7 +230,13 @@ private:
     auto removals = request_.survivors.empty()
                       ? std::vector<remove_user>{}
                       : storage::find_removals(store, now_ms());
-    std::ranges::copy(request_.erasures, std::back_inserter(removals));
+    for (auto erasure : request_.erasures) {
+      // Reports that the first removal has left open are evidence.
+      const auto account = store.state().user(erasure.user);
+      erasure.by_self
+        = account && account->removal && account->removal->mode >= erasure.mode;
+      removals.push_back(erasure);
+    }
     if (removals.empty())
       return horizon_ms;
     request_.progress("repeating the erasures, which reads all messages");

@@ -40,8 +40,10 @@ source_store::replica summarize_replica(const shard_log& log,
 std::string describe_source(const source_store& source) {
   const std::time_t newest = source.newest_message_ms / 1000;
   return fmt::format(
-    "{} {}: {}\n", source.is_survivor ? "Survivor, node" : "Backup of node",
-    source.owner.node->value(),
+    "{}: {}\n",
+    source.is_survivor
+      ? fmt::format("Survivor, node {}", source.owner.node->value())
+      : "Backup",
     newest == 0 ? "no messages"
                 : fmt::format("messages up to {:%Y-%m-%d %H:%M:%S} UTC",
                               fmt::gmtime(newest)));
