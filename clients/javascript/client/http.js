@@ -31,12 +31,16 @@ export function post(fetch, url, fields, headers) {
   });
 }
 
-/** Returns a `fetch` whose requests also end when `signal` aborts. */
+/** Returns a `fetch` whose requests also end when `signal` aborts. Only for the
+ * signals of single requests, because its listeners stay. */
 export function withSignal(fetch, signal) {
   return (url, options) => {
     const either = new AbortController(); // older browsers lack `AbortSignal.any`
     for (const source of [signal, options?.signal])
-      source?.addEventListener("abort", () => either.abort(source.reason));
+      if (source?.aborted)
+        either.abort(source.reason);
+      else
+        source?.addEventListener("abort", () => either.abort(source.reason));
     return fetch(url, { ...options, signal: either.signal });
   };
 }

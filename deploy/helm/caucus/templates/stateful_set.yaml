@@ -50,6 +50,7 @@ spec:
           image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.Version }}
           args:
             - --cluster-secret-file=/etc/caucus/secret
+            # All pods, so that two halves cannot found two clusters.
             - --bootstrap-expect={{ .Values.replicas }}
             - --discovery-dns={{ .Release.Name }}-nodes:7600
             # A pod keeps its name, but not its IP address.
