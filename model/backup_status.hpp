@@ -9,7 +9,8 @@
 namespace caucus {
 
 struct backup_status {
-  bool is_on = false;  // the node has `--backup-to`
+  bool is_on = false;            // the node has `--backup-to`
+  bool is_on_other_disk = false; // or in a bucket
   unix_ms last_ms = 0; // when the last complete backup began; 0: never
   /// For the operator: the last backup here has failed, or is incomplete.
   std::string problem{};

@@ -130,7 +130,7 @@ public:
     status_.last_ms
       = parse_number<unix_ms>(deps_.facts->get(last_backup_fact).value_or(""))
           .value_or(0);
-    services_.status.backups.set(status_);
+    publish_status();
   }
 
   backup_actor::behavior_type make_behavior() {
@@ -265,7 +265,7 @@ private:
   void note_complete(unix_ms began_ms) {
     if (std::exchange(status_.last_ms, began_ms) == began_ms)
       return;
-    services_.status.backups.set(status_);
+    publish_status();
     if (const auto stored
         = deps_.facts->put(last_backup_fact, std::to_string(began_ms));
         !stored.ok())
@@ -285,9 +285,15 @@ private:
     return problem;
   }
 
+  void publish_status() {
+    status_.is_on_other_disk
+      = deps_.target && !is_on_same_disk(deps_.target->url(), deps_.token_key);
+    services_.status.backups.set(status_);
+  }
+
   void note_problem(std::string problem) {
     status_.problem = std::move(problem);
-    services_.status.backups.set(status_);
+    publish_status();
   }
 
   [[nodiscard]] node_id node() const { return services_.actors.node; }

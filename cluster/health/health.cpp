@@ -36,7 +36,10 @@ public:
       check_placement();
     for (const auto& problem : facts_.settings_problems)
       add_problem(problem);
-    // No warning: a cluster may do without uploads.
+    // No warnings: people may do without these.
+    if (facts_.lacks_backups && facts_.nodes.size() == 1)
+      advise(
+        "to survive a dead disk, set --backup-to to a bucket or another disk");
     if (facts_.lacks_shared_files && facts_.nodes.size() > 1)
       advise("files need a bucket or a shared folder: `caucus admin files move "
              "URL`");

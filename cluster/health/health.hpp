@@ -44,6 +44,7 @@ struct health_facts {
   std::chrono::seconds replace_after{}; // 0: healing is paused
   /// Uploads are allowed, but there is no store that several nodes could use.
   bool lacks_shared_files = false;
+  bool lacks_backups = false; // this node has no --backup-to on another disk
   std::vector<std::string> settings_problems{}; // for people
 };
 

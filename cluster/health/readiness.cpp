@@ -29,7 +29,12 @@ std::string find_readiness_obstacle(const readiness_facts& facts) {
   // A single node has nobody to catch up with, and need not wait for a survey.
   const bool leads_all = facts.nodes == 1 && facts.has_heard_controller
                          && facts.shards_led == limits::shard_count;
-  return facts.has_caught_up || leads_all ? "" : "catching up";
+  if (facts.has_caught_up || leads_all)
+    return {};
+  return facts.nodes_reached == facts.nodes
+           ? "catching up"
+           : "catching up; if this node has started empty, it also waits until "
+             "the nodes that are down are back or replaced";
 }
 
 } // namespace

@@ -57,6 +57,8 @@ TEST_CASE_FIXTURE(trio, "a single node is ok, and a pair is a warning") {
   CHECK(judge().advice.at(0).starts_with("start another node"));
   nodes.pop_back();
   groups[0].voters.pop_back();
+  lacks_backups = true;
+  CHECK(judge().advice.at(0).starts_with("to survive a dead disk"));
   CHECK(judge().level == health_level::ok);
 }
 

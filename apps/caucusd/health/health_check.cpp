@@ -60,6 +60,7 @@ cluster::health_facts gather_health_facts(const node_services& services,
   facts.has_controller = checked.has_controller;
   facts.unsettled = answer.unsettled;
   facts.replace_after = settings.replace_after;
+  facts.lacks_backups = !services.status.backups.get().is_on_other_disk;
   facts.lacks_shared_files
     = settings.max_file != 0
       && (answer.files.empty() || answer.files.back().is_local());
