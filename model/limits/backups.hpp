@@ -10,7 +10,6 @@ namespace caucus::limits {
 inline constexpr std::chrono::seconds backup_interval_min{1};
 inline constexpr std::chrono::days backup_interval_max{7};
 inline constexpr std::size_t backups_kept_max = 1000;
-inline constexpr std::size_t backup_key_bytes_min = 32;
 
 /// The average chunk of rows. A new base sends the chunks that have changed.
 inline constexpr std::size_t backup_chunk_bytes = 256 * 1024;

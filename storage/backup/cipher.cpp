@@ -2,8 +2,8 @@
 // plain text. libsodium does the work.
 #include "storage/backup/cipher.hpp"
 
-#include "model/limits/backups.hpp"
 #include "support/file.hpp"
+#include "support/strong_secret.hpp"
 
 #include <cstdlib>
 #include <sodium.h>
@@ -40,9 +40,9 @@ std::string blake2b(std::string_view bytes, std::string_view key = {}) {
 cipher::cipher(std::string_view secret)
   : key_(blake2b("caucus backup key 1", blake2b(secret))),
     hash_key_(blake2b("caucus backup names 1", blake2b(secret))) {
-  if (secret.size() < limits::backup_key_bytes_min)
+  if (!is_strong_secret(secret))
     throw std::runtime_error{"the key of the backups cannot be read, or is too "
-                             "short: `caucus admin secret` prints one"};
+                             "weak: `caucus admin secret` prints one"};
 }
 
 cipher cipher::from_file(const std::string& path) {

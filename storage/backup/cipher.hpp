@@ -12,7 +12,7 @@ namespace caucus::backups {
 class cipher {
 public:
   cipher() = default;
-  /// Throws if the secret is too short.
+  /// Throws if the secret is weak.
   explicit cipher(std::string_view secret);
 
   /// An empty path gives no key. Throws if the file has no usable secret.

@@ -3,7 +3,7 @@
 
 #include "support/file.hpp"
 #include "support/freed_by.hpp"
-#include "support/text.hpp"
+#include "support/strong_secret.hpp"
 
 #include <openssl/evp.h>
 #include <openssl/kdf.h>
@@ -14,7 +14,6 @@
 #include <cstddef>
 #include <filesystem>
 #include <memory>
-#include <set>
 #include <sstream>
 #include <string_view>
 #include <unistd.h>
@@ -33,26 +32,6 @@ constexpr unsigned char psk_session_name[] = "caucus";
 
 const unsigned char* as_openssl_bytes(std::string_view text) {
   return reinterpret_cast<const unsigned char*>(text.data());
-}
-
-/// Whoever records a handshake can guess the secret offline. So it must look
-/// like 32 random bytes in base64 or hex, without long repeats or runs.
-bool is_strong_secret(std::string_view secret) {
-  constexpr std::size_t length_min = 43;
-  constexpr std::size_t patterns_min = 32;
-  const auto is_base64 = [](char c) {
-    return is_letter_or_digit(c)
-           || std::string_view{"+/-_="}.find(c) != std::string_view::npos;
-  };
-  std::set<std::pair<int, int>> patterns; // "abc" and "123" are the same one
-  for (std::size_t i = 2; i < secret.size(); ++i)
-    patterns.emplace(secret[i] - secret[i - 1], secret[i - 1] - secret[i - 2]);
-  const bool is_phrase
-    = secret.find_first_not_of("abcdefghijklmnopqrstuvwxyz-_")
-      == std::string_view::npos;
-  return !is_phrase && secret.size() >= length_min
-         && patterns.size() >= patterns_min
-         && std::ranges::all_of(secret, is_base64);
 }
 
 /// 32 bytes by HKDF with SHA-256. Empty: OpenSSL has failed.

@@ -251,8 +251,9 @@ TEST_CASE_FIXTURE(rig, "a plain backup has no key") {
 }
 
 TEST_CASE("a sealed object opens only whole, at its path and with its key") {
-  const std::vector keys{cipher{}, cipher{std::string(32, 'a')},
-                         cipher{std::string(32, 'b')}};
+  const std::vector keys{cipher{},
+                         cipher{"q0Zt7c_Lw2VhN8xKfB-3mYdRu5JpEa9GsT1oXiC6kHw"},
+                         cipher{"Xe4Rk9-bM1uWq7LzC0hTy_5NfJa8DsVg2PoK6iBn3cA"}};
   for (const auto& key : keys) {
     const auto box = key.seal("path", "plain text");
     CHECK((box.find("plain text") == box.npos) == key.has_key());
@@ -266,7 +267,7 @@ TEST_CASE("a sealed object opens only whole, at its path and with its key") {
       CHECK(!key.open("path", box.substr(0, i)));
     }
   }
-  CHECK_THROWS(cipher{"password"});
+  CHECK_THROWS(cipher{std::string(64, 'a')});
 }
 
 } // namespace caucus::backups::writer_test
