@@ -108,8 +108,8 @@ private:
   void close_cluster_port();
   void join(const wait_hooks& hooks);
   void refuse_other_cluster();
-  void complete_charter(cluster::charter& draft) const;
-  void take_seat(const cluster::founding_vote& vote);
+  void complete_proposal(cluster::initial_cluster& draft) const;
+  void found_cluster(const cluster::founding_vote& vote);
   void begin_cluster(node_id self, cluster_id id);
   [[nodiscard]] std::shared_ptr<node_settings>
   make_settings(std::shared_ptr<const auth::token_authority> tokens,

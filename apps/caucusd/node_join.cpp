@@ -6,7 +6,7 @@
 #include "apps/caucusd/config/config_checks.hpp"
 #include "apps/caucusd/data_folder/address_file.hpp"
 #include "apps/caucusd/founding/cluster_search.hpp"
-#include "apps/caucusd/founding/waiting_room.hpp"
+#include "apps/caucusd/founding/startup_server.hpp"
 #include "apps/caucusd/log.hpp"
 #include "apps/caucusd/node.hpp"
 #include "auth/signed_codes.hpp"
@@ -169,8 +169,8 @@ void node::refuse_other_cluster() {
 void node::join(const wait_hooks& hooks) {
   auto serving = make_server_options();
   serving.io_threads = 1;
-  waiting_room room{std::move(serving)};
-  stop_if(room.open(*server_));
+  startup_server interim{std::move(serving)};
+  stop_if(interim.open(*server_));
   hooks.on_waiting();
   const auto& given = options_.cluster;
   const bool is_alone = given.bootstrap_expect == 1 && !given.has_discovery();
@@ -178,9 +178,9 @@ void node::join(const wait_hooks& hooks) {
     {*system_, *neighbours_,
      cluster::founding{
        steady_ms() + (is_alone ? 0 : in_ms(limits::discovery_listen_time)),
-       std::bind_front(&node::complete_charter, this)},
+       std::bind_front(&node::complete_proposal, this)},
      options_.data, hooks.stopped,
-     std::bind_front(&waiting_room::set_status, &room)});
+     std::bind_front(&startup_server::set_status, &interim)});
   auto own = neighbours_->own_greeting();
   stop_if(auth::store_secret(options_.data / "token.key",
                              joined ? joined->token_secret
@@ -189,7 +189,7 @@ void node::join(const wait_hooks& hooks) {
     identity_ = {joined->node, joined->cluster, joined->map};
     stop_if(save_identity(db_->node(), identity_));
   } else {
-    take_seat(own.vote);
+    found_cluster(own.vote);
   }
   spdlog::info("msg={} node={} cluster={:x}", joined ? "joined" : "founded",
                identity_.node->value(), identity_.cluster.value());
@@ -198,26 +198,26 @@ void node::join(const wait_hooks& hooks) {
   neighbours_->set_own_greeting(std::move(own));
 }
 
-void node::complete_charter(cluster::charter& draft) const {
+void node::complete_proposal(cluster::initial_cluster& draft) const {
   const auto secret = auth::load_or_create_secret(options_.data / "token.key");
   stop_if(secret.error);
   draft.token_secret = secret.bytes;
   draft.map.cluster = cluster_id{random_number()};
-  if (draft.seats.size() > 1) // a lone node follows its options anyway
+  if (draft.folders.size() > 1) // a lone node follows its options anyway
     draft.map.settings
       = make_settings(std::make_shared<auth::token_authority>(secret.bytes), {})
           ->find_update({});
 }
 
-void node::take_seat(const cluster::founding_vote& vote) {
-  const auto& charter = vote.proposal;
-  const auto self = cluster::find_seat(charter, vote.folder)->node;
-  stop_if(find_incompatibility(this_program(), charter.map.format),
+void node::found_cluster(const cluster::founding_vote& vote) {
+  const auto& initial = vote.proposal;
+  const auto self = cluster::find_initial_member(initial, vote.folder)->node;
+  stop_if(find_incompatibility(this_program(), initial.map.format),
           "this program ");
-  if (charter.seats.size() == 1)
-    return begin_cluster(self, charter.map.cluster);
-  identity_ = {self, charter.map.cluster, charter.map};
-  stop_if(begin_chartered_groups(db_->log(), charter, self), data_folder());
+  if (initial.folders.size() == 1)
+    return begin_cluster(self, initial.map.cluster);
+  identity_ = {self, initial.map.cluster, initial.map};
+  stop_if(begin_initial_groups(db_->log(), initial, self), data_folder());
   stop_if(save_identity(db_->node(), identity_));
 }
 

@@ -41,8 +41,8 @@ follow_members(founding_vote& own, const std::vector<greeting>& answers) {
     own.proposal = member->vote.proposal;
     own.accepted = member->vote.accepted;
     own.promised = std::max(own.promised, own.accepted);
-    if (find_seat(own.proposal, own.folder) != nullptr)
-      return founding_step{founding_step::kind::take_seat};
+    if (find_initial_member(own.proposal, own.folder) != nullptr)
+      return founding_step{founding_step::kind::found_cluster};
   }
   return founding_step{founding_step::kind::join,
                        "the cluster to admit this node"};
@@ -64,14 +64,15 @@ void assign_numbers(std::vector<greeting>& nodes) {
 
 } // namespace
 
-const node_row* find_seat(const charter& charter, std::uint64_t folder) {
-  for (std::size_t i = 0; i < charter.seats.size(); ++i)
-    if (charter.seats[i] == folder)
-      return &charter.map.nodes.at(i);
+const node_row* find_initial_member(const initial_cluster& initial,
+                                    std::uint64_t folder) {
+  for (std::size_t i = 0; i < initial.folders.size(); ++i)
+    if (initial.folders[i] == folder)
+      return &initial.map.nodes.at(i);
   return nullptr;
 }
 
-founding::founding(mono_ms listen_until, charter_completer complete)
+founding::founding(mono_ms listen_until, proposal_completer complete)
   : listen_until_(listen_until), complete_(std::move(complete)) {}
 
 founding_step founding::end_round(greeting& self,
@@ -87,7 +88,7 @@ founding_step founding::end_round(greeting& self,
     if (answer.expected != 0)
       voters.emplace(answer.vote.folder, answer);
   if (const auto expected = count_expected(voters); voters.size() < expected) {
-    seats_lost_since_.reset();
+    majority_lost_since_.reset();
     return wait_for("a cluster, or " + std::to_string(expected - voters.size())
                     + " more of " + std::to_string(expected) + " empty nodes");
   }
@@ -134,20 +135,20 @@ founding_step founding::cast_vote(founding_vote& own, const voter_map& voters,
   if (newest.accepted == own.promised)
     own = {own.folder, own.promised, own.promised, newest.proposal};
 
-  const auto& seats = newest.proposal.seats;
+  const auto& folders = newest.proposal.folders;
   const auto present = std::ranges::count_if(
-    seats, [&](std::uint64_t folder) { return voters.contains(folder); });
-  const bool can_elect = 2 * present > std::ssize(seats);
+    folders, [&](std::uint64_t folder) { return voters.contains(folder); });
+  const bool can_elect = 2 * present > std::ssize(folders);
   if (can_elect && all_have(&founding_vote::accepted)
-      && find_seat(own.proposal, own.folder) != nullptr)
-    return {founding_step::kind::take_seat};
-  if (can_elect || seats.empty())
-    seats_lost_since_.reset();
-  else if (!seats_lost_since_)
-    seats_lost_since_ = now;
-  // The missing seats may be a cluster by now, or be lost for ever.
-  if (seats_lost_since_
-      && now < *seats_lost_since_ + in_ms(limits::founding_member_patience))
+      && find_initial_member(own.proposal, own.folder) != nullptr)
+    return {founding_step::kind::found_cluster};
+  if (can_elect || folders.empty())
+    majority_lost_since_.reset();
+  else if (!majority_lost_since_)
+    majority_lost_since_ = now;
+  // The missing initial members may be a cluster by now, or be lost for ever.
+  if (majority_lost_since_
+      && now < *majority_lost_since_ + in_ms(limits::founding_member_patience))
     return wait_for("the nodes with which this founding began");
 
   if (voters.begin()->first == own.folder) { // the lowest id is the founder
@@ -156,12 +157,12 @@ founding_step founding::cast_vote(founding_vote& own, const voter_map& voters,
       own.promised = {own.promised.number + 1, own.folder};
     else if (!has_proposed && all_have(&founding_vote::promised))
       own = {own.folder, own.promised, own.promised,
-             can_elect ? newest.proposal : draft_charter(voters)};
+             can_elect ? newest.proposal : draft_proposal(voters)};
   }
   return wait_for("all nodes to reach each other and to agree");
 }
 
-charter founding::draft_charter(const voter_map& voters) const {
+initial_cluster founding::draft_proposal(const voter_map& voters) const {
   std::vector<greeting> nodes;
   for (const auto& [folder, voter] : voters)
     nodes.push_back(voter);
@@ -173,12 +174,12 @@ charter founding::draft_charter(const voter_map& voters) const {
   std::ranges::sort(nodes, {},
                     [](const greeting& node) { return node.row.node; });
   nodes.resize(std::min(count_expected(voters), limits::replicas_wanted));
-  charter draft;
+  initial_cluster draft;
   draft.map.version = 1; // older than any map from the control group's log
   draft.map.format = {oldest.program.highest, oldest.program.shards};
   for (const auto& node : nodes) {
     draft.map.nodes.push_back(node.row);
-    draft.seats.push_back(node.vote.folder);
+    draft.folders.push_back(node.vote.folder);
   }
   complete_(draft);
   return draft;

@@ -16,28 +16,28 @@ namespace caucus::cluster {
 struct founding_step {
   enum class kind {
     wait,
-    join,      // ask a member for a number
-    take_seat, // become a member as the proposal of the node's vote says
+    join,          // ask a member for a number
+    found_cluster, // become a member as the proposal of the node's vote says
   };
   kind action = kind::wait;
   /// What the node waits for, to follow "waiting for".
   std::string awaited{};
 };
 
-/// The node's row in the charter's map. Null: it has no seat.
-[[nodiscard]] const node_row* find_seat(const charter& charter,
-                                        std::uint64_t folder);
+/// The node's row in the first map. Null: it is no initial member.
+[[nodiscard]] const node_row*
+find_initial_member(const initial_cluster& initial, std::uint64_t folder);
 
-/// Single-decree Paxos about the charter. A quorum is ALL voters in sight, and
-/// at least the expected number. Nodes send no proposals: each one reads the
-/// votes of the others, in rounds, and changes only its own.
+/// Single-decree Paxos about the initial cluster. A quorum is ALL voters in
+/// sight, and at least the expected number. Nodes send no proposals: each one
+/// reads the votes of the others, in rounds, and changes only its own.
 class founding {
 public:
-  /// Gives a new charter its cluster id, its secret and its settings.
-  using charter_completer = std::function<void(charter&)>;
+  /// Gives a new proposal its cluster id, its secret and its settings.
+  using proposal_completer = std::function<void(initial_cluster&)>;
 
   /// The node does not vote before `listen_until`, so that discovery has time.
-  founding(mono_ms listen_until, charter_completer complete);
+  founding(mono_ms listen_until, proposal_completer complete);
 
   /// Takes the answers to one round of greetings, which began at `now`. Answers
   /// to earlier rounds must be dropped. `has_silent_node`: a node has passed
@@ -58,13 +58,13 @@ private:
   std::string find_missing(const std::vector<greeting>& answers, mono_ms now);
   founding_step cast_vote(founding_vote& own, const voter_map& voters,
                           mono_ms now);
-  [[nodiscard]] charter draft_charter(const voter_map& voters) const;
+  [[nodiscard]] initial_cluster draft_proposal(const voter_map& voters) const;
 
   mono_ms listen_until_;
-  charter_completer complete_;
+  proposal_completer complete_;
   std::map<std::uint64_t, sighting> seen_; // by folder
-  /// Since when most seats of the newest charter are out of sight.
-  std::optional<mono_ms> seats_lost_since_;
+  /// Since when most initial members of the newest proposal are out of sight.
+  std::optional<mono_ms> majority_lost_since_;
 };
 
 } // namespace caucus::cluster

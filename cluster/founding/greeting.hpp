@@ -12,18 +12,19 @@
 namespace caucus::cluster {
 
 /// All that the first members of a cluster must agree on.
-struct charter {
-  /// The first map. Its nodes have the seats: they vote in every Raft group.
+struct initial_cluster {
+  /// The first map. Its nodes are the initial members: they vote in every Raft
+  /// group.
   cluster_map map{};
   /// The `founding_vote::folder` of each node of the map, in its order.
-  std::vector<std::uint64_t> seats{};
+  std::vector<std::uint64_t> folders{};
   std::string token_secret{};
 
   static constexpr version_number added_in = 3;
-  bool operator==(const charter&) const = default;
+  bool operator==(const initial_cluster&) const = default;
 };
 
-/// One node's try to get a charter accepted.
+/// One node's try to get a proposal accepted.
 struct ballot {
   std::uint64_t number = 0; // 0: none
   std::uint64_t founder = 0;
@@ -39,8 +40,9 @@ struct founding_vote {
   std::uint64_t folder = 0;
   ballot promised{}; // the node accepts no lower one
   ballot accepted{};
-  /// That of `accepted`. A member keeps its cluster's, for seats that are late.
-  charter proposal{};
+  /// That of `accepted`. A member keeps its cluster's, for initial members that
+  /// are late.
+  initial_cluster proposal{};
 
   static constexpr version_number added_in = 3;
   bool operator==(const founding_vote&) const = default;

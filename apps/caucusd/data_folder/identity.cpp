@@ -25,9 +25,9 @@ constexpr std::string_view map_key = "cluster_map";
 constexpr std::string_view attempt_key = "join_attempt";
 constexpr std::string_view vote_file = "founding.vote";
 
-/// The commands from which apply makes the charter's map.
-std::string encode_charter(const cluster::charter& charter) {
-  const auto& map = charter.map;
+/// The commands from which apply makes the first map.
+std::string encode_initial_commands(const cluster::initial_cluster& initial) {
+  const auto& map = initial.map;
   std::vector commands{
     encode_command(raise_version{map.format, 0}),
     encode_command(set_setting{std::string{setting_cluster_id},
@@ -35,9 +35,9 @@ std::string encode_charter(const cluster::charter& charter) {
     encode_command(set_setting{std::string{setting_server}, map.settings})};
   for (std::size_t i = 0; i < map.nodes.size(); ++i) {
     const auto& row = map.nodes[i];
-    commands.push_back(
-      encode_command(admit_node{row.cluster_address, row.client_url, row.node,
-                                row.since_ms, charter.seats.at(i), row.zone}));
+    commands.push_back(encode_command(
+      admit_node{row.cluster_address, row.client_url, row.node, row.since_ms,
+                 initial.folders.at(i), row.zone}));
   }
   return encode_batch(commands, map.format.version);
 }
@@ -149,9 +149,9 @@ std::string begin_raft_groups(storage::log_store& log, node_id node) {
   return {};
 }
 
-std::string begin_chartered_groups(storage::log_store& log,
-                                   const cluster::charter& charter,
-                                   node_id node) {
+std::string begin_initial_groups(storage::log_store& log,
+                                 const cluster::initial_cluster& initial,
+                                 node_id node) {
   std::vector<log_write> jobs;
   for (std::uint16_t group = 0; group < limits::raft_group_count; ++group) {
     auto& job = jobs.emplace_back();
@@ -163,17 +163,17 @@ std::string begin_chartered_groups(storage::log_store& log,
          std::make_shared<const std::string>(std::move(payload))});
     };
     std::vector<replication::member> voters;
-    for (std::size_t i = 0; i < charter.seats.size(); ++i) {
-      const auto seat = charter.map.nodes.at(i).node;
+    for (std::size_t i = 0; i < initial.folders.size(); ++i) {
+      const auto number = initial.map.nodes.at(i).node;
       // These bits break ties in elections, so their order must vary by group.
-      const auto bits = stable_hash(std::to_string(charter.seats[i] + group));
-      voters.push_back({make_replica_id(seat, bits)});
-      if (seat == node)
+      const auto bits = stable_hash(std::to_string(initial.folders[i] + group));
+      voters.push_back({make_replica_id(number, bits)});
+      if (number == node)
         job.create = voters.back().id;
     }
     append(entry_kind::change, replication::encode_configuration(voters));
     if (job.shard == control_shard)
-      append(entry_kind::command, encode_charter(charter));
+      append(entry_kind::command, encode_initial_commands(initial));
   }
   if (auto status = log.write(jobs); !status.ok())
     return status.error;

@@ -63,11 +63,11 @@ struct identity {
 [[nodiscard]] std::string begin_raft_groups(storage::log_store& log,
                                             node_id node);
 
-/// Creates the replicas of the seat `node`. All seats write the same first
-/// entries. Returns a one-line message if it fails.
+/// Creates the replicas of the initial member `node`. All initial members write
+/// the same first entries. Returns a one-line message if it fails.
 [[nodiscard]] std::string
-begin_chartered_groups(storage::log_store& log, const cluster::charter& charter,
-                       node_id node);
+begin_initial_groups(storage::log_store& log,
+                     const cluster::initial_cluster& initial, node_id node);
 
 /// The vote is a file beside the store, because no backup may have its secret.
 /// `folder` is the `join_attempt`: the vote of an earlier store does not count.

@@ -53,7 +53,7 @@ public:
       auto round = deps_.others.greet(deps_.others.find_addresses());
       const auto before = deps_.others.own_greeting().vote;
       const auto step = decide(round, begun);
-      if (step.action == take_seat)
+      if (step.action == found_cluster)
         return std::nullopt;
       if (step.action == join)
         if (auto joined = ask_members(round))

@@ -23,9 +23,9 @@ struct search_deps {
   std::function<void(std::string)> on_status;
 };
 
-/// Blocks until a cluster admits this node. Empty: the node must take its seat
-/// in the charter of its own vote instead. Throws if the process must stop, or
-/// if the node can never be admitted.
+/// Blocks until a cluster admits this node. Empty: the node must found the
+/// cluster of its own vote instead. Throws if the process must stop, or if the
+/// node can never be admitted.
 [[nodiscard]] std::optional<join_answer> search_cluster(search_deps deps);
 
 /// Looks for limits::discovery_listen_time. Returns the address of a member of

@@ -40,7 +40,8 @@ struct three_voters {
 
   greeting self = make_voter(1);
   std::vector<greeting> others{make_voter(2), make_voter(3)};
-  founding rules{0, [](charter& draft) { draft.map.cluster = cluster_id{7}; }};
+  founding rules{
+    0, [](initial_cluster& draft) { draft.map.cluster = cluster_id{7}; }};
   std::string awaited;
 };
 
@@ -66,7 +67,7 @@ TEST_CASE("the simulator finds every mutant of the founding") {
 }
 
 TEST_CASE_FIXTURE(three_voters,
-                  "a new founder goes on with an earlier charter") {
+                  "a new founder goes on with an earlier proposal") {
   others[0].vote.accepted = {1, 9};
   others[0].vote.proposal = {{.cluster = cluster_id{5}}, {9, 2, 3}};
   REQUIRE(proposes());
@@ -74,10 +75,10 @@ TEST_CASE_FIXTURE(three_voters,
 }
 
 TEST_CASE_FIXTURE(three_voters,
-                  "of two seats that want a number, one gets it") {
+                  "of two initial members that want a number, one gets it") {
   others[0].wanted = others[1].wanted = node_id{0};
   REQUIRE(proposes());
-  CHECK(self.vote.proposal.seats == std::vector<std::uint64_t>{2, 1, 3});
+  CHECK(self.vote.proposal.folders == std::vector<std::uint64_t>{2, 1, 3});
   CHECK(self.vote.proposal.map.nodes.at(2).node == node_id{2});
 }
 

@@ -15,9 +15,9 @@ namespace caucus::node {
 
 /// `/healthz` answers 200. `/readyz` and the API answer 503 and what the node
 /// waits for. They need no token, because the node has no key to check one yet.
-class waiting_room : net::http_service {
+class startup_server : net::http_service {
 public:
-  explicit waiting_room(net::server_options options)
+  explicit startup_server(net::server_options options)
     : server_(std::move(options), *this, [](std::string_view) {
         return std::optional<net::static_file>{};
       }) {}
