@@ -38,6 +38,12 @@ struct identity {
   cluster_map map{};
 };
 
+/// The address in the map of a node without a cluster port.
+inline constexpr const char* no_cluster_address = "none";
+
+/// Whether the node has last run without a cluster port.
+[[nodiscard]] bool was_single(const identity& self);
+
 /// Returns a one-line message if a stored fact is damaged.
 [[nodiscard]] std::string load_identity(storage::node_store& facts,
                                         identity& out);
