@@ -4,6 +4,7 @@
 #include "model/limits.hpp"
 #include "model/limits/sign_on.hpp"
 #include "support/encoding/base64.hpp"
+#include "support/encoding/url.hpp"
 #include "support/folding.hpp"
 #include "support/text.hpp"
 
@@ -25,18 +26,6 @@ std::string sha256(std::string_view text) {
 
 std::string nonce_of(const attempt& login) {
   return to_base64url(sha256("nonce " + login.verifier));
-}
-
-std::string url_encoded(std::string_view text) {
-  std::string result;
-  for (const char c : text) {
-    const std::string_view byte{&c, 1};
-    if (is_plain_name(byte) || c == '~')
-      result += c;
-    else
-      result.append("%").append(to_hex(byte));
-  }
-  return result;
 }
 
 using form_field = std::pair<std::string_view, std::string_view>;

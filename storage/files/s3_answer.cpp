@@ -1,7 +1,7 @@
 // Decides what an answer of an S3 server means.
 #include "storage/files/s3_answer.hpp"
 
-#include "support/text.hpp"
+#include "support/encoding/url.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -35,23 +35,11 @@ std::vector<std::string_view> find_elements(std::string_view xml,
   return found;
 }
 
-std::string escape_for_query(std::string_view text) {
-  constexpr const char* digits = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text)
-    if (is_letter_or_digit(c) || c == '-' || c == '_' || c == '.' || c == '~')
-      out += c;
-    else
-      out += {'%', digits[(c >> 4) & 15], digits[c & 15]};
-  return out;
-}
-
 } // namespace
 
 std::string make_list_query(std::string_view prefix, std::string_view next) {
-  return (next.empty() ? "?"
-                       : "?continuation-token=" + escape_for_query(next) + '&')
-         + "delimiter=%2F&list-type=2&prefix=" + escape_for_query(prefix);
+  return (next.empty() ? "?" : "?continuation-token=" + url_encoded(next) + '&')
+         + "delimiter=%2F&list-type=2&prefix=" + url_encoded(prefix);
 }
 
 bool read_s3_listing(std::string_view body, std::string_view folder,

@@ -1,4 +1,4 @@
-// Treats any bytes as the address of a store, and as an error of an S3 server.
+// Treats any bytes as the address of a store, and as an answer of an S3 server.
 #include "storage/files/s3_answer.hpp"
 #include "storage/files/store_url.hpp"
 
@@ -14,6 +14,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     std::abort();
   const auto answer = files::read_s3_answer(404, text);
   if (answer.ok() || answer.problem.find_first_of("\"\n") != text.npos)
+    std::abort();
+  std::vector<std::string> names;
+  if (std::string next;
+      files::read_s3_listing(text, "a/", names, next)
+      && files::make_list_query("a/", next).find_first_of("# \n") != text.npos)
     std::abort();
   return 0;
 }

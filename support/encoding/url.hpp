@@ -1,0 +1,23 @@
+// Escapes a value in a URL or a form (RFC 3986).
+#pragma once
+
+#include "support/text.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace caucus {
+
+/// With digits in upper case, which the signatures of S3 require.
+[[nodiscard]] inline std::string url_encoded(std::string_view text) {
+  constexpr const char* digits = "0123456789ABCDEF";
+  std::string out;
+  for (const char c : text)
+    if (is_plain_name({&c, 1}) || c == '~')
+      out += c;
+    else
+      out += {'%', digits[(c >> 4) & 15], digits[c & 15]};
+  return out;
+}
+
+} // namespace caucus

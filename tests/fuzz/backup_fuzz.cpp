@@ -1,0 +1,32 @@
+// Treats any bytes as a sealed object of a backup, and as its content.
+#include "storage/backup/cipher.hpp"
+#include "storage/backup/format.hpp"
+#include "support/codec.hpp"
+
+#include <cstdlib>
+
+using namespace caucus;
+
+template <class T>
+void decode_as(std::string_view bytes) {
+  if (T value, again;
+      from_bytes(bytes, value) && !from_bytes(to_bytes(value), again))
+    std::abort();
+}
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
+                                      std::size_t size) {
+  using namespace backups;
+  const std::string bytes{reinterpret_cast<const char*>(data), size};
+  static const cipher keys[]{
+    {}, cipher{"q7Zk2vX9mB4tR8wLc1NfH6yJd3GsP0aUe5ViKoTxWbE"}};
+  for (const auto& key : keys)
+    if (key.open("a", bytes) || key.open("a", key.seal("a", bytes)) != bytes)
+      std::abort();
+  decode_as<manifest>(bytes);
+  decode_as<shard_index>(bytes);
+  decode_as<log_segment>(bytes);
+  decode_as<file_list>(bytes);
+  decode_as<erasure_list>(bytes);
+  return 0;
+}
