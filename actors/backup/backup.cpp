@@ -210,7 +210,8 @@ private:
       report.name = backup.written.name();
       report.is_complete = backup.written.is_complete();
       report.problem = describe_gaps(backup);
-      if (report.is_complete)
+      // Another folder must not hide that the regular backups fail.
+      if (report.is_complete && (store == deps_.target || !deps_.target))
         note_complete(backup.written.began_ms());
       services_.events.add(log_level::info, "backup_made", {},
                            report.name + ' ' + report.problem);

@@ -59,6 +59,7 @@ struct shard_index {
 struct kept_backup {
   std::string name{};
   unix_ms began_ms = 0;
+  bool is_behind = false; // in some shard
 };
 
 struct manifest {
@@ -72,13 +73,15 @@ struct manifest {
   object_list shards{};           // a shard_index for each Raft group
   std::vector<shard_id> behind{}; // no leader took part for these
   std::uint64_t missing_files = 0;
-  std::uint64_t bytes = 0; // of rows and entries
-  std::string token_key{}; // only in an encrypted backup
+  std::uint64_t lost_files = 0; // those of them that the file store has lost
+  std::uint64_t bytes = 0;      // of rows and entries
+  std::string token_key{};      // only in an encrypted backup
 
   [[nodiscard]] const std::string& name() const { return kept.at(0).name; }
   [[nodiscard]] unix_ms began_ms() const { return kept.at(0).began_ms; }
+  /// Whether it has all that the cluster had.
   [[nodiscard]] bool is_complete() const {
-    return behind.empty() && missing_files == 0;
+    return behind.empty() && missing_files == lost_files;
   }
 };
 

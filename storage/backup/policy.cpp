@@ -12,10 +12,15 @@ std::vector<kept_backup>
 policy::choose_kept(const std::vector<kept_backup>& all) const {
   std::vector<kept_backup> kept;
   std::set<unix_ms> days;
+  std::set<unix_ms> current_days;
   for (const auto& backup : all) {
-    const bool ends_day
-      = days.insert(backup.began_ms / in_ms(std::chrono::days{1})).second;
-    if (kept.size() < keep || (ends_day && days.size() <= keep_daily + 1))
+    const auto ends_one_of = [&](std::set<unix_ms>& seen) {
+      return seen.insert(backup.began_ms / in_ms(std::chrono::days{1})).second
+             && seen.size() <= keep_daily + 1;
+    };
+    const bool ends_day = ends_one_of(days);
+    const bool is_last_current = !backup.is_behind && ends_one_of(current_days);
+    if (kept.size() < keep || ends_day || is_last_current)
       kept.push_back(backup);
   }
   return kept;

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <iomanip>
+#include <iterator>
 #include <sstream>
 #include <tuple>
 
@@ -153,31 +154,40 @@ repository::load_newest(const std::vector<std::string>& names) {
                            + ", or is damaged"};
 }
 
-erasure_list repository::join_erasures(const std::vector<std::string>& names) {
-  erasure_list all;
-  for (const auto& name : names) {
-    const auto part = load<erasure_list>(erasures_folder + name);
-    all.insert(all.end(), part.begin(), part.end());
-  }
-  return without_repeats(std::move(all));
-}
-
 erasure_list repository::load_erasures() {
   const auto names = list(erasures_folder);
   if (names.empty())
     throw damage{describe(erasures_folder), true};
-  return join_erasures(names);
+  erasure_list all;
+  for (const auto& name : names)
+    std::ranges::copy(load<erasure_list>(erasures_folder + name),
+                      std::back_inserter(all));
+  return without_repeats(std::move(all));
+}
+
+bool repository::has_erasures() {
+  try {
+    (void)load_erasures();
+    return true;
+  } catch (const damage&) {
+    return false;
+  }
 }
 
 void repository::add_erasures(const erasure_list& found) {
   const auto names = list(erasures_folder);
-  if (found.empty() && !names.empty())
-    return;
-  auto all = join_erasures(names);
-  const auto before = to_bytes(all);
-  all.insert(all.end(), found.begin(), found.end());
+  auto all = found;
+  std::string before;
+  for (const auto& name : names)
+    try {
+      const auto known = load<erasure_list>(erasures_folder + name);
+      all.insert(all.end(), known.begin(), known.end());
+      before = to_bytes(known);
+    } catch (
+      const damage&) { // then `found` has all, or another node's list has
+    }
   const auto after = to_bytes(without_repeats(std::move(all)));
-  if (after == before && !names.empty())
+  if (names.size() == 1 && after == before)
     return;
   write(erasures_folder + files::random_hex(), after);
   for (const auto& name : names)

@@ -68,13 +68,12 @@ public:
 
   /// All that any backup has found. Throws `damage` if there is no list.
   [[nodiscard]] erasure_list load_erasures();
+  [[nodiscard]] bool has_erasures();
   /// Replaces the lists that it has read by a new one, so two nodes may call it
-  /// at the same time.
+  /// at the same time. Drops a damaged one.
   void add_erasures(const erasure_list& found);
 
 private:
-  [[nodiscard]] erasure_list
-  join_erasures(const std::vector<std::string>& names);
   [[nodiscard]] std::string describe(const std::string& path) const;
 
   files::object_store_ptr store_;

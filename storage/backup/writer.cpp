@@ -76,6 +76,7 @@ public:
                                + std::to_string(shard_.value())};
     draft.shards.push_back(put(to_bytes(index_)));
     draft.missing_files += index_.missing_files.size();
+    draft.lost_files += lost_files_;
     draft.bytes += index_.bytes;
   }
 
@@ -254,6 +255,7 @@ private:
       has_more = piece.bytes.size() == size;
       if (!has_more && !name.starts_with(hasher.hex())) {
         run_.file_problem = "the file store has lost or damaged " + name;
+        ++lost_files_;
         return false;
       }
       file.pieces.push_back(put(piece.bytes));
@@ -300,6 +302,7 @@ private:
   std::map<std::string, file_id> wanted_;        // by name
   std::map<std::string, std::uint64_t> numbers_; // of objects, by hash
   std::optional<std::vector<std::string>> sent_;
+  std::uint64_t lost_files_ = 0;
 };
 
 std::string make_name(std::uint64_t number, unix_ms now, node_id writer) {
@@ -321,7 +324,10 @@ written_backup write_backup(repository& target, const source& from,
   auto parent = target.load_newest(names).value_or(manifest{});
   backup_run run{target, from,
                  names.empty() ? 1 : leading_number(names.back()) + 1,
-                 target.list(erasures_folder).empty()};
+                 !target.has_erasures()};
+  if (run.needs_all_erasures && !names.empty() && !draft.behind.empty())
+    throw std::runtime_error{"the list of erasures is lost, and a new one "
+                             "needs the leaders of all shards"};
   // Pruning protects only the objects of the newest manifest for a writer.
   if (names.empty() || parent.name() != names.back())
     parent.shards.assign(limits::raft_group_count, {});
@@ -331,9 +337,12 @@ written_backup write_backup(repository& target, const source& from,
         check_objects(target, shard_id{i}, parent.shards.at(i));
       shard_writer{run, shard_id{i}}.write(parent.shards.at(i), draft);
     } catch (const damage&) { // in the last backup, so use nothing of it
+      if (std::ranges::count(draft.behind, shard_id{i}) > 0)
+        throw; // that could go back in time
       shard_writer{run, shard_id{i}}.write({}, draft);
     }
-  draft.kept = {{make_name(run.number, began, draft.writer), began}};
+  draft.kept = {
+    {make_name(run.number, began, draft.writer), began, !draft.behind.empty()}};
   for (const auto& earlier : parent.kept)
     if (std::ranges::binary_search(names, earlier.name))
       draft.kept.push_back(earlier);
@@ -341,7 +350,8 @@ written_backup write_backup(repository& target, const source& from,
   draft.horizon_ms = std::max(draft.horizon_ms, parent.horizon_ms);
   if (!target.key().has_key())
     draft.token_key.clear();
-  target.add_erasures(run.erasures);
+  if (run.needs_all_erasures || !run.erasures.empty())
+    target.add_erasures(run.erasures);
   target.write(manifests_folder + draft.name(), to_bytes(draft));
   return {std::move(draft), std::move(run.file_problem)};
 }

@@ -81,7 +81,7 @@ backups::manifest choose_backup(backups::repository& from,
     backups::manifests_folder + (name.empty() ? names.back() : name));
   std::cerr << "  fetching backup " << backup.name() << " of cluster "
             << backups::cluster_text(from.cluster()) << std::endl;
-  if (!backup.is_complete())
+  if (!backup.behind.empty() || backup.missing_files > 0)
     std::cerr << "  it is incomplete. Shards that may be out of date: "
               << backup.behind.size()
               << ", missing files: " << backup.missing_files << std::endl;

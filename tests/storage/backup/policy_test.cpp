@@ -12,7 +12,8 @@ TEST_CASE("the newest backups stay, and the last one of earlier days") {
   const policy rules{.keep = 2, .keep_daily = 2};
   std::vector<kept_backup> kept;
   const auto add = [&](unix_ms hours) {
-    kept.insert(kept.begin(), {std::to_string(hours), hours * hour});
+    kept.insert(kept.begin(),
+                {std::to_string(hours), hours * hour, hours > 9000});
     kept = rules.choose_kept(kept);
     std::string names;
     for (const auto& backup : kept)
@@ -23,6 +24,8 @@ TEST_CASE("the newest backups stay, and the last one of earlier days") {
     add(hours);
   CHECK(add(100) == "100 99 95 71 ");
   CHECK(add(9000) == "9000 100 95 ");
+  add(9001); // from here on they are behind
+  CHECK(add(9002) == "9002 9001 9000 100 95 ");
 }
 
 TEST_CASE("other nodes take over only if the last writer stays away") {

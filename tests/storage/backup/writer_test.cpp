@@ -238,6 +238,14 @@ TEST_CASE_FIXTURE(rig, "a log that has taken another course gets a new base") {
   CHECK(restores_same_rows());
 }
 
+TEST_CASE_FIXTURE(rig, "a damaged list of erasures is made again") {
+  commit(shard_of(ann), remove_user{ann, removal_mode::erase, now});
+  back_up();
+  store->objects.lower_bound("cluster-1/erasures/")->second = "damaged";
+  back_up();
+  CHECK(target.load_erasures().at(0).user == ann);
+}
+
 TEST_CASE_FIXTURE(rig, "a plain backup has no key") {
   back_up();
   commit(
