@@ -272,6 +272,40 @@ TEST_CASE(
   torment_all(scenario::crashes, 40);
 }
 
+TEST_CASE("G5: a voter that has missed its promotion elects one that it has "
+          "never heard of") {
+  sim_raft sim{first_seed(), {.voters = 1, .others = 4}};
+  std::vector<replication::member> who{{replica_id{1}, true}};
+  const auto change = [&] {
+    sim.submit(0, "before a change at " + std::to_string(sim.now()));
+    sim.run(2000);
+    REQUIRE(sim.submit(0, entry_kind::change,
+                       replication::encode_configuration(who)));
+    sim.run(2000);
+  };
+  for (std::uint64_t id : {2, 3, 4, 5}) {
+    who.push_back({replica_id{id}, false});
+    change();
+    if (id == 4)
+      sim.crash(3);
+    who.back().voter = true;
+    change();
+  }
+  for (std::size_t leaving : {1, 2}) {
+    who.erase(who.begin() + 1);
+    change();
+    sim.crash(leaving);
+  }
+  sim.crash(0);
+  sim.run(1000);
+  sim.restart(3);
+  CHECK(sim.elect() == std::size_t{4});
+  sim.submit(4, "after");
+  sim.run(5000);
+  CHECK(sim.acknowledged().count("after") == 1);
+  CHECK(sim.failure() == "");
+}
+
 TEST_CASE("faults are survived while servers are added, removed and promoted") {
   torment_all(scenario::churn, 50);
 }
