@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <variant>
 
 namespace caucus::storage {
 
@@ -30,7 +31,13 @@ public:
       store_.put(store_.keys(shard_id{i}).counters(), shard_counters{version_});
   }
 
-  void mend_lists() {
+  /// A new kind of work in the outbox needs a `mend` of its own.
+  template <class... Kinds>
+  void mend_each_kind(const std::variant<Kinds...>&) {
+    (mend(Kinds{}), ...);
+  }
+
+  void mend(const membership_row&) {
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       deliver_memberships(shard_id{i});
     const auto check = [this](const names& key, membership_row row) {
@@ -47,7 +54,18 @@ public:
     });
   }
 
-  void mend_watchers() {
+  void mend(const push_reach&) {
+    store_.scan<data_table::member>([this](const names& key, const auto&) {
+      const conv_id conv{key.first};
+      const user_id user{key.second};
+      const bool has_device = !state_.devices_of(user).empty();
+      const auto copy = store_.find(store_.keys(key.shard).reach(conv, user));
+      if ((copy && copy->on) != has_device)
+        store_.commit(key.shard, note_reach{conv, user, version_, has_device});
+    });
+  }
+
+  void mend(const watcher_row&) {
     store_.scan<data_table::contact>([this](const names& key, const auto&) {
       mend_watcher(user_id{key.second}, user_id{key.first});
     });
@@ -56,8 +74,8 @@ public:
     });
   }
 
-  void mend_blocks() {
-    const auto mend = [this](const names& key, const auto&) {
+  void mend(const block_change&) {
+    const auto check = [this](const names& key, const auto&) {
       const user_id user{key.first};
       const user_id blocked{key.second};
       const bool is_on = state_.blocks(user, blocked);
@@ -69,8 +87,8 @@ public:
           store_.commit(shard, note_block{user, blocked, is_on, version_});
       }
     };
-    store_.scan<data_table::block>(mend);
-    store_.scan<data_table::block_copy>(mend);
+    store_.scan<data_table::block>(check);
+    store_.scan<data_table::block_copy>(check);
   }
 
   void mend_sign_on_links() {
@@ -161,11 +179,6 @@ private:
       row.version = conv.head;
       store_.commit(shard_of(user), put_membership{user, row});
     }
-    const bool has_device = !state_.devices_of(user).empty();
-    const auto reach = store_.find(keys_of(conv.conv).reach(conv.conv, user));
-    if ((reach && reach->on) != has_device)
-      store_.commit(shard_of(conv.conv),
-                    note_reach{conv.conv, user, version_, has_device});
   }
 
   void mend_watcher(const user_id& user, const user_id& watcher) {
@@ -187,9 +200,7 @@ void reconcile_shards(offline_store& store, unix_ms now_ms) {
   reconciler work{store};
   work.skip_lost_versions();
   work.revoke_fenced_keys(now_ms);
-  work.mend_lists();
-  work.mend_watchers();
-  work.mend_blocks();
+  work.mend_each_kind(outbox_row{}.work);
   work.mend_sign_on_links();
 }
 

@@ -14,7 +14,7 @@
 #include "apps/caucus/http_client.hpp"
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_folder/address_file.hpp"
-#include "apps/caucusd/data_folder/restore.hpp"
+#include "apps/caucusd/restore/restore.hpp"
 #include "auth/key_registry.hpp"
 #include "auth/signed_codes.hpp"
 #include "auth/token.hpp"

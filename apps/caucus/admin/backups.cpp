@@ -3,7 +3,7 @@
 
 #include "apps/caucus/admin/erasures.hpp"
 #include "apps/caucus/commands.hpp"
-#include "apps/caucusd/data_folder/unpack_backup.hpp"
+#include "apps/caucusd/restore/unpack_backup.hpp"
 #include "storage/files/store_url.hpp"
 
 #include <algorithm>

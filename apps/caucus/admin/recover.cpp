@@ -4,7 +4,7 @@
 
 #include "apps/caucus/admin/backups.hpp"
 #include "apps/caucus/admin/confirm.hpp"
-#include "apps/caucusd/data_folder/restore.hpp"
+#include "apps/caucusd/restore/restore.hpp"
 
 #include <filesystem>
 #include <iostream>

@@ -4,7 +4,7 @@
 
 #include "apps/caucus/admin/backups.hpp"
 #include "apps/caucus/admin/temporary_folder.hpp"
-#include "apps/caucusd/data_folder/verify_backup.hpp"
+#include "apps/caucusd/restore/verify_backup.hpp"
 #include "support/file.hpp"
 
 #include <sys/wait.h>

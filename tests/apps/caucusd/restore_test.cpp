@@ -1,6 +1,6 @@
-// Behaviour of apps/caucusd/data_folder/restore.hpp.
+// Behaviour of apps/caucusd/restore/restore.hpp.
 #include "apps/caucusd/data_folder/identity.hpp"
-#include "apps/caucusd/data_folder/restore.hpp"
+#include "apps/caucusd/restore/restore.hpp"
 #include "cluster/raft/raft_peer.hpp"
 #include "model/snowflake.hpp"
 #include "model/webhook.hpp"

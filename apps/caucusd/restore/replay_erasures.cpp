@@ -1,6 +1,6 @@
 // Does the work of the sweeper, the conversations and the replicas without
 // actors.
-#include "apps/caucusd/data_folder/replay_erasures.hpp"
+#include "apps/caucusd/restore/replay_erasures.hpp"
 
 #include "actors/conversation/entries.hpp"
 #include "actors/maintenance/removal/shard_sweep.hpp"

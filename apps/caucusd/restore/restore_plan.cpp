@@ -1,8 +1,8 @@
 // Reads copies of nodes' stores, and chooses one for each Raft group.
-#include "apps/caucusd/data_folder/restore_plan.hpp"
+#include "apps/caucusd/restore/restore_plan.hpp"
 
 #include "actors/sequencer/sequencer.hpp"
-#include "apps/caucusd/data_folder/restore.hpp"
+#include "apps/caucusd/restore/restore.hpp"
 #include "cluster/raft/configuration.hpp"
 #include "model/limits.hpp"
 #include "storage/restore/offline_store.hpp"

@@ -1,7 +1,7 @@
 // Makes a local copy of a backup, which `restore` can read.
 #pragma once
 
-#include "apps/caucusd/data_folder/restore.hpp"
+#include "apps/caucusd/restore/restore.hpp"
 #include "storage/backup/repository.hpp"
 
 namespace caucus::node {

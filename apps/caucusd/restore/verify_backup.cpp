@@ -1,5 +1,5 @@
 // Proves that a backup is intact and can be restored.
-#include "apps/caucusd/data_folder/verify_backup.hpp"
+#include "apps/caucusd/restore/verify_backup.hpp"
 
 #include "apps/caucusd/data_folder/identity.hpp"
 #include "storage/files/backup_checksums.hpp"

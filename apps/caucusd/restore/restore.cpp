@@ -1,11 +1,11 @@
 // Creates a new cluster's data folder from survivors and backups.
-#include "apps/caucusd/data_folder/restore.hpp"
+#include "apps/caucusd/restore/restore.hpp"
 
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
-#include "apps/caucusd/data_folder/replay_erasures.hpp"
-#include "apps/caucusd/data_folder/restore_plan.hpp"
-#include "apps/caucusd/data_folder/restored_control.hpp"
+#include "apps/caucusd/restore/replay_erasures.hpp"
+#include "apps/caucusd/restore/restore_plan.hpp"
+#include "apps/caucusd/restore/restored_control.hpp"
 #include "auth/token.hpp"
 #include "cluster/raft/configuration.hpp"
 #include "model/limits.hpp"

@@ -1,5 +1,5 @@
 // Adds the facts of a node to the tables and files of a backup.
-#include "apps/caucusd/data_folder/unpack_backup.hpp"
+#include "apps/caucusd/restore/unpack_backup.hpp"
 
 #include "actors/sequencer/sequencer.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"

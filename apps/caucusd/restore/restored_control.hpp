@@ -2,7 +2,7 @@
 // about nodes that it does not have.
 #pragma once
 
-#include "apps/caucusd/data_folder/restore_plan.hpp"
+#include "apps/caucusd/restore/restore_plan.hpp"
 #include "model/cluster.hpp"
 #include "model/webhook.hpp"
 #include "storage/rocks/database.hpp"

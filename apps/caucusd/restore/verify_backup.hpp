@@ -1,7 +1,7 @@
 // Proves that a backup is intact and can be restored.
 #pragma once
 
-#include "apps/caucusd/data_folder/restore.hpp"
+#include "apps/caucusd/restore/restore.hpp"
 
 #include <cstdint>
 

@@ -1,8 +1,8 @@
 // What a new cluster takes over from the old one's control group.
-#include "apps/caucusd/data_folder/restored_control.hpp"
+#include "apps/caucusd/restore/restored_control.hpp"
 
 #include "apps/caucusd/data_folder/identity.hpp"
-#include "apps/caucusd/data_folder/restore.hpp"
+#include "apps/caucusd/restore/restore.hpp"
 #include "cluster/key_rules.hpp"
 #include "model/log/command.hpp"
 #include "storage/restore/offline_store.hpp"
