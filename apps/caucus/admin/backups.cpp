@@ -32,7 +32,8 @@ std::string describe_backups(const files::object_store_ptr& store,
     try {
       auto kept = from.load_newest(from.list_manifests()).value().kept;
       kept.resize(std::min(kept.size(), count));
-      for (const auto& [name, began_ms] : kept) {
+      for (const auto& listed : kept) {
+        const auto& name = listed.name;
         const auto backup
           = from.load<backups::manifest>(backups::manifests_folder + name);
         out += "\n  " + name + "  " + std::to_string(backup.bytes)
