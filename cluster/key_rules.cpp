@@ -18,10 +18,11 @@ std::string setting_of(const std::string& name) {
 /// A change names the stored bytes. So a key without old secrets keeps the
 /// bytes that 1.0.0-rc.1 wrote, which lack the last field.
 std::string encode_key(const service_key& key) {
-  auto bytes = to_bytes(key);
+  std::string fields;
+  encoder{fields}.put_last(key);
   if (key.old_secrets.empty())
-    bytes.pop_back();
-  return bytes;
+    fields.pop_back();
+  return to_bytes(fields); // a struct is its length and its fields
 }
 
 refusal judge_rotation(const service_key& stored, const service_key& given,

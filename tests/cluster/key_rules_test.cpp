@@ -35,7 +35,7 @@ errc code_for(admin_op op, const std::string& name, const cluster_map& map) {
 } // namespace
 
 TEST_CASE("a rotation keeps the old secret of rc.1 with its own expiry") {
-  const std::string rc1_bytes{"\1a\2\1h\2\4\0", 8};
+  const std::string rc1_bytes{"\10\1a\2\1h\2\4\0", 9};
   service_key key;
   REQUIRE(from_bytes(rc1_bytes, key));
   const auto change = change_key(admin_op::rotate_key,
