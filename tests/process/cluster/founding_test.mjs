@@ -73,12 +73,19 @@ describe("founding", { concurrency: true }, () => {
   test("two clusters of one name are critical, if one has the other as a seed", async (t) => {
     const cluster = newCluster(t);
     const links = `127.0.0.1:${await freePort()}`;
-    await cluster.launch({ begins: true, files: null, args: ["--discovery-seed", links] });
+    const alone = { begins: true, files: null, args: ["--discovery-multicast", "off"] };
+    await cluster.launch({ ...alone, links });
+    const other = await cluster.launch(alone);
     await cluster.ready();
-    await cluster.launch({ begins: true, files: null, links, args: ["--discovery-multicast", "off"] });
+    await other.stop();
+    other.args.push("--discovery-seed", links);
+    await other.up();
     for (const node of cluster.nodes) {
       await says(node, /msg=another_cluster_of_this_name/);
-      await until("a critical status", async () => /CRITICAL.*another cluster/.test((await status(node)).text));
+      await until("a critical status", async () => {
+        const { health, summary } = await cluster.status(node);
+        return health === "critical" && summary.includes("another cluster");
+      });
       assert.equal((await cluster.status(node)).nodes.length, 1);
     }
   });
