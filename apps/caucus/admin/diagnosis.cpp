@@ -78,7 +78,7 @@ conv_id parse_conversation(const std::string& text) {
 
 int print_status(const admin_options& options) {
   try {
-    if (!options.data.empty())
+    if (!options.data.empty() && !runs_without_key(options.data))
       (void)authority_of(options.data); // a wrong folder is no dead node
     const auto text = ask_status(options);
     const auto answer = json::parse(text);

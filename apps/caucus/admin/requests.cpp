@@ -53,6 +53,14 @@ auth::token_authority authority_of(const std::string& data) {
   return auth::token_authority{secret.bytes};
 }
 
+bool runs_without_key(const std::string& data) {
+  std::error_code unreadable;
+  return !data.empty()
+         && !std::filesystem::exists(std::filesystem::path{data} / "token.key",
+                                     unreadable)
+         && !node::find_address(data).url.empty();
+}
+
 std::string make_token(const std::string& data, std::chrono::minutes life) {
   const auto now = node::now_ms();
   return authority_of(data).issue_admin(now + in_ms(life), now);
@@ -89,12 +97,7 @@ std::string ask(const admin_options& options, std::string_view method,
   const auto where = node_to_ask(options);
   const auto until = steady_clock::now() + retry_time;
   for (;;) {
-    // A node that waits for its cluster has no key yet, and says so to anybody.
-    std::error_code unreadable;
-    const bool has_no_key
-      = where.own
-        && !std::filesystem::exists(
-          std::filesystem::path{options.data} / "token.key", unreadable);
+    const bool has_no_key = runs_without_key(options.data);
     const auto token
       = options.data.empty() ? options.token
         : has_no_key         ? "none"

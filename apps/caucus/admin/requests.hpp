@@ -38,6 +38,10 @@ struct refused_request : std::runtime_error {
 /// Signs with the secret in the data folder of a node.
 [[nodiscard]] auth::token_authority authority_of(const std::string& data);
 
+/// Whether the node of this folder runs, but has no key of tokens. It waits for
+/// its cluster then, and says so to anybody.
+[[nodiscard]] bool runs_without_key(const std::string& data);
+
 /// An operator's token.
 [[nodiscard]] std::string make_token(const std::string& data,
                                      std::chrono::minutes life);

@@ -83,8 +83,8 @@ describe("founding", { concurrency: true }, () => {
     for (const node of cluster.nodes) {
       await says(node, /msg=another_cluster_of_this_name/);
       await until("a critical status", async () => {
-        const { health, summary } = await cluster.status(node);
-        return health === "critical" && summary.includes("another cluster");
+        const { health, problems } = await cluster.status(node);
+        return health === "critical" && problems.join().includes("another cluster");
       });
       assert.equal((await cluster.status(node)).nodes.length, 1);
     }
