@@ -1,4 +1,4 @@
-// Runs HAProxy with the configuration in docs/guides/cluster.md, in front of
+// Runs HAProxy with the configuration in docs/guides/load_balancer.md, in front of
 // three nodes.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -12,7 +12,7 @@ import { freePort, tempDir } from "../lib/node.mjs";
 import { makeCertificate, TlsNode } from "../lib/tls.mjs";
 import { until } from "../lib/wait.mjs";
 
-const guide = readFileSync(new URL("../../../docs/guides/cluster.md", import.meta.url), "utf8");
+const guide = readFileSync(new URL("../../../docs/guides/load_balancer.md", import.meta.url), "utf8");
 const cluster = new Cluster();
 const folder = tempDir();
 let haproxy, front, accounts;
