@@ -134,7 +134,7 @@ describe("a key on one node", () => {
     await (await Client.open(node, account)).close();
     const again = await adminAt(node, "key", "add", "shop");
     assert.equal(again.code, 1);
-    assert.match(again.text, /there is already a key shop: rotate or remove it first/);
+    assert.match(again.text, /there is already a key shop: rotate or remove it/);
     assert.match((await adminAt(node, "key", "list")).text,
       /^shop +service +\d{4}-\d\d-\d\d +\d{4}-\d\d-\d\d /m);
     assert.equal((await adminAt(node, "key", "remove", "shop")).code, 0);

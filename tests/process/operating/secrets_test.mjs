@@ -66,7 +66,7 @@ before(async () => {
   ({ conv } = await ann.ask("conv.create", { kind: "group", members: ["bob"] }));
   file = await upload(first, logins[0].token, "Soup", { conv, filename: "menu.txt" });
   address = await addressOf(first, logins[0].token, file);
-  const cat = await Client.open(first, logins[2], { quiet: true });
+  const cat = await Client.open(first, logins[2]);
   for (const device of [phone.webhook(), phone.browser()]) await cat.ask("push.register", device);
   await cat.close();
 });
@@ -78,6 +78,7 @@ after(async () => {
 test("both keys of a service work until the old one is retired", () => whileTalking(async () => {
   const old = await Client.open(first, { user: "billing", token: key });
   const [token] = (await follow("key rotate billing")).split("\n");
+  await until("the key to arrive", async () => await statusOf(second, token) === 200);
   const renewed = await Client.open(second, { user: "billing", token });
   assert.equal(await statusOf(second, key), 200);
   await old.ask("conv.list");
@@ -106,7 +107,7 @@ test("a planned new key of tokens logs nobody out", async () => {
 test("after a leak the old keys end, also on a node that was down, and all else works", async () => {
   const vapid = (await call(first, "", "GET", "push/key")).body.key;
   const forged = { operator: adminToken(first), user: mint(first, "ann") };
-  const thief = await Client.open(first, forged.user, { quiet: true });
+  const thief = await Client.open(first, forged.user);
   await third.stop();
   assert.match(await follow("token-key rotate --now"), /node \d has not stored it/);
   await Promise.all([thief.end(), ann.end(), bob.end()]);
