@@ -13,12 +13,13 @@ use_conda_packages() {
   python3 -m venv --clear "$dir-installer"
   "$dir-installer/bin/pip" install --quiet --disable-pip-version-check --no-compile py-rattler==0.28.0
   "$dir-installer/bin/python" - "$dir" "$@" <<'PYTHON'
-import asyncio, sys
+import asyncio, os, sys
 from rattler import VirtualPackage, install, solve
 
 folder, *wanted = sys.argv[1:]
 packages = asyncio.run(solve(["conda-forge"], wanted, virtual_packages=VirtualPackage.detect()))
 asyncio.run(install(packages, folder, show_progress=False))
+os._exit(0)  # a thread of rattler can abort Python while that shuts down
 PYTHON
   rm -r "$dir-installer"
   touch "$dir/.installed"
