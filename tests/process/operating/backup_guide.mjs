@@ -31,7 +31,7 @@ export async function followBackupGuide(t, target, more = []) {
   const backUp = async () => JSON.parse(await succeeds(adminAt(node, "backup", "--json")));
   const album = await Album.begin(node);
   for (const size of [0, 5_000_000]) await album.add(node, size);
-  const shop = await Client.open(node, { token: await makeKey(node, "shop") });
+  const shop = await Client.open(node, { user: "shop", token: await makeKey(node, "shop") });
   await shop.ask("user.put", { user: "bob" });
   const older = await backUp();
   await album.add(node);
