@@ -313,13 +313,14 @@ void describe_cluster(CLI::App& app, cluster_config& c) {
       "one; default: only join one")
     ->default_str("")
     ->check(CLI::Range(1, int{limits::founding_expected_max}));
-  app.add_flag("--bootstrap")
+  const auto refuse_bootstrap = [] {
+    refuse_option("bootstrap",
+                  "no longer exists: give every node --bootstrap-expect with "
+                  "the number of nodes, such as 3");
+  };
+  app.add_flag_callback("--bootstrap", refuse_bootstrap)
     ->envname(env_of("bootstrap"))
-    ->group("")
-    ->check([](const std::string&) -> std::string {
-      return "no longer exists: give every node --bootstrap-expect with the "
-             "number of nodes, such as 3";
-    });
+    ->group("");
   add(app, "tls-ca", c.tls_ca,
       "instead of a secret: certificate of your own authority for nodes, PEM");
   add(app, "tls-cert", c.tls_cert, "this node's certificate, PEM");
