@@ -68,6 +68,11 @@ void absence_watch::observe(const cluster_map& map, const absence_facts& facts,
   }
 }
 
+void absence_watch::forget(node_id node) {
+  records_[node] = {.away = -in_ms(limits::node_return_time), .was_seen = true};
+  overdue_.erase(node);
+}
+
 void absence_watch::hear_overdue(node_id node) {
   if (const auto i = records_.find(node);
       i != records_.end() && !i->second.was_seen)

@@ -31,6 +31,10 @@ public:
   /// seen `node` since its own start.
   void hear_overdue(node_id node);
 
+  /// The node has left the map. When it joins again, its count begins anew,
+  /// after limits::node_return_time for its links to come up.
+  void forget(node_id node);
+
   /// The nodes that were away for `replace_after`, until they are back for
   /// limits::node_return_time. That short time is also all the wait if an empty
   /// node of their zone stands by. There is no wait if it has joined at their
@@ -44,7 +48,6 @@ private:
     bool was_seen = false;
   };
 
-  /// Forgotten nodes stay, so that a short visit gets them no replicas.
   std::map<node_id, record> records_;
   std::set<node_id> overdue_;
   std::optional<mono_ms> observed_at_;

@@ -205,6 +205,7 @@ private:
 
   void forget(node_id node) {
     admission_.forget(node);
+    absences_.forget(node);
     deps_.services->events.add(
       log_level::info, "node_forgotten", {"node", node.value()},
       "other nodes have all its replicas; it may return at any time");

@@ -484,6 +484,8 @@ private:
     const auto link = services_->actors.links.find(node);
     if (work == nullptr || link == nullptr || may_keep_replica(*work, node))
       return;
+    // The replica refuses until it misses its leader.
+    work->search_at = mono_now(self_) + in_ms(limits::raft_election);
     ++work->waits;
     self_
       ->request(link, caf::infinite,

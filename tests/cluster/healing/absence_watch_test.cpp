@@ -100,4 +100,13 @@ TEST_CASE_FIXTURE(watching,
   CHECK_FALSE(is_overdue_after(20));
 }
 
+TEST_CASE_FIXTURE(watching, "a node that joins again has time for its links") {
+  CHECK(is_overdue_after(60));
+  watch.forget(peer);
+  watch.hear_overdue(peer);
+  CHECK_FALSE(is_overdue_after(0));
+  CHECK_FALSE(is_overdue_after(69));
+  CHECK(is_overdue_after(1));
+}
+
 } // namespace absence_watch_test
