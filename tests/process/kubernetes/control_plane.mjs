@@ -63,8 +63,10 @@ export class ControlPlane {
   }
 
   helm(...args) {
-    return promisify(execFile)("helm", ["--kubeconfig", join(this.#dir, "kubeconfig"), ...args],
+    const result = promisify(execFile)("helm", ["--kubeconfig", join(this.#dir, "kubeconfig"), ...args],
       { env: { PATH: process.env.PATH, HOME: this.#dir } });
+    this.#programs.push(result.child);
+    return result;
   }
 
   stop() {

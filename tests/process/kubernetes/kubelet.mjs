@@ -22,7 +22,7 @@ class Container {
   isReady = false;
   #spec;
   #enter; // the command that runs another one in the container
-  #hasStarted = false;
+  #aliveAt = null; // when the startup or liveness probe last passed
 
   /// `mounts` has the folder for each path. `wrap` enters the network, and a new
   /// mount namespace: so the mounts never appear on the host.
@@ -49,12 +49,14 @@ class Container {
     return stdout + stderr;
   }
 
-  /// Stricter than a kubelet: one failure counts.
+  /// Throws where a kubelet would restart the container.
   async probe() {
-    this.#hasStarted ||= await this.#passes(this.#spec.startupProbe);
-    if (!this.#hasStarted) return;
-    assert(await this.#passes(this.#spec.livenessProbe), "the liveness probe has failed");
-    this.isReady = await this.#passes(this.#spec.readinessProbe);
+    const { startupProbe, livenessProbe, readinessProbe } = this.#spec;
+    if (await this.#passes(this.#aliveAt ? livenessProbe : startupProbe)) this.#aliveAt = Date.now();
+    if (!this.#aliveAt) return;
+    const { periodSeconds, failureThreshold } = livenessProbe;
+    assert(Date.now() - this.#aliveAt < 1000 * periodSeconds * failureThreshold, "the liveness probe fails");
+    this.isReady = await this.#passes(readinessProbe);
   }
 
   #passes({ httpGet, timeoutSeconds }) {
