@@ -59,7 +59,9 @@ export function clusterView() {
   const summary = h("p", { class: "cluster-summary" }, "Loading…");
   const problem = h("p", { class: "problem", role: "alert" });
   const nodes = h("ul", { class: "nodes" });
-  const element = h("div", { class: "cluster" }, problem, health, summary, nodes);
+  // It has no controls, so the keyboard needs something to focus for scrolling.
+  const element = h("div", { class: "cluster", tabindex: 0 },
+                    problem, health, summary, nodes);
   function draw(cluster) {
     const groups = Math.max(...cluster.nodes.map(
       node => Math.max(node.leaders, node.replicas, node.placed)), 1);
