@@ -128,8 +128,12 @@ void log_limits(const config& settings, std::size_t files,
 int run_node(node& self, const config& settings, std::size_t files,
              const file_shares& shares) {
   bool asked = false;
-  const auto stopped = [&asked] {
+  const auto stopped = [&asked, &self] {
     const timespec now{};
+    // A wrong cluster secret may be why the node waits.
+    if (const auto hangup = set_of({SIGHUP});
+        sigtimedwait(&hangup, nullptr, &now) > 0)
+      self.reload();
     asked = asked || sigtimedwait(&stop_signals, nullptr, &now) > 0;
     return asked;
   };

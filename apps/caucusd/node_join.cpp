@@ -293,8 +293,10 @@ bool node::reload() {
     tell("metrics_token", frontend_.load_metrics_token(file));
   if (const auto& secrets = remoting_.tls.secrets)
     tell("cluster_secret", secrets->load());
-  if (std::ranges::any_of(settings_->get().options,
-                          [](const auto& row) { return !row.files.empty(); }))
+  if (settings_ // null while the node waits for a cluster
+      && std::ranges::any_of(settings_->get().options, [](const auto& row) {
+           return !row.files.empty();
+         }))
     try {
       settings_->reload();
       tell("key_files",
