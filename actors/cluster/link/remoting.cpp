@@ -16,7 +16,7 @@
 #include "actors/runtime/blocking.hpp"
 #include "actors/runtime/transport/middleman.hpp"
 #include "net/admission/client_address.hpp"
-#include "net/discovery/probe.hpp"
+#include "net/discovery/tcp_connect.hpp"
 #include "support/host_port.hpp"
 
 #include <caf/io/all.hpp>
@@ -156,12 +156,12 @@ std::variant<gate_actor, dial_problem> dial(caf::actor_system& system,
                         address
                           + " is not this machine: a link without TLS "
                             "is for loopback only"};
-  // CAF connects to all peers on one thread, with a blocking connect(2): a host
-  // that drops packets would stall every link for two minutes.
-  if (auto problem
-      = net::probe(where->host, where->port, limits::link_connect_timeout);
-      !problem.empty())
-    return dial_problem{errc::unavailable, address + ": " + problem};
+  auto socket
+    = net::tcp_connect(where->host, where->port, limits::link_connect_timeout);
+  if (const auto* problem = std::get_if<std::string>(&socket))
+    return dial_problem{errc::unavailable, address + ": " + *problem};
+  const auto offer
+    = offer_socket(connector, *where, std::get<fd>(std::move(socket)));
   std::variant<gate_actor, dial_problem> result;
   caf::scoped_actor self{system, true};
   self

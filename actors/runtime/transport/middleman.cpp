@@ -32,8 +32,11 @@
 #include <algorithm>
 #include <chrono>
 #include <csignal>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <string>
+#include <unistd.h>
 #include <utility>
 
 #ifdef __SANITIZE_ADDRESS__
@@ -208,7 +211,7 @@ private:
   void report_failure() const {
     const auto error = ERR_peek_error();
     const auto* reason = ERR_reason_error_string(error);
-    // Each `dial` begins with a probe, which connects and says nothing.
+    // A `dial` closes its socket unused if it has a connection already.
     if (tls_->on_failure && reason != nullptr
         && ERR_GET_REASON(error) != SSL_R_UNEXPECTED_EOF_WHILE_READING)
       tls_->on_failure(peer_, reason);
@@ -309,14 +312,28 @@ public:
 
   const char* name() const override { return "middleman"; }
 
+  /// See `offer_socket`.
+  void add_offer(const host_port& peer, std::weak_ptr<const fd> socket) {
+    std::lock_guard lock{offers_mutex_};
+    std::erase_if(offers_,
+                  [](const auto& offer) { return offer.second.expired(); });
+    offers_.emplace(join_address(peer), std::move(socket));
+  }
+
 protected:
+  /// CAF calls this only if it has no connection to the address yet.
   caf::expected<caf::io::scribe_ptr> connect(const std::string& host,
                                              std::uint16_t port) override {
-    auto socket = mux::new_tcp_connection(host, port);
-    if (!socket)
-      return std::move(socket.error());
-    give_up_in_time(*socket);
-    return make_(loop_of(system()), *socket, tls_side::client);
+    std::lock_guard lock{offers_mutex_};
+    while (const auto offer = offers_.extract(join_address({host, port}))) {
+      const auto offered = offer.mapped().lock();
+      if (const int socket = offered ? ::dup(offered->raw()) : -1;
+          socket >= 0) {
+        give_up_in_time(socket);
+        return make_(loop_of(system()), socket, tls_side::client);
+      }
+    }
+    return caf::make_error(caf::sec::cannot_connect_to_node);
   }
 
   caf::expected<caf::io::doorman_ptr>
@@ -336,6 +353,8 @@ protected:
 
 private:
   connection_maker make_;
+  std::mutex offers_mutex_;
+  std::multimap<std::string, std::weak_ptr<const fd>> offers_; // by HOST:PORT
 };
 
 /// Runs the actor while the actor system runs.
@@ -345,7 +364,7 @@ public:
     : system_(system), make_(std::move(make)) {}
 
   void start() override {
-    // Detached, because it connects with a blocking call.
+    // Detached, because opening a port may look up a name.
     actor_ = system_.spawn<with_named_thread<middleman_impl>,
                            caf::detached + caf::hidden>(
       system_.middleman().named_broker<caf::io::basp_broker>("BASP"), make_);
@@ -389,6 +408,16 @@ own_middleman find_middleman(caf::actor_system& system) {
     if (auto found = system.registry().get(registry_name(over_tls)))
       return {caf::actor_cast<caf::io::middleman_actor>(found), over_tls};
   return {};
+}
+
+std::shared_ptr<const fd>
+offer_socket(const caf::io::middleman_actor& middleman, const host_port& peer,
+             fd socket) {
+  auto offer = std::make_shared<const fd>(std::move(socket));
+  dynamic_cast<middleman_impl&>(
+    *caf::actor_cast<caf::abstract_actor*>(middleman))
+    .add_offer(peer, offer);
+  return offer;
 }
 
 caf::io::scribe_ptr plain_connection(caf::actor_system& system, int socket) {

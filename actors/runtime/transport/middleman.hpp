@@ -2,10 +2,14 @@
 #pragma once
 
 #include "actors/runtime/transport/tls_context.hpp"
+#include "support/file.hpp"
+#include "support/host_port.hpp"
 
 #include <caf/actor_system_config.hpp>
 #include <caf/io/middleman_actor.hpp>
 #include <caf/io/scribe.hpp>
+
+#include <memory>
 
 namespace caucus {
 
@@ -27,5 +31,12 @@ struct own_middleman {
 /// A connection without TLS. Call it on CAF's I/O thread.
 [[nodiscard]] caf::io::scribe_ptr plain_connection(caf::actor_system& system,
                                                    int socket);
+
+/// The middleman never connects by itself: it has one thread, so a host that
+/// drops packets would stall every link. Give it a connected socket before each
+/// `connect_atom`, and keep the result until the answer. Any thread.
+[[nodiscard]] std::shared_ptr<const fd>
+offer_socket(const caf::io::middleman_actor& middleman, const host_port& peer,
+             fd socket);
 
 } // namespace caucus

@@ -1,5 +1,5 @@
-// Tests if something listens at an address.
-#include "net/discovery/probe.hpp"
+// Connects to an address, with a time limit.
+#include "net/discovery/tcp_connect.hpp"
 
 #include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
@@ -8,8 +8,9 @@
 
 namespace caucus::net {
 
-std::string probe(const std::string& host, std::uint16_t port,
-                  std::chrono::milliseconds limit) {
+std::variant<fd, std::string> tcp_connect(const std::string& host,
+                                          std::uint16_t port,
+                                          std::chrono::milliseconds limit) {
   using boost::asio::ip::tcp;
   boost::system::error_code problem;
   try {
@@ -25,11 +26,13 @@ std::string probe(const std::string& host, std::uint16_t port,
       [&problem](const boost::system::error_code& result,
                  const tcp::endpoint&) { problem = result; });
     loop.run_for(limit);
+    if (!problem)
+      return fd{socket.release()};
   } catch (const boost::system::system_error& none_left) {
     // The loop needs file descriptors of its own, and throws without them.
     problem = none_left.code();
   }
-  return problem ? problem.message() : std::string{};
+  return problem.message();
 }
 
 } // namespace caucus::net
