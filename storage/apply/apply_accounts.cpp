@@ -6,7 +6,9 @@
 #include "model/token_rule.hpp"
 #include "storage/apply/access_rules.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "storage/format/first_epoch.hpp"
 #include "storage/format/records.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 
@@ -21,6 +23,8 @@ struct account_rows {
   /// Set by `end_all_tokens`. The devices go too, because an intruder may have
   /// registered one.
   bool loses_devices = false;
+  /// No token has its epoch yet: it is new, or has ended all tokens.
+  bool has_new_epoch = true;
 
   /// Revokes all tokens issued until now. With an external issuer, the list of
   /// single revoked tokens stays: clocks differ, so one of them may have a
@@ -28,6 +32,7 @@ struct account_rows {
   void end_all_tokens(unix_ms now_ms) {
     auto& tokens = login.tokens;
     ++tokens.epoch;
+    has_new_epoch = true;
     tokens.since_ms = std::max(tokens.since_ms, now_ms);
     if (tokens.issuer == 0)
       tokens.ended.clear(); // the epoch has ended them too
@@ -130,12 +135,19 @@ apply_result too_many_grants() {
 
 struct account_commands : state_machine {
   bool load(const user_id& user, account_rows& account) {
-    return view_.read(keys_.user(user), account.row)
-           && view_.read(keys_.credentials(user), account.login);
+    const bool exists = view_.read(keys_.user(user), account.row)
+                        && view_.read(keys_.credentials(user), account.login);
+    account.has_new_epoch = !exists;
+    return exists;
   }
 
   /// Returns the number of outbox rows.
-  std::uint32_t store(const user_id& user, const account_rows& account) {
+  std::uint32_t store(const user_id& user, account_rows& account) {
+    auto& epoch = account.login.tokens.epoch;
+    if (setting_record first;
+        account.has_new_epoch
+        && view_.read(keys_.setting(setting_first_epoch), first))
+      epoch = std::max<std::uint64_t>(epoch, leading_number(first.value));
     view_.put(keys_.user(user), account.row);
     view_.put(keys_.credentials(user), account.login);
     index_user(user, account.row);

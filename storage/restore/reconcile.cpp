@@ -3,6 +3,7 @@
 
 #include "model/conv_rules.hpp"
 #include "model/limits.hpp"
+#include "storage/format/first_epoch.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -29,6 +30,14 @@ public:
     version_ += lost_rows_max;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       store_.put(store_.keys(shard_id{i}).counters(), shard_counters{version_});
+  }
+
+  /// The time also tells two restores of one backup apart. A token has no room
+  /// for milliseconds.
+  void skip_lost_epochs(unix_ms now_ms) {
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+      store_.put(store_.keys(shard_id{i}).setting(setting_first_epoch),
+                 setting_record{std::to_string(now_ms / 10)});
   }
 
   /// A new kind of work in the outbox needs a `mend` of its own.
@@ -199,6 +208,7 @@ private:
 void reconcile_shards(offline_store& store, unix_ms now_ms) {
   reconciler work{store};
   work.skip_lost_versions();
+  work.skip_lost_epochs(now_ms);
   work.revoke_fenced_keys(now_ms);
   work.mend_each_kind(outbox_row{}.work);
   work.mend_sign_on_links();

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { Album, succeeds } from "../files/album.mjs";
 import { adminAt, caucus } from "../lib/caucus.mjs";
+import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { makeKey, readEvents } from "../lib/feed.mjs";
 import { fileStates } from "../lib/files.mjs";
@@ -53,6 +54,9 @@ test("a survivor has all confirmed messages, refuses the old nodes, and grows", 
   await cluster.ready();
   await survivor.up();
   await album.send(lost[0], {});
+  const [[oldBob], [newBob]] = await Promise.all([lost[0], survivor].map((node) => node.accounts("bob")));
+  await assert.rejects(Client.open(survivor, oldBob), /bad_token/);
+  (await Client.open(survivor, newBob)).terminate();
   const next = await album.send(survivor, {});
   assert.equal(next.seq, last.seq + 1);
   assert(BigInt(next.id) > BigInt(last.id));

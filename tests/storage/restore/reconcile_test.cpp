@@ -112,4 +112,24 @@ TEST_CASE_FIXTURE(uneven_shards,
   CHECK(state.devices_of(bob).empty());
 }
 
+TEST_CASE_FIXTURE(uneven_shards,
+                  "tokens from the lost time never become valid") {
+  const auto allows = [this](const user_id& user, std::uint64_t epoch) {
+    return state.credentials(user)->tokens.allows({.epoch = epoch});
+  };
+  reconcile();
+  const user_id lost{"cleo"};
+  SUBCASE("somebody registers") {
+    commit(lost, create_user{lost});
+  }
+  SUBCASE("a back end creates the account") {
+    commit(lost, put_user{lost});
+  }
+  CHECK_FALSE(allows(lost, 0));
+  commit(ann, put_user{ann, "Ann"});
+  CHECK(allows(ann, 0));
+  commit(ann, end_all_tokens{ann});
+  CHECK_FALSE(allows(ann, 1));
+}
+
 } // namespace reconcile_test
