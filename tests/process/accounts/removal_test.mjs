@@ -106,7 +106,7 @@ before(async () => {
   await until("the index", async () =>
     (await bob.ask("msg.search", { text: erased[0] })).messages.length > 0);
   await admin(node, "backup", "--dir", backup);
-  assert.deepEqual(await wordsIn(backup, [...erased, ...expired]), [...erased, ...expired]);
+  assert.deepEqual(await wordsIn(node.data, [...erased, ...expired]), [...erased, ...expired]);
   await shop.ask("conv.update", { conv: "a:brief", keep_messages_s: 10 });
 });
 after(async () => {
