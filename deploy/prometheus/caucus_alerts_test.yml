@@ -78,6 +78,29 @@ tests:
         exp_samples:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
 
+  - name: CaucusSurvivesNoFailure ignores a single node
+    interval: 1m
+    input_series:
+      - { series: 'caucus_survivable_node_failures{job="caucus", instance="a"}', values: "0x20" }
+      - { series: 'caucus_link_up{job="caucus", instance="a"}', values: "0x20" }
+      - { series: 'caucus_survivable_node_failures{job="caucus-well", instance="c"}', values: "0x20" }
+    promql_expr_test:
+      - expr: count by (job, instance) (ALERTS{alertname="CaucusSurvivesNoFailure", alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{job="caucus"}', value: 1 }
+
+  - name: CaucusStatusWarning ignores a cluster that has healed
+    interval: 1m
+    input_series:
+      - { series: 'caucus_health{job="caucus", instance="a"}', values: "1x65" }
+      - { series: 'caucus_health{job="caucus-well", instance="c"}', values: "1x30 0x35" }
+    promql_expr_test:
+      - expr: count by (job, instance) (ALERTS{alertname="CaucusStatusWarning", alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - { labels: '{job="caucus"}', value: 1 }
+
   - name: CaucusNodeRestarting ignores an upgrade and its rollback
     interval: 1m
     input_series:
@@ -102,29 +125,6 @@ tests:
         eval_time: 10m
         exp_samples:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
-
-  - name: CaucusSurvivesNoFailure ignores a single node
-    interval: 1m
-    input_series:
-      - { series: 'caucus_survivable_node_failures{job="caucus", instance="a"}', values: "0x20" }
-      - { series: 'caucus_link_up{job="caucus", instance="a"}', values: "0x20" }
-      - { series: 'caucus_survivable_node_failures{job="caucus-well", instance="c"}', values: "0x20" }
-    promql_expr_test:
-      - expr: count by (job, instance) (ALERTS{alertname="CaucusSurvivesNoFailure", alertstate="firing"})
-        eval_time: 20m
-        exp_samples:
-          - { labels: '{job="caucus"}', value: 1 }
-
-  - name: CaucusStatusWarning ignores a cluster that has healed
-    interval: 1m
-    input_series:
-      - { series: 'caucus_health{job="caucus", instance="a"}', values: "1x65" }
-      - { series: 'caucus_health{job="caucus-well", instance="c"}', values: "1x30 0x35" }
-    promql_expr_test:
-      - expr: count by (job, instance) (ALERTS{alertname="CaucusStatusWarning", alertstate="firing"})
-        eval_time: 65m
-        exp_samples:
-          - { labels: '{job="caucus"}', value: 1 }
 
   - name: CaucusSlowDelivery ignores one slow delivery in a thousand
     interval: 1m

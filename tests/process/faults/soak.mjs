@@ -98,7 +98,7 @@ async function checkCopies(markers) {
 async function round() {
   const traffic = await Traffic.begin(cluster, { pause: writerPauseMs });
   try {
-    for (let i = 0; i < faultsPerRound && Date.now() < end; ++i) {
+    for (let i = 0; i === 0 || (i < faultsPerRound && Date.now() < end); ++i) {
       const fault = drawFault();
       const stay = random.below(8000);
       devices.start();
