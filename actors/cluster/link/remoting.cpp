@@ -173,12 +173,12 @@ std::variant<gate_actor, dial_problem> dial(caf::actor_system& system,
         result = to_gate(address, found, speaks);
       },
       [&, tls = over_tls](const caf::error& why) {
-        // A hint for operators: only CAF experts know CAF's error text.
-        const auto* hint
-          = tls ? "; does it have the same cluster secret or CA?" : "";
-        result
-          = dial_problem{errc::unavailable, "no handshake with " + address
-                                              + ": " + to_string(why) + hint};
+        // Only CAF experts know CAF's error texts.
+        const auto* hint = why == caf::sec::request_timeout ? " in time"
+                           : tls ? " (another secret or CA?)"
+                                 : "";
+        result = dial_problem{errc::unavailable,
+                              "no handshake with " + address + hint};
       });
   return result;
 }
