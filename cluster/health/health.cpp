@@ -173,6 +173,12 @@ private:
   /// With a critical problem, promises no healing.
   void check_node(const node_condition& node, bool is_critical) {
     const auto name = node_words(node.node);
+    if (!node.is_up && node.is_superseded && !is_critical
+        && facts_.replace_after.count() > 0
+        && has_voter(node.node, voter_state::down))
+      return add_problem(name + " is being replaced",
+                         "stop no node until the replicas of " + name
+                           + " have been made again");
     if (!node.is_up)
       return add_problem(name + " is down",
                          is_critical ? "" : describe_healing(node.node));

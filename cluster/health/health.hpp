@@ -29,6 +29,7 @@ struct node_condition {
   std::string zone{}; // empty: it counts as a zone of its own
   bool is_up = true;
   bool is_draining = false;
+  bool is_superseded = false; // a new node has joined at its address
   bool has_low_disk = false;
   bool has_files_problem = false;
   std::uint64_t lag = 0;       // committed entries that it has not applied

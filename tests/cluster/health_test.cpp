@@ -83,6 +83,8 @@ TEST_CASE_FIXTURE(trio, "the advice for a dead node says whether it heals") {
         == phrases{"start node 1, or a new node to take its place"});
   nodes.push_back({four});
   CHECK(judge().advice.at(0).ends_with("away for 10 minutes"));
+  nodes[0].is_superseded = true;
+  CHECK(judge().problems.at(0) == "node 1 is being replaced");
   replace_after = {};
   CHECK(judge().advice.at(0).ends_with("healing is paused"));
 }

@@ -232,6 +232,9 @@ std::string lines_of_files(const json& cluster) {
 }
 
 std::string table_of_nodes(const json& cluster) {
+  const auto reported = [&cluster](const json& node, const char* field) {
+    return cluster.contains("controller") ? field_text(node, field) : "?";
+  };
   std::vector<row> rows{{"NODE", "STATE", "LINK", "LEADS", "REPLICAS", "LAG",
                          "CLIENTS", "VERSIONS", "URL", "CLUSTER ADDRESS",
                          "ZONE"}};
@@ -241,7 +244,7 @@ std::string table_of_nodes(const json& cluster) {
        node.at("up").get<bool>() ? "up" : "down", field_text(node, "leaders"),
        // How many the node has, and how many it should have.
        field_text(node, "replicas") + '/' + field_text(node, "placed"),
-       field_text(node, "lag"), field_text(node, "connections"),
+       reported(node, "lag"), reported(node, "connections"),
        versions_text(node), field_text(node, "client_url"),
        field_text(node, "cluster_address"), node.value("zone", "-")});
   if (!cluster.contains(json::json_pointer{"/survives/zones"}))
@@ -251,7 +254,7 @@ std::string table_of_nodes(const json& cluster) {
          + field_text(cluster, "cluster_version")
          + (cluster.contains("controller")
               ? ", controller on node " + field_text(cluster, "controller")
-              : ", no controller: lag and clients are unknown")
+              : ", no controller")
          + '\n' + aligned(rows) + line_of_upgrade(cluster)
          + lines_of_files(cluster) + line_of_last_backup(cluster)
          + lines_of_jobs(cluster);
