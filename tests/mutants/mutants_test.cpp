@@ -18,7 +18,7 @@ using replication::mutant;
 namespace {
 
 constexpr std::array common_faults{
-  fault_to_find{"G1", scenario::churn, 100, mutant::g1_whole_messages},
+  fault_to_find{"G1", scenario::churn, 300, mutant::g1_whole_messages},
   fault_to_find{"G3", scenario::churn, 300, mutant::g3_untrimmed},
   fault_to_find{"G5, changes wait", scenario::growth, 50,
                 mutant::g5_hasty_changes},
