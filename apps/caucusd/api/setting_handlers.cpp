@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include <map>
+
 namespace caucus::http_ops {
 
 using namespace caucus::node;
@@ -185,12 +187,17 @@ find_settings_problems(const node_settings::state& here,
   for (const auto& [name, why] : here.problems)
     problems.push_back(
       fmt::format("the setting {} is unusable: {}", name, why));
+  std::map<std::string, std::vector<node_id>> ignoring; // by option
   for (const auto& node : cluster.nodes)
     if (node.options && !here.is_single)
       for (const auto& option : find_ignored(stored, *node.options))
-        problems.push_back(fmt::format(
-          "node {} ignores its --{}, which differs from the cluster's setting",
-          node.row.node.value(), option.name));
+        ignoring[option.name].push_back(node.row.node);
+  for (const auto& [name, nodes] : ignoring)
+    problems.push_back(
+      (nodes.size() == 1 ? fmt::format("node {} ignores its", nodes[0].value())
+                         : fmt::format("{} nodes ignore their", nodes.size()))
+      + " --" + name
+      + ", which differs from the cluster's setting: remove the option");
   return problems;
 }
 
