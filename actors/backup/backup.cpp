@@ -222,7 +222,11 @@ private:
     }
     report.sent_bytes = target.sent_bytes();
     status_.sent_bytes += report.sent_bytes;
-    note_problem(store == deps_.target ? report.problem : status_.problem);
+    // Any election can make one backup incomplete, and the next follows soon.
+    const bool is_first_gap
+      = !report.name.empty() && !report.is_complete && failures_in_a_row_ == 0;
+    note_problem(store == deps_.target && !is_first_gap ? report.problem
+                                                        : status_.problem);
     return report;
   }
 

@@ -21,11 +21,17 @@ files::object_store_ptr open_backup_store(const std::string& from) {
   return files::open_store(*url, never_stops, {});
 }
 
+struct backup_listing {
+  std::string lines;
+  bool is_whole = true; // all could be read
+};
+
 /// A line for each of the newest `count` backups of each cluster. The size
 /// shows which cluster began with an empty disk.
-std::string describe_backups(const files::object_store_ptr& store,
-                             const backups::cipher& key, std::size_t count) {
-  std::string out;
+backup_listing describe_backups(const files::object_store_ptr& store,
+                                const backups::cipher& key, std::size_t count) {
+  backup_listing listing;
+  auto& out = listing.lines;
   for (const auto cluster : backups::repository::find_clusters(store)) {
     out += "\ncluster " + backups::cluster_text(cluster);
     backups::repository from{store, cluster, key};
@@ -42,9 +48,10 @@ std::string describe_backups(const files::object_store_ptr& store,
       }
     } catch (const std::runtime_error& why) { // others may have another key
       out.append("\n  ").append(why.what());
+      listing.is_whole = false;
     }
   }
-  return out;
+  return listing;
 }
 
 /// Nothing: `url` has no folder of a cluster.
@@ -65,7 +72,7 @@ std::optional<backups::repository> choose_cluster(const std::string& url,
     throw std::runtime_error{
       "choose one of these with --cluster. A node that starts with an empty "
       "disk is a new cluster, so the newest backup may have nothing:"
-      + describe_backups(store, key, 1)};
+      + describe_backups(store, key, 1).lines};
   return backups::repository{store, clusters.front(), key};
 }
 
@@ -123,13 +130,13 @@ CLI::Option* add_backup_options(CLI::App& command, admin_options& into) {
 }
 
 int list_backups(const admin_options& options) {
-  const auto lines = describe_backups(
+  const auto [lines, is_whole] = describe_backups(
     open_backup_store(options.store),
     backups::cipher::from_file(options.backup_key_file), SIZE_MAX);
   if (lines.empty())
     throw std::runtime_error{options.store + " has no backup"};
   std::cout << lines.substr(1) << '\n';
-  return 0;
+  return is_whole ? 0 : 1;
 }
 
 fetched_backup::fetched_backup(const admin_options& options,

@@ -18,7 +18,7 @@ namespace caucus::cli {
 /// Adds the options that choose a backup. Returns `--from`.
 CLI::Option* add_backup_options(CLI::App& command, admin_options& into);
 
-/// `caucus admin backup list`.
+/// `caucus admin backup list`. Exit code 1: some cannot be read.
 [[nodiscard]] int list_backups(const admin_options& options);
 
 /// What `--from` names, as local copies. They last as long as this object.
