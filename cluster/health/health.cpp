@@ -40,7 +40,9 @@ public:
     if (facts_.lacks_backups && facts_.nodes.size() == 1)
       advise(
         "to survive a dead disk, set --backup-to to a bucket or another disk");
-    if (facts_.lacks_shared_files && facts_.nodes.size() > 1)
+    if (facts_.lacks_shared_files && facts_.nodes.size() > 1
+        && std::ranges::all_of(
+          facts_.nodes, [](auto& node) { return node.files_problem.empty(); }))
       advise("files need a bucket or a shared folder: `caucus admin files move "
              "URL`");
     if (!report_.problems.empty())
@@ -193,9 +195,9 @@ private:
     if (node.has_low_disk)
       add_problem(name + " has less free disk space than --min-free",
                   "make room on the disk of " + name);
-    if (node.has_files_problem)
+    if (!node.files_problem.empty())
       add_problem(name + " has a problem with the file store",
-                  "check that every node can use the file store");
+                  "repair the file store: " + node.files_problem);
     if (!node.backup_problem.empty())
       add_problem(
         name + ": " + node.backup_problem,

@@ -31,7 +31,7 @@ struct node_condition {
   bool is_draining = false;
   bool is_superseded = false; // a new node has joined at its address
   bool has_low_disk = false;
-  bool has_files_problem = false;
+  std::string files_problem{};
   std::uint64_t lag = 0;       // committed entries that it has not applied
   std::string other_cluster{}; // where it has met one of the same name
   std::string backup_problem{};

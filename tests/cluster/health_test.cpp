@@ -113,7 +113,7 @@ TEST_CASE_FIXTURE(
   CHECK(judge().advice.at(0).starts_with("files need a bucket"));
   nodes[0].lag = limits::healthy_lag_max;
   nodes[1].lag = limits::healthy_lag_max + 1;
-  nodes[2].has_files_problem = true;
+  nodes[2].files_problem = "it belongs to another cluster";
   nodes[2].backup_problem = "the last backup has failed";
   unsettled = 1;
   CHECK(judge().level == health_level::warning);

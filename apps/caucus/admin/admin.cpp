@@ -430,7 +430,10 @@ int move_files_to_store(const admin_options& options) {
                       limits::store_answer_time + seconds{15}));
   for (std::string said;
        options.wait && cluster.at("files").at("stores").size() > 1;) {
-    if (auto lines = lines_of_files(cluster); lines != said) {
+    // The first answer has the nodes' problems from before the command.
+    if (auto lines
+        = said.empty() ? line_of_file_store(cluster) : lines_of_files(cluster);
+        lines != said) {
       std::cerr << lines;
       said = std::move(lines);
     }

@@ -52,7 +52,7 @@ cluster::health_facts gather_health_facts(const node_services& services,
        .is_draining = seen.row.state == node_state::draining,
        .is_superseded = seen.row.is_superseded,
        .has_low_disk = low_disks.contains(seen.row.node),
-       .has_files_problem = seen.files && !seen.files->problem.empty(),
+       .files_problem = seen.files ? seen.files->problem : "",
        .lag = seen.lag,
        .other_cluster = notices.other_cluster,
        .backup_problem = notices.backup_problem});
