@@ -105,8 +105,9 @@ restore_plan plan_restore(const recovery& request) {
     stop_with("no copy contains these shards: " + lost
               + (request.survivors.empty()
                    ? ""
-                   : ". Add another --survivor, or a backup with --from. If "
-                     "there is none, --give-up-shards starts them empty"));
+                   : "\n" + plan.describe_absent_nodes()
+                       + "Add another --survivor, or a backup with --from. If "
+                         "there is none, --give-up-shards starts them empty"));
   return plan;
 }
 
@@ -202,6 +203,7 @@ private:
   }
 
   void copy_shards(storage::offline_store& store) const {
+    constexpr std::size_t shards_per_line = 8;
     std::size_t done = 0;
     for (const auto& source : plan_.sources()) {
       std::unique_ptr<storage::database> old;
@@ -215,8 +217,9 @@ private:
         } catch (const std::runtime_error& why) {
           stop_with(source.dir.string() + ": " + shard_label(i) + why.what());
         }
-        request_.progress(std::to_string(++done) + " of "
-                          + std::to_string(limits::shard_count) + " shards");
+        if (++done % shards_per_line == 0)
+          request_.progress(std::to_string(done) + " of "
+                            + std::to_string(limits::shard_count) + " shards");
       }
     }
   }

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <map>
 #include <utility>
 
 namespace caucus::node {
@@ -124,6 +125,28 @@ std::string restore_plan::lost_shards() const {
   return fmt::format("{}", fmt::join(shards_with(loss::all), ", "));
 }
 
+std::string restore_plan::describe_absent_nodes() const {
+  const auto map_version
+    = [](const source_store& source) { return source.owner.map.version; };
+  const auto& map
+    = std::ranges::max_element(sources_, {}, map_version)->owner.map;
+  std::map<node_id, std::size_t> counts;
+  for (const auto& row : map.placement)
+    if (row.shard != control_shard && loss_of(row.shard) > loss::newest)
+      for (const auto holder : row.nodes)
+        ++counts[holder];
+  for (const auto& source : sources_)
+    if (source.is_survivor)
+      counts.erase(*source.owner.node);
+  std::string text;
+  for (const auto& row : map.nodes)
+    if (counts.contains(row.node))
+      text += fmt::format(
+        "Node {} at {} had {} of the shards that the survivors lack\n",
+        row.node.value(), row.cluster_address, counts[row.node]);
+  return text;
+}
+
 std::string restore_plan::describe() const {
   constexpr std::pair<loss, const char*> texts[]{
     {loss::none, "complete, because a majority has survived"},
@@ -150,7 +173,7 @@ std::string restore_plan::describe() const {
   if (control == loss::none
       && shards_with(loss::none).size() == limits::shard_count)
     text += "You need no recovery: start these nodes again.\n";
-  return text;
+  return text + describe_absent_nodes();
 }
 
 } // namespace caucus::node

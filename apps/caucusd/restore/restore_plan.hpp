@@ -48,6 +48,9 @@ public:
   [[nodiscard]] const source_store* source_of(shard_id shard) const;
   /// The shards that no copy has, such as "7, 9". Empty: none.
   [[nodiscard]] std::string lost_shards() const;
+  /// A line for each node that is not among the survivors, and should have
+  /// shards that they lack.
+  [[nodiscard]] std::string describe_absent_nodes() const;
   /// Tells the operator what may be missing, in several lines.
   [[nodiscard]] std::string describe() const;
 

@@ -332,13 +332,18 @@ TEST_CASE_FIXTURE(old_node, "a recovery says where each shard comes from") {
   const auto one = make(1, {0, 1, 2}, 1, "1");
   const auto two = make(2, {0, 1}, 1, "1");
   const auto learner = make(4, {3}, 1, "1");
-  REQUIRE(save_map(open(two)->node(), {.version = 9, .settings = "new"}) == "");
+  cluster_map map{.version = 9, .settings = "new"};
+  map.nodes.push_back({.node = node_id{3}, .cluster_address = "c:1"});
+  for (const auto shard : {shard_id{2}, shard_id{8}, shard_id{9}})
+    map.placement.push_back({shard, std::vector{node_id{3}}});
+  REQUIRE(save_map(open(two)->node(), map) == "");
   recover_with({.survivors = {one, one, two, learner}, .backups = {backup}});
   CAPTURE(report);
   CHECK(reports("\n2 of 64 shards: complete"));
   CHECK(reports("\n1 of 64 shards: from a survivor"));
   CHECK(reports("\n1 of 64 shards: from a copy that was being made"));
   CHECK(reports("\n60 of 64 shards: from the backup"));
+  CHECK(reports("Node 3 at c:1 had 2 of the shards"));
   identity self; // a survivor's map beats the backup's control group
   REQUIRE(load_identity(open(fresh)->node(), self).empty());
   CHECK(self.map.settings == "new");
