@@ -136,6 +136,7 @@ describe("an operator who follows the guides", { skip: Network.problem() || fals
     await until("a member to name it", () => cluster.others(late)
       .some(({ said }) => said.includes(`msg=handshake_failed address=${late.host} `)));
     copyFileSync(join(desk, "new.secret"), join(late.root, "cluster.secret"));
+    await late.run([setUp[1]]);
     process.kill(late.pid, "SIGHUP");
     await allAreMembers();
   });
