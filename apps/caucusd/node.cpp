@@ -591,8 +591,9 @@ void node::open_cluster() {
     return;
   gate_parts_.set({keeper_, services_->actors.controller, identity_.cluster,
                    gate_parts_.get().greet});
-  neighbour_watch_
-    = std::jthread{std::bind_front(&neighbours::watch, &*neighbours_)};
+  neighbour_watch_ = std::jthread{std::bind_front(
+    &neighbours::watch, &*neighbours_,
+    [this](const std::string& reason) { leave("duplicate_node", reason); })};
   discovery_->announce(identity_.cluster);
   spdlog::info("msg=cluster_port address={} cluster={:x} tls={}",
                address().cluster_address, identity_.cluster.value(),

@@ -107,7 +107,6 @@ private:
   void open_cluster_port();
   void close_cluster_port();
   void join(const wait_hooks& hooks);
-  void refuse_other_cluster();
   void complete_proposal(cluster::initial_cluster& draft) const;
   void found_cluster(const cluster::founding_vote& vote);
   void begin_cluster(node_id self, cluster_id id);

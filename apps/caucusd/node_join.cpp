@@ -45,8 +45,8 @@ void node::find_identity(const wait_hooks& hooks) {
     open_cluster_port();
     if (!identity_.node)
       join(hooks);
-    else if (was_single(identity_) && options_.cluster.has_discovery())
-      refuse_other_cluster();
+    else
+      refuse_rivals(*neighbours_, identity_, options_.cluster);
   } else if (!identity_.node) {
     begin_cluster(node_id{options_.node.value_or(0)},
                   cluster_id{random_number()});
@@ -117,19 +117,19 @@ void node::open_cluster_port() {
   const auto folder = join_attempt(db_->node());
   if (folder == 0)
     stop_with(data_folder() + "cannot be written");
-  cluster::greeting own{.cluster_name = options_.cluster.name,
-                        .cluster
-                        = identity_.node ? identity_.cluster : cluster_id{},
-                        .vote = load_vote(options_.data, folder),
-                        .expected = options_.cluster.bootstrap_expect,
-                        .program = this_program()};
+  cluster::greeting own{
+    .cluster_name = options_.cluster.name,
+    .cluster = identity_.node ? identity_.cluster : cluster_id{},
+    .row = {.node = identity_.node.value_or(node_id{}), .since_ms = now_ms()},
+    .vote = load_vote(options_.data, folder),
+    .expected = options_.cluster.bootstrap_expect,
+    .program = this_program()};
   if (options_.node)
     own.wanted = node_id{*options_.node};
   neighbours_.emplace(*system_, *discovery_, services_, [this] {
     const auto here = address();
     return node_row{.cluster_address = here.cluster_address,
                     .client_url = here.client_url,
-                    .since_ms = now_ms(),
                     .zone = here.zone};
   });
   neighbours_->set_own_greeting(std::move(own));
@@ -152,17 +152,6 @@ void node::close_cluster_port() {
   self->wait_for(gate_);
   gate_ = nullptr;
   gate_parts_.set({});
-}
-
-/// A used single node can only be the first of its cluster.
-void node::refuse_other_cluster() {
-  if (const auto other = find_other_cluster(*neighbours_); !other.empty())
-    stop_with(
-      data_folder() + "has data of its own, but " + other
-      + " belongs to another cluster of this name, and clusters cannot merge. "
-        "To join that one, move this folder away. To keep this data instead, "
-        "stop the other nodes, move their folders away, and start this node "
-        "first. To keep both, change --cluster-name");
 }
 
 /// Joins a cluster, or founds one.
@@ -194,6 +183,7 @@ void node::join(const wait_hooks& hooks) {
   spdlog::info("msg={} node={} cluster={:x}", joined ? "joined" : "founded",
                identity_.node->value(), identity_.cluster.value());
   own.cluster = identity_.cluster;
+  own.row.node = *identity_.node;
   own.addresses.clear();
   neighbours_->set_own_greeting(std::move(own));
 }

@@ -5,11 +5,13 @@
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
 #include "apps/caucusd/settings/node_settings.hpp"
+#include "cluster/map_rules.hpp"
 #include "model/limits.hpp"
 
 #include <spdlog/spdlog.h>
 
 #include <chrono>
+#include <set>
 #include <thread>
 #include <utility>
 #include <variant>
@@ -24,6 +26,14 @@ void pause_between_rounds() {
   constexpr std::uint64_t mean = in_ms(limits::founding_round_pause);
   std::this_thread::sleep_for(
     std::chrono::milliseconds(mean / 2 + random_number() % mean));
+}
+
+greeting_round greet_or_stop(neighbours& others,
+                             const std::set<std::string>& addresses) {
+  auto round = others.greet(addresses);
+  if (round.duplicate)
+    stop_with(describe_duplicate(*round.duplicate));
+  return round;
 }
 
 std::string describe_round(const greeting_round& round) {
@@ -50,7 +60,7 @@ public:
     using enum cluster::founding_step::kind;
     while (!deps_.stopped()) {
       const auto begun = steady_ms();
-      auto round = deps_.others.greet(deps_.others.find_addresses());
+      auto round = greet_or_stop(deps_.others, deps_.others.find_addresses());
       const auto before = deps_.others.own_greeting().vote;
       const auto step = decide(round, begun);
       if (step.action == found_cluster)
@@ -139,14 +149,30 @@ std::optional<join_answer> search_cluster(search_deps deps) {
   return cluster_search{std::move(deps)}.run();
 }
 
-std::string find_other_cluster(neighbours& others) {
-  const auto own = others.own_greeting().cluster;
+void refuse_rivals(neighbours& others, const identity& self,
+                   const cluster_config& options) {
+  if (const auto* kept = cluster::find_node(self.map, *self.node);
+      kept != nullptr
+      && kept->cluster_address != others.own_greeting().row.cluster_address)
+    greet_or_stop(others, {kept->cluster_address});
+  const bool is_growing
+    = was_single(self)
+      || (self.map.nodes.size() <= 1 && options.bootstrap_expect > 1);
+  if (!is_growing || !options.has_discovery())
+    return;
   const auto until = steady_ms() + in_ms(limits::discovery_listen_time);
   for (; steady_ms() < until; pause_between_rounds())
-    for (const auto& other : others.greet(others.find_addresses()).answers)
-      if (other.cluster != cluster_id{} && other.cluster != own)
-        return other.row.cluster_address;
-  return {};
+    for (const auto& other :
+         greet_or_stop(others, others.find_addresses()).answers)
+      if (was_single(self) && other.cluster != cluster_id{}
+          && other.cluster != self.cluster)
+        stop_with(
+          "the data folder has data of its own, but "
+          + other.row.cluster_address
+          + " belongs to another cluster of this name, and clusters cannot "
+            "merge. To join that one, move this folder away. To keep this data "
+            "instead, stop the other nodes, move their folders away, and start "
+            "this node first. To keep both, change --cluster-name");
 }
 
 } // namespace caucus::node

@@ -2,6 +2,8 @@
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
+#include "apps/caucusd/config/config.hpp"
+#include "apps/caucusd/data_folder/identity.hpp"
 #include "apps/caucusd/founding/neighbours.hpp"
 #include "cluster/founding/founding.hpp"
 
@@ -28,8 +30,10 @@ struct search_deps {
 /// node can never be admitted.
 [[nodiscard]] std::optional<join_answer> search_cluster(search_deps deps);
 
-/// Looks for limits::discovery_listen_time. Returns the address of a member of
-/// another cluster, or nothing.
-[[nodiscard]] std::string find_other_cluster(neighbours& others);
+/// For a node that has a cluster, before it serves. Throws if it meets its
+/// duplicate, or if it `was_single` and meets another cluster. Only a node that
+/// is about to grow listens, for limits::discovery_listen_time.
+void refuse_rivals(neighbours& others, const identity& self,
+                   const cluster_config& options);
 
 } // namespace caucus::node

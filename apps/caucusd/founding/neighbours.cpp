@@ -15,6 +15,29 @@
 
 namespace caucus::node {
 
+namespace {
+
+/// Copies of a restored folder differ in their ids, but have the same number.
+bool has_same_identity(const cluster::greeting& own,
+                       const cluster::greeting& other) {
+  return own.vote.folder == other.vote.folder
+         || (own.cluster != cluster_id{} && own.cluster == other.cluster
+             && own.row.node == other.row.node);
+}
+
+auto start_order(const node_row& row) {
+  return std::pair{row.since_ms, row.cluster_address};
+}
+
+} // namespace
+
+std::string describe_duplicate(const node_row& duplicate) {
+  return "the node at " + duplicate.cluster_address
+         + " runs with a copy of this data folder. Keep the folder on one "
+           "machine, and start the others with empty ones: they get all data "
+           "from it";
+}
+
 neighbours::neighbours(caf::actor_system& system, net::discovery& discovery,
                        services_ptr services,
                        std::function<node_row()> find_row)
@@ -25,6 +48,8 @@ cluster::greeting neighbours::own_greeting() const {
   auto row = find_row_();
   std::lock_guard lock{mutex_};
   auto own = own_;
+  row.node = own.row.node;
+  row.since_ms = own.row.since_ms;
   own.row = std::move(row);
   return own;
 }
@@ -86,7 +111,7 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
       return ask_for_greeting(system_, address, own);
     }));
   greeting_round round;
-  std::set folders{own.vote.folder}; // a node may have several addresses
+  std::set<std::uint64_t> folders; // a node may have several addresses
   for (auto& call : calls) {
     auto result = call.get();
     if (const auto* problem = std::get_if<dial_problem>(&result)) {
@@ -94,7 +119,11 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
       round.has_silent_node
         |= problem->answered && problem->code != errc::forbidden;
     } else if (auto& other = std::get<cluster::greeting>(result);
-               folders.insert(other.vote.folder).second) {
+               has_same_identity(own, other)) {
+      // This node may have reached itself, and learnt its address meanwhile.
+      if (other.row != own.row && other.row != own_greeting().row)
+        round.duplicate = other.row;
+    } else if (folders.insert(other.vote.folder).second) {
       take_greeting(other);
       round.answers.push_back(std::move(other));
     }
@@ -108,7 +137,10 @@ std::set<std::string> neighbours::find_unlinked() {
   const auto& actors = services_->actors;
   if (const auto map = services_->settings.map.get())
     for (const auto& row : map->nodes) {
-      if (row.node == actors.node || actors.reaches(row.node))
+      // If the map has another address for this node, a duplicate may be there.
+      if (row.node == actors.node
+            ? row.cluster_address == find_row_().cluster_address
+            : actors.reaches(row.node))
         addresses.erase(row.cluster_address);
       else if (row.state != node_state::removed)
         addresses.insert(row.cluster_address);
@@ -116,14 +148,17 @@ std::set<std::string> neighbours::find_unlinked() {
   return addresses;
 }
 
-void neighbours::watch(std::stop_token stop) {
+void neighbours::watch(std::function<void(std::string)> leave,
+                       std::stop_token stop) {
   name_this_thread("neighbours");
   std::condition_variable_any stopping;
   std::unique_lock lock{mutex_};
   while (!stopping.wait_for(lock, stop, limits::discovery_watch_interval,
                             [&stop] { return stop.stop_requested(); })) {
     lock.unlock();
-    greet(find_unlinked());
+    if (const auto other = greet(find_unlinked()).duplicate;
+        other && start_order(*other) < start_order(own_greeting().row))
+      return leave(describe_duplicate(*other));
     lock.lock();
     if (steady_ms() >= other_cluster_until_)
       services_->status.other_cluster.set({});

@@ -24,7 +24,12 @@ struct greeting_round {
   std::vector<std::string> problems{};      // for people, with their addresses
   /// A node has passed the handshake, but has not said what it is.
   bool has_silent_node = false;
+  /// Another process that runs with a copy of this node's folder.
+  std::optional<node_row> duplicate{};
 };
+
+/// Why a node ends that has met its duplicate, and what to do.
+[[nodiscard]] std::string describe_duplicate(const node_row& duplicate);
 
 /// Discovery only suggests addresses. All evidence comes from greetings, which
 /// pass the TLS of the cluster port. Thread safe.
@@ -35,6 +40,7 @@ public:
              services_ptr services, std::function<node_row()> find_row);
 
   [[nodiscard]] cluster::greeting own_greeting() const;
+  /// Of `own.row`, only the number and `since_ms` count: the process's start.
   void set_own_greeting(cluster::greeting own);
 
   /// For the gate. Empty: the visitor has another cluster name.
@@ -47,8 +53,9 @@ public:
   greeting_round greet(const std::set<std::string>& addresses);
 
   /// For a member's thread: greets the nodes to which it has no link, and keeps
-  /// `node_status::other_cluster` up to date. Blocks until `stop`.
-  void watch(std::stop_token stop);
+  /// `node_status::other_cluster` up to date. Blocks until `stop`. Calls
+  /// `leave` with the reason if a duplicate has started before this node.
+  void watch(std::function<void(std::string)> leave, std::stop_token stop);
 
 private:
   void take_greeting(const cluster::greeting& other);

@@ -1,11 +1,11 @@
 // Real nodes with --bootstrap-expect. tests/cluster/founding/ simulates the orders and the faults.
 import assert from "node:assert/strict";
-import { existsSync, rmSync } from "node:fs";
+import { cpSync, existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, test } from "node:test";
 import { caucus } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
-import { Node, freePort } from "../lib/node.mjs";
+import { Node, freePort, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
 function newCluster(t) {
@@ -68,6 +68,23 @@ describe("founding", { concurrency: true }, () => {
     rival.args = [];
     await rival.up();
     await rival.login("bob");
+  });
+
+  test("the copy of a folder refuses to start, or ends when it meets the original", async (t) => {
+    const cluster = newCluster(t);
+    const [data, copied] = [await singleFolder("ann"), tempDir()];
+    cpSync(data, copied, { recursive: true });
+    const links = `127.0.0.1:${await freePort()}`;
+    const original = await cluster.launch({ expect: 3, data, files: null, args: ["--discovery-seed", links] });
+    await original.ready();
+    const copy = await cluster.launch({ expect: 3, data: copied, files: null, links, args: ["--discovery-multicast", "off"] });
+    await copy.ends();
+    assert.match(copy.said, /msg=duplicate_node/);
+    copy.args.push("--discovery-seed", /address=(\S+)/.exec(original.said)[1]);
+    copy.launch();
+    await says(copy, /caucusd: the node at \S+ runs with a copy/);
+    await until("it to end", () => !copy.alive);
+    await original.login("ann");
   });
 
   test("two clusters of one name are critical, if one has the other as a seed", async (t) => {
