@@ -105,6 +105,13 @@ std::string describe_gaps(const backups::written_backup& backup) {
     return "the backup may lack the newest changes of "
            + std::to_string(written.behind.size())
            + " shards, which had no leader in reach";
+  if (!backup.found_damage.empty())
+    return "only the newest backup is whole: " + backup.found_damage;
+  for (const auto& older : written.kept)
+    if (older.precedes_rollback
+        && written.began_ms() - older.began_ms < in_ms(std::chrono::days{1}))
+      return "this cluster has gone back in time: backup " + older.name
+             + " has data that it lacks";
   if (written.missing_files == 0)
     return {};
   return "the backup lacks " + std::to_string(written.missing_files)
@@ -235,15 +242,17 @@ private:
     if (!map || map->format.version == 0)
       throw std::runtime_error{"this node is still starting"};
     frozen_cluster frozen{self_->system(), services_.actors};
-    backups::manifest draft{.writer = node()};
-    const backups::source from{std::bind_front(&frozen_cluster::read, &frozen),
-                               *services_.file_store, services_.now,
-                               [&] { on_progress(target, is_regular); },
-                               frozen.freeze(*map, draft)};
-    // After the freeze, so that both are at least as new as the rows.
-    draft.format = services_.settings.map.get()->format;
-    draft.token_key = read_whole_file(deps_.token_key);
-    return backups::write_backup(target, from, draft, deps_.rules);
+    const auto freeze = [&](backups::manifest& draft) {
+      auto absent = frozen.freeze(*map, draft);
+      // After the freeze, so that both are at least as new as the rows.
+      draft.format = services_.settings.map.get()->format;
+      draft.token_key = read_whole_file(deps_.token_key);
+      return absent;
+    };
+    const backups::source from{
+      std::bind_front(&frozen_cluster::read, &frozen), *services_.file_store,
+      services_.now, [&] { on_progress(target, is_regular); }, freeze};
+    return backups::write_backup(target, from, {.writer = node()}, deps_.rules);
   }
 
   void on_progress(backups::repository& target, bool is_regular) {

@@ -28,6 +28,9 @@ inline constexpr std::size_t backup_new_files_max = 64;
 inline constexpr std::chrono::minutes backup_files_time{5};
 /// A failed read counts for this much more, so a dead store delays little.
 inline constexpr std::chrono::minutes backup_file_failure_time{1};
+/// Bytes of older objects after which one backup stops reading them back.
+inline constexpr std::size_t backup_read_back_bytes = 4 * 1024 * 1024;
+inline constexpr std::size_t backup_read_back_objects = 64;
 
 /// Time for another node to answer. Beyond: it is absent, or the backup fails.
 inline constexpr std::chrono::seconds backup_answer_time{15};

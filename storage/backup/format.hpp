@@ -60,6 +60,8 @@ struct kept_backup {
   std::string name{};
   unix_ms began_ms = 0;
   bool is_behind = false; // in some shard
+  /// The cluster went back in time after it, so later ones lack some of it.
+  bool precedes_rollback = false;
 };
 
 struct manifest {

@@ -20,7 +20,8 @@ policy::choose_kept(const std::vector<kept_backup>& all) const {
     };
     const bool ends_day = ends_one_of(days);
     const bool is_last_current = !backup.is_behind && ends_one_of(current_days);
-    if (kept.size() < keep || ends_day || is_last_current)
+    if (kept.size() < keep || ends_day || is_last_current
+        || (backup.precedes_rollback && days.size() <= keep_daily + 1))
       kept.push_back(backup);
   }
   return kept;

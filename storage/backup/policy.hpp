@@ -16,7 +16,8 @@ struct policy {
   /// `all` begins with the newest. Keeps the first `keep`, and the last one of
   /// each of `keep_daily` earlier days in UTC. Only days with a backup count,
   /// so neither a long outage nor a wrong clock removes them all. One that is
-  /// behind takes no day from one that is not.
+  /// behind takes no day from one that is not. The last one before a rollback
+  /// stays as long as its day.
   [[nodiscard]] std::vector<kept_backup>
   choose_kept(const std::vector<kept_backup>& all) const;
 

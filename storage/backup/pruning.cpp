@@ -11,6 +11,7 @@
 #include "storage/backup/pruning.hpp"
 
 #include "model/limits.hpp"
+#include "model/limits/backups.hpp"
 #include "storage/files/folder.hpp"
 #include "support/text.hpp"
 
@@ -156,6 +157,17 @@ void check_objects(repository& target, shard_id shard,
     used.erase(folder_of(shard) + name);
   if (!used.empty())
     throw damage{*used.begin(), true};
+}
+
+void read_back(repository& target, shard_id shard, const object_ref& index,
+               std::uint64_t turn) {
+  const auto used = find_used(target, shard, {index});
+  const std::vector<std::string> paths{used.begin(), used.end()};
+  const auto first = stable_hash(std::to_string(turn)) / 2;
+  const auto count = std::min(paths.size(), limits::backup_read_back_objects);
+  for (std::size_t i = 0, bytes = 0;
+       i < count && bytes < limits::backup_read_back_bytes; ++i)
+    bytes += target.read(paths[(first + i) % paths.size()]).size();
 }
 
 } // namespace caucus::backups

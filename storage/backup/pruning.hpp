@@ -19,4 +19,8 @@ void prune(repository& target, const manifest& newest, const policy& rules,
 /// Throws `damage` if an object that `index` needs is not there.
 void check_objects(repository& target, shard_id shard, const object_ref& index);
 
+/// Reads a bounded part of them, which `turn` chooses. Throws `damage`.
+void read_back(repository& target, shard_id shard, const object_ref& index,
+               std::uint64_t turn);
+
 } // namespace caucus::backups

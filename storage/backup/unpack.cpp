@@ -70,29 +70,35 @@ std::string unpack_file(repository& from, shard_id shard,
 } // namespace
 
 void unpack(repository& from, const manifest& backup, storage::database& db,
-            const std::string& uploads,
-            const std::function<void(const std::string&)>& on_lost_file) {
+            const std::string& uploads, const damage_handlers& on_damage) {
   if (auto why = find_incompatibility(this_program(), backup.format);
       !why.empty())
     throw std::runtime_error{"this program " + why};
   throw_if(storage::save_format(db.node(), backup.format).error);
   std::filesystem::create_directory(uploads);
-  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
-    const shard_id shard{i};
-    const auto index = from.load<shard_index>(shard, backup.shards.at(i));
-    if (index.applied == log_index{}) // no node in reach had the control group
-      continue;
-    const log_write create{.shard = shard,
-                           .create = make_replica_id(backup.writer, 1)};
-    throw_if(db.log().write({&create, 1}).error);
-    unpack_tables(from, shard, index, db);
-    auto stored = from.load<file_list>(shard, index.files);
-    stored.insert(stored.end(), index.new_files.begin(), index.new_files.end());
-    for (const auto& file : stored)
-      if (const auto line = unpack_file(from, shard, file, uploads);
-          !line.empty())
-        on_lost_file(line);
-  }
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+    try {
+      const shard_id shard{i};
+      const auto index = from.load<shard_index>(shard, backup.shards.at(i));
+      if (index.applied
+          == log_index{}) // no node in reach had the control group
+        continue;
+      const log_write create{.shard = shard,
+                             .create = make_replica_id(backup.writer, 1)};
+      throw_if(db.log().write({&create, 1}).error);
+      unpack_tables(from, shard, index, db);
+      auto stored = from.load<file_list>(shard, index.files);
+      stored.insert(stored.end(), index.new_files.begin(),
+                    index.new_files.end());
+      for (const auto& file : stored)
+        if (const auto line = unpack_file(from, shard, file, uploads);
+            !line.empty())
+          on_damage.file(line);
+    } catch (const damage& found) {
+      on_damage.shard(found.what());
+      const log_write drop{.shard = shard_id{i}, .drop = true};
+      throw_if(db.log().write({&drop, 1}).error);
+    }
   if (const auto layout = db.state().cluster().files; !layout.empty())
     throw_if(files::write_marker(*files::open_folder(uploads),
                                  {layout.back().id, files::no_owner})

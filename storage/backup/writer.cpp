@@ -53,8 +53,12 @@ std::string without_bucket_keys(std::string_view value) {
 struct backup_run {
   repository& target;
   const source& from;
+  const policy& rules;
   std::uint64_t number = 0;
   bool needs_all_erasures = false; // their list is lost
+  std::set<shard_id> absent{};
+  bool has_rolled_back = false;
+  std::string found_damage{};
   erasure_list erasures{};
   unix_ms files_left_ms = in_ms(limits::backup_files_time);
   std::string file_problem{};
@@ -69,7 +73,7 @@ public:
   void write(const object_ref& earlier, manifest& draft) {
     index_ = run_.target.load<shard_index>(shard_, earlier);
     reuse({earlier, index_.rows, index_.files});
-    if (!run_.from.absent.contains(shard_))
+    if (!run_.absent.contains(shard_))
       update(std::ranges::count(draft.behind, shard_) > 0);
     else if (earlier.number == 0 && shard_ != control_shard)
       throw std::runtime_error{"no node in reach has shard "
@@ -87,6 +91,8 @@ private:
       = jobs ? decode_row<job_queue>(*jobs).purge_through : log_index{};
     if (may_be_behind && state_.index < index_.applied)
       return;
+    if (purge_through < index_.purge_through)
+      run_.has_rolled_back = true;
     // The control group's log has the key of the bucket.
     const bool needs_base = shard_ == control_shard || run_.needs_all_erasures
                             || purge_through != index_.purge_through
@@ -157,9 +163,15 @@ private:
   /// False: the log does not continue the backup. It was cut, or somebody has
   /// put an older data folder back.
   bool append_log() {
-    if (index_.applied == log_index{} || state_.index < index_.applied
-        || (index_.applied_hash != 0
-            && index_.applied_hash != hash_entry(index_.applied)))
+    if (index_.applied == log_index{})
+      return false;
+    const auto hash = hash_entry(index_.applied);
+    const bool differs
+      = index_.applied_hash != 0 && index_.applied_hash != hash;
+    const bool is_older = state_.index < index_.applied;
+    if (is_older || (differs && hash != 0))
+      run_.has_rolled_back = true;
+    if (is_older || differs)
       return false;
     while (index_.applied < state_.index) {
       const auto entries
@@ -305,6 +317,24 @@ private:
   std::uint64_t lost_files_ = 0;
 };
 
+/// Also checks the last backup, or all later ones would inherit its damage.
+void write_shard(backup_run& run, shard_id shard, const object_ref& earlier,
+                 manifest& draft) {
+  const bool is_behind = std::ranges::count(draft.behind, shard) > 0;
+  try {
+    if (!is_behind && run.number % run.rules.keep == 0)
+      check_objects(run.target, shard, earlier);
+    if (!is_behind && run.number % limits::raft_group_count == shard.value())
+      read_back(run.target, shard, earlier, run.number);
+    shard_writer{run, shard}.write(earlier, draft);
+  } catch (const damage& found) {
+    if (is_behind) // a new beginning could go back in time
+      throw;
+    run.found_damage = found.what();
+    shard_writer{run, shard}.write({}, draft);
+  }
+}
+
 std::string make_name(std::uint64_t number, unix_ms now, node_id writer) {
   const std::time_t seconds = now / 1000;
   std::tm fields{};
@@ -322,9 +352,12 @@ written_backup write_backup(repository& target, const source& from,
   const auto began = from.now();
   const auto names = target.list_manifests();
   auto parent = target.load_newest(names).value_or(manifest{});
-  backup_run run{target, from,
+  backup_run run{target,
+                 from,
+                 rules,
                  names.empty() ? 1 : leading_number(names.back()) + 1,
-                 !target.has_erasures()};
+                 !target.has_erasures(),
+                 from.freeze(draft)};
   if (run.needs_all_erasures && !names.empty() && !draft.behind.empty())
     throw std::runtime_error{"the list of erasures is lost, and a new one "
                              "needs the leaders of all shards"};
@@ -332,15 +365,9 @@ written_backup write_backup(repository& target, const source& from,
   if (names.empty() || parent.name() != names.back())
     parent.shards.assign(limits::raft_group_count, {});
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
-    try {
-      if (run.number % rules.keep == 0) // or a lost object stays lost for ever
-        check_objects(target, shard_id{i}, parent.shards.at(i));
-      shard_writer{run, shard_id{i}}.write(parent.shards.at(i), draft);
-    } catch (const damage&) { // in the last backup, so use nothing of it
-      if (std::ranges::count(draft.behind, shard_id{i}) > 0)
-        throw; // that could go back in time
-      shard_writer{run, shard_id{i}}.write({}, draft);
-    }
+    write_shard(run, shard_id{i}, parent.shards.at(i), draft);
+  if (run.has_rolled_back)
+    parent.kept.at(0).precedes_rollback = true;
   draft.kept = {
     {make_name(run.number, began, draft.writer), began, !draft.behind.empty()}};
   for (const auto& earlier : parent.kept)
@@ -353,7 +380,8 @@ written_backup write_backup(repository& target, const source& from,
   if (run.needs_all_erasures || !run.erasures.empty())
     target.add_erasures(run.erasures);
   target.write(manifests_folder + draft.name(), to_bytes(draft));
-  return {std::move(draft), std::move(run.file_problem)};
+  return {std::move(draft), std::move(run.file_problem),
+          std::move(run.found_damage)};
 }
 
 } // namespace caucus::backups

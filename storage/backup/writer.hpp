@@ -10,7 +10,7 @@
 
 namespace caucus::backups {
 
-/// A cluster whose nodes have frozen their tables.
+/// The cluster to back up.
 struct source {
   /// Reads from the same replica of a shard each time. Throws if that fails.
   std::function<storage::frozen_page(const storage::frozen_query&)> read;
@@ -18,12 +18,17 @@ struct source {
   wall_clock now;
   /// Called between any two steps. Throws to end the work.
   std::function<void()> on_progress = [] {};
-  std::set<shard_id> absent{}; // no replica is in reach
+  /// Called once, when the last backup is known, so the tables are never older
+  /// than that. May add to the draft. Returns the shards without a replica in
+  /// reach.
+  std::function<std::set<shard_id>(manifest&)> freeze
+    = [](manifest&) { return std::set<shard_id>{}; };
 };
 
 struct written_backup {
   manifest written;
   std::string file_problem{}; // why a file is missing
+  std::string found_damage{}; // in earlier backups; this one does not have it
 };
 
 /// `draft` has the fields `writer`, `format`, `horizon_ms`, `behind` and

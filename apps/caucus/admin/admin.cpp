@@ -403,10 +403,11 @@ int restore(const admin_options& options) {
   if (std::filesystem::exists(folder)) // before the long download
     throw std::runtime_error{options.data + ": this folder exists already"};
   const fetched_backup fetched{options, (folder / "..").lexically_normal()};
-  if (const auto why
-      = node::restore(fetched.folders, options.data, say, fetched.erasures);
-      !why.empty())
-    throw std::runtime_error{why};
+  node::recover({.backups = fetched.folders,
+                 .erasures = fetched.erasures,
+                 .to = options.data,
+                 .gives_up_shards = options.gives_up_shards,
+                 .progress = say});
   std::cout << options.data << " is ready: caucusd --data " << options.data
             << " starts a new cluster with it\n";
   if (!fetched.erasures.empty())
@@ -682,6 +683,9 @@ void add_copies(CLI::App& admin, admin_options& into) {
                "node");
   for (auto* command : {&verify, &renewed})
     add_backup_options(*command, into)->required();
+  renewed.add_flag(
+    "--give-up-shards", into.gives_up_shards,
+    "Go on without the accounts and conversations of damaged shards");
   renewed.add_option("--data", into.data, "The new data folder")->required();
   add_request(admin, into, "erasures", print_erasures,
               "Lists the people who were removed, for `restore --erasures`");

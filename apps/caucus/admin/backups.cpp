@@ -42,9 +42,11 @@ backup_listing describe_backups(const files::object_store_ptr& store,
         const auto& name = listed.name;
         const auto backup
           = from.load<backups::manifest>(backups::manifests_folder + name);
-        out += "\n  " + name + "  " + std::to_string(backup.bytes)
-               + " bytes without files"
-               + (backup.is_complete() ? "" : ", incomplete");
+        out
+          += "\n  " + name + "  " + std::to_string(backup.bytes)
+             + " bytes without files"
+             + (backup.is_complete() ? "" : ", incomplete")
+             + (listed.precedes_rollback ? ", the last before a rollback" : "");
       }
     } catch (const std::runtime_error& why) { // others may have another key
       out.append("\n  ").append(why.what());
@@ -160,11 +162,17 @@ fetched_backup::fetched_backup(const admin_options& options,
       erasures.push_back(std::move(erasure));
     lost_files = backup.missing_files;
     folders = {folder_.emplace(scratch / "caucus-fetched").path() / "backup"};
-    node::unpack_backup(*from, backup, folders.front(),
-                        [this](const std::string& line) {
-                          ++lost_files;
-                          std::cerr << "  " << line << std::endl;
-                        });
+    const auto on_file = [this](const std::string& line) {
+      ++lost_files;
+      std::cerr << "  " << line << std::endl;
+    };
+    const auto on_shard = [&options](const std::string& line) {
+      if (!options.gives_up_shards)
+        throw std::runtime_error{
+          line + ". Try another --backup, or restore with --give-up-shards"};
+      std::cerr << "  a shard of the backup is lost: " << line << std::endl;
+    };
+    node::unpack_backup(*from, backup, folders.front(), {on_file, on_shard});
   }
 }
 

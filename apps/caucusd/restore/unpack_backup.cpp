@@ -12,11 +12,11 @@ namespace caucus::node {
 
 void unpack_backup(backups::repository& from, const backups::manifest& backup,
                    const std::filesystem::path& to,
-                   const restore_progress& on_lost_file) {
+                   const backups::damage_handlers& on_damage) {
   const auto opened = storage::database::open({.dir = to});
   stop_if(opened.text);
   auto& db = *opened.db;
-  backups::unpack(from, backup, db, to / files::local_folder, on_lost_file);
+  backups::unpack(from, backup, db, to / files::local_folder, on_damage);
   if (backup.horizon_ms != 0)
     stop_if(db.node()
               .put(fact_sequencer_horizon, std::to_string(backup.horizon_ms))

@@ -1,8 +1,9 @@
 // Makes a local copy of a backup, which `restore` can read.
 #pragma once
 
-#include "apps/caucusd/restore/restore.hpp"
-#include "storage/backup/repository.hpp"
+#include "storage/backup/unpack.hpp"
+
+#include <filesystem>
 
 namespace caucus::node {
 
@@ -10,6 +11,6 @@ namespace caucus::node {
 /// Blocks. Throws std::runtime_error with one line.
 void unpack_backup(backups::repository& from, const backups::manifest& backup,
                    const std::filesystem::path& to,
-                   const restore_progress& on_lost_file);
+                   const backups::damage_handlers& on_damage);
 
 } // namespace caucus::node

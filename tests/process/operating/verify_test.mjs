@@ -76,6 +76,12 @@ test("a damaged upload does not stop a restore", async () => {
     () => caucus("admin", "restore", "--from", backup, "--data", join(place, "without")))), /file is lost/);
 });
 
+test("a restore can give up a damaged shard", async () => {
+  const rows = filesIn(backup).find((file) => readFileSync(file).includes("Album"));
+  assert.match(await succeeds(withDamage(rows, "other", () =>
+    caucus("admin", "restore", "--from", backup, "--data", join(place, "less"), "--give-up-shards"))), /shard of the backup is lost/);
+});
+
 // -- backups of 1.0.0-rc.1
 
 test("a damaged table or upload is found", async () => {

@@ -108,10 +108,14 @@ struct rig {
   /// Returns the bytes that were sent.
   std::uint64_t back_up(std::uint16_t node = 0) {
     const auto before = target.sent_bytes();
-    const storage::frozen_store frozen{*db};
+    std::optional<storage::frozen_store> frozen;
+    const auto freeze = [&](manifest&) {
+      frozen.emplace(*db);
+      return std::set<shard_id>{};
+    };
     const auto read = [&](const storage::frozen_query& query) {
       storage::frozen_page page;
-      if (!frozen.read(query, page).ok())
+      if (!frozen->read(query, page).ok())
         FAIL("cannot read");
       return page;
     };
@@ -119,7 +123,8 @@ struct rig {
                          .format = {newest_version, limits::shard_count},
                          .token_key = "signs tokens"};
     prune(target,
-          write_backup(target, {read, uploads, [] { return 0; }}, draft, rules)
+          write_backup(target, {read, uploads, [] { return 0; }, [] {}, freeze},
+                       draft, rules)
             .written,
           rules, [] {});
     return target.sent_bytes() - before;
@@ -148,7 +153,8 @@ struct rig {
   bool restores_same_rows() {
     const test::temp_dir dir;
     const auto copy = test::open_in_memory();
-    unpack(target, newest(), *copy, dir.path(), {});
+    unpack(target, newest(), *copy, dir.path(),
+           {{}, [](const std::string&) {}});
     return rows_of(*copy) == rows_of(*db);
   }
 
@@ -223,7 +229,7 @@ TEST_CASE_FIXTURE(rig, "the next backup mends a lost object, and reports it") {
     = target.load<shard_index>(shard, newest().shards[shard.value()]);
   target.remove(
     path_of(shard, target.load<object_list>(shard, index.rows).at(0)));
-  CHECK_THROWS_AS(restores_same_rows(), damage);
+  CHECK(!restores_same_rows());
   CHECK_THROWS_AS(back_up(), damage);
   CHECK(restores_same_rows());
 }
@@ -235,6 +241,21 @@ TEST_CASE_FIXTURE(rig, "a log that has taken another course gets a new base") {
   say("other");
   say("text");
   back_up();
+  CHECK(restores_same_rows());
+  back_up();
+  CHECK(newest().kept.at(1).name.starts_with(prefix_of(1)));
+}
+
+TEST_CASE_FIXTURE(rig, "changed bytes are found in turn, and sent again") {
+  rules.keep = 100;
+  say("rots");
+  back_up();
+  for (auto& [name, bytes] : store->objects)
+    if (bytes.find("rots") != bytes.npos)
+      bytes.clear();
+  CHECK(!restores_same_rows());
+  for (std::size_t i = 0; i < limits::raft_group_count; ++i)
+    back_up();
   CHECK(restores_same_rows());
 }
 
