@@ -4,6 +4,7 @@
 #include "apps/caucus/admin/erasures.hpp"
 #include "apps/caucus/commands.hpp"
 #include "apps/caucusd/restore/unpack_backup.hpp"
+#include "auth/key_ring.hpp"
 #include "storage/files/store_url.hpp"
 
 #include <algorithm>
@@ -82,13 +83,17 @@ std::optional<backups::repository> choose_cluster(const std::string& url,
 backups::manifest choose_backup(backups::repository& from,
                                 const std::string& name) {
   const auto names = from.list_manifests();
-  const auto kept = from.load_newest(names).value().kept;
+  const auto newest = from.load_newest(names).value();
   if (!name.empty()
-      && std::ranges::count(kept, name, &backups::kept_backup::name) == 0)
+      && std::ranges::count(newest.kept, name, &backups::kept_backup::name)
+           == 0)
     throw std::runtime_error{"there is no backup " + name
                              + ": see `caucus admin backup list`"};
   auto backup = from.load<backups::manifest>(
     backups::manifests_folder + (name.empty() ? names.back() : name));
+  // After a break-in, going back must not revive the key that was ended.
+  if (auth::key_ring keys{backup.token_key}; keys.merge(newest.token_key))
+    backup.token_key = keys.encode();
   std::cerr << "  fetching backup " << backup.name() << " of cluster "
             << backups::cluster_text(from.cluster()) << std::endl;
   if (!backup.behind.empty() || backup.missing_files > 0)

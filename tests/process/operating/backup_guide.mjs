@@ -38,6 +38,7 @@ export async function followBackupGuide(t, target, more = []) {
   assert((await backUp()).sent_bytes < 20_000);
   await shop.ask("user.remove", { user: "bob", messages: "erase" });
   shop.terminate();
+  await succeeds(adminAt(node, "token-key", "rotate"));
   await backUp();
   assert.match(await succeeds(run("backup verify")), /files: 3,/);
   assert.match((await caucus("admin", "backup", "verify", "--from", target)).text, /needs its --backup-key-file/);
@@ -53,6 +54,7 @@ export async function followBackupGuide(t, target, more = []) {
 
   await succeeds(run("restore", "--cluster", /cluster (\w+)/.exec(listed)[1], "--backup", older.name));
   assert.deepEqual(readdirSync(place), ["backup.key", "restored"]);
+  assert.deepEqual(readFileSync(join(place, "restored/token.key")), readFileSync(join(node.data, "token.key")));
   const restored = await start(options, join(place, "restored"));
   album.files.pop();
   await album.check(restored); // with the old token
