@@ -36,6 +36,24 @@ greeting_round greet_or_stop(neighbours& others,
   return round;
 }
 
+/// `self` believes that it is the only node of its cluster.
+void refuse_rival(const identity& self, const cluster::greeting& other) {
+  if (other.cluster == self.cluster
+      && cluster::find_node(self.map, other.row.node) == nullptr)
+    stop_with("the data folder is an old copy: it does not know "
+              + other.row.cluster_address
+              + ", which has joined its cluster since. Start this node with an "
+                "empty folder");
+  if (was_single(self) && other.cluster != cluster_id{}
+      && other.cluster != self.cluster)
+    stop_with(
+      "the data folder has data of its own, but " + other.row.cluster_address
+      + " belongs to another cluster of this name, and clusters cannot "
+        "merge. To join that one, move this folder away. To keep this data "
+        "instead, stop the other nodes, move their folders away, and start "
+        "this node first. To keep both, change --cluster-name");
+}
+
 std::string describe_round(const greeting_round& round) {
   std::string text;
   for (const auto& other : round.answers)
@@ -164,15 +182,7 @@ void refuse_rivals(neighbours& others, const identity& self,
   for (; steady_ms() < until; pause_between_rounds())
     for (const auto& other :
          greet_or_stop(others, others.find_addresses()).answers)
-      if (was_single(self) && other.cluster != cluster_id{}
-          && other.cluster != self.cluster)
-        stop_with(
-          "the data folder has data of its own, but "
-          + other.row.cluster_address
-          + " belongs to another cluster of this name, and clusters cannot "
-            "merge. To join that one, move this folder away. To keep this data "
-            "instead, stop the other nodes, move their folders away, and start "
-            "this node first. To keep both, change --cluster-name");
+      refuse_rival(self, other);
 }
 
 } // namespace caucus::node

@@ -31,8 +31,9 @@ struct search_deps {
 [[nodiscard]] std::optional<join_answer> search_cluster(search_deps deps);
 
 /// For a node that has a cluster, before it serves. Throws if it meets its
-/// duplicate, or if it `was_single` and meets another cluster. Only a node that
-/// is about to grow listens, for limits::discovery_listen_time.
+/// duplicate or a member that it does not know, or if it `was_single` and meets
+/// another cluster. Only a node that is about to grow listens, for
+/// limits::discovery_listen_time.
 void refuse_rivals(neighbours& others, const identity& self,
                    const cluster_config& options);
 

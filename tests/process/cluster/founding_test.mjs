@@ -52,11 +52,13 @@ describe("founding", { concurrency: true }, () => {
     assert.equal(new Set(cluster.nodes.flatMap(({ said }) => said.match(/cluster=\w+/g))).size, 1);
   });
 
-  test("a used node grows, an unused folder is set aside, and a second used one is refused", async (t) => {
+  test("a used node grows, an unused folder is set aside, and a second used one or an old copy is refused", async (t) => {
     const cluster = newCluster(t);
     const folders = await Promise.all([singleFolder("ann"), singleFolder(), singleFolder("bob")]);
     const launch = (data) => cluster.launch({ expect: 3, data, files: null });
-    await launch(folders[0]);
+    const snapshot = tempDir();
+    cpSync(folders[0], snapshot, { recursive: true });
+    const used = await launch(folders[0]);
     const unused = await launch(folders[1]);
     await cluster.ready();
     await unused.login("ann");
@@ -68,6 +70,11 @@ describe("founding", { concurrency: true }, () => {
     rival.args = [];
     await rival.up();
     await rival.login("bob");
+
+    await used.kill();
+    const stale = await launch(snapshot);
+    await says(stale, /the data folder is an old copy/);
+    await until("it to end", () => !stale.alive);
   });
 
   test("the copy of a folder refuses to start, or ends when it meets the original", async (t) => {
