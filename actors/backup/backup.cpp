@@ -5,6 +5,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/requests.hpp"
+#include "auth/key_ring.hpp"
 #include "cluster/best_copies.hpp"
 #include "model/limits.hpp"
 #include "model/limits/backups.hpp"
@@ -246,7 +247,10 @@ private:
       auto absent = frozen.freeze(*map, draft);
       // After the freeze, so that both are at least as new as the rows.
       draft.format = services_.settings.map.get()->format;
-      draft.token_key = read_whole_file(deps_.token_key);
+      auth::key_ring ring{read_whole_file(deps_.token_key)};
+      (void)ring.merge(
+        draft.token_key); // fails if there is none, or a foreign one
+      draft.token_key = ring.encode();
       return absent;
     };
     const backups::source from{

@@ -352,6 +352,7 @@ written_backup write_backup(repository& target, const source& from,
   const auto began = from.now();
   const auto names = target.list_manifests();
   auto parent = target.load_newest(names).value_or(manifest{});
+  draft.token_key = parent.token_key; // this node may have missed a rotation
   backup_run run{target,
                  from,
                  rules,
@@ -374,6 +375,7 @@ written_backup write_backup(repository& target, const source& from,
     if (std::ranges::binary_search(names, earlier.name))
       draft.kept.push_back(earlier);
   draft.kept = rules.choose_kept(draft.kept);
+  draft.format.version = std::max(draft.format.version, parent.format.version);
   draft.horizon_ms = std::max(draft.horizon_ms, parent.horizon_ms);
   if (!target.key().has_key())
     draft.token_key.clear();

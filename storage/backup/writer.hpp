@@ -31,9 +31,10 @@ struct written_backup {
   std::string found_damage{}; // in earlier backups; this one does not have it
 };
 
-/// `draft` has the fields `writer`, `format`, `horizon_ms`, `behind` and
-/// `token_key`. An absent shard stays as the last backup has it. After a
-/// failure the earlier backups are whole, and the next call uses what was sent.
+/// `draft` or `freeze` sets `writer`, `format`, `horizon_ms` and `behind`.
+/// `freeze` adds to the last backup's `token_key`. An absent shard stays as the
+/// last backup has it. After a failure the earlier backups are whole, and the
+/// next call uses what was sent.
 [[nodiscard]] written_backup write_backup(repository& target,
                                           const source& from, manifest draft,
                                           const policy& rules);

@@ -109,7 +109,8 @@ struct rig {
   std::uint64_t back_up(std::uint16_t node = 0) {
     const auto before = target.sent_bytes();
     std::optional<storage::frozen_store> frozen;
-    const auto freeze = [&](manifest&) {
+    const auto freeze = [&](manifest& next) {
+      next.token_key += "signs tokens";
       frozen.emplace(*db);
       return std::set<shard_id>{};
     };
@@ -120,8 +121,7 @@ struct rig {
       return page;
     };
     const manifest draft{.writer = node_id{node},
-                         .format = {newest_version, limits::shard_count},
-                         .token_key = "signs tokens"};
+                         .format = {newest_version, limits::shard_count}};
     prune(target,
           write_backup(target, {read, uploads, [] { return 0; }, [] {}, freeze},
                        draft, rules)
@@ -277,6 +277,16 @@ TEST_CASE_FIXTURE(rig, "a plain backup has no key") {
   CHECK(store->has_text("s3://chat"));
   for (const auto* text : {"KEY-ID", "SECRET", "signs tokens"})
     CHECK(!store->has_text(text));
+}
+
+TEST_CASE_FIXTURE(
+  rig, "an encrypted backup adds to the token keys of the last one") {
+  target = {store, cluster_id{1},
+            cipher{"q7Zk2vX9mB4tR8wLc1NfH6yJd3GsP0aUe5ViKoTxWbE"}};
+  back_up();
+  back_up();
+  CHECK(newest().token_key == "signs tokenssigns tokens");
+  CHECK(!store->has_text("signs tokens"));
 }
 
 TEST_CASE("a sealed object opens only whole, at its path and with its key") {
