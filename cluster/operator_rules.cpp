@@ -2,6 +2,7 @@
 #include "cluster/operator_rules.hpp"
 
 #include "cluster/map_rules.hpp"
+#include "cluster/node_label.hpp"
 
 #include <algorithm>
 
@@ -9,17 +10,13 @@ namespace caucus::cluster {
 
 namespace {
 
-std::string name(node_id node) {
-  return "node " + std::to_string(node.value());
-}
-
 /// Refuses if no other active node could take over.
 refusal refuse_if_last_active(const operator_facts& facts) {
   const auto active = active_nodes(facts.map);
   if (std::ranges::any_of(active,
                           [&](node_id one) { return one != facts.node; }))
     return {};
-  return {errc::conflict, name(facts.node) + " is the last active node"};
+  return {errc::conflict, node_label(facts.node) + " is the last active node"};
 }
 
 /// Whether the shard has no majority of reachable replicas without the node.
@@ -39,19 +36,20 @@ refusal refuse_if_leaderless(const operator_facts& facts) {
       if (!facts.led(row.shard))
         return {errc::unavailable, "shard " + std::to_string(row.shard.value())
                                      + " has no leader without "
-                                     + name(facts.node)};
+                                     + node_label(facts.node)};
   return {};
 }
 
 refusal may_remove_running(const operator_facts& facts) {
   if (is_active(facts.map, facts.node))
-    return {errc::conflict, name(facts.node) + " is active: drain it first"};
+    return {errc::conflict,
+            node_label(facts.node) + " is active: drain it first"};
   if (!facts.replicas)
     return {errc::unavailable,
-            name(facts.node) + " has not told yet what it has"};
+            node_label(facts.node) + " has not told yet what it has"};
   const auto left = std::max(placed_on(facts.map, facts.node), *facts.replicas);
   if (left > 0)
-    return {errc::conflict, name(facts.node) + " still has "
+    return {errc::conflict, node_label(facts.node) + " still has "
                               + std::to_string(left)
                               + " replicas: wait for the drain"};
   return {};
@@ -62,7 +60,7 @@ refusal may_remove_dead(const operator_facts& facts) {
     if (needs(row, facts))
       return {errc::conflict, "shard " + std::to_string(row.shard.value())
                                 + " has no majority without "
-                                + name(facts.node)};
+                                + node_label(facts.node)};
   if (auto no = refuse_if_leaderless(facts); no.code != errc::none)
     return no;
   return refuse_if_last_active(facts);
@@ -73,9 +71,9 @@ refusal may_remove_dead(const operator_facts& facts) {
 refusal judge(admin_op op, const operator_facts& facts) {
   const auto* row = find_node(facts.map, facts.node);
   if (row == nullptr)
-    return {errc::node_not_found, "there is no " + name(facts.node)};
+    return {errc::node_not_found, "there is no " + node_label(facts.node)};
   if (row->state == node_state::removed)
-    return {errc::node_not_found, name(facts.node) + " was removed"};
+    return {errc::node_not_found, node_label(facts.node) + " was removed"};
   switch (op) {
     case admin_op::drain: return refuse_if_last_active(facts);
     case admin_op::undrain: return {};

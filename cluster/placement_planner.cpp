@@ -52,7 +52,7 @@ public:
       trim(rows_[i], wanted(i));
     }
     heal();
-    if (is_calm()) {
+    if (may_rebalance()) {
       for (auto& row : rows_)
         spread_over_zones(row);
       spread_replicas();
@@ -103,7 +103,7 @@ private:
   }
 
   /// Every active node answers, or has been replaced.
-  [[nodiscard]] bool is_calm() const {
+  [[nodiscard]] bool may_rebalance() const {
     return std::ranges::all_of(active_, [this](node_id node) {
       return has(present_, node) || (is_overdue(node) && load_.at(node) == 0);
     });

@@ -1,18 +1,14 @@
 // Decides which nodes may have a link, and when the cluster version may rise.
 #include "cluster/version_rules.hpp"
 
+#include "cluster/node_label.hpp"
+
 #include <algorithm>
 #include <utility>
 
 namespace caucus::cluster {
 
-namespace {
-
-std::string node_label(node_id node) {
-  return "node " + std::to_string(node.value());
-}
-
-} // namespace
+namespace {} // namespace
 
 std::string find_link_refusal(link_end one, link_end other) {
   if (other.node < one.node)

@@ -266,8 +266,8 @@ private:
     if (!services_.status.has_room_for_uploads
         && is_on_same_disk(deps_.target->url(), deps_.token_key))
       throw std::runtime_error{"it would fill the disk of the data folder"};
-    // Not at the beginning, or a node that fails at once would keep others
-    // away.
+    // The first claim waits, or a node that fails at once would keep the others
+    // from backing up.
     if (services_.now() - claimed_ms_ > deps_.rules.grace_ms({}) / 10) {
       claimed_ms_ = services_.now();
       target.write(backups::claim_path,

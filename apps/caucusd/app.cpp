@@ -77,8 +77,8 @@ int await_signal(const node& self, bool& has_announced) {
   }
 }
 
-/// Tells the operator's commands and systemd that the client port answers.
-/// Once.
+/// Tells the operator's commands and systemd that the client port answers. Call
+/// it only once.
 void announce_port(const node& self, const config& settings) {
   const auto here = join_address({reachable_host(settings.host), self.port()});
   if (const auto why = leave_address(settings.data, self.scheme() + here);

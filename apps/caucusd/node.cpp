@@ -37,11 +37,13 @@
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/config/config_checks.hpp"
 #include "apps/caucusd/data_folder/disk_space.hpp"
+#include "apps/caucusd/data_folder/identity.hpp"
 #include "apps/caucusd/log.hpp"
 #include "auth/group_id.hpp"
 #include "model/limits.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/files/store_url.hpp"
+#include "support/stop_with.hpp"
 #include "web/web_assets.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -302,7 +304,7 @@ void node::start_backups() {
     {services_, identity_.cluster,
      url ? files::open_store(*url, services_->status.stopping, options_.proxy)
          : nullptr,
-     given.key, given.rules, options_.data / "token.key", &db_->node()}));
+     given.key, given.rules, token_key_file(options_.data), &db_->node()}));
 }
 
 void node::start_search() {
@@ -540,7 +542,7 @@ void node::start_cluster() {
   deps.cluster = identity_.cluster;
   deps.cluster_name = options_.cluster.name;
   deps.keep_token_keys
-    = std::bind_front(auth::store_secret, options_.data / "token.key");
+    = std::bind_front(auth::store_secret, token_key_file(options_.data));
   deps.address = [this] { return address(); };
   deps.attempt = join_attempt(db_->node());
   deps.kept = identity_.map;

@@ -61,9 +61,9 @@ public:
   node(const node&) = delete;
   node& operator=(const node&) = delete;
 
-  /// Joins or founds a cluster if the folder is new.
-  /// Then creates the actors, from the disk upwards, and serves sockets last.
-  /// Returns a one-line message if it fails; then do not call `stop`.
+  /// Joins or founds a cluster if the folder is new. Then creates the actors,
+  /// from the disk upwards, and serves sockets last. Returns a one-line message
+  /// if it fails; then do not call `stop`.
   [[nodiscard]] std::string start(const wait_hooks& hooks);
 
   /// Hands over shards, sends clients away and ends the actors. Takes a few

@@ -5,6 +5,7 @@
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/config/config_checks.hpp"
 #include "apps/caucusd/data_folder/address_file.hpp"
+#include "apps/caucusd/data_folder/identity.hpp"
 #include "apps/caucusd/founding/cluster_search.hpp"
 #include "apps/caucusd/founding/startup_server.hpp"
 #include "apps/caucusd/log.hpp"
@@ -12,6 +13,7 @@
 #include "auth/signed_codes.hpp"
 #include "cluster/map_rules.hpp"
 #include "model/limits.hpp"
+#include "support/stop_with.hpp"
 
 #include <caf/scoped_actor.hpp>
 #include <spdlog/spdlog.h>
@@ -158,8 +160,8 @@ void node::close_cluster_port() {
 void node::join(const wait_hooks& hooks) {
   auto serving = make_server_options();
   serving.io_threads = 1;
-  startup_server interim{std::move(serving)};
-  stop_if(interim.open(*server_));
+  startup_server startup{std::move(serving)};
+  stop_if(startup.open(*server_));
   hooks.on_waiting();
   const auto& given = options_.cluster;
   const bool is_alone = given.bootstrap_expect == 1 && !given.has_discovery();
@@ -169,9 +171,9 @@ void node::join(const wait_hooks& hooks) {
        steady_ms() + (is_alone ? 0 : in_ms(limits::discovery_listen_time)),
        std::bind_front(&node::complete_proposal, this)},
      options_.data, hooks.stopped,
-     std::bind_front(&startup_server::set_status, &interim)});
+     std::bind_front(&startup_server::set_status, &startup)});
   auto own = neighbours_->own_greeting();
-  stop_if(auth::store_secret(options_.data / "token.key",
+  stop_if(auth::store_secret(token_key_file(options_.data),
                              joined ? joined->token_secret
                                     : own.vote.proposal.token_secret));
   if (joined) {
@@ -189,7 +191,8 @@ void node::join(const wait_hooks& hooks) {
 }
 
 void node::complete_proposal(cluster::initial_cluster& draft) const {
-  const auto secret = auth::load_or_create_secret(options_.data / "token.key");
+  const auto secret
+    = auth::load_or_create_secret(token_key_file(options_.data));
   stop_if(secret.error);
   draft.token_secret = secret.bytes;
   draft.map.cluster = cluster_id{random_number()};
@@ -219,7 +222,7 @@ void node::begin_cluster(node_id self, cluster_id id) {
 
 /// Loads the secret that signs tokens. All nodes of a cluster have the same.
 void node::load_secret() {
-  const auto file = options_.data / "token.key";
+  const auto file = token_key_file(options_.data);
   if (knows_others(identity_.map, *identity_.node)
       && !std::filesystem::exists(file))
     stop_with("secret file " + file.string()

@@ -1,7 +1,9 @@
 // Judges how a cluster is, for monitors and for `caucus admin status`.
 #include "cluster/health/health.hpp"
 
+#include "cluster/node_label.hpp"
 #include "model/limits.hpp"
+#include "support/counted_noun.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -12,14 +14,6 @@
 namespace caucus::cluster {
 
 namespace {
-
-std::string counted_noun(std::uint64_t count, const std::string& noun) {
-  return std::to_string(count) + ' ' + noun + (count == 1 ? "" : "s");
-}
-
-std::string node_words(node_id node) {
-  return "node " + std::to_string(node.value());
-}
 
 class health_judge {
 public:
@@ -58,7 +52,7 @@ private:
     const auto found
       = std::ranges::find(facts_.nodes, node, &node_condition::node);
     // No zone's name has a space.
-    return found == facts_.nodes.end() || found->zone.empty() ? node_words(node)
+    return found == facts_.nodes.end() || found->zone.empty() ? node_label(node)
                                                               : found->zone;
   }
 
@@ -131,7 +125,7 @@ private:
     for (const auto& node : facts_.nodes)
       if (!node.other_cluster.empty())
         return add_problem(
-          node_words(node.node) + " has met another cluster of this name at "
+          node_label(node.node) + " has met another cluster of this name at "
             + node.other_cluster,
           "stop the nodes of the wrong cluster, and let them join with empty "
           "folders; or give them another --cluster-name");
@@ -155,7 +149,7 @@ private:
   }
 
   [[nodiscard]] std::string describe_healing(node_id node) const {
-    const auto name = node_words(node);
+    const auto name = node_label(node);
     if (!has_voter(node, voter_state::down))
       return "start " + name
              + ", or if it is lost for good: `caucus admin remove "
@@ -174,7 +168,7 @@ private:
 
   /// With a critical problem, promises no healing.
   void check_node(const node_condition& node, bool is_critical) {
-    const auto name = node_words(node.node);
+    const auto name = node_label(node.node);
     if (!node.is_up && node.is_superseded && !is_critical
         && facts_.replace_after.count() > 0
         && has_voter(node.node, voter_state::down))

@@ -1,6 +1,7 @@
 // Decides whether a node may be stopped while people go on talking.
 #include "cluster/health/stop_rules.hpp"
 
+#include "cluster/node_label.hpp"
 #include "model/message.hpp"
 
 #include <set>
@@ -21,8 +22,7 @@ std::string describe_voter(const voter_condition& voter) {
   const auto state = name_in(
     {"is ready", "is down", "is catching up", "is short of disk space"},
     voter.state);
-  return "node " + std::to_string(voter.node.value()) + ' '
-         + std::string{state};
+  return node_label(voter.node) + ' ' + std::string{state};
 }
 
 } // namespace

@@ -10,8 +10,8 @@
 
 namespace caucus::net {
 
-/// Returns the socket, or an error text.
-/// Blocks for the name lookup, then for at most `limit`.
+/// Returns the socket, or an error text. Blocks for the name lookup, then for
+/// at most `limit`.
 [[nodiscard]] std::variant<fd, std::string>
 tcp_connect(const std::string& host, std::uint16_t port,
             std::chrono::milliseconds limit);

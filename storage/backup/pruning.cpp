@@ -83,8 +83,8 @@ struct pruning {
   }
 
   /// Damage in one shard must not keep the garbage of all others.
-  void sweep(const std::vector<object_list>& kept) const {
-    std::optional<damage> worst;
+  void collect_garbage(const std::vector<object_list>& kept) const {
+    std::optional<damage> last_damage;
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
       try {
         const shard_id shard{i};
@@ -95,12 +95,12 @@ struct pruning {
         const auto lost
           = remove_unused(folder_of(shard), find_used(target, shard, indexes));
         if (!lost.empty())
-          worst.emplace(*lost.begin(), true);
+          last_damage.emplace(*lost.begin(), true);
       } catch (const damage& found) {
-        worst = found;
+        last_damage = found;
       }
-    if (worst)
-      throw *worst;
+    if (last_damage)
+      throw *last_damage;
   }
 
   [[nodiscard]] bool is_overtaken(const std::vector<std::string>& names) const {
@@ -112,7 +112,7 @@ struct pruning {
     if (is_overtaken(names))
       return;
     constexpr auto day = in_ms(std::chrono::days{1});
-    bool sweeps = number % rules.keep == 0;
+    bool collects_garbage = number % rules.keep == 0;
     path_set used;
     for (const auto& name : names) {
       if (leading_number(name) + 1 < number)
@@ -122,18 +122,18 @@ struct pruning {
         used.insert(manifests_folder + backup.name);
       if (!root.kept.empty()
           && root.began_ms() / day != newest.began_ms() / day)
-        sweeps = true;
+        collects_garbage = true;
     }
     if (!used.contains(manifests_folder + newest.name()))
       throw damage{newest.name(), false};
     remove_unused(manifests_folder, used);
-    if (!sweeps)
+    if (!collects_garbage)
       return;
     std::vector<object_list> kept;
     for (const auto& name : names)
       if (used.contains(manifests_folder + name))
         kept.push_back(load_manifest(name).shards);
-    sweep(kept);
+    collect_garbage(kept);
   }
 };
 

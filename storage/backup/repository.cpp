@@ -183,8 +183,8 @@ void repository::add_erasures(const erasure_list& found) {
       const auto known = load<erasure_list>(erasures_folder + name);
       all.insert(all.end(), known.begin(), known.end());
       before = to_bytes(known);
-    } catch (
-      const damage&) { // then `found` has all, or another node's list has
+    } catch (const damage&) {
+      // Then `found` has all, or another node's list has.
     }
   const auto after = to_bytes(without_repeats(std::move(all)));
   if (names.size() == 1 && after == before)

@@ -4,6 +4,7 @@
 #include "model/limits.hpp"
 #include "storage/files/marker.hpp"
 #include "storage/rocks/database.hpp"
+#include "support/stop_with.hpp"
 
 #include <filesystem>
 #include <fstream>
@@ -12,11 +13,6 @@ namespace caucus::backups {
 
 namespace {
 
-void throw_if(const std::string& problem) {
-  if (!problem.empty())
-    throw std::runtime_error{problem};
-}
-
 void unpack_tables(repository& from, shard_id shard, const shard_index& index,
                    storage::database& db) {
   using staging = storage::snapshot_store::staging;
@@ -24,7 +20,7 @@ void unpack_tables(repository& from, shard_id shard, const shard_index& index,
   for (const auto& chunk : from.load<object_list>(shard, index.rows)) {
     const auto path = path_of(shard, chunk);
     staging how{};
-    throw_if(db.snapshots().stage(shard, from.read(path), how).error);
+    stop_if(db.snapshots().stage(shard, from.read(path), how).error);
     if (how != staging::good)
       throw damage{path, false};
   }
@@ -32,7 +28,7 @@ void unpack_tables(repository& from, shard_id shard, const shard_index& index,
   const log_write install{.shard = shard,
                           .state = hard_state{index.base.term, {}},
                           .install = index.base};
-  throw_if(db.log().write({&install, 1}).error);
+  stop_if(db.log().write({&install, 1}).error);
   for (const auto& segment : index.log) {
     log_write job{.shard = shard,
                   .entries = from.load<log_segment>(shard, segment).entries};
@@ -41,10 +37,10 @@ void unpack_tables(repository& from, shard_id shard, const shard_index& index,
         throw damage{path_of(shard, segment), false};
       job.state = hard_state{entry.term, {}};
     }
-    throw_if(db.log().write({&job, 1}).error);
+    stop_if(db.log().write({&job, 1}).error);
     const storage::apply_request request{shard, job.entries};
     std::vector<std::vector<storage::applied_entry>> applied;
-    throw_if(db.writer().apply({&request, 1}, applied).error);
+    stop_if(db.writer().apply({&request, 1}, applied).error);
   }
 }
 
@@ -74,18 +70,17 @@ void unpack(repository& from, const manifest& backup, storage::database& db,
   if (auto why = find_incompatibility(this_program(), backup.format);
       !why.empty())
     throw std::runtime_error{"this program " + why};
-  throw_if(storage::save_format(db.node(), backup.format).error);
+  stop_if(storage::save_format(db.node(), backup.format).error);
   std::filesystem::create_directory(uploads);
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
     try {
       const shard_id shard{i};
       const auto index = from.load<shard_index>(shard, backup.shards.at(i));
-      if (index.applied
-          == log_index{}) // no node in reach had the control group
-        continue;
+      if (index.applied == log_index{})
+        continue; // no node in reach had the control group
       const log_write create{.shard = shard,
                              .create = make_replica_id(backup.writer, 1)};
-      throw_if(db.log().write({&create, 1}).error);
+      stop_if(db.log().write({&create, 1}).error);
       unpack_tables(from, shard, index, db);
       auto stored = from.load<file_list>(shard, index.files);
       stored.insert(stored.end(), index.new_files.begin(),
@@ -97,12 +92,12 @@ void unpack(repository& from, const manifest& backup, storage::database& db,
     } catch (const damage& found) {
       on_damage.shard(found.what());
       const log_write drop{.shard = shard_id{i}, .drop = true};
-      throw_if(db.log().write({&drop, 1}).error);
+      stop_if(db.log().write({&drop, 1}).error);
     }
   if (const auto layout = db.state().cluster().files; !layout.empty())
-    throw_if(files::write_marker(*files::open_folder(uploads),
-                                 {layout.back().id, files::no_owner})
-               .problem);
+    stop_if(files::write_marker(*files::open_folder(uploads),
+                                {layout.back().id, files::no_owner})
+              .problem);
 }
 
 } // namespace caucus::backups

@@ -298,7 +298,7 @@ private:
     return object;
   }
 
-  /// By an attempt that has failed. Only a large object is worth the question.
+  /// Whether a failed attempt has sent it. Only a large object is worth asking.
   bool was_sent(const std::string& path, std::size_t bytes) {
     const auto folder = folder_of(shard_);
     if (!sent_ && bytes >= limits::backup_chunk_bytes)

@@ -32,10 +32,6 @@ fd open_path(const fs::path& path, int flags = O_RDONLY) {
     checked(::open(path.c_str(), flags | O_CLOEXEC, 0666), "open"))};
 }
 
-void sync_path(const fs::path& path) {
-  checked(::fsync(open_path(path).raw()), "fsync");
-}
-
 void create_private_folder(const fs::path& folder) {
   if (folder.empty() || fs::is_directory(folder))
     return;
@@ -161,6 +157,10 @@ result list_objects(const std::string& folder, std::size_t limit,
         names.push_back(std::move(name));
     }
   });
+}
+
+void sync_path(const fs::path& path) {
+  checked(::fsync(open_path(path).raw()), "fsync");
 }
 
 result copy_objects(const std::string& from, const std::string& to) {

@@ -6,6 +6,7 @@
 #include "storage/format/records.hpp"
 #include "storage/repair/repair_steps.hpp"
 #include "storage/rocks/database.hpp"
+#include "storage/rocks/stop_if.hpp"
 #include "storage/rocks/sync_mark.hpp"
 #include "support/bytes.hpp"
 

@@ -5,6 +5,7 @@
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
 #include "storage/repair/repair_steps.hpp"
+#include "storage/rocks/stop_if.hpp"
 
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>

@@ -8,6 +8,7 @@
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
 #include "storage/rocks/state_writer.hpp"
+#include "storage/rocks/stop_if.hpp"
 #include "storage/rocks/sync_mark.hpp"
 #include "support/bytes.hpp"
 #include "support/file.hpp"

@@ -10,17 +10,10 @@
 #include <filesystem>
 #include <map>
 #include <optional>
-#include <stdexcept>
 #include <string>
 #include <vector>
 
 namespace caucus::storage {
-
-/// Ends the repair if `status` is an error.
-inline void stop_if(const io_status& status) {
-  if (!status.ok())
-    throw std::runtime_error{status.error};
-}
 
 /// One batch of changes in RocksDB's own logs.
 struct logged_batch {

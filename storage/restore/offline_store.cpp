@@ -2,6 +2,7 @@
 #include "storage/restore/offline_store.hpp"
 
 #include "model/limits.hpp"
+#include "storage/rocks/stop_if.hpp"
 
 #include <rocksdb/db.h>
 
@@ -11,15 +12,6 @@
 #include <utility>
 
 namespace caucus::storage {
-
-namespace {
-
-void throw_unless_ok(const io_status& status) {
-  if (!status.ok())
-    throw std::runtime_error{status.error};
-}
-
-} // namespace
 
 offline_store::offline_store(database& db) : db_(db) {
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
@@ -53,9 +45,8 @@ void offline_store::copy_shard(database& from, shard_id shard) {
     copy_tables(from, shard);
   for (apply_request request{shard};; apply(request)) {
     const log_index next{state().applied(shard).value() + 1};
-    throw_unless_ok(from.log().read(shard, next, log_index{~0ULL},
-                                    limits::snapshot_chunk_bytes,
-                                    request.entries));
+    stop_if(from.log().read(shard, next, log_index{~0ULL},
+                            limits::snapshot_chunk_bytes, request.entries));
     if (request.entries.empty())
       return;
   }
@@ -68,19 +59,19 @@ void offline_store::copy_tables(database& from, shard_id shard) {
     const auto after = chunk.last;
     auto outcome = snapshot_store::staging::given_up;
     if (from.snapshots().read(shard, meta.index, after, 0, chunk))
-      throw_unless_ok(db_.snapshots().stage(shard, chunk.rows, outcome));
+      stop_if(db_.snapshots().stage(shard, chunk.rows, outcome));
     if (outcome != snapshot_store::staging::good)
       throw std::runtime_error{"a row is damaged"};
   }
   db_.snapshots().complete(shard); // or else the write fails
   const log_write job{.shard = shard, .install = meta};
-  throw_unless_ok(db_.log().write({&job, 1}));
+  stop_if(db_.log().write({&job, 1}));
   keys_.at(shard.value()) = data_keys{shard, state_of(shard).generation};
 }
 
 std::vector<applied_entry> offline_store::apply(const apply_request& request) {
   std::vector<std::vector<applied_entry>> applied;
-  throw_unless_ok(db_.writer().apply({&request, 1}, applied));
+  stop_if(db_.writer().apply({&request, 1}, applied));
   return std::move(applied.at(0));
 }
 
@@ -102,12 +93,12 @@ apply_result offline_store::commit(shard_id shard, const command& change) {
 void offline_store::put_bytes(const std::string& key,
                               const std::string& value) {
   const auto& handles = db_.handles();
-  throw_unless_ok(status_of(handles.db->Put({}, handles.data, key, value)));
+  stop_if(status_of(handles.db->Put({}, handles.data, key, value)));
 }
 
 void offline_store::erase(const std::string& key) {
   const auto& handles = db_.handles();
-  throw_unless_ok(status_of(handles.db->Delete({}, handles.data, key)));
+  stop_if(status_of(handles.db->Delete({}, handles.data, key)));
 }
 
 void offline_store::start_group(shard_id shard, replica_id replica,
@@ -121,7 +112,7 @@ void offline_store::start_group(shard_id shard, replica_id replica,
                       .state = hard_state{meta.term, {}},
                       .snapshot = meta,
                       .create = replica};
-  throw_unless_ok(db_.log().write({&job, 1}));
+  stop_if(db_.log().write({&job, 1}));
 }
 
 } // namespace caucus::storage

@@ -51,7 +51,7 @@ public:
       deliver_memberships(shard_id{i});
     const auto check = [this](const names& key, membership_row row) {
       row.conv = conv_id{key.second};
-      if (!is_true(user_id{key.first}, row))
+      if (!matches_conversation(user_id{key.first}, row))
         forget_membership(user_id{key.first}, row);
     };
     store_.scan<data_table::user_conversation>(check);
@@ -152,9 +152,9 @@ private:
     }
   }
 
-  /// A row from the conversation's future is false too: it would beat the next
-  /// change.
-  bool is_true(const user_id& user, const membership_row& row) {
+  /// A row that is newer than its conversation does not match either: it would
+  /// beat the next change.
+  bool matches_conversation(const user_id& user, const membership_row& row) {
     const auto conv = state_.conversation(row.conv);
     if (!conv) {
       const auto former = store_.find(keys_of(row.conv).former(row.conv));
@@ -227,8 +227,7 @@ std::vector<remove_user> find_removals(offline_store& store, unix_ms now_ms) {
   store.scan<data_table::sweep>(
     [&](const auto& key, const sweep_row& row) { note(key.first, row.mode); });
   std::vector<remove_user> removals;
-  // Who has asked is forgotten. `by_self` keeps the reports, which are
-  // evidence.
+  // No row says who has asked. `by_self` keeps the reports, which are evidence.
   for (const auto& [user, mode] : modes)
     removals.push_back({.user = user_id{user},
                         .mode = mode,

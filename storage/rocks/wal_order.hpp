@@ -13,8 +13,8 @@ namespace caucus::storage {
 /// one, but syncs the older one only later. If it wrote a MANIFEST in between,
 /// the store would not open after a power cut: "SST file is ahead of WALs".
 ///
-/// Returns `below`, with that sync. `below` must outlive
-/// the result, and the result the store.
+/// Returns `below`, with that sync. `below` must outlive the result, and the
+/// result the store.
 [[nodiscard]] std::unique_ptr<rocksdb::Env> with_wal_order(rocksdb::Env* below);
 
 } // namespace caucus::storage

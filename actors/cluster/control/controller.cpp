@@ -115,7 +115,7 @@ private:
     // The last report may list groups as settled that must now move.
     if (!ended_)
       report();
-    hurry();
+    start_quick_reports();
     if (ready())
       publish();
   }
@@ -162,7 +162,7 @@ private:
   void on_link(const link_changed& change) {
     if (!change.up) {
       reports_.erase(change.peer);
-      return hurry();
+      return start_quick_reports();
     }
     token_keys_.on_link_up(change.peer);
     report_at_ = std::min(report_at_, mono_now(self_)); // with the next tick
@@ -172,7 +172,7 @@ private:
   }
 
   /// Leaders or replicas are about to move.
-  void hurry() {
+  void start_quick_reports() {
     quick_reports_until_ = mono_now(self_) + in_ms(limits::quick_reports_time);
   }
 

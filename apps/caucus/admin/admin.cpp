@@ -4,6 +4,7 @@
 #include "apps/caucus/admin/answers.hpp"
 #include "apps/caucus/admin/backups.hpp"
 #include "apps/caucus/admin/diagnosis.hpp"
+#include "apps/caucus/admin/dialogue.hpp"
 #include "apps/caucus/admin/erasures.hpp"
 #include "apps/caucus/admin/local_node.hpp"
 #include "apps/caucus/admin/recover.hpp"
@@ -168,7 +169,7 @@ void wait_for_drain(const admin_options& options, std::string answer) {
     if (drained(*node))
       return;
     if (auto line = drain_line(*node); line != said) {
-      std::cerr << "  " << line << std::endl;
+      print_progress(line);
       said = std::move(line);
     }
     std::this_thread::sleep_for(limits::admin_poll);
@@ -397,8 +398,6 @@ int backup(const admin_options& options) {
 }
 
 int restore(const admin_options& options) {
-  const auto say
-    = [](const std::string& line) { std::cerr << "  " << line << std::endl; };
   const auto folder = std::filesystem::absolute(options.data);
   if (std::filesystem::exists(folder)) // before the long download
     throw std::runtime_error{options.data + ": this folder exists already"};
@@ -407,12 +406,13 @@ int restore(const admin_options& options) {
                  .erasures = fetched.erasures,
                  .to = options.data,
                  .gives_up_shards = options.gives_up_shards,
-                 .progress = say});
+                 .progress = print_progress});
   std::cout << options.data << " is ready: caucusd --data " << options.data
             << " starts a new cluster with it\n";
   if (!fetched.erasures.empty())
-    say("the erasures are done. The node's next purge takes their text off the "
-        "disk");
+    print_progress(
+      "the erasures are done. The node's next purge takes their text off the "
+      "disk");
   return 0;
 }
 
@@ -658,7 +658,7 @@ void add_keys(CLI::App& admin, admin_options& into) {
       ->required();
 }
 
-void add_copies(CLI::App& admin, admin_options& into) {
+void add_backup_verbs(CLI::App& admin, admin_options& into) {
   auto& copy = add_query(admin, into, "backup", backup,
                          "Backs up the whole cluster now");
   copy.add_option("--dir", into.dir,
@@ -788,7 +788,7 @@ runner add_admin(CLI::App& app) {
               "Exits with 0 if this one node answers, and with 1 if not: the "
               "health check for containers");
   add_keys(admin, into);
-  add_copies(admin, into);
+  add_backup_verbs(admin, into);
   add_file_verbs(admin, into);
   add_recover(admin, into);
   add_query(admin, into, "purge", purge,

@@ -1,6 +1,7 @@
 // Finds backups in a folder or bucket, and fetches one.
 #include "apps/caucus/admin/backups.hpp"
 
+#include "apps/caucus/admin/dialogue.hpp"
 #include "apps/caucus/admin/erasures.hpp"
 #include "apps/caucus/commands.hpp"
 #include "apps/caucusd/restore/unpack_backup.hpp"
@@ -112,7 +113,7 @@ backups::erasure_list fetch_erasures(backups::repository& from,
     if (options.erasures.empty())
       throw std::runtime_error{std::string{found.what()}
                                + ": give a list with --erasures"};
-    std::cerr << "  " << found.what() << std::endl;
+    print_progress(found.what());
     return {};
   }
 }
@@ -169,13 +170,13 @@ fetched_backup::fetched_backup(const admin_options& options,
     folders = {folder_.emplace(scratch / "caucus-fetched").path() / "backup"};
     const auto on_file = [this](const std::string& line) {
       ++lost_files;
-      std::cerr << "  " << line << std::endl;
+      print_progress(line);
     };
     const auto on_shard = [&options](const std::string& line) {
       if (!options.gives_up_shards)
         throw std::runtime_error{
           line + ". Try another --backup, or restore with --give-up-shards"};
-      std::cerr << "  a shard of the backup is lost: " << line << std::endl;
+      print_progress("a shard of the backup is lost: " + line);
     };
     node::unpack_backup(*from, backup, folders.front(), {on_file, on_shard});
   }

@@ -3,7 +3,7 @@
 #include "apps/caucus/admin/recover.hpp"
 
 #include "apps/caucus/admin/backups.hpp"
-#include "apps/caucus/admin/confirm.hpp"
+#include "apps/caucus/admin/dialogue.hpp"
 #include "apps/caucusd/restore/restore.hpp"
 
 #include <filesystem>
@@ -24,8 +24,6 @@ int recover_cluster(const admin_options& options) {
   const fetched_backup backup{
     options, folder.parent_path(),
     node::cluster_of_survivor(options.survivors.front())};
-  const auto say
-    = [](const std::string& line) { std::cerr << "  " << line << std::endl; };
   const auto confirm = [&options](const std::string& report) {
     std::cout << report
               << "The result is a new cluster. The old nodes can never join it "
@@ -41,7 +39,7 @@ int recover_cluster(const admin_options& options) {
      .to = folder,
      .gives_up_shards = options.gives_up_shards,
      .has_lost_file_store = options.has_lost_file_store,
-     .progress = say,
+     .progress = print_progress,
      .confirm = confirm});
   std::cout << options.data
             << " is ready. Start this node first, and then the others with "

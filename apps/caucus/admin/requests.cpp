@@ -4,6 +4,7 @@
 #include "apps/caucus/commands.hpp"
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_folder/address_file.hpp"
+#include "apps/caucusd/data_folder/identity.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -46,8 +47,7 @@ auth::token_authority authority_of(const std::string& data) {
   if (data.empty())
     throw wrong_options{"give --data, the data folder of a node; with the "
                         "Debian package, use sudo"};
-  const auto secret
-    = auth::load_secret(std::filesystem::path{data} / "token.key");
+  const auto secret = auth::load_secret(node::token_key_file(data));
   if (!secret.error.empty())
     throw std::runtime_error{secret.error};
   return auth::token_authority{secret.bytes};
@@ -56,8 +56,7 @@ auth::token_authority authority_of(const std::string& data) {
 bool runs_without_key(const std::string& data) {
   std::error_code unreadable;
   return !data.empty()
-         && !std::filesystem::exists(std::filesystem::path{data} / "token.key",
-                                     unreadable)
+         && !std::filesystem::exists(node::token_key_file(data), unreadable)
          && !node::find_address(data).url.empty();
 }
 

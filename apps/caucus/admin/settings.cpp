@@ -2,7 +2,7 @@
 #include "apps/caucus/admin/settings.hpp"
 
 #include "apps/caucus/admin/answers.hpp"
-#include "apps/caucus/admin/confirm.hpp"
+#include "apps/caucus/admin/dialogue.hpp"
 #include "apps/caucus/admin/requests.hpp"
 #include "apps/caucus/commands.hpp"
 #include "apps/caucusd/settings/setting_table.hpp"

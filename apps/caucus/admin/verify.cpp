@@ -3,6 +3,7 @@
 #include "apps/caucus/admin/verify.hpp"
 
 #include "apps/caucus/admin/backups.hpp"
+#include "apps/caucus/admin/dialogue.hpp"
 #include "apps/caucus/admin/temporary_folder.hpp"
 #include "apps/caucusd/restore/verify_backup.hpp"
 #include "support/file.hpp"
@@ -33,9 +34,8 @@ int read_backup(const admin_options& options, const fs::path& scratch) {
     if (fetched.lost_files > 0)
       throw std::runtime_error{"uploaded files that are missing or damaged: "
                                + std::to_string(fetched.lost_files)};
-    const auto found = node::verify_backup(
-      fetched.folders, scratch / "data",
-      [](const std::string& line) { std::cerr << "  " << line << '\n'; });
+    const auto found
+      = node::verify_backup(fetched.folders, scratch / "data", print_progress);
     std::cout << "the backup is intact and can be restored. Users: "
               << found.users << ", conversations: " << found.conversations
               << ", messages and notices: " << found.messages

@@ -3,6 +3,7 @@
 #include "apps/caucus/export/exporter.hpp"
 #include "apps/caucus/import/import_summary.hpp"
 #include "model/ids.hpp"
+#include "support/counted_noun.hpp"
 
 #include <iostream>
 
@@ -23,10 +24,10 @@ int export_data(const export_options& options) {
     throw wrong_options{"give --user with a user's id, or --all"};
   const auto summary = write_export(open_http_api(options.service),
                                     options.folder, options.user);
-  std::cout << options.folder << ": " << write_amount(summary.users, "user")
-            << ", " << write_amount(summary.messages, "message") << " and "
-            << write_amount(summary.files, "file") << ", in "
-            << write_amount(summary.conversations, "conversation") << '\n'
+  std::cout << options.folder << ": " << counted_noun(summary.users, "user")
+            << ", " << counted_noun(summary.messages, "message") << " and "
+            << counted_noun(summary.files, "file") << ", in "
+            << counted_noun(summary.conversations, "conversation") << '\n'
             << write_lines("error: these are missing:", summary.lost);
   return summary.lost.count == 0 ? 0 : 1;
 }

@@ -1,6 +1,8 @@
 // Writes the summary of an import.
 #include "apps/caucus/import/import_summary.hpp"
 
+#include "support/counted_noun.hpp"
+
 namespace caucus::cli {
 
 namespace {
@@ -28,10 +30,10 @@ std::uint64_t count_lost(const record_counts& counts) {
 
 std::string write_left_out(const record_counts& counts, const char* noun) {
   auto text
-    = write_counts("left out: " + write_amount(counts.count_left_out(), noun),
+    = write_counts("left out: " + counted_noun(counts.count_left_out(), noun),
                    counts.left_out);
   if (const auto lost = count_lost(counts); lost > 0)
-    text += "error: " + write_amount(lost, noun) + " could not be imported\n";
+    text += "error: " + counted_noun(lost, noun) + " could not be imported\n";
   if (!counts.adds_up())
     text += std::string{"error: the numbers of "} + noun
             + "s do not add up. Please report this fault of Caucus\n";
@@ -55,15 +57,15 @@ bool import_summary::is_complete() const {
 }
 
 std::string import_summary::to_text() const {
-  auto text = "in the source: " + write_amount(users.found, "user") + " and "
-              + write_amount(messages.found, "message") + ", in "
-              + write_amount(rooms.found, "conversation")
-              + "\nnew: " + write_amount(users.added, "user") + " and "
-              + write_amount(messages.added, "message") + ", in "
-              + write_amount(rooms.added + rooms.known, "conversation") + '\n';
+  auto text = "in the source: " + counted_noun(users.found, "user") + " and "
+              + counted_noun(messages.found, "message") + ", in "
+              + counted_noun(rooms.found, "conversation")
+              + "\nnew: " + counted_noun(users.added, "user") + " and "
+              + counted_noun(messages.added, "message") + ", in "
+              + counted_noun(rooms.added + rooms.known, "conversation") + '\n';
   if (messages.known + users.known > 0)
-    text += "there already: " + write_amount(messages.known, "message")
-            + " and " + write_amount(users.known, "user") + '\n';
+    text += "there already: " + counted_noun(messages.known, "message")
+            + " and " + counted_noun(users.known, "user") + '\n';
   return text + write_left_out(users, "user")
          + write_left_out(rooms, "conversation")
          + write_left_out(messages, "message")
@@ -73,10 +75,6 @@ std::string import_summary::to_text() const {
                        without_members)
          + write_lines("error: parts of the source are missing:", unreadable)
          + write_lines("error: the node has refused:", refused);
-}
-
-std::string write_amount(std::uint64_t count, const char* noun) {
-  return std::to_string(count) + ' ' + noun + (count == 1 ? "" : "s");
 }
 
 std::string write_lines(const std::string& title, const line_list& items) {

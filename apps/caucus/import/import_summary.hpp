@@ -35,9 +35,6 @@ struct import_summary {
   [[nodiscard]] std::string to_text() const;
 };
 
-/// "1 user" or "2 users".
-[[nodiscard]] std::string write_amount(std::uint64_t count, const char* noun);
-
 /// The title and an indented line for each item. Empty without items.
 [[nodiscard]] std::string write_lines(const std::string& title,
                                       const line_list& items);

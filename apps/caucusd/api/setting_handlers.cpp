@@ -1,6 +1,7 @@
 // Shows and changes the server's settings for operators.
 #include "actors/cluster/diagnosis/diagnosis.hpp"
 #include "apps/caucusd/api/handlers.hpp"
+#include "support/counted_noun.hpp"
 #include "support/encoding/base64.hpp"
 
 #include <fmt/format.h>
@@ -65,17 +66,14 @@ std::optional<count_expired> find_removal(const server_settings& before,
 }
 
 std::string describe_removal(expiring_kind kind, const expired_count& found) {
-  const auto counted = [](std::uint64_t count, const char* noun) {
-    return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
-  };
   return fmt::format(
     "This removes {} {} now, and more as they grow old. It cannot be undone.",
     found.is_partial ? "at least" : "about",
     kind == expiring_kind::events
-      ? counted(found.items, "event") + " from the feed"
-      : counted(found.items, "message") + " with "
-          + counted(found.files, "file") + " in "
-          + counted(found.conversations, "conversation"));
+      ? counted_noun(found.items, "event") + " from the feed"
+      : counted_noun(found.items, "message") + " with "
+          + counted_noun(found.files, "file") + " in "
+          + counted_noun(found.conversations, "conversation"));
 }
 
 struct checked_change {

@@ -63,8 +63,8 @@ struct access_config {
 };
 
 struct backup_config {
-  std::string
-    to{}; // see storage/files/store_url.hpp; empty: no regular backups
+  /// See storage/files/store_url.hpp. Empty: no regular backups.
+  std::string to{};
   backups::policy rules{};
   backups::cipher key{};
 };

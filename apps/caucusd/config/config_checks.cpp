@@ -170,8 +170,8 @@ std::string problem_of_fresh(const cluster_config& in) {
   if (!in.listen || in.bootstrap_expect != 0 || in.has_discovery())
     return {};
   return "this node has no cluster yet: found one with --bootstrap-expect, or "
-         "find "
-         "one with --discovery-seed, --discovery-dns or --discovery-multicast";
+         "find one with --discovery-seed, --discovery-dns or "
+         "--discovery-multicast";
 }
 
 } // namespace caucus::node

@@ -7,6 +7,7 @@
 #include "model/limits.hpp"
 #include "support/codec.hpp"
 #include "support/file.hpp"
+#include "support/stop_with.hpp"
 #include "support/text.hpp"
 
 #include <cerrno>

@@ -7,20 +7,14 @@
 
 #include <filesystem>
 #include <optional>
-#include <stdexcept>
 #include <string>
 
 namespace caucus::node {
 
-/// Ends a start, a restore or a repair. The public function catches the
-/// exception and reports `why`, which is one line.
-[[noreturn]] inline void stop_with(const std::string& why) {
-  throw std::runtime_error{why};
-}
-/// The same, unless `error` is empty.
-inline void stop_if(const std::string& error, const std::string& where = {}) {
-  if (!error.empty())
-    stop_with(where + error);
+/// The file with the keys of tokens in the data folder `data`.
+[[nodiscard]] inline std::filesystem::path
+token_key_file(const std::filesystem::path& data) {
+  return data / "token.key";
 }
 
 /// Begins an error about a shard.

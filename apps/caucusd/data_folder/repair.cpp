@@ -8,6 +8,7 @@
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/folder_lock.hpp"
 #include "storage/search/node_index.hpp"
+#include "support/stop_with.hpp"
 
 #include <algorithm>
 #include <cerrno>

@@ -27,6 +27,7 @@ bool is_shard_used(storage::database& db, shard_id shard) {
   constexpr storage::data_table tables[]{
 #define CAUCUS_TABLE(number, name, ...) storage::data_table::name,
 #include "storage/format/table_list.hpp"
+#include "support/stop_with.hpp"
   };
   for (const auto table : tables)
     if (!storage::owners_of(table).of_shard

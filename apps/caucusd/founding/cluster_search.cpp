@@ -7,6 +7,7 @@
 #include "apps/caucusd/settings/node_settings.hpp"
 #include "cluster/map_rules.hpp"
 #include "model/limits.hpp"
+#include "support/stop_with.hpp"
 
 #include <spdlog/spdlog.h>
 

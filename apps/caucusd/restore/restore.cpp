@@ -16,10 +16,9 @@
 #include "storage/restore/offline_store.hpp"
 #include "storage/restore/reconcile.hpp"
 #include "storage/rocks/folder_lock.hpp"
-#include "support/file.hpp"
+#include "support/stop_with.hpp"
 
 #include <algorithm>
-#include <fcntl.h>
 #include <iterator>
 #include <memory>
 #include <stdexcept>
@@ -117,9 +116,9 @@ std::string read_newest_token_key(const recovery& request) {
   folders.insert(folders.end(), request.backups.begin(), request.backups.end());
   std::string newest;
   for (const auto& dir : folders) {
-    if (!fs::exists(dir / "token.key"))
+    if (!fs::exists(token_key_file(dir)))
       continue;
-    const auto secret = auth::load_secret(dir / "token.key");
+    const auto secret = auth::load_secret(token_key_file(dir));
     stop_if(secret.error);
     if (secret.bytes.size() > newest.size())
       newest = secret.bytes;
@@ -149,7 +148,7 @@ public:
       request_.progress("no copy contains the webhooks");
     write_files(dir);
     if (!token_key_.empty())
-      stop_if(auth::store_secret(dir / "token.key", token_key_));
+      stop_if(auth::store_secret(token_key_file(dir), token_key_));
     const auto db = open(dir);
     storage::offline_store store{*db};
     copy_shards(store);
@@ -261,11 +260,6 @@ private:
   restored_control control_ = read_control(plan_);
 };
 
-void sync_directory(const fs::path& dir) {
-  const fd folder{::open(dir.c_str(), O_RDONLY | O_CLOEXEC)};
-  checked(::fsync(folder.raw()), "fsync");
-}
-
 } // namespace
 
 std::vector<fs::path> find_backup_copies(const std::vector<fs::path>& from,
@@ -316,9 +310,9 @@ void recover(const recovery& request) {
   fs::permissions(part, fs::perms::owner_all, error);
   try {
     builder.write(part);
-    sync_directory(part);
+    files::sync_path(part);
     fs::rename(part, to);
-    sync_directory(to / "..");
+    files::sync_path(to / "..");
   } catch (const std::exception&) {
     fs::remove_all(part, error);
     throw;

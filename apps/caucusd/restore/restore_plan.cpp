@@ -6,6 +6,7 @@
 #include "cluster/raft/configuration.hpp"
 #include "model/limits.hpp"
 #include "storage/restore/offline_store.hpp"
+#include "support/stop_with.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>

@@ -7,6 +7,7 @@
 #include "model/log/command.hpp"
 #include "storage/restore/offline_store.hpp"
 #include "support/codec.hpp"
+#include "support/stop_with.hpp"
 
 #include <algorithm>
 #include <memory>

@@ -7,6 +7,7 @@
 #include "model/snowflake.hpp"
 #include "storage/backup/unpack.hpp"
 #include "storage/files/folder.hpp"
+#include "support/stop_with.hpp"
 
 namespace caucus::node {
 
@@ -22,7 +23,7 @@ void unpack_backup(backups::repository& from, const backups::manifest& backup,
               .put(fact_sequencer_horizon, std::to_string(backup.horizon_ms))
               .error);
   if (!backup.token_key.empty())
-    stop_if(auth::store_secret(to / "token.key", backup.token_key));
+    stop_if(auth::store_secret(token_key_file(to), backup.token_key));
   stop_if(save_identity(db.node(), {backup.writer, from.cluster(), {}}));
 }
 

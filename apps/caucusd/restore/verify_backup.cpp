@@ -8,6 +8,7 @@
 #include "storage/format/checksum.hpp"
 #include "storage/rocks/folder_lock.hpp"
 #include "storage/rocks/rocks_handles.hpp"
+#include "support/stop_with.hpp"
 
 #include <algorithm>
 
@@ -66,7 +67,7 @@ backup_contents verify_backup(const std::vector<fs::path>& from,
   restored_rows rows{to};
   for (const auto& copy : find_backup_copies(from, stop_with)) {
     progress("reading all files of " + copy.string());
-    if (!storage::folder_lock::was_taken(copy)) // as 1.0.0-rc.1 has left it
+    if (!storage::folder_lock::was_taken(copy)) // a backup of 1.0.0-rc.1
       stop_if(files::verify_checksums(copy).problem);
     const auto db = open_backup_copy(copy);
     stop_if(db->verify_tables().error, copy.string() + " is damaged: ");

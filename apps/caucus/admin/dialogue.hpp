@@ -1,4 +1,4 @@
-// Asks the operator before a step that can lose data.
+// Tells the operator how a command goes, and asks before it can lose data.
 #pragma once
 
 #include <iostream>
@@ -7,6 +7,10 @@
 #include <unistd.h>
 
 namespace caucus::cli {
+
+inline void print_progress(const std::string& line) {
+  std::cerr << "  " << line << std::endl;
+}
 
 /// Throws std::runtime_error unless the operator agrees on a terminal.
 inline void confirm_on_terminal() {
