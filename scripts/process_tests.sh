@@ -11,7 +11,7 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 . "$root/scripts/deps/node.sh"
 
 # These take longest, so they start first and no core is idle at the end.
-first=(browser/page/{chat,groups,changes} process/'*'/{partition,replace,grow,copy}
+first=(browser/page/{chat,groups,changes} process/'*'/{partition,healing,grow,copy}
   process/'*'/{failover,hand_over,backup,purge,stuck_readers,feed_cluster,presence}
   process/'*'/{bystander,reconnect,ways_in,settings}
   browser/page/{page_written,own_account,page,friends})

@@ -208,16 +208,17 @@ test("law 4: the requests of one connection take effect in their order", async (
 });
 
 test("law 5: sending an operation twice stores the same as sending it once", async () => {
-  const state = async () => JSON.stringify(await Promise.all([shop("GET", "users?limit=200"),
+  const state = async (ignored) => JSON.stringify(await Promise.all([shop("GET", "users?limit=200"),
     ...["admin/keys", "admin/settings", "webhooks"].map((path) => operate("GET", path))]),
-  (key, value) => ["used", "caught_up", "error", "old_secrets"].includes(key) ? undefined : value);
+  (key, value) => ["used", "caught_up", "error", ignored].includes(key) ? undefined : value);
   // A purge takes seconds, and the test of law 7 has sent two.
   for (const operation of operations.filter(({ name }) => name !== "purge")) {
     const { send, status } = await prepare(operation);
     assert.equal((await send()).status, status, operation.name);
-    const once = await state();
+    const ignored = operation.name.endsWith(".rotate") && "old_secrets"; // each rotation adds one
+    const once = await state(ignored);
     assert((await send()).status < 500, operation.name);
-    assert.equal(await state(), once, operation.name);
+    assert.equal(await state(ignored), once, operation.name);
   }
 });
 

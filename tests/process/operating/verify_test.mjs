@@ -11,6 +11,7 @@ import { Node, binary, tempDir } from "../lib/node.mjs";
 
 const place = tempDir();
 const [backup, scratch] = [join(place, "backup"), join(place, "scratch")];
+const lacking = join(place, "lacking"); // made after the node had lost its upload
 const old = join(place, "rc.1", "backup");
 const copy = join(old, "node-0");
 const checksums = join(copy, "SHA256SUMS");
@@ -19,8 +20,8 @@ const verifyArgs = ["admin", "backup", "verify", "--from"];
 const filesIn = (path) => statSync(path).isDirectory()
   ? readdirSync(path).flatMap((name) => filesIn(join(path, name))) : [path];
 
-async function verify(from = old) {
-  const run = await caucus(...verifyArgs, from);
+async function verify(from = old, ...args) {
+  const run = await caucus(...verifyArgs, from, ...args);
   assert.deepEqual(readdirSync(scratch), []);
   return run;
 }
@@ -41,6 +42,8 @@ before(async () => {
     await succeeds(adminAt(node, "backup", "--dir", backup));
     await album.add(node);
     await succeeds(adminAt(node, "backup", "--dir", backup));
+    rmSync(filesIn(join(node.data, "files")).find((file) => /[0-9a-f]{64}/.test(file)));
+    assert.equal((await adminAt(node, "backup", "--dir", lacking)).code, 3);
   } finally {
     await node.remove();
   }
@@ -59,7 +62,9 @@ test("an intact backup passes, and none of its files changes", async () => {
 });
 
 test("an object that is missing or has a flipped bit is found", async () => {
-  for (const file of filesIn(backup).filter((name) => /\/0+2-|erasures/.test(name))) {
+  const objects = filesIn(backup).filter((name) => /\/0+2-|erasures/.test(name));
+  for (const kind of ["/backups/", "/shard-", "/erasures/"]) assert(objects.join().includes(kind), kind);
+  for (const file of objects) {
     const flipped = readFileSync(file).map((byte, i) => i === 5 ? byte ^ 1 : byte);
     // Without its manifest, a backup was never made.
     for (const damaged of file.includes("/backups/") ? [flipped] : [null, flipped]) {
@@ -80,6 +85,20 @@ test("a restore can give up a damaged shard", async () => {
   const rows = filesIn(backup).find((file) => readFileSync(file).includes("Album"));
   assert.match(await succeeds(withDamage(rows, "other", () =>
     caucus("admin", "restore", "--from", backup, "--data", join(place, "less"), "--give-up-shards"))), /shard of the backup is lost/);
+});
+
+test("a backup that never had an attached file fails", async () => {
+  const { code, text } = await verify(lacking);
+  assert.equal(code, 1);
+  assert.match(text, /uploaded files that are missing or damaged: 1/);
+});
+
+test("a list of erasures that a restore would refuse is found", async () => {
+  const list = join(place, "erasures.jsonl");
+  writeFileSync(list, '{"user":"ann","messages":"erase","ts":1}\n{"user":"bo');
+  const { code, text } = await verify(backup, "--erasures", list);
+  assert.equal(code, 1);
+  assert.match(text, /erasures.jsonl, line 2/);
 });
 
 // -- backups of 1.0.0-rc.1
