@@ -233,13 +233,7 @@ private:
                            work_.purging(),
                            deps_.services->settings.program,
                            reported_files_};
-          if (deps_.services->settings.cluster_version()
-              >= setting_row::added_in)
-            mine.options = deps_.options();
-          mine.zone = deps_.address().zone;
-          mine.overdue.assign(absences_.overdue().begin(),
-                              absences_.overdue().end());
-          mine.notices = deps_.services->status.notices();
+          fit_to_version(mine);
           on_report(mine);
           if (deps_.on_report)
             deps_.on_report(mine, map_);
@@ -249,6 +243,20 @@ private:
         [](const caf::error&) {
           // The rebalancer is going down, and this node with it.
         });
+  }
+
+  /// A link to an older program drops a report that has any newer field.
+  void fit_to_version(node_report& report) const {
+    if (deps_.services->settings.cluster_version() <= rc1_version) {
+      for (auto& replica : report.replicas)
+        replica.voters.clear();
+      return;
+    }
+    report.options = deps_.options();
+    report.zone = deps_.address().zone;
+    report.overdue.assign(absences_.overdue().begin(),
+                          absences_.overdue().end());
+    report.notices = deps_.services->status.notices();
   }
 
   void on_report(const node_report& report) {

@@ -594,7 +594,9 @@ private:
             deps_.boot,
             epoch,
             here.settings.map.format(),
-            row != nullptr ? row->since_ms : 0,
+            row != nullptr && map->format.version >= healing_version
+              ? row->since_ms
+              : 0,
             here.token_keys->encode_if_rotated()};
   }
 
