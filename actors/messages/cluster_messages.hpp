@@ -191,10 +191,12 @@ struct join_request {
   /// errc::incompatible: it does not fit the cluster, and gets no number.
   program_format program{};
   std::string zone{};
-
-  static constexpr std::tuple added_fields{added_field{&join_request::zone, 3}};
   /// The gate of any other cluster refuses the request.
   cluster_id cluster{};
+  /// It has joined before, so it gets its old number or errc::node_taken.
+  bool is_member = false;
+
+  static constexpr std::tuple added_fields{added_field{&join_request::zone, 3}};
 };
 
 /// What the new node stores on disk before it starts.

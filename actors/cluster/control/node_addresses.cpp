@@ -60,7 +60,8 @@ task<> node_addresses::introduce_at(std::string address) {
                              false,
                              core_.services().settings.program,
                              deps.address().zone,
-                             deps.cluster};
+                             deps.cluster,
+                             true};
   const auto answer
     = AWAIT_RESULT(ask(core_.self(), gate, request, limits::join_timeout));
   if (answer)

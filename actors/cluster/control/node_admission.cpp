@@ -10,6 +10,10 @@ task<join_answer> node_admission::admit(join_request request) {
   if (cluster::find_node(core_.map(), core_.services().actors.node) == nullptr)
     co_return error_with(errc::unavailable,
                          "the cluster is only just beginning");
+  // Apply knows a member by its attempt. For an unknown one, a number that is
+  // taken makes it refuse.
+  if (request.is_member)
+    request.wanted = core_.services().actors.node;
   auto result = joins_.find(request.attempt, request.wanted);
   if (!result) {
     result = AWAIT(core_.write(
@@ -19,6 +23,13 @@ task<join_answer> node_admission::admit(join_request request) {
     joins_.keep(request.attempt, request.wanted, *result);
   }
   auto outcome = result->error;
+  // A single node needs no votes, so nothing else would stop it.
+  if (request.is_member && outcome == errc::node_taken
+      && core_.map().nodes.size() == 1)
+    core_.deps().fatal(
+      "msg=outdated_folder reason=\"this folder is a copy from before its "
+      "cluster grew: start with an empty one\"",
+      false);
   if (result->fresh)
     core_.plan_soon();            // a new node for replicas
   else if (outcome == errc::none) // `attempt` shows that it has joined before

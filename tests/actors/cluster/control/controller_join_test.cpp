@@ -46,6 +46,18 @@ TEST_CASE_FIXTURE(controller_node,
 }
 
 TEST_CASE_FIXTURE(
+  controller_node,
+  "a single node ends when it meets a member that it has never admitted") {
+  advance(4 * limits::control_interval);
+  auto member = wish(11);
+  member.wanted = node_id{1};
+  member.is_member = true;
+  CHECK(answer_to(*this, member) == errc::node_taken);
+  CHECK(written().nodes.size() == 1);
+  CHECK(fatal.lines->size() == 1);
+}
+
+TEST_CASE_FIXTURE(
   outer_node,
   "an address that is not in the map yet is dialed only for a while") {
   tell(controller, map_of({"a:1", "b:1"}, 5));
