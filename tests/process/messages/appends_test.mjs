@@ -115,9 +115,12 @@ test("a waiting sync over HTTP waits for an append", async () => {
   const message = await begin("", { conv });
   const poll = async (wait_s) => rowOf((await call(node, accounts[1].token, "POST", "sync",
     { since: { [conv]: 1 }, wait_s })).body, conv).unfinished[0].body.text;
-  const start = Date.now();
-  assert.equal(await poll(1), "");
-  assert(Date.now() - start >= 500);
+  // Any event ends the wait, and the outbox may still send `conv.added`.
+  await until("a poll that waits", async () => {
+    const start = Date.now();
+    assert.equal(await poll(1), "");
+    return Date.now() - start >= 500;
+  });
   let text;
   let offset = 0;
   poll(30).then((found) => { text = found; });
