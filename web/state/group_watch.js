@@ -1,5 +1,6 @@
 // Watches the open group. Otherwise the node sends neither the presence, the
-// typing nor the new names of its members.
+// typing nor the new names of its members. Also watches the other person of an
+// empty direct conversation, who becomes a partner only with the first message.
 
 const RETRY_MS = 1000;
 
@@ -10,6 +11,7 @@ export class GroupWatch {
   #onStarted;
   #timers;
   #conv = null;
+  #peer = null;
   #timer = null;
   #isNew = false;
 
@@ -24,20 +26,23 @@ export class GroupWatch {
     client.on("heads", ({ heads }) => Object.keys(heads).length === 0 && this.#start());
   }
 
-  /** The open group, or null. */
+  /** The watched conversation, or null. */
   get conv() {
     return this.#conv;
   }
 
-  /** Watches this conversation if it is a group, and no other one. */
+  /** Watches this conversation if it needs that, and no other one. */
   follow(conversation) {
-    const conv = conversation?.kind === "group" && this.#client.knows("presence.watch")
-      ? conversation.conv : null;
+    const { kind, peer, last } = conversation ?? {};
+    const needsWatch = kind === "group" || (peer && (!last || conversation.conv === this.#conv));
+    const conv = needsWatch && this.#client.knows("presence.watch") ? conversation.conv : null;
     if (conv === this.#conv)
       return;
     if (this.#conv) // at the latest, the watch ends with the connection
-      this.#client.unwatchGroup(this.#conv).catch(() => {});
+      (this.#peer ? this.#client.unwatch([this.#peer]) : this.#client.unwatchGroup(this.#conv))
+        .catch(() => {});
     this.#conv = conv;
+    this.#peer = peer;
     this.#isNew = true;
     this.#start();
   }
@@ -49,7 +54,7 @@ export class GroupWatch {
     if (!conv || this.#client.state !== "online")
       return;
     try {
-      await this.#client.watchGroup(conv);
+      await (this.#peer ? this.#client.watch([this.#peer]) : this.#client.watchGroup(conv));
       if (conv !== this.#conv)
         return;
       this.isActive = true;

@@ -235,6 +235,9 @@ export class People extends Emitter {
   // -- events from the client -------------------------------------------------
 
   #onWatchStarted(conv, isNew) {
+    const peer = this.#client.conversations.get(conv)?.peer;
+    if (peer)
+      return this.#presence.doubt([peer]);
     const needsWatch = user => user !== this.me && !this.#isFriend(user);
     if (isNew)
       this.profiles.doubt(needsWatch);

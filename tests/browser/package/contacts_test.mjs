@@ -117,12 +117,13 @@ describe("the watch of a group", () => {
     const node = oneConversation();
     const { watch, started } = await watchAt(node);
     for (const [one, watched] of [[group("a"), ["a"]], [group("a"), ["a"]],
-                                  [group("b"), ["b"]], [{ kind: "direct" }, []]]) {
+                                  [group("b"), ["b"]], [{ conv: "d", peer: "ben" }, ["ben"]],
+                                  [{ conv: "e", peer: "cleo", last: {} }, []]]) {
       watch.follow(one);
       await settled();
       assert.deepEqual([...node.watched], watched);
     }
-    assert.deepEqual(started, ["a", "b"]);
+    assert.deepEqual(started, ["a", "b", "d"]);
   });
 
   it("starts again after a refusal, a reconnect and a resync", async () => {
