@@ -42,8 +42,12 @@ const free = () => {
 /// Fills the disk except for this many bytes.
 function leave(bytes) {
   for (let part = 1 << 20; part >= 4096; part >>= 1)
-    while (free() >= bytes + part)
-      writeFileSync(filler(), Buffer.alloc(part), { flag: "a" });
+    try {
+      while (free() >= bytes + part)
+        writeFileSync(filler(), Buffer.alloc(part), { flag: "a" });
+    } catch (error) {
+      if (error.code !== "ENOSPC") throw error; // the node writes too, and was first
+    }
 }
 
 /// Frees the disk again.
