@@ -28,7 +28,7 @@ task<join_answer> node_admission::admit(join_request request) {
       && core_.map().nodes.size() == 1)
     core_.deps().fatal(
       "msg=outdated_folder reason=\"this folder is a copy from before its "
-      "cluster grew: start with an empty one\"",
+      "cluster grew: move it aside\"",
       false);
   if (result->fresh)
     core_.plan_soon();            // a new node for replicas
@@ -37,8 +37,11 @@ task<join_answer> node_admission::admit(join_request request) {
       = AWAIT(update_address(result->as<admission_result>()->node, request));
   if (outcome != errc::none)
     co_return error_with(outcome, describe(outcome));
-  co_return join_answer{result->as<admission_result>()->node,
-                        core_.deps().cluster,
+  // A start takes a member that the map on disk lacks as proof of an old copy.
+  const auto node = result->as<admission_result>()->node;
+  if (cluster::find_node(core_.map(), node) == nullptr)
+    co_return error_with(errc::unavailable, "the new map is not stored yet");
+  co_return join_answer{node, core_.deps().cluster,
                         core_.services().token_keys->encode(), core_.map()};
 }
 

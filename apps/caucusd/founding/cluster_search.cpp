@@ -43,16 +43,16 @@ void refuse_rival(const identity& self, const cluster::greeting& other) {
       && cluster::find_node(self.map, other.row.node) == nullptr)
     stop_with("the data folder is an old copy: it does not know "
               + other.row.cluster_address
-              + ", which has joined its cluster since. Start this node with an "
-                "empty folder");
+              + ", which has joined its cluster since. Move the folder aside, "
+                "and start again");
   if (was_single(self) && other.cluster != cluster_id{}
       && other.cluster != self.cluster)
     stop_with(
       "the data folder has data of its own, but " + other.row.cluster_address
-      + " belongs to another cluster of this name, and clusters cannot "
-        "merge. To join that one, move this folder away. To keep this data "
-        "instead, stop the other nodes, move their folders away, and start "
-        "this node first. To keep both, change --cluster-name");
+      + " belongs to another cluster of this name, and clusters cannot merge. "
+        "To join that one, move this folder away. To keep this data instead, "
+        "stop the other nodes, move their folders away, and start this node "
+        "first. To keep both, change --cluster-name");
 }
 
 std::string describe_round(const greeting_round& round) {

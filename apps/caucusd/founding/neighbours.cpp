@@ -34,8 +34,8 @@ auto start_order(const node_row& row) {
 std::string describe_duplicate(const node_row& duplicate) {
   return "the node at " + duplicate.cluster_address
          + " runs with a copy of this data folder. Keep the folder on one "
-           "machine, and start the others with empty ones: they get all data "
-           "from it";
+           "machine, and move it aside on the others: they get all data from "
+           "it";
 }
 
 neighbours::neighbours(caf::actor_system& system, net::discovery& discovery,
