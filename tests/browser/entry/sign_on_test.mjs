@@ -61,6 +61,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     second = await cluster.launch({ args });
     browser = await launchBrowser();
     await cluster.ready();
+    await cluster.balanced();
     proxy = await Proxy.start(first, "/chat/");
     operator = await setUp(first);
   });

@@ -75,6 +75,7 @@ test("of many who race at two nodes, one gets an account", async (t) => {
   await cluster.ready();
   await cluster.launch();
   await cluster.ready();
+  await cluster.balanced();
   const { nodes } = cluster;
   const codes = await Promise.all(nodes.map(setupCode));
   const answers = await Promise.all(["ann", "ann", "bob", "bob", "cat", "dan"]

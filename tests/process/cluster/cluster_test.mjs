@@ -20,6 +20,7 @@ describe("three nodes that find each other by multicast", () => {
     for (const begins of [false, true, false]) await cluster.launch({ begins });
     await cluster.ready();
     console.log(`cluster of 3: ready ${Date.now() - begin} ms after the start`);
+    await cluster.balanced();
   });
   after(() => cluster?.remove());
 

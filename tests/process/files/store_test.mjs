@@ -18,6 +18,7 @@ test("files stay readable while one node grows into a cluster, and after a resto
 
   const second = await cluster.launch({ files: null });
   await cluster.ready();
+  await cluster.balanced();
   for (const node of cluster.nodes) await album.untilOff(node, /--files/);
   await album.send(second, { body: { text: "messages go on" } });
   await album.check(first);

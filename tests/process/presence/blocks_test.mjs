@@ -10,6 +10,7 @@ let round = 0;
 before(async () => {
   for (const begins of [true, false, false]) await cluster.launch({ begins });
   await cluster.ready();
+  await cluster.balanced();
 });
 after(() => cluster.remove());
 

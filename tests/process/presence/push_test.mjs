@@ -226,6 +226,7 @@ test("all nodes of a cluster have the same key, and notifications arrive",
       for (const begins of [true, false, false])
         await cluster.launch({ begins, args });
       await cluster.ready();
+      await cluster.balanced();
       const [one, two] = cluster.nodes;
       const keys = await Promise.all(cluster.nodes.map(async ({ http }) =>
         (await (await fetch(`${http}/api/v1/push/key`)).json()).key));
