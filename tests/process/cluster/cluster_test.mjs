@@ -79,7 +79,11 @@ describe("three nodes that find each other by multicast", () => {
       e.ev === "presence" && e.user === "user1" && e.status === wanted);
     const at = () => watcher.events.length;
     const one = await Client.open(second, accounts[1]);
-    await status("online");
+    await until("user1 to have the conversation", async () =>
+      (await one.ask("conv.list", {})).conversations.some((row) => row.conv === conv));
+    // user1 may still count as online from the last test, so its login is no news.
+    await one.ask("presence.set", { status: "away" });
+    await status("away");
     const other = await Client.open(third, accounts[1]);
     const before = at();
     await one.close();
@@ -89,7 +93,7 @@ describe("three nodes that find each other by multicast", () => {
     await status("busy");
     assert.match(watcher.events.slice(before)
       .filter((e) => e.ev === "presence" && e.user === "user1")
-      .map((e) => e.status).join(), /^(online,)*busy(,busy)*$/);
+      .map((e) => e.status).join(), /^(away,)*busy(,busy)*$/);
     await other.close();
     await status("offline");
     await watcher.close();
