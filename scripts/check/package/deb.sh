@@ -138,6 +138,28 @@ purging_leaves_only_the_data() {
   expect_old_message
 }
 
+# Prints a code block of "Three machines", without sudo. Usage: print_cluster_block NUMBER
+print_cluster_block() {
+  sed -n '/^## Three machines/,${s/^sudo //;p}' "$root/docs/guides/cluster.md" \
+    | awk -v wanted="$1" '/^```/ { ++fences; next } fences == 2 * wanted - 1'
+}
+
+# cluster/guide_test has three machines, but neither apt nor systemd.
+a_new_installation_founds_a_cluster_as_the_guide_says() {
+  local i
+  in_machine sh -ec "$(print_cluster_block 1)"
+  print_cluster_block 2 >"$machine/root/caucus.conf"
+  expect_output 'Removing caucus' in_machine apt-get purge -y caucus
+  in_machine rm -r /var/lib/caucus
+  expect_output 'Setting up caucus' in_machine sh -ec "$(print_cluster_block 3)"
+  expect_error 'waiting for|looking for' in_machine caucus admin status
+  for i in 1 2; do
+    in_machine systemd-run --quiet caucusd --data "/srv/node-$i" --listen "127.0.0.1:808$i" \
+      --cluster-listen "127.0.0.1:760$i" --cluster-secret-file /root/cluster.secret --bootstrap-expect 3
+  done
+  wait_until in_machine sh -c 'caucus admin status | grep "survives the failure of 1 node"'
+}
+
 make_next_package
 for suite in $(list_suites); do
   say "booting Debian $suite"
@@ -156,5 +178,6 @@ for suite in $(list_suites); do
   run_test an_upgrade_restarts_the_node_and_keeps_all_settings
   run_test removing_stops_the_node_and_keeps_the_data
   run_test purging_leaves_only_the_data
+  run_test a_new_installation_founds_a_cluster_as_the_guide_says
   stop_machine
 done
