@@ -4,7 +4,7 @@
 #   export COMPOSE_FILE=compose.cluster.yaml
 #   docker run --rm --entrypoint caucus localhost/caucus admin secret > cluster.secret
 #   docker compose up -d
-#   docker compose exec n1 caucus admin setup-link
+#   docker compose exec n1 caucus admin setup-link --url http://127.0.0.1:8081
 x-node: &node
   image: localhost/caucus:${CAUCUS_VERSION:-latest}
   read_only: true

@@ -96,7 +96,7 @@ three_nodes_survive_the_death_of_one() {
   on_host podman run --rm --entrypoint caucus localhost/caucus admin secret >"$work/cluster.secret"
   compose up -d
   wait_until is_cluster_whole
-  on_host "${visit[@]}" first "$(admin_at n1 setup-link | grep -o 'http\S*#setup=\S*')"
+  on_host "${visit[@]}" first "$(admin_at n1 setup-link --url http://127.0.0.1:8081 | grep -o 'http\S*#setup=\S*')"
   compose kill n1
   wait_until is_healthy n2
   wait_until visit_again 8082
