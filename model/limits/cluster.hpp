@@ -93,10 +93,10 @@ inline constexpr std::size_t discovery_datagram_bytes_max = 512;
 inline constexpr std::size_t discovery_rumours_max = 32;
 /// How often a waiting node asks by multicast, and asks the name server.
 inline constexpr auto discovery_ask_interval = 1s;
-/// How often a node looks for changes of its machine's addresses.
-inline constexpr auto discovery_interface_interval = 2s;
 /// How often a member does that, and greets the nodes that it has no link to.
 inline constexpr auto discovery_watch_interval = 5s;
+/// How often a node looks for changes of its machine's addresses.
+inline constexpr auto discovery_interface_interval = 2s;
 /// How long a node remembers an address, or another cluster of its name.
 inline constexpr auto discovery_memory = 3 * discovery_watch_interval;
 /// Shortest time between two answers. Each one goes to all nodes that ask.

@@ -73,7 +73,9 @@ cluster::health_facts gather_health_facts(const node_services& services,
 cluster::readiness_facts read_readiness_facts(const node_services& services) {
   cluster::readiness_facts facts;
   facts.shards_led = services.status.shards_ready;
-  facts.has_heard_controller = services.settings.map_lease_end != 0;
+  // A node without links needs no lease, but backups and files need the map.
+  facts.has_heard_controller = services.settings.map_lease_end != 0
+                               && services.settings.map.format().version != 0;
   facts.has_caught_up = services.status.has_caught_up;
   facts.has_low_disk = services.status.room != disk_room::enough;
   const auto map = services.settings.map.get();
