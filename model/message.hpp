@@ -134,10 +134,14 @@ struct member_row {
   log_index changed_at{};
   /// The member's newest message, imports aside. 0: none is known.
   message_seq last_sent{};
+  conv_folder folder = conv_folder::main;
+  /// The stamp of the member's row in the table `draft`. 0: there is none.
+  log_index drafted_at{};
 
   static constexpr std::tuple added_fields{
     added_field{&member_row::changed_at, 3},
-    added_field{&member_row::last_sent, 3}};
+    added_field{&member_row::last_sent, 3}, added_field{&member_row::folder, 3},
+    added_field{&member_row::drafted_at, 3}};
 
   bool operator==(const member_row&) const = default;
 };

@@ -49,6 +49,24 @@ level_at(const std::optional<notify_rule>& rule, unix_ms now) noexcept {
                                                       : rule->level;
 }
 
+/// Where a member keeps a conversation. Numbers are on disk: never renumber.
+enum class conv_folder : std::uint8_t {
+  main = 0,
+  favourites = 1,
+  archive = 2,
+  last = archive,
+};
+
+[[nodiscard]] constexpr std::string_view
+to_string(conv_folder folder) noexcept {
+  switch (folder) {
+    case conv_folder::main: return "main";
+    case conv_folder::favourites: return "favourites";
+    case conv_folder::archive: return "archive";
+  }
+  return "unknown";
+}
+
 /// A member wants to read again from the entry `from` on.
 struct unread_mark {
   message_seq from{};

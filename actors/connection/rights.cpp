@@ -218,6 +218,8 @@ frame::failure refusal_by_version(version_number cluster_version,
 
 audit_step audit_of(user_role role, const frame::command& command) {
   const auto& declared = frame::declaration_of(command.op);
+  if (declared.audit == audited::never)
+    return audit_step::none;
   if (role != user_role::service)
     return declared.sender == user_role::member ? audit_step::none
                                                 : audit_step::log;

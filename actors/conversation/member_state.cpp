@@ -136,23 +136,43 @@ void member_state::on(const conv_call& call, const frame::conv_notify& request,
     promise);
 }
 
+void member_state::on(const conv_call& call, const frame::conv_move& request,
+                      const reply_promise& promise) {
+  propose_preference(
+    call.user, set_folder{context_.conv, call.user, request.folder}, promise);
+}
+
+void member_state::on(const conv_call& call, const frame::conv_draft& request,
+                      const reply_promise& promise) {
+  propose_preference(call.user,
+                     set_draft{context_.conv, call.user, request.draft,
+                               context_.services->now()},
+                     promise);
+}
+
 void member_state::send_preferences(const user_id& user) {
+  const auto* before = context_.cached->member(user);
+  if (before == nullptr)
+    return;
   context_.self
     ->request(context_.services->actors.reader(), caf::infinite,
               read_summaries{user, {membership_row{.conv = context_.conv}}})
     .then(
-      [this, user](const std::vector<frame::conv_summary>& rows) {
+      [this, user, drafted_at = before->drafted_at](
+        const std::vector<frame::conv_summary>& rows) {
         const auto* member = context_.cached->member(user);
         if (rows.empty() || member == nullptr)
           return;
         const auto& row = rows.front();
-        if (row.notify != member->notify
+        if (row.notify != member->notify || row.folder != member->folder
+            || drafted_at != member->drafted_at
             || row.unread_from != member->unread.value_or(unread_mark{}).from)
           return; // a newer change sends its own event
         context_.send_event(
           {std::make_shared<const std::vector<user_id>>(1, user)},
           frame::preferences_event{context_.conv, row.notify, row.unread_from,
-                                   row.unread, row.conv.head},
+                                   row.unread, row.conv.head, row.folder,
+                                   row.draft},
           context_.ephemeral("preferences", user));
       },
       [this, user](const caf::error&) {

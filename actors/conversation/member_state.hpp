@@ -21,6 +21,10 @@ public:
           const reply_promise& promise);
   void on(const conv_call& call, const frame::conv_notify& request,
           const reply_promise& promise);
+  void on(const conv_call& call, const frame::conv_move& request,
+          const reply_promise& promise);
+  void on(const conv_call& call, const frame::conv_draft& request,
+          const reply_promise& promise);
   /// Tells the user's sessions. A reader counts the unread messages.
   void send_preferences(const user_id& user);
   /// Whether marks and typing must not reveal that the caller is online.

@@ -81,7 +81,11 @@ struct read_sync {
   /// Those of a `sync_cursor`, or none. With them, the router leaves out shards
   /// that do not answer, instead of failing.
   std::vector<log_index> positions{};
-  bool only_times = false; // answers `times` instead of `rows`
+  bool only_times = false;     // answers `times` instead of `rows`
+  bool only_important = false; // with `only_times`: as in `conv.list`
+
+  static constexpr std::tuple added_fields{
+    added_field{&read_sync::only_important, 3}};
 };
 
 /// The time of a conversation's newest message, or else of the user's joining.

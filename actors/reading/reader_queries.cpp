@@ -75,6 +75,9 @@ frame::conv_summary summarize(storage::state_store& store,
   out.delivered = self.delivered;
   out.read = self.read;
   out.role = self.role;
+  out.folder = self.folder;
+  if (self.drafted_at != log_index{})
+    out.draft = store.draft(membership.conv, self.user);
   out.muted_until_ms = self.muted_until_ms;
   out.notify = self.notify;
   out.unread_from = self.unread.value_or(unread_mark{}).from;
@@ -326,8 +329,22 @@ private:
   page_budget budget_ = page_budget::of_sync();
 };
 
-void add_conv_time(storage::state_store& store,
+bool is_important(const frame::conv_summary& row) {
+  // A level with an end may be over by now.
+  const auto level = level_at(row.notify, std::numeric_limits<unix_ms>::max());
+  return row.folder == conv_folder::favourites || !row.draft.empty()
+         || row.unread_from != message_seq{} || !row.mentioned_by.empty()
+         || (row.unread > 0 && level == notify_level::all);
+}
+
+void add_conv_time(storage::state_store& store, const read_sync& query,
                    const membership_row& membership, sync_rows& out) {
+  if (query.only_important) {
+    out.work.rows += summary_rows;
+    const auto row = load_summary(store, query.user, membership, false);
+    if (!row || !is_important(*row))
+      return;
+  }
   ++out.work.rows;
   const auto conv = store.conversation(membership.conv);
   if (!conv)
@@ -355,7 +372,7 @@ sync_rows load_sync(storage::state_store& store, const read_sync& query) {
   sync_reader reader{store, query, out};
   for (const auto& membership : query.memberships) {
     if (query.only_times)
-      add_conv_time(store, membership, out);
+      add_conv_time(store, query, membership, out);
     else
       out.more = reader.add(membership);
     if (out.more)

@@ -171,7 +171,13 @@ task<list_choice> choose_newest(list_owner owner, frame::conv_list request) {
     begin_round(owner, cursor);
   list_choice choice;
   read_memberships step{owner.user, {}, limits::sync_step_rows};
-  read_sync query{owner.user, {}, {}, owner.by, cursor.positions(), true};
+  read_sync query{owner.user,
+                  {},
+                  {},
+                  owner.by,
+                  cursor.positions(),
+                  true,
+                  request.only_important};
   do {
     query.memberships = AWAIT(read_own_list(owner, step));
     if (query.memberships.empty())

@@ -88,6 +88,8 @@ private:
     for (const auto& mark : batch.marks)
       add_command(mark);
   }
+  void add_command(const set_folder& move) { add_private(move); }
+  void add_command(const set_draft& draft) { add_private(draft); }
   void add_command(const set_notify& level) { add_private(level); }
   void add_command(const set_unread& mark) { add_private(mark); }
 

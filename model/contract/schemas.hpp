@@ -155,6 +155,12 @@ inline constexpr auto check
   = text(0, limits::user_bytes_max)
       .named("CheckName",
              "The webhook that checks messages. Empty removes it.");
+inline constexpr auto folder = by_type.named(
+  "Folder", "Where the user keeps a conversation. The default is `main`.");
+inline constexpr auto draft
+  = json_object(limits::draft_bytes_max)
+      .named("Draft",
+             "What the user has begun to write: any object of at most 8 KiB.");
 inline constexpr auto level
   = by_type.named("NotifyLevel", "Which messages notify the user.");
 

@@ -337,6 +337,10 @@ struct conv_list {
   std::string after; // the `next` of the page before; empty: from the start
   std::uint32_t limit = 0;
   list_order order = list_order::id;
+  bool only_important = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&conv_list::only_important, 3}};
 
   static constexpr declaration declared{.name = "conv.list",
                                         .site = runs_at::own_user,
@@ -358,6 +362,11 @@ struct conv_list {
       api::by_type.named("ListOrder",
                          "`id` is the default. `recent` begins with the newest "
                          "message, and its first page has a `cursor`."));
+    d.optional("important", only_important,
+               "Only favourites, and those with a draft or with unread "
+               "messages that are meant for the caller.");
+    d.check(!only_important || order == list_order::recent,
+            "`important` needs the order `recent`");
   }
 
   void named_rights(auto&) const {}

@@ -69,7 +69,9 @@ enum class audited : std::uint8_t {
   always,
   /// A service's ordinary reads and sends are only counted.
   unless_service,
-  last = unless_service,
+  /// The command reads nobody's data, and clients repeat it by themselves.
+  never,
+  last = never,
 };
 
 /// No field has a default, so the compiler warns if a command leaves one out.

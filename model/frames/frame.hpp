@@ -40,11 +40,15 @@ struct preferences_event {
   message_seq unread_from;
   std::uint64_t unread = 0;
   message_seq head; // `unread` counts up to here
+  conv_folder folder = conv_folder::main;
+  std::string draft{};
 
   void describe(auto& d) const {
     d.event("conv.preferences",
-            "The user's own level or unread mark has changed.");
+            "The user's own level, folder, draft or unread mark has changed.");
     d.required("conv", conv);
+    d.optional("folder", folder, api::folder);
+    d.optional("draft", draft, api::draft);
     d.optional("notify", notify);
     d.optional("unread_from", unread_from);
     d.required("unread", unread);

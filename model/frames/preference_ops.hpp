@@ -1,5 +1,5 @@
-// The commands for a user's own preferences: blocks, notification levels and
-// unread marks.
+// The commands for a user's own preferences: blocks, notification levels,
+// folders, drafts and unread marks.
 #pragma once
 
 #include "model/frames/cost.hpp"
@@ -123,6 +123,68 @@ struct conv_notify {
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
+struct conv_move {
+  static constexpr unsigned wire_id = 170;
+  static constexpr version_number added_in = 3;
+
+  conv_id conv;
+  conv_folder folder = conv_folder::main;
+
+  static constexpr declaration declared{.name = "conv.move",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
+  using answer = struct done;
+
+  void describe(auto& d) {
+    d.about(
+      "Moves a conversation to the caller's favourites or archive, or back.");
+    d.method("moveConversation(conv, folder)");
+    d.required("conv", conv);
+    d.required("folder", folder, api::folder);
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
+};
+
+struct conv_draft {
+  static constexpr unsigned wire_id = 171;
+  static constexpr version_number added_in = 3;
+
+  conv_id conv;
+  std::string draft;
+
+  static constexpr declaration declared{.name = "conv.draft",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
+  using answer = struct done;
+
+  void describe(auto& d) {
+    d.about("Stores the caller's draft for all devices. Without `draft`, "
+            "deletes it.");
+    d.method("setDraft(conv, draft)");
+    d.required("conv", conv);
+    d.optional("draft", draft, api::draft);
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] quota_cost cost() const {
+    return {3, draft.empty() ? 0 : entry_bytes(conv) + draft.size()};
+  }
+};
+
 struct mark_unread {
   static constexpr unsigned wire_id = 58;
 
@@ -153,6 +215,7 @@ struct mark_unread {
 };
 
 using preference_ops
-  = std::variant<block_add, block_remove, block_list, conv_notify, mark_unread>;
+  = std::variant<block_add, block_remove, block_list, conv_notify, conv_move,
+                 conv_draft, mark_unread>;
 
 } // namespace caucus::frame

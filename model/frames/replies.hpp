@@ -244,6 +244,12 @@ struct conv_summary {
   author_list mentioned_by{};
   unix_ms muted_until_ms = 0;
   std::optional<right_set> rights{}; // only in `conv.info`
+  conv_folder folder = conv_folder::main;
+  std::string draft{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&conv_summary::folder, 3},
+    added_field{&conv_summary::draft, 3}};
 
   void describe(auto& d) const {
     d.object("ConversationRow", "A conversation as the caller sees it.");
@@ -261,6 +267,8 @@ struct conv_summary {
     d.required("read", read, api::head);
     d.required("unread", unread);
     d.optional("muted_until", muted_until_ms, api::time);
+    d.optional("folder", folder, api::folder);
+    d.optional("draft", draft, api::draft);
     d.optional("notify", notify);
     d.optional("unread_from", unread_from, "From `mark.unread`.");
     d.optional("mentioned", mentioned_by,
@@ -545,8 +553,8 @@ using reply_content = large_variant<std::variant<
   contact_page, token_renewed, user_reply, user_page, token_made, event_page,
   import_done, reset_made, block_page, profile, profile_page, search_page,
   match_page, group_page, invite_info, invite_page, invite_accepted,
-  file_status, file_page, file_links, report_page, hook_info, hook_page,
-  stream_reply>>;
+  file_status, file_page, file_links, report_page, report_total, hook_info,
+  hook_page, stream_reply>>;
 
 struct reply : reply_content {
   using reply_content::reply_content;

@@ -72,6 +72,28 @@ struct report_list {
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
 
+struct report_count {
+  static constexpr unsigned wire_id = 172;
+  static constexpr version_number added_in = 3;
+
+  static constexpr declaration declared{.name = "report.count",
+                                        .site = runs_at::all_shards,
+                                        .sender = user_role::admin,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::never};
+  using answer = struct report_total;
+
+  void describe(auto& d) {
+    d.about("Counts the open reports, for a badge.");
+    d.method("countReports()");
+  }
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
 /// Deletes all reports of a message, also in a direct conversation.
 struct report_close {
   static constexpr unsigned wire_id = 49;
@@ -105,7 +127,8 @@ struct report_close {
   }
 };
 
-using report_ops = std::variant<msg_report, report_list, report_close>;
+using report_ops
+  = std::variant<msg_report, report_list, report_count, report_close>;
 
 // -- replies ------------------------------------------------------------------
 
@@ -141,6 +164,20 @@ struct report_page {
     d.object("ReportPage", "The answer to `report.list`.");
     d.required("reports", reports, api::rows);
     d.optional("next", next, api::next);
+  }
+};
+
+struct report_total {
+  static constexpr unsigned wire_id = 172;
+  static constexpr version_number added_in = 3;
+
+  std::uint32_t count = 0;
+  bool more = false;
+
+  void describe(auto& d) const {
+    d.object("ReportCount", "The answer to `report.count`.");
+    d.required("count", count);
+    d.optional("more", more, "The node has stopped counting early.");
   }
 };
 

@@ -1,10 +1,12 @@
-// Limits of blocks and notification levels.
+// Limits of blocks, notification levels and drafts.
 #pragma once
 
 #include <cstddef>
 
 namespace caucus::limits {
 
+/// Bytes of a draft, so that `conv.info` stays short. Beyond: `too_large`.
+inline constexpr std::size_t draft_bytes_max = 8 * 1024;
 /// People whom one user blocks. Beyond: `too_large`.
 inline constexpr std::size_t blocks_max = 1000;
 /// People who block a user, and whom the user's presence events skip. Beyond:

@@ -13,6 +13,8 @@ inline constexpr std::size_t report_reason_bytes_max = 1024;
 inline constexpr std::size_t reports_per_reporter_max = 20;
 /// Reports of one message. Further ones succeed, but are not stored.
 inline constexpr std::size_t reports_per_message_max = 10;
+/// Reports that `report.count` counts. Beyond: its answer has `more`.
+inline constexpr std::size_t counted_reports_max = 9;
 /// The reports of a message close when the newest one is this old.
 inline constexpr std::chrono::days report_lifetime{90};
 /// Reported messages of a shard whose age its leader checks at one

@@ -106,6 +106,10 @@ struct full_disk_rules {
   bool operator()(const note_watcher& command) const {
     return command.row.gone;
   }
+  bool operator()(const set_folder&) const { return true; }
+  bool operator()(const set_draft& command) const {
+    return command.draft.empty();
+  }
   bool operator()(const start_directory&) const { return false; }
   bool operator()(const set_profile& command) const {
     return !command.name && command.about.value_or("").empty();

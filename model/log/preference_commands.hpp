@@ -1,4 +1,4 @@
-// Commands of the log for blocks, notification levels and unread marks. The
+// Commands of the log for a user's own preferences. The
 // rules at the top of command.hpp hold.
 #pragma once
 
@@ -40,6 +40,27 @@ struct set_notify {
   unix_ms until_ms = 0;
 };
 
+/// Result: as for `set_notify`.
+struct set_folder {
+  static constexpr unsigned wire_id = 158;
+  static constexpr version_number added_in = 3;
+
+  conv_id conv{};
+  user_id user{};
+  conv_folder folder = conv_folder::main;
+};
+
+/// Result: as for `set_notify`.
+struct set_draft {
+  static constexpr unsigned wire_id = 159;
+  static constexpr version_number added_in = 3;
+
+  conv_id conv{};
+  user_id user{};
+  std::string draft{}; // empty: deletes it
+  unix_ms now_ms = 0;
+};
+
 /// Sets a member's `unread_mark`, at the latest to the entry after `read`.
 /// Result: as for `set_notify`. `message_not_found`: there is no such entry.
 struct set_unread {
@@ -50,7 +71,7 @@ struct set_unread {
   message_seq seq{};
 };
 
-using commands_of_preferences
-  = std::variant<set_block, note_block, set_notify, set_unread>;
+using commands_of_preferences = std::variant<set_block, note_block, set_notify,
+                                             set_folder, set_draft, set_unread>;
 
 } // namespace caucus

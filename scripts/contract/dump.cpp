@@ -107,7 +107,7 @@ json declaration_json(const declaration& declared) {
   add(result, "overlap",
       name_of(declared.overlap, "never with_reads with_sends with_appends "
                                 "with_later_commands not_even_marks"));
-  add(result, "audit", name_of(declared.audit, "always unless_service"));
+  add(result, "audit", name_of(declared.audit, "always unless_service never"));
   return result;
 }
 

@@ -472,6 +472,7 @@ struct conversation_commands : state_machine {
       row.owner_count -= member->row.role == member_role::owner ? 1 : 0;
       --row.member_count;
       forget_reach(row, user);
+      erase_draft(row.conv, user, time_of_entry(command));
       view_.erase(*member);
       gone.push_back(user);
     }

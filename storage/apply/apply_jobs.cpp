@@ -36,6 +36,8 @@ struct job_commands : state_machine {
     const bool has_more = users.size() > limit;
     if (has_more)
       users.pop_back();
+    for (const auto& user : users)
+      erase_draft(work.conv, user, job.started_ms);
     put_memberships(users, {.conv = work.conv,
                             .kind = is_direct(work.conv) ? conv_kind::direct
                                                          : conv_kind::group,

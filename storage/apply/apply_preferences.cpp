@@ -1,5 +1,4 @@
-// Applies the commands for blocks, notification levels and unread marks
-// (decision 0057).
+// Applies the commands for a user's own preferences (decisions 0057, 0115).
 #include "model/frames/cost.hpp"
 #include "storage/apply/state_machine.hpp"
 
@@ -80,6 +79,31 @@ struct preference_commands : state_machine {
     return put_member(*at.self);
   }
 
+  apply_result on(const set_folder& command) {
+    const auto at = find_context(command.conv, command.user);
+    if (at.error != errc::none)
+      return {.error = at.error};
+    if (std::exchange(at.self->row.folder, command.folder) == command.folder)
+      return {};
+    return put_member(*at.self);
+  }
+
+  apply_result on(const set_draft& command) {
+    const auto at = find_context(command.conv, command.user);
+    if (at.error != errc::none)
+      return {.error = at.error};
+    const auto key = keys_.draft(command.user, command.conv);
+    draft_row before;
+    view_.read(key, before);
+    if (before.json == command.draft)
+      return {};
+    erase_draft(command.conv, command.user, command.now_ms);
+    if (!command.draft.empty())
+      view_.put(key, draft_row{command.draft});
+    at.self->row.drafted_at = command.draft.empty() ? log_index{} : stamp();
+    return put_member(*at.self);
+  }
+
   apply_result on(const set_unread& command) {
     const auto at = find_context(command.conv, command.user);
     if (at.error != errc::none)
@@ -102,6 +126,15 @@ struct preference_commands : state_machine {
 };
 
 } // namespace
+
+void state_machine::erase_draft(const conv_id& conv, const user_id& user,
+                                unix_ms now_ms) {
+  const auto key = keys_.draft(user, conv);
+  if (!view_.exists(key))
+    return;
+  view_.erase(key);
+  note_removed_text(now_ms);
+}
 
 bool state_machine::has_block(const conv_id& conv) {
   return std::ranges::any_of(people_in(conv), [&](const user_id& user) {

@@ -177,6 +177,12 @@ struct owner_cascade : state_machine {
        .started_ms = gone.now_ms});
   }
 
+  void on(rows_of<data_table::draft>, const start_sweep& gone) {
+    const auto prefix = keys_.draft(gone.user);
+    for (const auto& key : view_.keys_in(prefix, end_of(prefix)))
+      erase_draft(conv_id{key.substr(prefix.size())}, gone.user, gone.now_ms);
+  }
+
   void on(rows_of<data_table::invite_index>, const start_sweep& gone) {
     erase_invites_of(gone.user);
   }

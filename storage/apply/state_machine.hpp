@@ -290,6 +290,7 @@ protected:
   /// Every command that removes people's text must call this. The next purge
   /// then takes the text out of the log and the files.
   void note_removed_text(unix_ms at_ms);
+  void erase_draft(const conv_id& conv, const user_id& user, unix_ms now_ms);
 
   /// Update the directory. Call them after changing a field that `listing_of`
   /// reads, and after deleting a group.

@@ -232,6 +232,10 @@ struct reaction_index_row {
 /// A message is a reply in a thread. The key says everything.
 struct reply_row {};
 
+struct draft_row {
+  std::string json{};
+};
+
 /// What a group knows about somebody who has left it, or is muted outside it.
 struct mute_row {
   unix_ms until_ms = 0;     // a member's mute is in the `member_row` instead

@@ -92,6 +92,10 @@ CAUCUS_TABLE(10, online, online_row, (user_id user),
 CAUCUS_TABLE(9, user_conversation, membership_row, (user_id user, conv_id conv),
   .conversation = with(data_table::member),
   .person = with(data_table::member).except("direct ones, and as `adder`"))
+// In the shard of the conversation.
+CAUCUS_TABLE(94, draft, draft_row, (user_id user, conv_id conv),
+  .conversation = with(data_table::member),
+  .person = by_handler)
 CAUCUS_TABLE(82, large_group, large_group_row, (user_id user, conv_id conv),
   .conversation = with(data_table::user_conversation),
   .person = with(data_table::user_conversation))

@@ -207,6 +207,12 @@ std::optional<member_row> state_store::member(const conv_id& conv,
                  &member_row::user, user);
 }
 
+std::string state_store::draft(const conv_id& conv, const user_id& user) {
+  return find<data_table::draft>(shard_of(conv), user, conv)
+    .value_or(draft_row{})
+    .json;
+}
+
 std::vector<member_row> state_store::members(const conv_id& conv,
                                              std::string_view after,
                                              std::size_t limit) {

@@ -84,6 +84,8 @@ public:
   std::optional<conversation_row> conversation_for(const conv_id& conv,
                                                    const user_id& user);
   std::optional<member_row> member(const conv_id& conv, const user_id& user);
+  /// Empty: there is none.
+  std::string draft(const conv_id& conv, const user_id& user);
   /// Members sorted by name, starting after `after`, at most `limit`.
   std::vector<member_row> members(const conv_id& conv, std::string_view after,
                                   std::size_t limit);

@@ -18,6 +18,14 @@ reply_task run_in_connection(command_context context,
   return context.call_list({reports_query{}, request.after, request.limit});
 }
 
+reply_task run_in_connection(command_context context, frame::report_count) {
+  const auto found = AWAIT(
+    context.call_list({reports_query{}, {}, limits::counted_reports_max}));
+  const auto& page = std::get<frame::report_page>(found);
+  co_return frame::report_total{static_cast<std::uint32_t>(page.reports.size()),
+                                !page.next.empty()};
+}
+
 reply_task run_in_connection(command_context context,
                              frame::report_close request) {
   const auto shard = shard_of(request.conv);

@@ -10,6 +10,7 @@ reply_task run_in_connection(command_context context,
                              frame::msg_report request);
 reply_task run_in_connection(command_context context,
                              frame::report_list request);
+reply_task run_in_connection(command_context context, frame::report_count);
 reply_task run_in_connection(command_context context,
                              frame::report_close request);
 

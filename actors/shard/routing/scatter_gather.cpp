@@ -141,8 +141,9 @@ caf::result<sync_rows> scatter_gather::ask(const read_sync& query) {
   return scatter<sync_rows, sync_rows>(
     memberships,
     [&](auto part) {
-      return read_sync{query.user, std::move(part), query.since,
-                       query.by,   query.positions, query.only_times};
+      return read_sync{
+        query.user,      std::move(part),  query.since,         query.by,
+        query.positions, query.only_times, query.only_important};
     },
     [memberships](const auto& asked, auto found) {
       return merge_sync(asked, memberships, std::move(found));

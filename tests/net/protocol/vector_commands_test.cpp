@@ -220,6 +220,8 @@ struct meaning {
     json result{{"op", "conv.list"}};
     if (request.order != list_order::id)
       result["order"] = to_string(request.order);
+    if (request.only_important)
+      result["important"] = true;
     put(result, "after", request.after);
     put(result, "limit", request.limit);
     return result;
@@ -301,6 +303,18 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::conv_move& request) const {
+    return {{"op", "conv.move"},
+            {"conv", request.conv.value()},
+            {"folder", to_string(request.folder)}};
+  }
+
+  json operator()(const frame::conv_draft& request) const {
+    json result{{"op", "conv.draft"}, {"conv", request.conv.value()}};
+    put(result, "draft", request.draft);
+    return result;
+  }
+
   json operator()(const frame::conv_notify& request) const {
     json result{{"op", "conv.notify"},
                 {"conv", request.conv.value()},
@@ -367,6 +381,10 @@ struct meaning {
     put(result, "seq", request.seq.value());
     put(result, "reason", request.reason);
     return result;
+  }
+
+  json operator()(const frame::report_count&) const {
+    return {{"op", "report.count"}};
   }
 
   json operator()(const frame::report_list& request) const {

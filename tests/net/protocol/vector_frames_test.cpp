@@ -367,6 +367,8 @@ std::optional<frame::reply> hosting_reply(const std::string& op,
                               text(from, "next")};
   if (op == "invite.accept")
     return frame::invite_accepted{conv(from)};
+  if (op == "report.count")
+    return frame::report_total{from.at("count"), from.contains("more")};
   if (op != "report.list")
     return std::nullopt;
   frame::report_page page;

@@ -103,6 +103,7 @@ function refusal(command, { as, who }, open) {
 /// How many lines the command must leave in the audit log.
 function linesFor(command, { by, as, who }, open) {
   if (!roleAllows(command, who) || (as && command.site === "session")) return 0;
+  if (command.op === "report.count") return 0; // it reads nobody's data
   const isAboutOthersLinks = ["invite.list", "invite.revoke"].includes(command.op);
   const needsRole = isAboutOthersLinks
     || (command.rank !== "" && !(command.op === "conv.join" && open));

@@ -188,6 +188,7 @@ struct full_tables : node_tables {
           update_conversation{.conv = group, .from = alice, .title = title});
     run(shard, mute_member{group, alice, user_id{"stranger"}, INT64_MAX});
     run(shard, note_reach{group, alice, 1, true});
+    run(shard, set_draft{group, alice, R"({"text":"unfinished"})", now});
     run(shard,
         create_invite{{name_in_shard("0123456789abcdefghjk", shard_of_invite),
                        group, alice, now}});
