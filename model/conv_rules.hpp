@@ -33,7 +33,10 @@ namespace caucus {
 /// only together with the next one that is not hidden.
 inline bool advance_marks(member_row& member, mark_pair wanted,
                           message_seq head, bool hidden) {
-  const auto read = std::max(member.read, std::min(wanted.read, head));
+  auto read = std::max(member.read, std::min(wanted.read, head));
+  for (const auto& own : member.sent_ahead) // a send may overtake a mark
+    if (own.seq == next_seq(read) && own.count == 1)
+      read = own.seq;
   const auto delivered
     = std::max({member.delivered, std::min(wanted.delivered, head), read});
   if (read == member.read && delivered == member.delivered
@@ -45,6 +48,8 @@ inline bool advance_marks(member_row& member, mark_pair wanted,
     member.shown = mark_pair{member.delivered, member.read};
   member.read = read;
   member.delivered = delivered;
+  std::erase_if(member.sent_ahead,
+                [read](const auto& own) { return own.seq <= read; });
   drop_up_to(member.mentioned_by, read);
   return true;
 }

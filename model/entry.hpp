@@ -23,12 +23,20 @@ struct reaction_row {
 };
 
 /// The place of a message in its thread. A reply has the first three fields,
-/// and the thread's first message has the last one.
+/// and the thread's first message has `replies`.
 struct thread_place {
   message_seq reply_to{};
   message_seq root{};             // the thread's first message
   std::uint32_t reply_number = 0; // 1, 2, ... within the thread
   std::uint32_t replies = 0;      // deleted ones too
+  bool is_thread_only = false;    // a reply that the room does not show
+  /// Who wrote or was mentioned in the thread so far. Only in its first
+  /// message, and with `is_thread_only`.
+  std::vector<user_id> participants{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&thread_place::is_thread_only, 3},
+    added_field{&thread_place::participants, 3}};
 
   bool operator==(const thread_place&) const = default;
 };
@@ -244,8 +252,24 @@ struct conv_entry {
       content);
   }
 
-  /// A message that was sent here, not imported. Only these can be unread.
+  /// Null: the entry is no message, or is in no thread.
+  [[nodiscard]] const thread_place* thread() const noexcept {
+    if (const auto* message = as<message_entry>())
+      return message->thread ? &*message->thread : nullptr;
+    const auto* tombstone = as<tombstone_entry>();
+    return tombstone != nullptr && tombstone->thread ? &*tombstone->thread
+                                                     : nullptr;
+  }
+
+  [[nodiscard]] bool is_thread_only() const noexcept {
+    return thread() != nullptr && thread()->is_thread_only;
+  }
+
+  /// A message that was sent to the room, not imported. The read mark is about
+  /// these.
   [[nodiscard]] bool is_counted() const noexcept {
+    if (is_thread_only())
+      return false;
     if (const auto* message = as<message_entry>())
       return !message->imported;
     const auto* tombstone = as<tombstone_entry>();
@@ -272,9 +296,11 @@ struct imported_message {
   std::string hook{};
   std::optional<stream_status> stream{}; // never `open`
   user_id hook_creator{};                // only with `hook`
+  bool is_thread_only = false;           // only with `reply_to`
 
   static constexpr std::tuple added_fields{
-    added_field{&imported_message::hook_creator, 3}};
+    added_field{&imported_message::hook_creator, 3},
+    added_field{&imported_message::is_thread_only, 3}};
 };
 
 } // namespace caucus

@@ -10,6 +10,7 @@
 #include "model/preferences.hpp"
 #include "model/removal.hpp"
 #include "model/rights/conv_policy.hpp"
+#include "model/threads.hpp"
 #include "model/time.hpp"
 #include "support/bytes.hpp"
 #include "support/version_marks.hpp"
@@ -137,11 +138,18 @@ struct member_row {
   conv_folder folder = conv_folder::main;
   /// The stamp of the member's row in the table `draft`. 0: there is none.
   log_index drafted_at{};
+  /// The member's own messages after `read`, which are not unread.
+  std::vector<own_messages> sent_ahead{};
+  /// Only the row on disk is up to date.
+  std::vector<unread_reply> unread_replies{};
 
   static constexpr std::tuple added_fields{
     added_field{&member_row::changed_at, 3},
-    added_field{&member_row::last_sent, 3}, added_field{&member_row::folder, 3},
-    added_field{&member_row::drafted_at, 3}};
+    added_field{&member_row::last_sent, 3},
+    added_field{&member_row::folder, 3},
+    added_field{&member_row::drafted_at, 3},
+    added_field{&member_row::sent_ahead, 3},
+    added_field{&member_row::unread_replies, 3}};
 
   bool operator==(const member_row&) const = default;
 };

@@ -19,7 +19,8 @@ command make_command(const conv_call& call, const frame::msg_send& request) {
                         .reply_to = request.reply_to,
                         .files = request.files,
                         .hook = request.hook,
-                        .stream = request.stream};
+                        .stream = request.stream,
+                        .is_thread_only = request.is_thread_only};
 }
 
 command make_command(const conv_call& call, const frame::msg_edit& request) {

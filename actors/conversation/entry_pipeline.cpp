@@ -257,7 +257,7 @@ void entry_pipeline::finish_entry(const draft& made,
     += entry.is_message() ? 1 : 0;
   if (const auto* author = context_.cached->member(entry.from);
       author != nullptr && author->unread && entry.is_message())
-    members_.send_preferences(entry.from); // the message has removed the mark
+    members_.send_preferences(entry.from); // a message may remove the mark
   const auto& row = context_.cached->row();
   const bool had_channel = row.has_channel;
   const auto earlier_removal = row.last_removal;

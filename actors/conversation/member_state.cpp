@@ -105,6 +105,14 @@ void member_state::on(const conv_call& call, const frame::mark_unread& request,
     call.user, set_unread{context_.conv, call.user, request.seq}, promise);
 }
 
+void member_state::on(const conv_call& call, const frame::mark_thread& request,
+                      const reply_promise& promise) {
+  propose_preference(
+    call.user,
+    mark_replies{context_.conv, call.user, request.seq, request.thread},
+    promise);
+}
+
 void member_state::on(const conv_call& call, const frame::typing_set& request,
                       const reply_promise& promise) {
   context_.finish(promise, frame::done{});
@@ -172,7 +180,7 @@ void member_state::send_preferences(const user_id& user) {
           {std::make_shared<const std::vector<user_id>>(1, user)},
           frame::preferences_event{context_.conv, row.notify, row.unread_from,
                                    row.unread, row.conv.head, row.folder,
-                                   row.draft},
+                                   row.draft, row.unread_replies},
           context_.ephemeral("preferences", user));
       },
       [this, user](const caf::error&) {

@@ -17,6 +17,8 @@ public:
           const reply_promise& promise);
   void on(const conv_call& call, const frame::mark_unread& request,
           const reply_promise& promise);
+  void on(const conv_call& call, const frame::mark_thread& request,
+          const reply_promise& promise);
   void on(const conv_call& call, const frame::typing_set& request,
           const reply_promise& promise);
   void on(const conv_call& call, const frame::conv_notify& request,

@@ -83,9 +83,16 @@ frame::conv_summary summarize(storage::state_store& store,
   out.unread_from = self.unread.value_or(unread_mark{}).from;
   out.mentioned_by = self.mentioned_by;
   drop_up_to(out.mentioned_by, previous_seq(out.conv.first_seq));
+  out.unread_replies = self.unread_replies;
+  std::erase_if(out.unread_replies, [&](const auto& reply) {
+    return reply.message.seq < out.conv.first_seq;
+  });
   const auto passed = passed_ordinal(store, out.conv, self);
-  const auto counted
+  auto counted
     = passed + store.deleted_between(membership.conv, passed, out.conv.ordinal);
+  for (const auto& own : self.sent_ahead)
+    if (out.conv.first_seq <= own.seq && own.seq <= out.conv.head)
+      counted += own.count;
   out.unread = out.conv.ordinal - std::min(out.conv.ordinal, counted);
   return out;
 }

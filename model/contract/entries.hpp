@@ -53,6 +53,11 @@ void describe(auto& d, const conv_entry& entry) {
   d.optional("reply_to", thread.reply_to);
   d.optional("thread", thread.root, "The thread's first message.");
   d.optional("reply_number", thread.reply_number, api::number(1));
+  d.optional("thread_only", thread.is_thread_only,
+             "Show the reply only in its thread.");
+  d.optional(
+    "participants", thread.participants,
+    "With `thread_only`: who took part in the thread when this reply came.");
   d.optional("replies", thread.replies, api::number(1));
   d.either({"deleted"}, {"body"});
   d.either({"deleted"}, {"body", "edited", "mentions", "reactions", "pinned"});

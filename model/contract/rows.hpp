@@ -41,6 +41,8 @@ void describe(auto& d, imported_message& message) {
   d.required("ts", message.ts, api::sent_time,
              "When it was written, in ms since 1970.");
   d.optional("reply_to", message.reply_to);
+  d.optional("thread_only", message.is_thread_only,
+             "Ignored without `reply_to`.");
   d.optional("reactions", message.reactions,
              api::list(1, limits::reactions_max));
   d.optional("pinned", message.pinned);
@@ -91,6 +93,15 @@ void describe(auto& d, const authored_seq& mention) {
   d.object("Mention", "An unread message that mentions the caller.");
   d.required("seq", mention.seq);
   d.required("from", mention.from);
+}
+
+void describe(auto& d, const unread_reply& reply) {
+  d.object("UnreadReply",
+           "An unread reply in a thread in which the caller takes part.");
+  d.required("thread", reply.thread);
+  d.required("seq", reply.message.seq);
+  d.required("from", reply.message.from);
+  d.optional("mention", reply.is_mention, "It mentions the caller.");
 }
 
 void describe(auto& d, const password_reset& reset) {

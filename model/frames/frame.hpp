@@ -42,6 +42,7 @@ struct preferences_event {
   message_seq head; // `unread` counts up to here
   conv_folder folder = conv_folder::main;
   std::string draft{};
+  std::vector<unread_reply> unread_replies{};
 
   void describe(auto& d) const {
     d.event("conv.preferences",
@@ -52,6 +53,7 @@ struct preferences_event {
     d.optional("notify", notify);
     d.optional("unread_from", unread_from);
     d.required("unread", unread);
+    d.optional("unread_replies", unread_replies);
     d.required("head", head, api::head);
   }
 };

@@ -21,6 +21,10 @@ struct msg_send {
   std::vector<file_ref> files{};
   std::string hook{}; // INTERNAL: as in `append_message`
   std::optional<stream_start> stream{};
+  bool is_thread_only = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&msg_send::is_thread_only, 3}};
 
   static constexpr declaration declared{.name = "msg.send",
                                         .site = runs_at::conversation,
@@ -45,6 +49,11 @@ struct msg_send {
     d.optional("mentions", mentions, api::mentions);
     d.optional("from", from, api::author);
     d.optional("reply_to", reply_to, "The message that this one answers.");
+    d.optional("thread_only", is_thread_only,
+               "The reply stays in its thread. Only those who take part have "
+               "it as unread.");
+    d.check(!is_thread_only || reply_to != message_seq{},
+            "`thread_only` needs `reply_to`");
     d.optional("files", files, api::files,
                "Finished uploads for this conversation.");
     bool is_streamed = false;

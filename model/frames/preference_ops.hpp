@@ -214,8 +214,40 @@ struct mark_unread {
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
+struct mark_thread {
+  static constexpr unsigned wire_id = 165;
+  static constexpr version_number added_in = 3;
+
+  conv_id conv;
+  message_seq seq;
+  message_seq thread{}; // 0: all
+
+  static constexpr declaration declared{.name = "mark.thread",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
+  using answer = struct done;
+
+  void describe(auto& d) {
+    d.about("Marks the caller's `unread_replies` as read, up to `seq`.");
+    d.method("markThread(conv, seq)");
+    d.required("conv", conv);
+    d.required("seq", seq, api::head);
+    d.optional("thread", thread,
+               "The thread's first message. Absent: all threads.");
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
+};
+
 using preference_ops
   = std::variant<block_add, block_remove, block_list, conv_notify, conv_move,
-                 conv_draft, mark_unread>;
+                 conv_draft, mark_unread, mark_thread>;
 
 } // namespace caucus::frame

@@ -246,10 +246,11 @@ struct conv_summary {
   std::optional<right_set> rights{}; // only in `conv.info`
   conv_folder folder = conv_folder::main;
   std::string draft{};
+  std::vector<unread_reply> unread_replies{};
 
   static constexpr std::tuple added_fields{
-    added_field{&conv_summary::folder, 3},
-    added_field{&conv_summary::draft, 3}};
+    added_field{&conv_summary::folder, 3}, added_field{&conv_summary::draft, 3},
+    added_field{&conv_summary::unread_replies, 3}};
 
   void describe(auto& d) const {
     d.object("ConversationRow", "A conversation as the caller sees it.");
@@ -273,6 +274,8 @@ struct conv_summary {
     d.optional("unread_from", unread_from, "From `mark.unread`.");
     d.optional("mentioned", mentioned_by,
                "The newest unread mention by each of the last four authors.");
+    d.optional("unread_replies", unread_replies,
+               "The oldest first. `unread` does not count them.");
     d.required("members", conv.member_count);
     d.required("created", conv.created_ms, api::time);
     d.optional("keep_messages_s", conv.keep_messages_s, api::keep_messages);

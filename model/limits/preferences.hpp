@@ -1,4 +1,4 @@
-// Limits of blocks, notification levels and drafts.
+// Limits of blocks, notification levels, drafts and unread messages.
 #pragma once
 
 #include <cstddef>
@@ -14,5 +14,14 @@ inline constexpr std::size_t blocks_max = 1000;
 inline constexpr std::size_t skipped_blockers_max = 1000;
 /// Authors in an `author_list`. Beyond: the oldest is forgotten.
 inline constexpr std::size_t listed_authors_max = 4;
+/// People who take part in a thread. Beyond: whoever was silent longest no
+/// longer does.
+inline constexpr std::size_t participants_max = 100;
+/// A member's unread replies in one conversation. Beyond: one is forgotten, if
+/// possible one whose thread has a later one.
+inline constexpr std::size_t unread_replies_max = 50;
+/// Own messages after a member's read mark whose places are known. Beyond: they
+/// are only counted, and a mark among them leaves the rest as unread.
+inline constexpr std::size_t sent_ahead_max = 16;
 
 } // namespace caucus::limits

@@ -131,8 +131,8 @@ struct message_key {
 
 /// Stores a message in the conversation's shard and gives it a `seq`. Result:
 /// `entry_result`. A known `cid` gives `duplicate_result` or `conflict`. The
-/// sender's marks move to `seq`. The first direct message makes both users
-/// members. `conv_not_found`: also if the sender is not in it.
+/// sender's marks pass no other entry. The first direct message makes both
+/// users members. `conv_not_found`: also if the sender is not in it.
 struct append_message {
   static constexpr unsigned wire_id = 4;
 
@@ -154,6 +154,10 @@ struct append_message {
   /// Not empty: `from` is a `hook_author`, and this is the name to show.
   std::string hook{};
   std::optional<stream_start> stream{};
+  bool is_thread_only = false; // only with `reply_to`
+
+  static constexpr std::tuple added_fields{
+    added_field{&append_message::is_thread_only, 3}};
 };
 
 /// Moves a member's marks, as `advance_marks` says. Result: `written_rows` with

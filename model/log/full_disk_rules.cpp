@@ -87,6 +87,7 @@ struct full_disk_rules {
   bool operator()(const advance_mark&) const { return false; }
   bool operator()(const advance_mark_batch&) const { return false; }
   bool operator()(const set_unread&) const { return false; }
+  bool operator()(const mark_replies&) const { return false; }
   bool operator()(const set_notify&) const { return true; }
 
   // While no block can end, limits::blocks_max bounds the new rows.

@@ -71,7 +71,19 @@ struct set_unread {
   message_seq seq{};
 };
 
-using commands_of_preferences = std::variant<set_block, note_block, set_notify,
-                                             set_folder, set_draft, set_unread>;
+/// Drops a member's `unread_replies` up to `seq`. Result: as for `set_notify`.
+struct mark_replies {
+  static constexpr unsigned wire_id = 154;
+  static constexpr version_number added_in = 3;
+
+  conv_id conv{};
+  user_id user{};
+  message_seq seq{};
+  message_seq thread{}; // 0: all
+};
+
+using commands_of_preferences
+  = std::variant<set_block, note_block, set_notify, set_folder, set_draft,
+                 set_unread, mark_replies>;
 
 } // namespace caucus

@@ -17,6 +17,10 @@ void write(json_fields& put, const thread_place& place) {
   put("reply_to", place.reply_to);
   put("thread", place.root);
   put("reply_number", place.reply_number);
+  if (place.is_thread_only)
+    put("thread_only", true);
+  if (!place.participants.empty())
+    put("participants", place.participants);
 }
 
 void write(std::string& out, const message_entry& message) {

@@ -78,6 +78,14 @@ std::optional<thread_place>& thread_of(conv_entry& message) {
                               : message.as<message_entry>()->thread;
 }
 
+void add_people_of(std::vector<user_id>& participants,
+                   const conv_entry& entry) {
+  if (const auto* message = entry.as<message_entry>())
+    for (const auto& user : message->mentions)
+      add_participant(participants, user);
+  add_participant(participants, entry.from);
+}
+
 apply_result no_original() {
   return refused(errc::message_not_found,
                  "`reply_to` names no message of this conversation");
@@ -171,7 +179,8 @@ struct message_commands : state_machine {
                  .files = attach_files(command.files, next_seq(conv.row.head)),
                  .hook = command.hook});
     if (original)
-      thread_of(entry) = join_thread(conv.row, std::move(*original));
+      join_thread(conv.row, entry, std::move(*original),
+                  command.is_thread_only);
     if (!command.hook.empty() && has_sanctions())
       std::get<message_entry>(entry.content).hook_creator
         = find_hook_creator(command);
@@ -187,6 +196,8 @@ struct message_commands : state_machine {
     if (sender != nullptr)
       mark_own(*sender, entry, changes);
     note_mentions(command.conv, entry, command.mentions, true);
+    if (entry.is_thread_only())
+      note_reply(command.conv, entry);
     if (lacks_channel(conv.row)) { // a large group of rc.1
       outbox_rows += open_channel(conv, time_of_entry(command));
       changes.row = conv.row;
@@ -264,7 +275,8 @@ struct message_commands : state_machine {
     auto entry = entry_of(message, std::move(content));
     // Read again: an earlier reply in this import may have changed its count.
     if (auto original = find_original(conv.row, message.reply_to))
-      thread_of(entry) = join_thread(conv.row, std::move(*original));
+      join_thread(conv.row, entry, std::move(*original),
+                  message.is_thread_only);
     if (message.pinned && conv.row.pins.size() < limits::pins_max) {
       entry.as<message_entry>()->pinned = true;
       conv.row.pins.push_back(next_seq(conv.row.head));
@@ -285,25 +297,64 @@ struct message_commands : state_machine {
     return std::nullopt;
   }
 
-  /// Makes the conversation's next entry a reply to `original`, and counts it
-  /// in the first message of its thread.
-  thread_place join_thread(const conversation_row& conv, conv_entry original) {
+  /// Makes `entry`, the conversation's next one, a reply to `original`, and
+  /// counts it in the first message of its thread.
+  void join_thread(const conversation_row& conv, conv_entry& entry,
+                   conv_entry original, bool is_thread_only) {
     const auto above = thread_of(original).value_or(thread_place{});
     const bool is_root = above.reply_number == 0;
     thread_place place{.reply_to = original.seq,
                        .root = is_root ? original.seq : above.root,
-                       .reply_number = above.reply_number + 1};
-    auto root = is_root ? std::optional{std::move(original)}
-                        : find_original(conv, place.root);
+                       .reply_number = above.reply_number + 1,
+                       .is_thread_only = is_thread_only};
+    auto root
+      = is_root ? std::optional{original} : find_original(conv, place.root);
+    std::vector<user_id> participants;
+    if (version_ >= threads_version) {
+      participants = find_participants(conv, root ? *root : original);
+      add_participant(participants, original.from);
+      add_people_of(participants, entry);
+    }
     if (root) {
       auto& thread = thread_of(*root);
       place.reply_number = thread.value_or(thread_place{}).replies + 1;
-      thread = thread_place{.replies = place.reply_number};
+      thread = thread_place{.replies = place.reply_number,
+                            .participants = participants};
       view_.put(keys_.message(conv.conv, place.root), *root);
     }
     view_.put(keys_.reply(conv.conv, place.root, next_seq(conv.head)),
               reply_row{});
-    return place;
+    if (is_thread_only && !entry.as<message_entry>()->imported)
+      place.participants = std::move(participants);
+    thread_of(entry) = std::move(place);
+  }
+
+  /// A new thread has no list yet, nor has one of rc.1.
+  std::vector<user_id> find_participants(const conversation_row& conv,
+                                         const conv_entry& root) {
+    if (root.thread() != nullptr && !root.thread()->participants.empty())
+      return root.thread()->participants;
+    std::vector<user_id> participants;
+    for (const auto& user : people_in(conv.conv))
+      add_participant(participants, user);
+    add_people_of(participants, root);
+    return participants;
+  }
+
+  /// Makes a reply that stays in its thread unread for those who take part.
+  void note_reply(const conv_id& conv, const conv_entry& entry) {
+    const auto& thread = *entry.thread();
+    for (const auto& user : thread.participants) {
+      auto* member = view_.member(keys_, conv, user);
+      if (member == nullptr || user == entry.from)
+        continue;
+      add_unread_reply(
+        member->row.unread_replies,
+        {thread.root, entry.author(),
+         std::ranges::count(entry.as<message_entry>()->mentions, user) > 0});
+      view_.changed(*member);
+      target_bytes += bytes_per_unit / rows_per_unit; // the price of a row
+    }
   }
 
   /// A late retry has put a message's text into the log again. If the message
@@ -321,12 +372,18 @@ struct message_commands : state_machine {
       note_removed_text(at_ms);
   }
 
-  /// Writing implies having read.
+  /// The writer may not have seen what came before, so the marks pass only the
+  /// message itself. In rc.1, they pass everything.
   void mark_own(apply_view::cached_member& sender, const conv_entry& entry,
                 written_rows& changes) {
-    advance_marks(sender.row, {entry.seq, entry.seq}, entry.seq, false);
-    sender.row.read_ordinal = entry.ordinal;
-    sender.row.unread.reset();
+    const bool is_next = next_seq(sender.row.read) == entry.seq;
+    if (version_ < threads_version || (is_next && entry.is_counted())) {
+      advance_marks(sender.row, {entry.seq, entry.seq}, entry.seq, false);
+      sender.row.read_ordinal = entry.ordinal;
+      sender.row.unread.reset();
+    } else if (entry.is_counted()) {
+      add_own_message(sender.row.sent_ahead, entry.seq);
+    }
     if (version_ >= advance_mark_batch::added_in)
       sender.row.last_sent = entry.seq;
     view_.changed(sender);
@@ -516,6 +573,8 @@ struct message_commands : state_machine {
     target.content
       = tombstone_entry{message->cid, message->imported,
                         date_after_edits(entry, *message), message->thread};
+    if (target.is_thread_only()) // they would tell whom it has mentioned
+      thread_of(target)->participants.clear();
     view_.put(keys_.message(command.conv, target.seq), target);
     if (target.is_counted())
       note_deleted(command.conv, target.ordinal);

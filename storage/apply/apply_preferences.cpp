@@ -118,6 +118,20 @@ struct preference_commands : state_machine {
     return put_member(*at.self);
   }
 
+  apply_result on(const mark_replies& command) {
+    const auto at = find_context(command.conv, command.user);
+    if (at.error != errc::none)
+      return {.error = at.error};
+    const auto is_read = [&](const unread_reply& reply) {
+      return reply.message.seq <= command.seq
+             && (command.thread == message_seq{}
+                 || command.thread == reply.thread);
+    };
+    if (std::erase_if(at.self->row.unread_replies, is_read) == 0)
+      return {};
+    return put_member(*at.self);
+  }
+
   apply_result put_member(apply_view::cached_member& member) {
     member.row.changed_at = stamp();
     view_.changed(member);
@@ -146,6 +160,8 @@ bool state_machine::has_block(const conv_id& conv) {
 
 void state_machine::note_mentions(const conv_id& conv, const conv_entry& entry,
                                   const std::vector<user_id>& users, bool on) {
+  if (entry.is_thread_only())
+    return; // see `note_reply`
   for (const auto& user : users) {
     auto* member = view_.member(keys_, conv, user);
     if (member == nullptr || member->row.read >= entry.seq)

@@ -112,8 +112,32 @@ struct owner_cascade : state_machine {
 
   void on(rows_of<data_table::member>, const gone_messages& gone) {
     for (const auto& entry : gone.messages)
-      if (const auto* message = entry.as<message_entry>())
+      if (const auto* message = entry.as<message_entry>()) {
         note_mentions(gone.row.conv, entry, message->mentions, false);
+        if (entry.is_thread_only())
+          forget_reply(gone.row.conv, entry);
+        else if (entry.is_counted())
+          forget_own_message(gone.row.conv, entry);
+      }
+  }
+
+  void forget_reply(const conv_id& conv, const conv_entry& entry) {
+    const auto is_gone = [&](const unread_reply& reply) {
+      return reply.message.seq == entry.seq;
+    };
+    for (const auto& user : entry.thread()->participants)
+      if (auto* member = view_.member(keys_, conv, user);
+          member != nullptr
+          && std::erase_if(member->row.unread_replies, is_gone) > 0)
+        view_.changed(*member);
+  }
+
+  void forget_own_message(const conv_id& conv, const conv_entry& entry) {
+    auto* author = view_.member(keys_, conv, entry.from);
+    if (author == nullptr || author->row.sent_ahead.empty())
+      return;
+    remove_own_message(author->row.sent_ahead, entry.seq);
+    view_.changed(*author);
   }
 
   void on(rows_of<data_table::reaction>, const gone_messages& gone) {
@@ -122,14 +146,10 @@ struct owner_cascade : state_machine {
   }
 
   void on(rows_of<data_table::reply>, const gone_messages& gone) {
-    for (const auto& entry : gone.messages) {
-      const auto* message = entry.as<message_entry>();
-      const auto& thread = message != nullptr
-                             ? message->thread
-                             : std::get<tombstone_entry>(entry.content).thread;
-      if (thread && thread->reply_number > 0)
+    for (const auto& entry : gone.messages)
+      if (const auto* thread = entry.thread();
+          thread != nullptr && thread->reply_number > 0)
         view_.erase(keys_.reply(gone.row.conv, thread->root, entry.seq));
-    }
   }
 
   /// One row covers a run of messages, so it goes with the last of them.

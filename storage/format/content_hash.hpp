@@ -11,7 +11,8 @@ namespace caucus::storage {
     return command.checked->sent_hash;
   return message_hash(command.body, command.mentions, command.reply_to,
                       command.files)
-         + (command.stream ? stable_hash("stream " + command.stream->text) : 0);
+         + (command.stream ? stable_hash("stream " + command.stream->text) : 0)
+         + (command.is_thread_only ? stable_hash("thread_only") : 0);
 }
 
 [[nodiscard]] inline std::uint64_t content_hash(const edit_message& command) {

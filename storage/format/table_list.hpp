@@ -25,7 +25,7 @@ CAUCUS_TABLE(55, expiring_group, expiring_group_row, (conv_id conv),
 CAUCUS_TABLE(3, member, member_row, (conv_id conv, user_id user),
   .conversation = by_handler,
   .deleted_message = by_handler,
-  .person = by_sweep.except("in direct conversations, and in `mentioned_by`"),
+  .person = by_sweep.except("in direct conversations, `mentioned_by` and `unread_replies`"),
   .purge = purged::when_erased)
 CAUCUS_TABLE(63, mute, mute_row, (conv_id conv, user_id user),
   .conversation = erased,

@@ -472,9 +472,9 @@ private:
   }
 
   std::string write_message(json_view message) {
-    auto fields = json_object{}.copy(message, {"from", "ts", "cid", "mentions",
-                                               "edited", "deleted", "pinned",
-                                               "hook", "hook_creator"});
+    auto fields = json_object{}.copy(
+      message, {"from", "ts", "cid", "mentions", "edited", "deleted", "pinned",
+                "hook", "hook_creator", "thread_only"});
     auto body = choose_body(message["body"]);
     // The writer of an open message does not come along.
     if (const auto status = message["stream"].text(); !status.empty())

@@ -193,7 +193,8 @@ private:
       const auto original = std::ranges::equal_range(
         seqs, message["reply_to"].number().value_or(0));
       if (!original.empty())
-        row.set("reply_to", original.end() - seqs.begin());
+        row.set("reply_to", original.end() - seqs.begin())
+          .copy(message, {"thread_only"});
       file.add(row.set_list("files", save_attachments(message)));
     });
     file.close();

@@ -66,6 +66,7 @@ struct old_post {
   std::vector<old_reaction> reactions{};
   bool is_pinned = false;
   std::string parent_cid{}; // the first message of its thread; empty: no reply
+  bool is_in_room = false;  // a reply that was also sent to the room
   // -- only if the message has more than a text
   std::string body{}; // a JSON object
   std::vector<old_file> files{};

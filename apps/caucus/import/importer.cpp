@@ -351,8 +351,10 @@ private:
       put("ts", post.ts);
       put("cid", cid);
       put("body", raw_json{body});
-      if (const auto parent = find_parent(post))
+      if (const auto parent = find_parent(post)) {
         put("reply_to", *parent);
+        put("thread_only", !post.is_in_room);
+      }
       if (part == 0)
         write_extras(put, post, key_of(from, cid));
       if (part == 0 && !uploads.empty())

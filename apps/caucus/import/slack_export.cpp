@@ -333,6 +333,7 @@ private:
     if (const auto thread = message["thread_ts"].text();
         !thread.empty() && thread != ts)
       post.parent_cid = slack_prefix + thread;
+    post.is_in_room = message["subtype"].text() == "thread_broadcast";
     return post;
   }
 

@@ -357,12 +357,10 @@ void web_page::take_entry(chat& shown, std::uint64_t seq, std::size_t author) {
     shown.last = seq;
     shown.last_author = author;
   }
-  if (author == me_) { // a sender has read everything before the message
-    shown.read.seq = std::max(shown.read.seq, seq);
-    shown.unread = 0;
-  } else if (seq > shown.read.seq) {
+  if (author == me_ && seq == shown.read.seq + 1) // as the node does
+    shown.read.seq = seq;
+  else if (author != me_ && seq > shown.read.seq)
     ++shown.unread;
-  }
 }
 
 void web_page::fill_hole(chat& shown) {
