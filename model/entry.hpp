@@ -41,6 +41,13 @@ struct thread_place {
   bool operator==(const thread_place&) const = default;
 };
 
+/// Whom `@here` and `@everyone` mention. Numbers are on disk: never renumber.
+enum class audience : std::uint8_t { here = 0, everyone = 1, last = everyone };
+
+[[nodiscard]] constexpr std::string_view to_string(audience value) noexcept {
+  return name_in({"here", "everyone"}, value);
+}
+
 /// A message as it is now. Later entries about it change this row too.
 struct message_entry {
   static constexpr unsigned wire_id = 0;
@@ -59,8 +66,13 @@ struct message_entry {
   std::string hook{};
   std::optional<stream_state> stream{}; // empty: it was sent at once
   user_id hook_creator{};
+  std::optional<audience> mentions_all{};
+  user_id
+    reply_to_user{}; // empty: no reply, or one to the author's own message
 
   static constexpr std::tuple added_fields{
+    added_field{&message_entry::mentions_all, 3},
+    added_field{&message_entry::reply_to_user, 3},
     added_field{&message_entry::hook_creator, 3}};
 
   /// Its text is still in rows of its own. Apply and the store fill it in.
@@ -93,6 +105,13 @@ struct edit_entry {
   std::optional<std::string> body{};
   /// Present: this is no edit, but the close of a streamed message.
   std::optional<stream_state> stream{};
+  /// Present: the edit has replaced the message's mentions with these two.
+  std::optional<std::vector<user_id>> mentions{};
+  std::optional<audience> mentions_all{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&edit_entry::mentions, 3},
+    added_field{&edit_entry::mentions_all, 3}};
 
   bool operator==(const edit_entry&) const = default;
 };
@@ -297,8 +316,10 @@ struct imported_message {
   std::optional<stream_status> stream{}; // never `open`
   user_id hook_creator{};                // only with `hook`
   bool is_thread_only = false;           // only with `reply_to`
+  std::optional<audience> mentions_all{};
 
   static constexpr std::tuple added_fields{
+    added_field{&imported_message::mentions_all, 3},
     added_field{&imported_message::hook_creator, 3},
     added_field{&imported_message::is_thread_only, 3}};
 };

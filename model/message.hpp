@@ -210,12 +210,15 @@ struct conversation_row {
   bool has_channel = false;
   /// With `has_channel`: nobody has left or was removed after this entry.
   message_seq last_removal{};
+  /// Who has last mentioned all members. Only the row on disk is up to date.
+  author_list mentioned_by{};
 
   static constexpr std::tuple added_fields{
     added_field{&conversation_row::changed_at, 3},
     added_field{&conversation_row::marked_at, 3},
     added_field{&conversation_row::last_message_ms, 3},
     added_field{&conversation_row::has_channel, 3},
+    added_field{&conversation_row::mentioned_by, 3},
     added_field{&conversation_row::last_removal, 3}};
 
   bool operator==(const conversation_row&) const = default;

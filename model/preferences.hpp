@@ -80,9 +80,23 @@ struct authored_seq {
   user_id from{};
   message_seq seq{};
   bool by_hook = false; // `from` has created the hook that has posted it
+  message_seq target{}; // not 0: the entry `seq` has changed this message
+  bool is_here = false; // a mention by `audience::here`
 
   static constexpr std::tuple added_fields{
-    added_field{&authored_seq::by_hook, 3}};
+    added_field{&authored_seq::by_hook, 3},
+    added_field{&authored_seq::target, 3},
+    added_field{&authored_seq::is_here, 3}};
+
+  [[nodiscard]] message_seq message() const {
+    return target == message_seq{} ? seq : target;
+  }
+
+  /// An `author_list` has only one of two such messages.
+  [[nodiscard]] bool replaces(const authored_seq& other) const {
+    return from == other.from && by_hook == other.by_hook
+           && is_here == other.is_here;
+  }
 
   bool operator==(const authored_seq&) const = default;
 };
@@ -92,9 +106,8 @@ struct authored_seq {
 using author_list = std::vector<authored_seq>;
 
 inline void note_author(author_list& authors, const authored_seq& message) {
-  std::erase_if(authors, [&](const auto& known) {
-    return known.from == message.from && known.by_hook == message.by_hook;
-  });
+  std::erase_if(authors,
+                [&](const auto& known) { return message.replaces(known); });
   if (authors.size() >= limits::listed_authors_max)
     authors.erase(authors.begin());
   authors.push_back(message);

@@ -152,7 +152,8 @@ private:
       return context_.refuse(promise, errc::conv_not_found);
     }
     if (const auto missing
-        = context_.cached ? find_missing_rights(context_.cached->row(), call)
+        = context_.cached ? find_missing_rights(
+            context_.cached->row(), call, context_.cached->member(call.user))
                           : no_rights;
         !missing.empty())
       return entries_.refuse_unless_stored(call, missing, promise);
@@ -166,7 +167,8 @@ private:
           const reply_promise& promise) {
     if constexpr (adds_entry<Request>) {
       auto command = make_command(call, request);
-      note_rights(command, call, context_.services->settings.cluster_version());
+      note_rights(command, call, context_.cached->row(),
+                  context_.services->settings.cluster_version());
       checks_.check_and_add(call, std::move(command), promise);
     } else if constexpr (requires { members_.on(call, request, promise); }) {
       members_.on(call, request, promise);

@@ -20,7 +20,8 @@ command make_command(const conv_call& call, const frame::msg_send& request) {
                         .files = request.files,
                         .hook = request.hook,
                         .stream = request.stream,
-                        .is_thread_only = request.is_thread_only};
+                        .is_thread_only = request.is_thread_only,
+                        .mentions_all = request.mentions_all};
 }
 
 command make_command(const conv_call& call, const frame::msg_edit& request) {
@@ -29,7 +30,9 @@ command make_command(const conv_call& call, const frame::msg_edit& request) {
                       .target = request.seq,
                       .body = request.body,
                       .cid = request.cid,
-                      .privileged = call.privileged};
+                      .privileged = call.privileged,
+                      .mentions = request.mentions,
+                      .mentions_all = request.mentions_all};
 }
 
 command make_command(const conv_call& call, const frame::msg_close& request) {
@@ -72,10 +75,15 @@ command make_command(const conv_call& call, const frame::conv_add& request) {
                     .privileged = call.privileged};
 }
 
-void note_rights(command& made, const conv_call& call, version_number version) {
+void note_rights(command& made, const conv_call& call,
+                 const conversation_row& conv, version_number version) {
   if (auto* adds = std::get_if<add_people>(&made);
       adds != nullptr && version >= sanctions_version)
     adds->rights = call.rights;
+  if (auto* message = std::get_if<append_message>(&made);
+      message != nullptr && !message->hook.empty()
+      && !rights_in(conv, call.rights, false).has(right::mention_all))
+    message->mentions_all.reset();
 }
 
 command make_command(const conv_call& call, const frame::conv_remove& request) {

@@ -35,6 +35,9 @@ concept adds_entry = requires(const conv_call& call, const Request& request) {
 [[nodiscard]] std::vector<user_id> authors_of(const import_messages& command);
 
 /// Passes the sender's rights on to a command whose apply needs them.
-void note_rights(command& made, const conv_call& call, version_number version);
+/// A hook's message loses `mentions_all` without that right, because most tools
+/// never retry.
+void note_rights(command& made, const conv_call& call,
+                 const conversation_row& conv, version_number version);
 
 } // namespace caucus

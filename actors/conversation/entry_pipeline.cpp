@@ -333,7 +333,7 @@ void entry_pipeline::send_edit(conv_entry entry) {
   context_.send_frame(context_.cached->readers_of(edit.target),
                       net::encode_event(context_.conv, entry),
                       context_.ordered(entry.seq));
-  edit.body.reset();
+  edit = {.target = edit.target, .stream = edit.stream};
   if (const auto others = context_.cached->kept_from(edit.target);
       others.group || !others.users->empty())
     context_.send_frame(others, net::encode_event(context_.conv, entry),

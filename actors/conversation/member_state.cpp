@@ -3,6 +3,7 @@
 
 #include "actors/conversation/missing_rights.hpp"
 #include "actors/services/blocks.hpp"
+#include "model/mentions.hpp"
 #include "model/rights/moderation.hpp"
 #include "net/protocol/frame_codec.hpp"
 
@@ -217,10 +218,16 @@ bool member_state::is_hidden(const conv_call& call) const {
 right_set member_state::usable_rights(const conv_call& call) const {
   const auto& row = context_.cached->row();
   const auto* member = context_.cached->member(call.user);
+  const auto pending
+    = context_.services->settings.cluster_version() < mentions_version
+        ? right::mention_all
+        : no_rights;
   if (call.privileged || member == nullptr)
-    return conversation_rights - rights_beyond_role(row, member_role::owner);
-  return rights_in(row, call.rights, false) - personal_rights
+    return conversation_rights - pending
+           - rights_beyond_role(row, member_role::owner);
+  return rights_in(row, call.rights, false) - personal_rights - pending
          - rights_beyond_role(row, member->role)
+         - rights_beyond_size(row, member->role, call.rights)
          - withheld_rights(row, member->role, member->muted_until_ms,
                            context_.services->now());
 }

@@ -101,6 +101,16 @@ struct messages_query {
   std::vector<conv_id> convs{}; // those without `viewer` are skipped
 };
 
+/// Messages that mention `viewer`, the newest first.
+struct mentions_query {
+  static constexpr unsigned wire_id = 42;
+  static constexpr version_number added_in = 3;
+  using page = frame::mention_page;
+
+  user_id viewer{};
+  std::vector<conv_id> convs{}; // those without `viewer` are skipped
+};
+
 /// These files by id, without unknown and released ones.
 struct files_query {
   static constexpr unsigned wire_id = 8;
@@ -122,7 +132,8 @@ struct charged_files_query {
 using list_query
   = std::variant<all_users_query, matching_users_query, people_query,
                  profiles_query, groups_query, invites_query, reports_query,
-                 files_query, charged_files_query, messages_query, hooks_query>;
+                 files_query, charged_files_query, messages_query, hooks_query,
+                 mentions_query>;
 
 // -- reading a page -----------------------------------------------------------
 

@@ -19,9 +19,11 @@ void fill_edit_body(storage::state_store& store, const conversation_row& conv,
   auto* edit = entry.as<edit_entry>();
   if (edit == nullptr)
     return;
-  if (auto target = store.message(conv, edit->target))
-    if (auto* message = target->as<message_entry>())
-      edit->body = std::move(message->body);
+  auto target = store.message(conv, edit->target);
+  if (auto* message = target ? target->as<message_entry>() : nullptr)
+    edit->body = std::move(message->body);
+  else // without its mentions
+    *edit = {.target = edit->target, .stream = edit->stream};
 }
 
 /// Narrows the range of a full page to its messages, and puts them in rising

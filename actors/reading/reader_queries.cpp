@@ -8,6 +8,7 @@
 #include "model/large_groups.hpp"
 #include "model/limits.hpp"
 #include "model/limits/directory.hpp"
+#include "model/mentions.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
 #include "model/sync_cursor.hpp"
@@ -81,8 +82,7 @@ frame::conv_summary summarize(storage::state_store& store,
   out.muted_until_ms = self.muted_until_ms;
   out.notify = self.notify;
   out.unread_from = self.unread.value_or(unread_mark{}).from;
-  out.mentioned_by = self.mentioned_by;
-  drop_up_to(out.mentioned_by, previous_seq(out.conv.first_seq));
+  out.mentioned_by = unread_mentions(out.conv, self);
   out.unread_replies = self.unread_replies;
   std::erase_if(out.unread_replies, [&](const auto& reply) {
     return reply.message.seq < out.conv.first_seq;

@@ -1,4 +1,4 @@
-// Starts a search in the conversations of a user.
+// Starts a search, or the list of mentions, in the conversations of a user.
 #pragma once
 
 #include "actors/runtime/task.hpp"
@@ -12,5 +12,10 @@ task<frame::reply> search_own_messages(caf::scheduled_actor* self,
                                        const actor_registry& actors,
                                        user_id user, cancel_token by,
                                        frame::msg_search request);
+
+task<frame::reply> list_own_mentions(caf::scheduled_actor* self,
+                                     const actor_registry& actors, user_id user,
+                                     cancel_token by,
+                                     frame::mention_list request);
 
 } // namespace caucus

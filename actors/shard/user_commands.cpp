@@ -254,6 +254,11 @@ task<frame::reply> user_commands::on(caller call, frame::msg_search request) {
                              std::move(request));
 }
 
+task<frame::reply> user_commands::on(caller call, frame::mention_list request) {
+  return list_own_mentions(self_, services_->actors, call.user, call.by,
+                           std::move(request));
+}
+
 // -- removing a person ------------------------------------------------------
 
 task<frame::reply> user_commands::on(caller call, frame::user_remove request) {

@@ -32,6 +32,7 @@ void describe(auto& d, const conv_entry& entry) {
   d.required("cid", message.cid, api::cid);
   d.optional("body", message.body, api::body);
   d.optional("mentions", message.mentions, api::list(1));
+  d.optional("mentions_all", message.mentions_all, api::mentions_all);
   d.optional("files", message.files, api::files);
   d.optional("hook", message.hook,
              "An incoming hook has posted the message, under this name. Show "
@@ -51,6 +52,9 @@ void describe(auto& d, const conv_entry& entry) {
     "Who put each reaction on the message. At most 20 different ones.");
   d.optional("pinned", message.pinned);
   d.optional("reply_to", thread.reply_to);
+  d.optional(
+    "reply_to_user", message.reply_to_user,
+    "Who wrote `reply_to`, unless it was `from`. It counts as a mention.");
   d.optional("thread", thread.root, "The thread's first message.");
   d.optional("reply_number", thread.reply_number, api::number(1));
   d.optional("thread_only", thread.is_thread_only,
@@ -72,8 +76,13 @@ void describe_entry(auto& d, entry_header header, const edit_entry& edit) {
   d.required("target", edit.target);
   d.optional("body", edit.body, api::body,
              "The message's body now. Absent if it was deleted since.");
-  if (edit.stream)
+  if (edit.stream) {
     d.required("stream", edit.stream->status, api::closed_status);
+  } else {
+    d.optional("mentions", edit.mentions, api::mentions,
+               "Present if the edit has replaced this and `mentions_all`.");
+    d.optional("mentions_all", edit.mentions_all, api::mentions_all);
+  }
 }
 
 void describe_entry(auto& d, entry_header header,

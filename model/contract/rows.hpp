@@ -38,6 +38,7 @@ void describe(auto& d, imported_message& message) {
              api::json_object(limits::stream_body_bytes_max)
                .named(api::body.name, api::body.about));
   d.optional("mentions", message.mentions, api::mentions);
+  d.optional("mentions_all", message.mentions_all, api::mentions_all);
   d.required("ts", message.ts, api::sent_time,
              "When it was written, in ms since 1970.");
   d.optional("reply_to", message.reply_to);
@@ -93,6 +94,8 @@ void describe(auto& d, const authored_seq& mention) {
   d.object("Mention", "An unread message that mentions the caller.");
   d.required("seq", mention.seq);
   d.required("from", mention.from);
+  d.optional("target", mention.target,
+             "The message, if `seq` is an edit that has added the mention.");
 }
 
 void describe(auto& d, const unread_reply& reply) {

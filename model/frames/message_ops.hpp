@@ -8,6 +8,13 @@
 
 namespace caucus::frame {
 
+/// Each mention writes a member's row, and one in the list of mentions.
+[[nodiscard]] inline quota_cost
+mentions_cost(const std::vector<user_id>& users) {
+  return {2 * users.size() / rows_per_unit,
+          2 * name_bytes(users) + users.size() * row_bytes};
+}
+
 struct msg_send {
   static constexpr unsigned wire_id = 1;
 
@@ -22,8 +29,10 @@ struct msg_send {
   std::string hook{}; // INTERNAL: as in `append_message`
   std::optional<stream_start> stream{};
   bool is_thread_only = false;
+  std::optional<audience> mentions_all{};
 
   static constexpr std::tuple added_fields{
+    added_field{&msg_send::mentions_all, 3},
     added_field{&msg_send::is_thread_only, 3}};
 
   static constexpr declaration declared{.name = "msg.send",
@@ -47,6 +56,7 @@ struct msg_send {
     d.required("cid", cid, api::cid);
     d.required("body", body, api::body);
     d.optional("mentions", mentions, api::mentions);
+    d.optional("mentions_all", mentions_all, api::mentions_all);
     d.optional("from", from, api::author);
     d.optional("reply_to", reply_to, "The message that this one answers.");
     d.optional("thread_only", is_thread_only,
@@ -75,14 +85,16 @@ struct msg_send {
     need.in_conversation(right::upload, !files.empty(), "with files");
     need.in_conversation(right::stream, stream.has_value(),
                          "that begins a stream");
+    need.in_conversation(right::mention_all, mentions_all.has_value(),
+                         "with `mentions_all`");
     need.for_body(body);
   }
 
   [[nodiscard]] quota_cost cost() const {
     quota_cost price{1 + body.size() / bytes_per_unit
-                       + mentions.size() / rows_per_unit + files.size(),
+                       + mentions_cost(mentions).units + files.size(),
                      entry_bytes(conv) + cid.size() + body.size() + hook.size()
-                       + name_bytes(mentions)
+                       + mentions_cost(mentions).bytes
                        + (reply_to == message_seq{} ? 0 : row_bytes)};
     if (stream) { // also for the entry that closes it
       price.units += 1 + chunk_units(stream->text.size());
@@ -103,7 +115,13 @@ struct msg_edit {
   conv_id conv;
   message_seq seq;
   std::string body;
-  std::string cid{}; // empty: none
+  std::string cid{};                              // empty: none
+  std::optional<std::vector<user_id>> mentions{}; // empty: both stay
+  std::optional<audience> mentions_all{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&msg_edit::mentions, 3},
+    added_field{&msg_edit::mentions_all, 3}};
 
   static constexpr declaration declared{.name = "msg.edit",
                                         .site = runs_at::conversation,
@@ -122,6 +140,10 @@ struct msg_edit {
     d.required("seq", seq);
     d.required("body", body, api::body);
     d.optional("cid", cid, api::retry_cid);
+    d.optional("mentions", mentions, api::mentions,
+               "Absent: `mentions` and `mentions_all` stay as they are.");
+    d.optional("mentions_all", mentions_all, api::mentions_all);
+    d.check(mentions || !mentions_all, "`mentions_all` needs `mentions`");
     d.error(errc::message_not_found, "There is no such message.");
     d.error(
       errc::conflict,
@@ -131,13 +153,17 @@ struct msg_edit {
 
   void named_rights(auto& need) const {
     need.in_conversation(right::edit);
+    need.in_conversation(right::mention_all, mentions_all.has_value(),
+                         "with `mentions_all`");
     need.for_body(body);
   }
 
   [[nodiscard]] quota_cost cost() const {
-    return with_indexing({1 + body.size() / bytes_per_unit,
-                          entry_bytes(conv) + cid.size() + body.size()},
-                         body);
+    const auto named = mentions_cost(mentions.value_or(std::vector<user_id>{}));
+    return with_indexing(
+      {1 + body.size() / bytes_per_unit + named.units,
+       entry_bytes(conv) + cid.size() + body.size() + named.bytes},
+      body);
   }
 };
 

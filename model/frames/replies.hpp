@@ -273,7 +273,7 @@ struct conv_summary {
     d.optional("notify", notify);
     d.optional("unread_from", unread_from, "From `mark.unread`.");
     d.optional("mentioned", mentioned_by,
-               "The newest unread mention by each of the last four authors.");
+               "The newest unread mention by each of the last few authors.");
     d.optional("unread_replies", unread_replies,
                "The oldest first. `unread` does not count them.");
     d.required("members", conv.member_count);
@@ -555,9 +555,9 @@ using reply_content = large_variant<std::variant<
   sync_page, entry_made, conv_summary, presence_row, presence_list,
   contact_page, token_renewed, user_reply, user_page, token_made, event_page,
   import_done, reset_made, block_page, profile, profile_page, search_page,
-  match_page, group_page, invite_info, invite_page, invite_accepted,
-  file_status, file_page, file_links, report_page, report_total, hook_info,
-  hook_page, stream_reply>>;
+  match_page, mention_page, group_page, invite_info, invite_page,
+  invite_accepted, file_status, file_page, file_links, report_page,
+  report_total, hook_info, hook_page, stream_reply>>;
 
 struct reply : reply_content {
   using reply_content::reply_content;

@@ -1,4 +1,4 @@
-// The command `msg.search`, and its answer.
+// The commands `msg.search` and `mention.list`, and their answers.
 #pragma once
 
 #include "model/entry.hpp"
@@ -45,7 +45,36 @@ struct msg_search {
   [[nodiscard]] static quota_cost cost() { return {4}; }
 };
 
-using search_ops = std::variant<msg_search>;
+struct mention_list {
+  static constexpr unsigned wire_id = 160;
+  static constexpr version_number added_in = 3;
+
+  std::string before{}; // the `next` of the page before
+  std::uint32_t limit = 0;
+
+  static constexpr declaration declared{.name = "mention.list",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
+  using answer = struct mention_page;
+
+  void describe(auto& d) {
+    d.about("Lists the messages that mention the caller or reply to them.");
+    d.method("listMentions()");
+    d.optional("before", before, api::list_after);
+    d.optional("limit", limit, api::limit, "Rows of the page; 20 by default.");
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] static quota_cost cost() { return {4}; }
+};
+
+using search_ops = std::variant<msg_search, mention_list>;
 
 struct match_place {
   std::uint32_t start = 0;
@@ -90,6 +119,32 @@ struct match_page {
                "Present if more rows follow. Pass it as `before`.");
     d.optional("incomplete", incomplete,
                "Messages may be missing from this page.");
+  }
+};
+
+struct listed_message {
+  conv_id conv{};
+  conv_entry message{};
+
+  void describe(auto& d) const {
+    d.object("ListedMessage", "A message of any conversation.");
+    d.entries_of(conv);
+    d.include(message);
+  }
+};
+
+struct mention_page {
+  static constexpr unsigned wire_id = 160;
+  static constexpr version_number added_in = 3;
+
+  std::vector<listed_message> messages{};
+  std::string next{};
+
+  void describe(auto& d) const {
+    d.object("MentionPage", "The answer to `mention.list`.");
+    d.required("messages", messages, api::rows, "The newest first.");
+    d.optional("next", next,
+               "Present if more rows follow. Pass it as `before`.");
   }
 };
 

@@ -29,7 +29,7 @@ inline constexpr version_number sanctions_version = 3;
     return no_rights;
   const right_set writing{right::send,   right::edit,   right::react,
                           right::pin,    right::upload, right::custom,
-                          right::stream, right::cancel};
+                          right::stream, right::cancel, right::mention_all};
   // Each new member adds a notice. Admins may still add readers to an archive.
   return is_muted || role == member_role::member ? writing | right::invite
                                                  : writing;

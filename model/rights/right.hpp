@@ -28,7 +28,8 @@ enum class right : std::uint8_t {
   custom = 12,
   stream = 13,
   cancel = 14,
-  last = cancel,
+  mention_all = 15,
+  last = mention_all,
 };
 
 [[nodiscard]] std::string_view to_string(right value) noexcept;

@@ -1,6 +1,8 @@
 // Combines the defaults with the overrides of a user and of a conversation.
 #include "model/rights/user_rights.hpp"
 
+#include "model/limits.hpp"
+
 namespace caucus {
 
 std::optional<user_rights> rights_of_user(const user_row& user,
@@ -37,6 +39,15 @@ right_set rights_beyond_role(const conversation_row& conv, member_role role) {
   if (role == member_role::member && !conv.open)
     return {right::invite, right::pin};
   return {};
+}
+
+right_set rights_beyond_size(const conversation_row& conv, member_role role,
+                             const std::optional<user_rights>& user) {
+  if (role != member_role::member
+      || conv.member_count <= limits::small_group_members_max)
+    return {};
+  return right_set{right::mention_all} - policy_of(conv).rights.allowed
+         - (user ? user->overrides.allowed : no_rights);
 }
 
 } // namespace caucus

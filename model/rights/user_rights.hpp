@@ -31,4 +31,9 @@ struct user_rights {
 [[nodiscard]] right_set rights_beyond_role(const conversation_row& conv,
                                            member_role role);
 
+/// In a large group, a plain member has `mention_all` only by an override.
+[[nodiscard]] right_set
+rights_beyond_size(const conversation_row& conv, member_role role,
+                   const std::optional<user_rights>& user);
+
 } // namespace caucus

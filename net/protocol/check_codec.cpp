@@ -38,6 +38,8 @@ std::string encode_check_request(const append_message& command,
     write_check_fields(put, command);
     if (!command.mentions.empty())
       put("mentions", command.mentions);
+    if (command.mentions_all)
+      put("mentions_all", to_string(*command.mentions_all));
     if (!command.files.empty())
       put.list("files", command.files, write_file);
     if (command.reply_to != message_seq{})
@@ -51,6 +53,10 @@ std::string encode_check_request(const edit_message& command) {
   return json_of([&](json_fields& put) {
     write_check_fields(put, command);
     put("seq", command.target);
+    if (command.mentions && !command.mentions->empty())
+      put("mentions", *command.mentions);
+    if (command.mentions_all)
+      put("mentions_all", to_string(*command.mentions_all));
   });
 }
 

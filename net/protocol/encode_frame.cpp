@@ -29,6 +29,10 @@ void write(std::string& out, const message_entry& message) {
   put("body", raw_json{message.body});
   if (!message.mentions.empty())
     put("mentions", message.mentions);
+  if (message.mentions_all)
+    put("mentions_all", to_string(*message.mentions_all));
+  if (!message.reply_to_user.value().empty())
+    put("reply_to_user", message.reply_to_user);
   if (!message.files.empty())
     field_encoder{out}.required("files", message.files);
   if (!message.hook.empty())

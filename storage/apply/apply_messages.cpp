@@ -7,6 +7,7 @@
 #include "model/frames/cost.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "model/mentions.hpp"
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/content_hash.hpp"
@@ -96,6 +97,7 @@ message_entry content_of(const imported_message& message) {
                         .body = message.body,
                         .mentions = message.mentions,
                         .imported = true};
+  content.mentions_all = message.mentions_all;
   content.hook = message.hook;
   if (!message.hook.empty())
     content.hook_creator = message.hook_creator;
@@ -175,12 +177,13 @@ struct message_commands : state_machine {
       command, message_entry{
                  .cid = command.cid,
                  .body = command.body,
-                 .mentions = command.mentions,
+                 .mentions = resolve_mentions(command.conv, command.mentions),
                  .files = attach_files(command.files, next_seq(conv.row.head)),
-                 .hook = command.hook});
+                 .hook = command.hook,
+                 .mentions_all = command.mentions_all});
     if (original)
       join_thread(conv.row, entry, std::move(*original),
-                  command.is_thread_only);
+                  command.is_thread_only && !command.mentions_all);
     if (!command.hook.empty() && has_sanctions())
       std::get<message_entry>(entry.content).hook_creator
         = find_hook_creator(command);
@@ -195,7 +198,7 @@ struct message_commands : state_machine {
                .log_seconds = now});
     if (sender != nullptr)
       mark_own(*sender, entry, changes);
-    note_mentions(command.conv, entry, command.mentions, true);
+    note_mentions(conv.row, entry);
     if (entry.is_thread_only())
       note_reply(command.conv, entry);
     if (lacks_channel(conv.row)) { // a large group of rc.1
@@ -301,6 +304,8 @@ struct message_commands : state_machine {
   /// counts it in the first message of its thread.
   void join_thread(const conversation_row& conv, conv_entry& entry,
                    conv_entry original, bool is_thread_only) {
+    if (version_ >= mentions_version && original.from != entry.from)
+      entry.as<message_entry>()->reply_to_user = original.from;
     const auto above = thread_of(original).value_or(thread_place{});
     const bool is_root = above.reply_number == 0;
     thread_place place{.reply_to = original.seq,
@@ -528,15 +533,36 @@ struct message_commands : state_machine {
       return refused(errc::forbidden, "nobody may edit the message of a hook");
     if (message->is_open())
       return refused(errc::conflict, "close the message before you edit it");
-    if (message->body == command.body)
+    return store_edit(at, command, target);
+  }
+
+  apply_result store_edit(const context& at, const edit_message& command,
+                          const conv_entry& before) {
+    auto target = before;
+    auto& message = *target.as<message_entry>();
+    edit_entry change{target.seq};
+    if (command.mentions) {
+      message.mentions = resolve_mentions(command.conv, *command.mentions);
+      message.mentions_all = command.mentions_all;
+      change.mentions = message.mentions;
+      change.mentions_all = message.mentions_all;
+    }
+    message.body = command.body;
+    if (target == before)
       return {};
-    auto entry = entry_of(command, edit_entry{target.seq});
-    message->edited_ms = date_after_edits(entry, *message);
-    message->body = command.body;
+    auto entry = entry_of(command, change);
+    message.edited_ms = date_after_edits(entry, message);
     view_.put(keys_.message(command.conv, target.seq), target);
+    auto& conv = at.conv->row;
+    const bool adds_mentions = change_mentions(conv, before, target);
     auto result = put_entry(at, std::move(entry));
-    std::get<entry_result>(result.content).entry.content
-      = edit_entry{target.seq, std::move(message->body)};
+    if (adds_mentions && conv.reachable > 0) {
+      result.outbox_rows
+        = put_unpushed(*at.conv, target, previous_seq(conv.head), conv.head);
+      result.units += result.outbox_rows * conv.reachable;
+    }
+    change.body = std::move(message.body);
+    std::get<entry_result>(result.content).entry.content = std::move(change);
     return result;
   }
 

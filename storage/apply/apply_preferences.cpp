@@ -158,22 +158,6 @@ bool state_machine::has_block(const conv_id& conv) {
   });
 }
 
-void state_machine::note_mentions(const conv_id& conv, const conv_entry& entry,
-                                  const std::vector<user_id>& users, bool on) {
-  if (entry.is_thread_only())
-    return; // see `note_reply`
-  for (const auto& user : users) {
-    auto* member = view_.member(keys_, conv, user);
-    if (member == nullptr || member->row.read >= entry.seq)
-      continue;
-    if (on)
-      note_author(member->row.mentioned_by, entry.author());
-    else
-      std::erase(member->row.mentioned_by, entry.author());
-    view_.changed(*member);
-  }
-}
-
 apply_result
 state_machine::handle(command_view<commands_of_preferences> command) {
   return command.pass_to(preference_commands{*this});

@@ -112,8 +112,8 @@ struct owner_cascade : state_machine {
 
   void on(rows_of<data_table::member>, const gone_messages& gone) {
     for (const auto& entry : gone.messages)
-      if (const auto* message = entry.as<message_entry>()) {
-        note_mentions(gone.row.conv, entry, message->mentions, false);
+      if (entry.as<message_entry>() != nullptr) {
+        forget_mentions(gone.row, entry);
         if (entry.is_thread_only())
           forget_reply(gone.row.conv, entry);
         else if (entry.is_counted())
@@ -138,6 +138,11 @@ struct owner_cascade : state_machine {
       return;
     remove_own_message(author->row.sent_ahead, entry.seq);
     view_.changed(*author);
+  }
+
+  void on(rows_of<data_table::mention>, const gone_messages& gone) {
+    for (const auto& entry : gone.messages)
+      unlist_mentions(gone.row.conv, entry);
   }
 
   void on(rows_of<data_table::reaction>, const gone_messages& gone) {

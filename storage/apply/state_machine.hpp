@@ -210,9 +210,21 @@ protected:
   bool has_block(const conv_id& conv);
   /// Counts the messages up to `seq`. At the head it needs no read from disk.
   std::uint64_t ordinal_at(const conversation_row& conv, message_seq seq);
-  /// Adds a message to these members' `mentioned_by`, or takes it out.
-  void note_mentions(const conv_id& conv, const conv_entry& entry,
-                     const std::vector<user_id>& users, bool on);
+
+  // In apply_mentions.cpp. The caller stores `conv`.
+  /// Returns the members among `names`. `Ann` may stand for `ann`.
+  std::vector<user_id> resolve_mentions(const conv_id& conv,
+                                        const std::vector<user_id>& names);
+  /// Notes the mentions of a new message.
+  void note_mentions(conversation_row& conv, const conv_entry& message);
+  /// The conversation's next entry is an edit that turns `before` into `after`.
+  /// Returns whether it mentions somebody new.
+  bool change_mentions(conversation_row& conv, const conv_entry& before,
+                       const conv_entry& after);
+  /// Takes a message out of every `mentioned_by`.
+  void forget_mentions(conversation_row& conv, const conv_entry& message);
+  /// Takes it out of the table `mention`.
+  void unlist_mentions(const conv_id& conv, const conv_entry& message);
 
   /// Whether one of these service keys was revoked.
   bool is_fenced(const key_list& provenance);

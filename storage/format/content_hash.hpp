@@ -6,11 +6,16 @@
 
 namespace caucus::storage {
 
+[[nodiscard]] inline std::uint64_t audience_hash(std::optional<audience> all) {
+  return all ? stable_hash(to_string(*all)) : 0;
+}
+
 [[nodiscard]] inline std::uint64_t content_hash(const append_message& command) {
   if (command.checked)
     return command.checked->sent_hash;
   return message_hash(command.body, command.mentions, command.reply_to,
                       command.files)
+         + audience_hash(command.mentions_all)
          + (command.stream ? stable_hash("stream " + command.stream->text) : 0)
          + (command.is_thread_only ? stable_hash("thread_only") : 0);
 }
@@ -19,7 +24,9 @@ namespace caucus::storage {
   if (command.checked)
     return command.checked->sent_hash;
   return stable_hash("edit " + std::to_string(command.target.value()) + ' '
-                     + command.body);
+                     + command.body)
+         + audience_hash(command.mentions_all)
+         + (command.mentions ? message_hash("", *command.mentions) : 0);
 }
 
 [[nodiscard]] inline std::uint64_t content_hash(const react_message& command) {

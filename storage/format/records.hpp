@@ -229,6 +229,13 @@ struct reaction_index_row {
   static constexpr version_number added_in = 3;
 };
 
+/// A message mentions a member.
+struct mention_row {
+  static constexpr version_number added_in = 3;
+
+  authored_seq mention{};
+};
+
 /// A message is a reply in a thread. The key says everything.
 struct reply_row {};
 

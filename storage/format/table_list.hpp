@@ -16,7 +16,7 @@ CAUCUS_TABLE(2, conversation, conversation_row, (conv_id conv),
   .conversation = by_command,
   .deleted_message = by_handler,
   .expired_message = by_handler,
-  .person = kept("the creator, and the people of a direct conversation"),
+  .person = kept("the creator, `mentioned_by`, and the people of a direct one"),
   .purge = purged::when_erased)
 CAUCUS_TABLE(25, former, former_row, (conv_id conv),
   .conversation = kept("a new conversation with this id continues here"))
@@ -51,6 +51,14 @@ CAUCUS_TABLE(33, reply, reply_row,
   .conversation = erased,
   .deleted_message = kept("a tombstone stays in its thread"),
   .expired_message = by_handler.except("newer replies to it"))
+// See mention_position.hpp.
+CAUCUS_TABLE(88, mention, mention_row,
+  (conv_id conv, user_id user, key_text position),
+  .conversation = erased,
+  .deleted_message = by_handler,
+  .expired_message = by_handler,
+  .person = kept("the id, as in the message"),
+  .purge = purged::when_erased)
 CAUCUS_TABLE(64, stream, stream_row, (conv_id conv, message_seq seq),
   .conversation = erased,
   .deleted_message = erased,

@@ -55,6 +55,7 @@ struct key_range {
   data_table table{};
   std::string scope{}; // for example an owner's name and a zero byte
   std::string prefix{};
+  std::optional<shard_id> shard{}; // present: no other shard has such keys
 };
 
 /// The tables of all shards on this node. Any thread may read, and sees the

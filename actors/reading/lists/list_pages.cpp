@@ -48,7 +48,8 @@ public:
       ranges_ = ranges_of(query);
     for (const auto shard : request.shards) {
       for (const auto& range : ranges_)
-        read_head({shard, &range}, after);
+        if (range.shard.value_or(shard) == shard)
+          read_head({shard, &range}, after);
       if constexpr (requires(list_source in) { find_positions(in, query); })
         for (auto& position : find_positions({store, shard, work}, query))
           if (position > after)
@@ -224,6 +225,8 @@ std::vector<shard_id> shards_to_ask(const read_list& request) {
     return shards_of_ids(*people->among);
   if (const auto* messages = std::get_if<messages_query>(&request.query))
     return shards_of_ids(messages->convs);
+  if (const auto* mentions = std::get_if<mentions_query>(&request.query))
+    return shards_of_ids(mentions->convs);
   if (const auto* wanted = std::get_if<files_query>(&request.query))
     return shards_of_ids(wanted->ids);
   std::vector<shard_id> all;
@@ -233,10 +236,14 @@ std::vector<shard_id> shards_to_ask(const read_list& request) {
 }
 
 read_list narrow_to_shards(read_list request, std::vector<shard_id> shards) {
-  if (auto* messages = std::get_if<messages_query>(&request.query))
-    std::erase_if(messages->convs, [&shards](const conv_id& conv) {
-      return std::ranges::find(shards, shard_of(conv)) == shards.end();
-    });
+  std::visit(
+    [&shards](auto& query) {
+      if constexpr (requires { query.convs; })
+        std::erase_if(query.convs, [&shards](const conv_id& conv) {
+          return std::ranges::find(shards, shard_of(conv)) == shards.end();
+        });
+    },
+    request.query);
   request.shards = std::move(shards);
   return request;
 }

@@ -84,6 +84,13 @@ std::optional<frame::file_status> load_row(list_source source,
                                            const charged_files_query& query,
                                            const std::string& position);
 
+// -- mentions: mention_loaders.cpp --------------------------------------------
+
+list_ranges ranges_of(const mentions_query& query);
+std::optional<frame::listed_message> load_row(list_source source,
+                                              const mentions_query& query,
+                                              const std::string& position);
+
 // -- reports: report_loaders.cpp ----------------------------------------------
 
 list_ranges ranges_of(const reports_query& query);

@@ -128,10 +128,6 @@ std::string usage_of(const known_command& known) {
   return text;
 }
 
-bool in_name(char c) noexcept {
-  return valid_user_id({&c, 1}) || c == '.';
-}
-
 bool is_command(std::string_view line) {
   return line.starts_with('/') && !line.starts_with("//");
 }
@@ -194,22 +190,6 @@ std::vector<std::string> help_lines() {
   }
   lines.emplace_back("Anything else is sent; //text sends /text");
   return lines;
-}
-
-std::vector<std::string> mentions_in(std::string_view text) {
-  std::vector<std::string> result;
-  for (auto at = text.find('@'); at != text.npos; at = text.find('@', at + 1)) {
-    if (at > 0 && in_name(text[at - 1]))
-      continue; // an email address
-    const auto* const begin = text.begin() + at + 1;
-    std::string_view name{begin, std::find_if_not(begin, text.end(), in_name)};
-    while (!name.empty() && !is_letter_or_digit(name.back()))
-      name.remove_suffix(1); // the end of a sentence
-    if (valid_user_id(name) && result.size() < limits::mentions_max
-        && std::find(result.begin(), result.end(), name) == result.end())
-      result.emplace_back(name);
-  }
-  return result;
 }
 
 } // namespace caucus::cli::chat

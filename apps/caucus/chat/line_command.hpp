@@ -1,6 +1,8 @@
 // Parses what the user enters.
 #pragma once
 
+#include "model/mentions.hpp"
+
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -60,7 +62,15 @@ struct line_command {
 /// The help: one line for each command.
 [[nodiscard]] std::vector<std::string> help_lines();
 
-/// The users behind `@` in a text, without duplicates. Stops at the limit.
-[[nodiscard]] std::vector<std::string> mentions_in(std::string_view text);
+/// Gives the JSON of a send or an edit the mentions in its text.
+void add_mentions(auto& command, std::string_view text) {
+  const auto [users, all] = find_mentions(text);
+  if (all) {
+    command["mentions"] = std::vector<std::string>{};
+    command["mentions_all"] = to_string(*all);
+  }
+  for (const auto& user : users)
+    command["mentions"].push_back(user.value());
+}
 
 } // namespace caucus::cli::chat

@@ -186,8 +186,8 @@ private:
       while (!cids.insert(stable_hash(from + ' ' + cid)).second)
         cid = "export-" + std::to_string(stable_hash(cid) + seqs.size());
       auto row = json_object{}.set("number", seqs.size()).set("cid", cid);
-      row.copy(message, {"from", "ts", "body", "stream", "mentions", "edited",
-                         "deleted"});
+      row.copy(message, {"from", "ts", "body", "stream", "mentions",
+                         "mentions_all", "edited", "deleted"});
       if (user_.empty())
         row.copy(message, {"reactions", "pinned", "hook", "hook_creator"});
       const auto original = std::ranges::equal_range(

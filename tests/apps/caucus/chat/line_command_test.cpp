@@ -88,12 +88,4 @@ TEST_CASE("help lists every command") {
     CHECK_MESSAGE(help.find(name) != std::string::npos, name);
 }
 
-TEST_CASE("each user after an @ is mentioned once") {
-  CHECK(mentions_in("@ann and @bob, @ann.") == words{"ann", "bob"});
-  CHECK(mentions_in("mail a@b.c, @ , @/").empty());
-  CHECK(mentions_in("@Ann, @eva+x@example.org.")
-        == words{"Ann", "eva+x@example.org"});
-  CHECK(mentions_in("(@a.b-c_d)") == words{"a.b-c_d"});
-}
-
 } // namespace line_command_test

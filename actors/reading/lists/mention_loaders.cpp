@@ -1,0 +1,31 @@
+// The list of a user's mentions: two ranges of each conversation, merged by
+// time.
+#include "actors/reading/lists/loaders.hpp"
+#include "model/mentions.hpp"
+#include "storage/format/mention_position.hpp"
+
+namespace caucus {
+
+list_ranges ranges_of(const mentions_query& query) {
+  list_ranges ranges;
+  for (const auto& conv : query.convs)
+    for (const auto& user : {query.viewer, storage::all_members})
+      ranges.push_back({.table = storage::data_table::mention,
+                        .scope = conv.value() + '\0' + user.value() + '\0',
+                        .shard = shard_of(conv)});
+  return ranges;
+}
+
+std::optional<frame::listed_message> load_row(list_source source,
+                                              const mentions_query& query,
+                                              const std::string& position) {
+  const auto [id, seq] = storage::parse_mention_position(position);
+  source.work.rows += 2;
+  const auto conv = source.store.conversation_for(id, query.viewer);
+  auto message = conv ? source.store.message(*conv, seq) : std::nullopt;
+  if (!message || !mentions_user(*message, query.viewer))
+    return std::nullopt;
+  return frame::listed_message{id, std::move(*message)};
+}
+
+} // namespace caucus

@@ -1,0 +1,104 @@
+// Whom a message mentions, and the names after an @ in a text.
+#include "model/mentions.hpp"
+
+#include "model/limits/commands.hpp"
+#include "support/text.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+namespace {
+
+/// Letters of two bytes count, such as é. Longer ones do not, because their
+/// scripts need no blank around a name.
+bool starts_accented_letter(char byte) {
+  const auto value = static_cast<unsigned char>(byte);
+  return value >= 0xC3 && value <= 0xDF;
+}
+
+/// An @ inside a word or a path belongs to an address.
+bool may_precede_mention(std::string_view before) {
+  before = before.substr(0, before.find_last_not_of("_~\\") + 1); // formatting
+  if (before.size() > 1 && starts_accented_letter(before[before.size() - 2]))
+    return false;
+  return before.empty()
+         || !(is_letter_or_digit(before.back()) || before.back() == '/');
+}
+
+bool is_part_of_id(char byte) {
+  return valid_user_id({&byte, 1}) || byte == '.';
+}
+
+void add_typed_name(typed_mentions& found, std::string_view name) {
+  while (!name.empty() && !is_letter_or_digit(name.back()))
+    name.remove_suffix(1); // the end of a sentence
+  const auto word = ascii_lowercase(name);
+  if (word == "everyone" || word == "channel" || word == "all")
+    found.all = audience::everyone;
+  else if (word == "here")
+    found.all = found.all.value_or(audience::here);
+  else if (user_id user{std::string{name}};
+           valid_user_id(name) && found.users.size() < limits::mentions_max
+           && std::ranges::count(found.users, user) == 0)
+    found.users.push_back(std::move(user));
+}
+
+/// Returns the position after the code that the backtick at `start` opens. Only
+/// a block of code has several lines.
+std::size_t skip_code(std::string_view text, std::size_t start) {
+  const auto signs = std::min(text.find_first_not_of('`', start), text.size());
+  const auto fence
+    = text.substr(start, std::min<std::size_t>(signs - start, 3));
+  const auto end = text.find(fence, signs);
+  const bool is_code
+    = end != text.npos
+      && (fence.size() == 3
+          || text.substr(signs, end - signs).find('\n') == text.npos);
+  return is_code ? text.find_first_not_of('`', end) : signs;
+}
+
+} // namespace
+
+bool mentions_user(const conv_entry& entry, const user_id& user) {
+  const auto* message = entry.as<message_entry>();
+  return message != nullptr && entry.from != user
+         && (message->mentions_all || message->reply_to_user == user
+             || std::ranges::count(message->mentions, user) > 0);
+}
+
+author_list unread_mentions(const conversation_row& conv,
+                            const member_row& member) {
+  auto mentions = conv.mentioned_by;
+  drop_up_to(mentions, member.read);
+  const auto& own = member.mentioned_by;
+  std::erase_if(mentions, [&](const authored_seq& mention) {
+    return (mention.from == member.user && !mention.by_hook)
+           || std::ranges::count(own, mention.seq, &authored_seq::seq) > 0;
+  });
+  mentions.insert(mentions.end(), own.begin(), own.end());
+  std::erase_if(mentions, [&](const authored_seq& mention) {
+    return mention.message() < std::max(conv.first_seq, member.first_seq);
+  });
+  std::ranges::sort(mentions, {}, &authored_seq::seq);
+  return mentions;
+}
+
+typed_mentions find_mentions(std::string_view text) {
+  typed_mentions found;
+  for (std::size_t at = 0; (at = text.find_first_of("@`", at)) != text.npos;) {
+    if (text[at] == '`') {
+      at = skip_code(text, at);
+      continue;
+    }
+    const auto start = at++;
+    while (at < text.size() && is_part_of_id(text[at]))
+      ++at;
+    if (may_precede_mention(text.substr(0, start))
+        && (at == text.size() || !starts_accented_letter(text[at])))
+      add_typed_name(found, text.substr(start + 1, at - start - 1));
+  }
+  return found;
+}
+
+} // namespace caucus

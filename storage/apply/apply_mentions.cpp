@@ -1,0 +1,140 @@
+// Keeps the unread mentions in `mentioned_by`, and all of them in the table
+// `mention`. A mention of all members writes no member's row (decision 0113).
+#include "model/mentions.hpp"
+#include "storage/apply/state_machine.hpp"
+#include "storage/format/mention_position.hpp"
+#include "support/text.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace caucus::storage {
+
+namespace {
+
+/// May include `all_members`.
+std::set<user_id> find_mentioned(const conv_entry& entry) {
+  const auto* message = entry.as<message_entry>();
+  if (message == nullptr)
+    return {};
+  std::set<user_id> users{message->mentions.begin(), message->mentions.end()};
+  if (!message->reply_to_user.value().empty())
+    users.insert(message->reply_to_user);
+  if (message->mentions_all)
+    users.insert(all_members);
+  users.erase(entry.from);
+  return users;
+}
+
+struct message_mentions : state_machine {
+  conversation_row& conv;
+  const conv_entry& message;
+
+  void add(const user_id& user, authored_seq mention) {
+    if (message.is_thread_only() && mention.seq == message.seq) {
+      mention = {}; // `unread_replies` has it, so it never joins `mentioned_by`
+    } else if (user == all_members) {
+      mention.is_here
+        = message.as<message_entry>()->mentions_all == audience::here;
+      note_author(conv.mentioned_by, mention);
+    } else if (auto* member = view_.member(keys_, conv.conv, user);
+               member != nullptr && member->row.read < mention.seq) {
+      note_author(member->row.mentioned_by, mention);
+      view_.changed(*member);
+    }
+    if (version_ >= mentions_version)
+      view_.put(key_of(user), mention_row{mention});
+  }
+
+  void forget(const user_id& user) {
+    if (user == all_members) {
+      take_out(conv.mentioned_by, user);
+    } else if (auto* member = view_.member(keys_, conv.conv, user);
+               member != nullptr && take_out(member->row.mentioned_by, user)) {
+      drop_up_to(member->row.mentioned_by, member->row.read);
+      view_.changed(*member);
+    }
+  }
+
+  /// The mention that this one had replaced returns. False: nothing changes.
+  bool take_out(author_list& mentions, const user_id& user) {
+    const auto gone
+      = std::ranges::find(mentions, message.seq, &authored_seq::message);
+    if (gone == mentions.end())
+      return false;
+    const auto begin = keys_.mention(conv.conv, user);
+    for (const auto& key :
+         view_.keys_in(begin, end_of(begin), limits::earlier_mentions_max))
+      if (mention_row row; view_.read(row_key<mention_row>{key}, row)
+                           && row.mention.seq < gone->seq
+                           && gone->replaces(row.mention)) {
+        *gone = row.mention;
+        std::ranges::stable_sort(mentions, {}, &authored_seq::seq);
+        return true;
+      }
+    mentions.erase(gone);
+    return true;
+  }
+
+  row_key<mention_row> key_of(const user_id& user) const {
+    return keys_.mention(conv.conv, user, mention_position(conv.conv, message));
+  }
+};
+
+} // namespace
+
+std::vector<user_id>
+state_machine::resolve_mentions(const conv_id& conv,
+                                const std::vector<user_id>& names) {
+  if (version_ < mentions_version)
+    return names;
+  std::vector<user_id> members;
+  for (auto user : names) {
+    if (view_.member(keys_, conv, user) == nullptr)
+      user = user_id{ascii_lowercase(user.value())};
+    if (view_.member(keys_, conv, user) != nullptr
+        && std::ranges::count(members, user) == 0)
+      members.push_back(std::move(user));
+  }
+  return members;
+}
+
+void state_machine::note_mentions(conversation_row& conv,
+                                  const conv_entry& message) {
+  for (const auto& user : find_mentioned(message))
+    message_mentions{*this, conv, message}.add(user, message.author());
+}
+
+bool state_machine::change_mentions(conversation_row& conv,
+                                    const conv_entry& before,
+                                    const conv_entry& after) {
+  message_mentions rows{*this, conv, after};
+  const bool has_other_audience = before.as<message_entry>()->mentions_all
+                                  != after.as<message_entry>()->mentions_all;
+  auto added = find_mentioned(after);
+  for (const auto& user : find_mentioned(before))
+    if ((user == all_members && has_other_audience) || added.erase(user) == 0) {
+      rows.forget(user);
+      view_.erase(rows.key_of(user));
+    }
+  auto mention = after.author();
+  mention.target = std::exchange(mention.seq, next_seq(conv.head));
+  for (const auto& user : added)
+    rows.add(user, mention);
+  return !added.empty();
+}
+
+void state_machine::forget_mentions(conversation_row& conv,
+                                    const conv_entry& message) {
+  for (const auto& user : find_mentioned(message))
+    message_mentions{*this, conv, message}.forget(user);
+}
+
+void state_machine::unlist_mentions(const conv_id& conv,
+                                    const conv_entry& message) {
+  if (version_ >= mentions_version)
+    for (const auto& user : find_mentioned(message))
+      view_.erase(keys_.mention(conv, user, mention_position(conv, message)));
+}
+
+} // namespace caucus::storage

@@ -1,0 +1,26 @@
+// The parts of a key in the table `mention`.
+#pragma once
+
+#include "model/entry.hpp"
+
+namespace caucus::storage {
+
+/// Stands for the user if a message has `mentions_all`. It is no valid id.
+inline const user_id all_members{"*"};
+
+/// Sorts the messages of all conversations, the newest first.
+[[nodiscard]] inline std::string mention_position(const conv_id& conv,
+                                                  const conv_entry& message) {
+  std::string position;
+  append_big_endian(position, ~message.id.value(), 8);
+  append_big_endian(position, message.seq.value(), 8);
+  return position + conv.value();
+}
+
+[[nodiscard]] inline std::pair<conv_id, message_seq>
+parse_mention_position(std::string_view position) {
+  return {conv_id{std::string{position.substr(16)}},
+          message_seq{read_big_endian(position.substr(8, 8))}};
+}
+
+} // namespace caucus::storage
