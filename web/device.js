@@ -16,13 +16,19 @@ export function followDevice(store, client, written, signal) {
   // Do not trust this event: a node on this machine is still reachable. The
   // client checks whether the connection works.
   listen(window, "offline", () => client.wake());
-  listen(document, "visibilitychange", () => {
-    if (document.hidden) {
+  function followLook() {
+    if (!store.isLooking) {
       client.flushMarks();
-      return store.lookAway();
+      store.lookAway();
     }
-    client.wake();
-    store.emit("change");
+    store.changed();
+  }
+  listen(window, "focus", followLook);
+  listen(window, "blur", followLook);
+  listen(document, "visibilitychange", () => {
+    if (!document.hidden)
+      client.wake();
+    followLook();
   });
   const timers = [
     setInterval(() => store.emit("change"), REDRAW_MS),

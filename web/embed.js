@@ -61,9 +61,8 @@ class MemoryStorage {
 class FrameStore extends Store {
   #inView = false;
 
-  markSeen() {
-    if (this.#inView)
-      super.markSeen();
+  get isLooking() {
+    return this.#inView && super.isLooking;
   }
 
   watchView(element, signal) {

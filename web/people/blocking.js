@@ -4,9 +4,10 @@ import { ask } from "../ui/ask.js";
 import { personAvatar } from "../ui/avatar.js";
 import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton }
   from "../ui/dialog.js";
-import { h, reconcile } from "../ui/dom.js";
+import { h } from "../ui/dom.js";
 import { summaryOf } from "../ui/markdown.js";
 import { recordText } from "../ui/paged_list.js";
+import { WindowedList } from "../ui/windowed_list.js";
 
 /** Fits the node's limit in bytes, in any script. */
 const REASON_MAX = 300;
@@ -30,13 +31,14 @@ export function showBlocked(store) {
   const empty = h("p", { class: "hint" },
     "You have blocked nobody. To block someone, click their name.");
   const rowOf = user => ({
-    key: user, version: profiles.bareNameOf(user),
+    version: profiles.bareNameOf(user),
     build: () => h("li", {}, personAvatar(user, store),
       recordText(profiles.bareNameOf(user), `@${user}`),
       textButton("Unblock", () => attempt(() => blocks.remove(user)))),
   });
+  const rows = new WindowedList(list, { rowOf });
   drawWhileOpen(showDialog("Blocked people", problem, list, empty), store, () => {
-    reconcile(list, blocks.users.map(rowOf));
+    rows.draw(blocks.users);
     empty.hidden = list.hasChildNodes();
   });
 }

@@ -5,8 +5,8 @@ import { isLine } from "../client/entries.js";
 import { Copies } from "./copies.js";
 
 const PAGE = 40;
-/** Beyond this limit, the lines at the other end are dropped. */
-const LINES_MAX = 1000;
+/** Beyond this limit, the lines furthest from the reader are dropped. */
+export const LINES_MAX = 1000;
 
 export class Excerpt extends Copies {
   /** It covers (base, seen], like the run of a MessageLog. */
@@ -16,6 +16,8 @@ export class Excerpt extends Copies {
   hasNewer;
   /** The seq of the thread's first message; undefined for all messages. */
   thread;
+  /** The seq that the reader is at. */
+  place = Infinity;
 
   /** Starts empty, behind the seq `start`. */
   constructor(store, { conv, log }, start, thread) {
@@ -23,6 +25,15 @@ export class Excerpt extends Copies {
     this.base = this.seen = Math.min(start, log.head);
     this.hasNewer = start < log.head;
     this.thread = thread;
+  }
+
+  /** Starts with the lines of the client's log around the seq `place`. */
+  static ofLog(store, one, place) {
+    const { lines, base, seen, hasOlder } = one.log;
+    const excerpt = Object.assign(new Excerpt(store, one, Infinity), {
+      base, seen, hasOlder, place, bySeq: new Map(lines.map(line => [line.seq, line])) });
+    excerpt.#trim();
+    return excerpt;
   }
 
   get lines() {
@@ -35,7 +46,7 @@ export class Excerpt extends Copies {
     return this.#loadPage({ before: this.base + 1 }, ({ from_seq, more }) => {
       this.base = from_seq - 1;
       this.hasOlder = more;
-      this.#dropNewest();
+      this.#trim();
     });
   }
 
@@ -43,7 +54,7 @@ export class Excerpt extends Copies {
     return this.#loadPage({ after: this.seen }, ({ to_seq, more }) => {
       this.seen = Math.max(this.seen, to_seq);
       this.hasNewer = more;
-      this.#dropOldest();
+      this.#trim();
     });
   }
 
@@ -56,7 +67,7 @@ export class Excerpt extends Copies {
       }
     super.follow(entries);
     if (!this.isLoading) // an older page must still fit when it arrives
-      this.#dropOldest();
+      this.#trim();
   }
 
   #loadPage(range, onPage) {
@@ -65,16 +76,16 @@ export class Excerpt extends Copies {
                      { ...range, limit: PAGE, ...(thread && { thread }) }, onPage);
   }
 
-  #dropOldest() {
-    for (const { seq } of this.lines.slice(0, -LINES_MAX)) {
+  #trim() {
+    const { lines } = this;
+    const before = lines.filter(({ seq }) => seq < this.place).length;
+    const start = Math.max(0, Math.min(before - LINES_MAX / 2, lines.length - LINES_MAX));
+    for (const { seq } of lines.slice(0, start)) {
       this.bySeq.delete(seq);
       this.base = seq;
       this.hasOlder = true;
     }
-  }
-
-  #dropNewest() {
-    for (const { seq } of this.lines.slice(LINES_MAX).reverse()) {
+    for (const { seq } of lines.slice(start + LINES_MAX).reverse()) {
       this.bySeq.delete(seq);
       this.seen = seq - 1;
       this.hasNewer = true;

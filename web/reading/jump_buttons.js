@@ -42,8 +42,10 @@ export class JumpButtons {
 
   draw() {
     const one = this.#store.current;
-    this.#noteMentions(one);
-    this.#drawUnread(one);
+    const inView = this.#list.inView.map(({ seq }) => seq);
+    const isSeen = seq => this.#store.isLooking && inView.includes(seq);
+    this.#noteMentions(one, isSeen);
+    this.#drawUnread(one, isSeen, inView);
     this.mention.classList.toggle("shown", this.#unseenMentions.length > 0);
     this.newest.classList.toggle("shown", !this.#list.position.follows);
     this.#count.textContent = one.unread || "";
@@ -52,20 +54,15 @@ export class JumpButtons {
     this.#count.hidden = one.unread === 0;
   }
 
-  #isSeen(node) {
-    return Boolean(node) && !document.hidden
-      && this.#list.position.isInView(node);
-  }
-
-  #drawUnread(one) {
+  #drawUnread(one, isSeen, inView) {
     const readUpTo = this.#store.dividerOf(one.conv);
-    const { divider, scroller } = this.#list;
+    const divider = this.#list.dividerSeq;
     const { base, seen, hasOlder, hasNewer } = this.#store.reading.excerpt ?? one.log;
-    if (this.#isSeen(divider))
+    if (isSeen(divider))
       this.#seenDivider = readUpTo;
-    const isAbove = divider ? divider.offsetTop < scroller.scrollTop
+    const isAbove = divider ? divider < inView[0]
       : hasOlder && readUpTo < base;
-    const isBelow = divider ? !isAbove
+    const isBelow = divider ? divider > inView.at(-1)
       : hasNewer === true && readUpTo >= seen && one.unread > 0;
     this.unread.classList.toggle("below", isBelow);
     this.unread.classList.toggle("shown", readUpTo !== null
@@ -77,13 +74,13 @@ export class JumpButtons {
     reading.goTo(this.#store.dividerOf(openConv) + 1, { isExact: false });
   }
 
-  #noteMentions(one) {
+  #noteMentions(one, isSeen) {
     for (const { seq } of this.#store.mentionsOf(one))
       if (!this.#mentions.has(seq) && this.#mentions.size < MENTIONS_MAX)
         this.#mentions.set(seq, false);
-    for (const [seq, isSeen] of this.#mentions)
-      if (!isSeen)
-        this.#mentions.set(seq, this.#isSeen(this.#list.nodeOf(seq)));
+    for (const [seq, wasSeen] of this.#mentions)
+      if (!wasSeen)
+        this.#mentions.set(seq, isSeen(seq));
       else if (seq < one.firstUnread)
         this.#mentions.delete(seq);
   }

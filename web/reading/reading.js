@@ -1,7 +1,7 @@
 // Where the user reads in the open conversation: at its end or around an older
 // message, and in which thread. Each opening of a conversation has a new one.
 
-import { Excerpt } from "./excerpt.js";
+import { Excerpt, LINES_MAX } from "./excerpt.js";
 import { Originals } from "./originals.js";
 
 function covers(range, seq) {
@@ -37,6 +37,15 @@ export class Reading {
   goTo(seq, { isExact = true, isQuiet = false } = {}) {
     this.target = { seq, isExact, isQuiet, state: "wanted" };
     this.loadTarget();
+  }
+
+  /** Each draw walks all lines, so an excerpt takes over from a long log. `place`:
+   * the seq that the reader is at. */
+  limitLines(place) {
+    const one = this.#store.current;
+    if (!this.excerpt && one.log.lines.length > LINES_MAX)
+      this.excerpt = Excerpt.ofLog(
+        this.#store, one, this.target?.state === "loaded" ? this.target.seq : place);
   }
 
   goToNewest() {
@@ -106,6 +115,6 @@ export class Reading {
     if (target)
       this.goTo(target.seq, target);
     else if (excerpt?.hasNewer)
-      this.goTo(Math.ceil((excerpt.base + excerpt.seen) / 2), { isExact: false });
+      this.goTo(Math.min(excerpt.place, excerpt.seen), { isExact: false, isQuiet: true });
   }
 }

@@ -1,5 +1,4 @@
-// Keeps a list's scroll position when rows are added above, and follows its end
-// when new ones arrive.
+// Where a list of messages is scrolled to. It follows the end when new ones arrive.
 
 /** This close to the end, in CSS pixels, the reader counts as being there. */
 const AT_END = 60;
@@ -50,26 +49,21 @@ export class ScrollPosition {
     this.#measure();
   }
 
-  isInView(node) {
-    const view = this.#scroller.getBoundingClientRect();
-    const { top, bottom } = node.getBoundingClientRect();
-    return bottom > view.top && top < view.bottom;
+  /** Whether the lower edge of `node` is in view, or above it. */
+  hasPassed(node) {
+    return node.getBoundingClientRect().bottom
+      <= this.#scroller.getBoundingClientRect().bottom + 1;
   }
 
-  /** Calls `draw`, which changes the rows of `list`. `hasNewer`: the last row
-   * will not be the newest message. */
-  keep(list, hasNewer, draw) {
+  /** Calls `draw`, which changes the rows. `hasNewer`: the last row will not be the
+   * newest message. */
+  keep(hasNewer, draw) {
     this.#noticeScroll();
     this.#hasNewer = hasNewer;
     this.follows &&= !hasNewer;
-    const anchor = this.follows ? null : this.#findAnchor(list);
     draw();
     if (this.follows)
       return this.toEnd();
-    const row = anchor && list.knownRows.get(anchor.key);
-    if (row)
-      this.#scroller.scrollTop
-        += row.node.getBoundingClientRect().top - anchor.top;
     this.#measure();
   }
 
@@ -88,17 +82,5 @@ export class ScrollPosition {
   #noticeScroll() {
     if (this.follows && this.#scroller.scrollTop < this.#knownTop - 1)
       this.#measure();
-  }
-
-  /** The first message that begins in view, and its position. Uses rectangles,
-   * because `offsetTop` is rounded and the errors would add up. */
-  #findAnchor(list) {
-    const edge = this.#scroller.getBoundingClientRect().top;
-    for (const node of list.children) {
-      const { top } = node.getBoundingClientRect();
-      if (node.dataset.key && top >= edge)
-        return { key: node.dataset.key, top };
-    }
-    return null;
   }
 }

@@ -24,7 +24,8 @@ export class ThreadPanel {
     this.#list = new MessageList(store, {
       label: "Replies", composer: this.composer,
       onMove: () => this.#replies && this.#list.extend(this.#replies),
-      onGoTo: seq => this.#list.nodeOf(seq) ? this.#list.reveal(seq)
+      onEnd: () => this.#goToNewest(),
+      onGoTo: seq => this.#list.findFrom(seq) === seq ? this.#list.reveal(seq)
         : store.reading.goTo(seq) });
     this.element = h("section", {
       class: "thread", "aria-label": "Thread", hidden: true,

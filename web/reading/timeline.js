@@ -21,12 +21,17 @@ export class Timeline {
   #typing = h("div", { class: "typing-row", hidden: true });
   #reading = null;
   #hasScrolled = false;
+  /** The reader has come here from the first unread message, and not by a jump. */
+  #readsOn = false;
+  #wasLooking = true;
+  /** Conversation -> the seq at which the reader has left it. */
+  #places = new WeakMap();
 
   constructor(store, composer) {
     this.#store = store;
     this.#list = new MessageList(store, {
       label: "Messages", composer, onMove: () => this.#afterMove(),
-      onGoTo: seq => store.reading.goTo(seq) });
+      onGoTo: seq => store.reading.goTo(seq), onEnd: () => this.goToNewest() });
     this.#buttons = new JumpButtons(store, this.#list, () => this.goToNewest());
     this.#list.scroller.append(this.#typing);
     this.element = this.#list.element;
@@ -52,10 +57,11 @@ export class Timeline {
     const { current: one, reading } = store;
     if (reading !== this.#reading) {
       this.#reading = reading;
-      this.#hasScrolled = false;
+      this.#hasScrolled = this.#readsOn = false;
       this.#list.clear();
       this.#buttons.clear();
     }
+    reading.limitLines(this.#list.place);
     const { lines, base, hasOlder, hasNewer = false,
             isLoading = store.isLoading(one.conv) } = reading.excerpt ?? one.log;
     this.#drawTyping(hasNewer ? [] : store.typingIn(one.conv));
@@ -65,7 +71,8 @@ export class Timeline {
       pending: store.client.outbox.of(one.conv),
       start: hasOlder ? "" : startText(lines[0], store),
     });
-    this.#scrollToTarget(lines);
+    this.#returnToUnseen(one);
+    this.#scrollToTarget();
     this.#scrollOnce(one);
     this.#afterMove();
   }
@@ -79,44 +86,66 @@ export class Timeline {
           h("i"), h("i"), h("i")));
   }
 
-  #scrollToTarget(lines) {
+  /** The list also follows its end while nobody looks, past messages that stay unread. */
+  #returnToUnseen(one) {
+    const hasReturned = this.#store.isLooking && !this.#wasLooking;
+    this.#wasLooking = this.#store.isLooking;
+    if (hasReturned && one.unread > 0 && this.#list.position.follows
+        && this.#list.findFrom(one.firstUnread) < this.#list.inView[0]?.seq)
+      this.#hasScrolled = this.#readsOn = false;
+  }
+
+  #scrollToTarget() {
     if (this.#reading.target && this.#reading.replies && this.isCovered)
       return this.#reading.openThread(null); // the next draw scrolls
     const target = this.#reading.takeTarget();
     if (!target)
       return;
     this.#hasScrolled = true;
-    const line = lines.find(({ seq }) =>
-      seq >= target.seq && this.#list.nodeOf(seq));
-    if (target.isExact && line?.seq !== target.seq)
+    this.#readsOn = false;
+    const seq = this.#list.findFrom(target.seq);
+    if (target.isExact && seq !== target.seq)
       this.#store.emit("problem", { text: "This message does not exist." });
-    if (line && target.isQuiet)
-      this.#list.position.toNode(this.#list.nodeOf(line.seq));
-    else if (line)
-      this.#list.reveal(line.seq);
+    if (seq && target.isQuiet)
+      this.#list.scrollTo(seq);
+    else if (seq)
+      this.#list.reveal(seq);
   }
 
-  /** Once per opened conversation: scrolls to where the new messages begin. */
+  /** Once per opened conversation: scrolls to where the new messages begin, or else
+   * to where the reader has left it. */
   #scrollOnce(one) {
     if (this.#hasScrolled || !this.#store.isPrepared(one.conv))
       return;
     this.#hasScrolled = true;
-    if (this.#list.divider)
-      this.#list.position.toNode(this.#list.divider);
-    else if (!this.#reading.target)
-      this.#goToOlderUnread(one);
-  }
-
-  /** Goes to the first unread message if it is older than the loaded ones. */
-  #goToOlderUnread({ conv, log }) {
-    const readUpTo = this.#store.dividerOf(conv);
-    // Imported messages may follow the read mark, but they are not unread.
-    if (readUpTo === null || !log.hasOlder || readUpTo >= log.base
-        || log.lines[0]?.imported)
+    if (this.#list.dividerSeq)
+      return this.#list.scrollTo(this.#list.dividerSeq);
+    const seq = this.#findOlderUnread(one) ?? this.#places.get(one);
+    if (this.#reading.target || !Number.isFinite(seq))
       return;
     // If the load fails, a list at its end would mark everything as read.
     this.#list.position.toStart();
-    this.#reading.goTo(readUpTo + 1, { isExact: false, isQuiet: true });
+    this.#reading.goTo(seq, { isExact: false, isQuiet: true });
+  }
+
+  /** The seq at which new messages begin, if it is before the shown ones. */
+  #findOlderUnread({ conv, log }) {
+    const readUpTo = this.#store.dividerOf(conv);
+    const { hasOlder, base, lines } = this.#reading.excerpt ?? log;
+    // Imported messages may follow the read mark, but they are not unread.
+    return readUpTo === null || !hasOlder || readUpTo >= base || lines[0]?.imported
+      ? null : readUpTo + 1;
+  }
+
+  #markSeen(one) {
+    const list = this.#list;
+    const { hasOlder, base } = this.#reading.excerpt ?? one.log;
+    const firstNew = list.findFrom(one.firstUnread) ?? Infinity;
+    this.#readsOn ||= (!hasOlder || base < one.firstUnread) && list.inView[0]?.seq <= firstNew;
+    if (list.position.follows)
+      this.#store.markSeen();
+    else if (this.#readsOn && list.lastSeen > one.read)
+      this.#store.markSeen(list.lastSeen);
   }
 
   #afterMove() {
@@ -128,8 +157,9 @@ export class Timeline {
       return;
     const { position } = this.#list;
     this.#buttons.draw();
-    if (position.follows && store.isPrepared(one.conv) && !document.hidden)
-      store.markSeen();
+    this.#places.set(one, this.#list.place);
+    if (store.isPrepared(one.conv) && store.isLooking && this.#wasLooking)
+      this.#markSeen(one);
     if (reading.excerpt)
       this.#list.extend(reading.excerpt);
     else if (one.log.hasOlder && position.isNearStart

@@ -3,9 +3,10 @@
 import { hasCodes } from "../emoji/table.js";
 import { avatarOf } from "../ui/avatar.js";
 import { textButton } from "../ui/dialog.js";
-import { h, reconcile } from "../ui/dom.js";
+import { h } from "../ui/dom.js";
 import { fullTimeOf, listTime } from "../ui/format.js";
 import { hashOf } from "../ui/names.js";
+import { WindowedList } from "../ui/windowed_list.js";
 import { contextOf } from "./context.js";
 import { MessageSearch } from "./message_search.js";
 
@@ -34,7 +35,7 @@ function resultOf(message, store) {
           (part, i) => i % 2 ? h("mark", {}, part) : part))))));
   const status = store.presenceOf(conversation.peer)?.status;
   const version = [title, author, status, hasCodes(), ...mentions.map(nameOf)].join("\n");
-  return { key: message, version, build };
+  return { version, build };
 }
 
 function statusOf(search, count) {
@@ -53,6 +54,7 @@ export function searchResults(store) {
   const { client } = store;
   const search = new MessageSearch(client, () => store.changed());
   const list = h("ul", { class: "rows" });
+  const rows = new WindowedList(list, { rowOf: message => resultOf(message, store) });
   const status = h("p", { class: "list-empty", role: "status" });
   const more = textButton("Show more", () => search.loadMore());
   const again = textButton("Try again", () => {
@@ -69,7 +71,7 @@ export function searchResults(store) {
     const shown = search.messages.filter(message =>
       client.conversations.get(message.conv)?.log.firstSeq <= message.seq
       && !store.blocks.folds(message));
-    reconcile(list, shown.map(message => resultOf(message, store)));
+    rows.draw(shown);
     const statusText = text && statusOf(search, shown.length);
     if (status.textContent !== statusText) // screen readers would repeat it
       status.textContent = statusText;

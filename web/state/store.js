@@ -67,6 +67,11 @@ export class Store extends People {
     return this.client.conversations.get(this.openConv) ?? null;
   }
 
+  /** Only then does a message in view count as read. */
+  get isLooking() {
+    return !document.hidden && document.hasFocus();
+  }
+
   /** Whether the user has a right in the open conversation. Until the node has
    * answered, the user's own rights are the best guess. */
   mayHere(right) {
@@ -141,14 +146,13 @@ export class Store extends People {
         .then(() => this.changed(), () => {}).finally(() => { this.#listing = null; });
   }
 
-  /** Call this when the user sees the newest message: marks all as read. */
-  markSeen() {
+  /** Call this when the user has seen the messages up to `seq`, by default all. */
+  markSeen(seq = this.current?.log.last?.seq) {
     const one = this.current;
-    const last = one?.log.last;
-    if (!last || this.#staysUnread(one) || !(one.unread || one.unreadFrom))
+    if (!seq || this.#staysUnread(one) || !(one.unread || one.unreadFrom))
       return;
     this.#markAtOpen = null;
-    this.client.markRead(one.conv, last.seq);
+    this.client.markRead(one.conv, seq);
   }
 
   /** "Mark as unread", also on another device, lasts until the user opens the

@@ -135,6 +135,11 @@ const brokenRow = () => h("li", { class: "hint" }, "This cannot be shown.");
 export function reconcile(parent, rows) {
   const known = parent.knownRows ?? new Map();
   const next = new Map();
+  // First, or all rows behind a removed one would be moved.
+  const keys = new Set(rows.map(({ key }) => key));
+  for (const [key, { node }] of known)
+    if (!keys.has(key))
+      node.remove();
   let cursor = parent.firstChild;
   for (const { key, version, build, fallback = brokenRow } of rows) {
     let row = known.get(key);
@@ -153,8 +158,5 @@ export function reconcile(parent, rows) {
       parent.insertBefore(row.node, cursor);
     next.set(key, row);
   }
-  for (const [key, { node }] of known)
-    if (!next.has(key))
-      node.remove();
   parent.knownRows = next;
 }

@@ -1,7 +1,8 @@
 // A list whose rows the node sends in pages, with a button for the next page.
 
 import { problemLine, textButton } from "./dialog.js";
-import { h, reconcile } from "./dom.js";
+import { h } from "./dom.js";
+import { WindowedList } from "./windowed_list.js";
 
 /** A page may be empty and still have a next one. One click reads this many. */
 const EMPTY_PAGES_MAX = 10;
@@ -9,7 +10,6 @@ const TYPING_PAUSE_MS = 150;
 
 export class PagedList {
   #options;
-  #items = [];
   #next;
   /** Only the newest load may show its answer. */
   #turn = 0;
@@ -23,10 +23,12 @@ export class PagedList {
    * `empty`: the text for no rows. Call `reload` to begin. */
   constructor(options) {
     this.#options = options;
-    this.#list = h("ul", { class: "records", "aria-label": options.label });
+    const list = h("ul", { class: "records", "aria-label": options.label });
+    this.#list = new WindowedList(list, {
+      rowOf: item => ({ version: "", build: () => options.rowOf(item) }) });
     this.#more.hidden = true;
     this.element = h("div", { class: "paged-list", tabindex: -1 },
-      this.#problem.element, this.#list, this.#status, this.#more);
+      this.#problem.element, list, this.#status, this.#more);
   }
 
   reload() {
@@ -48,11 +50,9 @@ export class PagedList {
   update(change) {
     const hasFocus = () => this.element.contains(document.activeElement);
     const hadFocus = hasFocus();
-    this.#items = change(this.#items);
-    reconcile(this.#list, this.#items.map(item => (
-      { key: item, version: "", build: () => this.#options.rowOf(item) })));
+    this.#list.draw(change(this.#list.items));
     this.#more.hidden = this.#next === undefined;
-    this.#status.textContent = this.#items.length === 0 && this.#more.hidden
+    this.#status.textContent = this.#list.items.length === 0 && this.#more.hidden
       ? this.#options.empty : "";
     if (hadFocus && !hasFocus())
       this.element.focus({ preventScroll: true });

@@ -7,6 +7,7 @@ import { showDialog } from "../ui/dialog.js";
 import { h, iconButton, reconcile } from "../ui/dom.js";
 import { presenceText } from "../ui/format.js";
 import { isUserId, NAME_RULES, namesIn, withNames } from "../ui/names.js";
+import { WindowedList } from "../ui/windowed_list.js";
 
 function textOf(error, user) {
   if (error.code === "user_not_found")
@@ -48,6 +49,7 @@ export class ContactsDialog {
     this.suggestions = h("div", { class: "suggestions" });
     this.problem = h("p", { class: "problem", role: "alert" });
     this.list = h("ul", { class: "people", "aria-label": "Contacts" });
+    this.rows = new WindowedList(this.list, { rowOf: user => this.#rowOf(user) });
     this.empty = h("p", { class: "hint" });
   }
 
@@ -135,7 +137,7 @@ export class ContactsDialog {
     if (!this.#dialog?.open)
       return;
     const { contacts } = this.#store;
-    reconcile(this.list, contacts.names.map(user => this.#rowOf(user)));
+    this.rows.draw(contacts.names);
     this.empty.hidden = contacts.names.length > 0;
     this.empty.textContent = !contacts.loaded ? "Loading…"
       : "No contacts yet. Add people to see when they are online. Nobody is "

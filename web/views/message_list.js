@@ -4,10 +4,11 @@
 import { BASE } from "../base_url.js";
 import { receiptsOf, showReaders } from "../reading/readers.js";
 import { ScrollPosition } from "../reading/scroll_position.js";
-import { h, reconcile } from "../ui/dom.js";
+import { h } from "../ui/dom.js";
 import { rowsOf, tickOf } from "../ui/rows.js";
+import { WindowedList } from "../ui/windowed_list.js";
 import { MessageActions } from "./message_actions.js";
-import { keyedRow, stopRows } from "./message_row.js";
+import { drawnRow, keyOf, stopRows } from "./message_row.js";
 
 /** How long a message stands out after a jump to it. */
 const REVEALED_MS = 3000;
@@ -16,14 +17,21 @@ export class MessageList {
   #store;
   #list = h("ol", { class: "messages" });
   #start = h("div", { class: "history-start" });
+  #rows = new WindowedList(this.#list, {
+    keyOf, isHistory: true, rowOf: row => drawnRow(row, this.#context),
+    onDraw: () => this.#decorate() });
+  #context;
   #drawnSeen = 0;
   #actions;
   #rowActions;
+  #onEnd;
   #revealed = null; // {seq, timer}
 
   /** `composer`: gets edits and replies. `onMove()`: the list has scrolled.
-   * `onGoTo(seq)`: the user wants to see the original of a reply. */
-  constructor(store, { label, composer, onMove, onGoTo }) {
+   * `onGoTo(seq)`: the user wants to see the original of a reply; `onEnd()`: the
+   * newest message. */
+  constructor(store, { label, composer, onMove, onGoTo, onEnd }) {
+    this.#onEnd = onEnd;
     this.#store = store;
     this.#actions = new MessageActions(store, { composer });
     this.#rowActions = {
@@ -39,7 +47,10 @@ export class MessageList {
       showReaders: (tick, seq) => showReaders(tick, seq, store),
     };
     this.#build(label);
-    this.position = new ScrollPosition(this.scroller, onMove);
+    this.position = new ScrollPosition(this.scroller, () => {
+      this.#rows.followView();
+      onMove();
+    });
     new ResizeObserver(() => store.current
       && this.#showActions(this.nodeOf(this.#actions.seq))).observe(this.scroller);
   }
@@ -70,7 +81,7 @@ export class MessageList {
     this.#drawnSeen = this.#store.current.log.seen;
     this.#actions.show(null);
     this.#endReveal();
-    reconcile(this.#list, []);
+    this.#rows.draw([]);
     this.position.toEnd();
   }
 
@@ -84,19 +95,30 @@ export class MessageList {
       nodeTime: at => store.client.nodeTime(at),
       nameOf: user => store.profiles.nameOf(user),
     });
-    this.position.keep(this.#list, hasNewer, () => {
+    this.position.keep(hasNewer, () => {
       this.#drawRows(rows, thread);
-      this.#start.textContent = start;
-      this.#start.classList.toggle("loading", isLoading);
-      this.#start.classList.toggle("alone", rows.length === 0);
-      // These messages may have a new node now, or be gone.
-      this.#showActions(this.nodeOf(this.#actions.seq));
-      this.nodeOf(this.#revealed?.seq)?.classList.add("revealed");
+      this.#drawStart(start, isLoading);
     });
+  }
+
+  #drawStart(text, isLoading) {
+    const { offsetTop } = this.#list;
+    this.#start.textContent = text;
+    this.#start.classList.toggle("loading", isLoading);
+    this.#start.classList.toggle("alone", this.#rows.items.length === 0);
+    if (this.#list.offsetTop !== offsetTop)
+      this.scroller.scrollTop += this.#list.offsetTop - offsetTop;
+  }
+
+  /** These messages may have a new node now, or be gone. */
+  #decorate() {
+    this.#showActions(this.nodeOf(this.#actions.seq));
+    this.nodeOf(this.#revealed?.seq)?.classList.add("revealed");
   }
 
   /** Loads more of the Excerpt that the list shows, if an edge is near. */
   extend(excerpt) {
+    excerpt.place = this.place;
     if (this.#store.client.state !== "online")
       return;
     if (excerpt.hasOlder && this.position.isNearStart)
@@ -105,25 +127,55 @@ export class MessageList {
       excerpt.loadNewer();
   }
 
-  /** The line above new messages, if the list has it. */
-  get divider() {
-    return this.#list.knownRows.get("divider")?.node;
+  /** The messages that are at least partly in view. */
+  get inView() {
+    return this.#rows.inView.map(row => row.message).filter(message => message?.seq);
   }
 
+  /** The seq of the message at a third of the view, where `scrollTo` puts one.
+   * Infinity at the end. */
+  get place() {
+    const messages = this.position.follows ? [] : this.inView;
+    return messages[Math.floor(messages.length / 3)]?.seq ?? Infinity;
+  }
+
+  /** The seq of the last message whose end the reader has reached, or undefined. */
+  get lastSeen() {
+    return this.inView.findLast(({ seq }) => this.position.hasPassed(this.nodeOf(seq)))?.seq;
+  }
+
+  /** The seq of the message below the line "New messages", if the list has that. */
+  get dividerSeq() {
+    return this.#rows.items.find(({ type }) => type === "divider")?.seq;
+  }
+
+  /** The seq of the list's first message from `seq` on, or undefined. */
+  findFrom(seq) {
+    return this.#rows.items.find(({ message }) => message?.seq >= seq)?.message.seq;
+  }
+
+  /** Scrolls to a message of the list, and returns its node. */
+  scrollTo(seq) {
+    const node = this.#rows.drawAround(
+      keyOf(this.#rows.items.find(({ message }) => message?.seq === seq)));
+    this.position.toNode(node);
+    return node;
+  }
+
+  /** Null unless the message is near the view. */
   nodeOf(seq) {
     return seq ? this.#list.querySelector(`[data-seq="${seq}"]`) : null;
   }
 
   /** Scrolls to a message of the list, and lets it stand out. */
   reveal(seq) {
-    const node = this.nodeOf(seq);
+    const node = this.scrollTo(seq);
     this.#endReveal();
     this.#revealed = {
       seq, timer: setTimeout(() => this.#endReveal(), REVEALED_MS) };
     this.#actions.show(null);
     node.classList.add("revealed");
     node.focus({ preventScroll: true });
-    this.position.toNode(node);
   }
 
   #endReveal() {
@@ -135,18 +187,17 @@ export class MessageList {
   #drawRows(rows, thread) {
     const store = this.#store;
     const { me, current: { kind, log } } = store;
-    const context = {
+    this.#context = {
       store, kind, me, thread, actions: this.#rowActions,
       now: store.client.nodeTime(),
       tickOf: seq => tickOf(seq, receiptsOf(store), me),
       animate: ({ message, entry }) => entry || message.seq > this.#drawnSeen,
     };
-    const focused = document.activeElement;
-    reconcile(this.#list, rows.flatMap(
-      row => [keyedRow(row, context), ...stopRows(row, context)]));
-    if (focused && !focused.isConnected)
-      this.#list.knownRows.get(focused.closest(".message")?.dataset.key)
-        ?.node.focus({ preventScroll: true });
+    const items = rows.flatMap(row => [row, ...stopRows(row, this.#context)]);
+    if (this.position.follows && items.length > 0)
+      this.#rows.drawAround(keyOf(items.at(-1)), items);
+    else
+      this.#rows.draw(items);
     this.#drawnSeen = Math.max(this.#drawnSeen, log.seen);
   }
 
@@ -176,20 +227,33 @@ export class MessageList {
   #onKey(event) {
     const { target, key } = event;
     const node = target.closest(".message[data-seq]");
-    if (!node && target !== this.scroller)
+    if (!node && target !== this.scroller && target.parentNode !== this.#list)
       return;
     if (key === "Enter" && target === node) {
       event.preventDefault();
       this.#showActions(node);
       this.#actions.focus();
     } else if (key === "ArrowUp" || key === "ArrowDown") {
-      const all = [...this.#list.querySelectorAll(".message[data-seq]")];
-      const at = node ? all.indexOf(node) : all.length;
-      const next = all[at + (key === "ArrowUp" ? -1 : 1)];
+      const next = this.#findNeighbour(node, key === "ArrowUp" ? -1 : 1);
       if (!next)
         return;
       event.preventDefault();
-      next.focus();
+      (this.nodeOf(next) ?? this.scrollTo(next)).focus();
+    } else if ((key === "Home" || key === "End") && !target.matches("video, audio")) {
+      event.preventDefault(); // the browser would glide through all rows
+      this.scroller.focus();
+      if (key === "Home")
+        this.position.toStart();
+      else
+        this.#onEnd();
     }
+  }
+
+  /** The seq that an arrow key leads to. Without a `node`, it begins in view. */
+  #findNeighbour(node, step) {
+    if (!node)
+      return this.inView.at(-1)?.seq;
+    const seqs = this.#rows.items.map(row => row.message?.seq).filter(Boolean);
+    return seqs[seqs.indexOf(Number(node.dataset.seq)) + step];
   }
 }

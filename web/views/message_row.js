@@ -195,27 +195,36 @@ export function stopRows({ message, own }, { store, kind }) {
     currentTarget.parentNode.previousSibling.focus({ preventScroll: true });
     store.stopMessage(message);
   };
-  return [{ key: `stop ${message.seq}`, version: side,
+  return [{ type: "stop", seq: message.seq, version: side,
             build: () => h("li", { class: `stop-row ${side}` },
               h("button", { type: "button", onClick }, icon("stop"), "Stop")) }];
 }
 
+/** An own message keeps its key when it gets its seq. */
+export function keyOf({ type, ts, seq, message, own }) {
+  if (type === "message")
+    return own ? `cid ${message.cid}` : `seq ${message.seq}`;
+  return `${type} ${seq ?? ts}`;
+}
+
 /**
- * A row of `ui/rows.js` for `reconcile`. `context`: {store, kind, me, now,
+ * A row of `ui/rows.js` or `stopRows` for a WindowedList. `context`: {store, kind, me, now,
  * thread?, tickOf(seq), animate(row), actions}, see message_list.js.
  */
-export function keyedRow(row, context) {
+export function drawnRow(row, context) {
+  if (row.type === "stop")
+    return row;
   if (row.type === "day") {
     const label = dayLabel(row.ts, context.now);
-    return { key: `day ${new Date(row.ts).toDateString()}`, version: label,
+    return { version: label,
              build: () => h("li", { class: "day" }, h("span", {}, label)) };
   }
   if (row.type === "divider")
-    return { key: "divider", version: row.seq,
+    return { version: "",
              build: () => h("li", { class: "divider" },
                             h("span", {}, "New messages")) };
   if (row.type === "notice")
-    return { key: `seq ${row.seq}`, version: row.text,
+    return { version: row.text,
              build: () => h("li", { class: "notice", dir: "auto" },
                             row.text) };
   return guardedRow(row.message, message => messageRow({ ...row, message }, context));
@@ -225,14 +234,12 @@ function messageRow(row, context) {
   const { message, own, entry } = row;
   const ticks = !own ? "" : message.seq ? context.tickOf(message.seq)
     : entry.state === "acked" ? "sent" : "waiting";
-  const key = own ? `cid ${message.cid}` : `seq ${message.seq}`;
   const build = oldRow => {
     const node = bubble(row, { ...context, ticks, oldRow });
-    node.dataset.key = key;
     node.classList.toggle("arrives", !oldRow && context.animate(row));
     return node;
   };
-  return { key, build, version: versionOf(row, ticks)
+  return { build, version: versionOf(row, ticks)
     + peopleVersionOf(message, context.store)
     + (message.reactions ? context.store.mayHere("react") : "")
     + quoteVersionOf(message, context) };
