@@ -15,6 +15,8 @@ void describe_picture(auto& d, auto& file) {
   d.optional("height", file.height, side, "In pixels.");
   d.optional("preview", file.preview, api::text(0, limits::preview_bytes_max),
              "A ThumbHash in base64.");
+  d.optional("thumbnail", file.thumbnail,
+             "Another upload: a small picture of this file.");
 }
 
 void describe(auto& d, file_ref& file) {

@@ -5,6 +5,7 @@
 
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "support/version_marks.hpp"
 
 namespace caucus {
 
@@ -27,12 +28,18 @@ inline constexpr std::size_t file_id_size = 32;
 [[nodiscard]] std::string object_name(const file_id& id,
                                       std::string_view sha256);
 
+inline constexpr version_number thumbnails_version = 3;
+
 /// What the sender of a message says about one of its files.
 struct file_ref {
   file_id id{};
   std::uint32_t width = 0; // pixels; 0: not said
   std::uint32_t height = 0;
   std::string preview{}; // a ThumbHash in base64
+  file_id thumbnail{};   // another upload; may be empty
+
+  static constexpr std::tuple added_fields{
+    added_field{&file_ref::thumbnail, 3}};
 
   bool operator==(const file_ref&) const = default;
 };
@@ -47,6 +54,10 @@ struct attachment {
   std::uint32_t width = 0;
   std::uint32_t height = 0;
   std::string preview{};
+  file_id thumbnail{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&attachment::thumbnail, 3}};
 
   bool operator==(const attachment&) const = default;
 };
@@ -78,7 +89,11 @@ struct file_row {
   unix_ms put_until_ms = 0; // 0: no put is under way
   message_seq seq{};        // the entry of `conv` that has attached it
   log_index released_by{};
-  std::string cid{}; // of `file.begin`; may be empty
+  std::string cid{};   // of `file.begin`; may be empty
+  file_id thumbnail{}; // is released with this file
+
+  static constexpr std::tuple added_fields{
+    added_field{&file_row::thumbnail, 3}};
 
   [[nodiscard]] bool is_released() const noexcept {
     return state >= file_state::released;

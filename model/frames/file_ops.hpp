@@ -186,6 +186,10 @@ struct upload_terms {
   std::uint64_t max_file = 0; // bytes
   std::uint64_t quota = 0;    // bytes; 0: no limit
   std::string off{};          // why there are no uploads; empty: there are
+  bool thumbnails = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&upload_terms::thumbnails, 3}};
 
   void describe(auto& d) const {
     d.object("UploadTerms", "Either `off`, or the limits of uploads.");
@@ -193,6 +197,9 @@ struct upload_terms {
     d.optional("max_file", api::when(off.empty(), max_file), "In bytes.");
     d.optional("quota", api::when(off.empty(), quota),
                "In bytes. 0 is no limit.");
+    d.optional("thumbnails", api::when(off.empty() && thumbnails, thumbnails),
+               "A file may have a `thumbnail`. Absent until an upgrade from "
+               "1.0.0-rc.1 is finished.");
   }
 };
 

@@ -11,7 +11,7 @@ namespace caucus::limits {
 inline constexpr std::uint64_t max_file_default = 100ULL << 20;
 /// `--file-quota`, in bytes. Beyond: `quota_exceeded`.
 inline constexpr std::uint64_t file_quota_default = 10ULL << 30;
-/// Every client loads an avatar without being asked. Beyond: `too_large`.
+/// Every client loads an avatar or a thumbnail unasked. Beyond: `too_large`.
 inline constexpr std::uint64_t avatar_bytes_max = 1 << 20;
 
 /// Files of a message, and ids in `file.link`. Beyond: `bad_request`.

@@ -24,6 +24,8 @@ std::string encode_check_request(const append_message& command,
                                  const frame::file_page& files) {
   const auto write_file = [&](json_fields& put, const file_ref& ref) {
     put("id", ref.id);
+    if (ref.thumbnail != file_id{})
+      put("thumbnail", ref.thumbnail);
     for (const auto& row : files.files) {
       const auto& file = row.file;
       if (file.id != ref.id || file.conv != command.conv

@@ -66,6 +66,9 @@ struct file_commands : state_machine {
 
   /// The name goes at once, so that a purge of text never waits for the store.
   apply_result release(file_row file, log_index cause) {
+    if (const auto id = std::exchange(file.thumbnail, {}); id != file_id{})
+      if (const auto small = find_file(id); small && !small->is_released())
+        release(*small, cause);
     file.state = file_state::released;
     file.released_by = cause;
     file.name.clear();
@@ -92,8 +95,11 @@ struct file_commands : state_machine {
   }
 
   /// The caller has checked the file with `check_files`.
-  file_row attach(const file_id& id, message_seq seq) {
-    auto file = find_file(id).value_or(file_row{id});
+  file_row attach(const file_ref& ref, message_seq seq) {
+    if (ref.thumbnail != file_id{})
+      attach({ref.thumbnail}, seq);
+    auto file = find_file(ref.id).value_or(file_row{ref.id});
+    file.thumbnail = ref.thumbnail;
     file.state = file_state::attached;
     file.seq = seq;
     put_file(file);
@@ -257,16 +263,27 @@ struct file_commands : state_machine {
 
 apply_result state_machine::check_files(const std::vector<file_ref>& files,
                                         const file_use& use) {
-  std::set<file_id> seen;
+  std::vector<std::pair<file_id, bool>> uploads;
   for (const auto& ref : files) {
-    const auto file = file_commands{*this}.find_file(ref.id);
+    uploads.emplace_back(ref.id, false);
+    if (ref.thumbnail != file_id{})
+      uploads.emplace_back(ref.thumbnail, true);
+  }
+  std::set<file_id> seen;
+  for (const auto& [id, is_thumbnail] : uploads) {
+    const auto file = file_commands{*this}.find_file(id);
     if (!file || file->is_released() || file->conv != use.conv
         || (file->owner != use.from && !use.privileged))
       return no_such_file();
     if (file->state == file_state::begun)
       return refused(errc::conflict, "the upload of a file is not finished");
-    if (file->state == file_state::attached || !seen.insert(ref.id).second)
+    if (file->state == file_state::attached || !seen.insert(id).second)
       return refused(errc::conflict, "an upload can be used only once");
+    if (is_thumbnail && !is_avatar_type(file->type))
+      return refused(errc::bad_request,
+                     "a thumbnail must be a PNG, JPEG, WebP or GIF picture");
+    if (is_thumbnail && file->size > limits::avatar_bytes_max)
+      return too_many(limits::avatar_bytes_max, "bytes for a thumbnail");
   }
   return {};
 }
@@ -276,9 +293,9 @@ state_machine::attach_files(const std::vector<file_ref>& files,
                             message_seq seq) {
   std::vector<attachment> attached;
   for (const auto& ref : files) {
-    const auto file = file_commands{*this}.attach(ref.id, seq);
+    const auto file = file_commands{*this}.attach(ref, seq);
     attached.push_back({ref.id, file.name, file.type, file.size, file.sha256,
-                        ref.width, ref.height, ref.preview});
+                        ref.width, ref.height, ref.preview, ref.thumbnail});
   }
   return attached;
 }

@@ -94,7 +94,7 @@ struct caucus_import_context {
   /// `node_refusal` if the node takes no files: a later run can bring them.
   std::optional<std::string> upload(json_view file, upload_details details) {
     const auto path = file["path"].text();
-    details.name = file["name"].is_null() ? "avatar" : file["name"].text();
+    details.name = file["name"].is_null() ? "picture" : file["name"].text();
     details.type = file["type"].text();
     try {
       if (const auto content = open_checked(path))
@@ -486,16 +486,23 @@ private:
     std::vector<std::string> uploads;
     for (const auto file : message["files"]) {
       if (const auto id = context_.upload(file, {.conv = conv_}))
-        uploads.push_back(json_object{}
-                            .set("id", *id)
-                            .copy(file, {"width", "height", "preview"})
-                            .text());
+        uploads.push_back(write_file(*id, file));
       else if (body == "{}") // or the message would be empty
         body
           = json_object{}.set("text", '[' + file["name"].text() + ']').text();
     }
     fields.set("body", raw_json{body});
     return fields.set_list("files", uploads).text();
+  }
+
+  std::string write_file(const std::string& id, json_view file) {
+    auto fields
+      = json_object{}.set("id", id).copy(file, {"width", "height", "preview"});
+    if (!file["thumbnail"].is_null())
+      if (const auto small
+          = context_.upload(file["thumbnail"], {.conv = conv_}))
+        fields.set("thumbnail", *small);
+    return fields.text();
   }
 
   /// `msg.import` nests a body deeper than `msg.send` does.

@@ -142,7 +142,7 @@ private:
     row.copy(info.ok(), {"title"});
     if (user_.empty()) {
       row.copy(info.ok(), {"open", "public", "data", "keep_messages_s"});
-      add_avatar(row, info.ok());
+      add_picture(row, info.ok(), "avatar");
     }
     return row.set_list("members", members);
   }
@@ -246,9 +246,9 @@ private:
 
   void add_profile(json_object& row, json_view account) {
     const auto user = account["user"].text();
-    read_all_rows(node_, make_op("profile.get").set("users", std::vector{user}),
-                  "profiles",
-                  [&](json_view profile) { add_avatar(row, profile); });
+    read_all_rows(
+      node_, make_op("profile.get").set("users", std::vector{user}), "profiles",
+      [&](json_view profile) { add_picture(row, profile, "avatar"); });
     if (account["disabled"].is_true()) // nobody may act for this user
       return;
     std::vector<std::string> contacts;
@@ -267,16 +267,18 @@ private:
   std::vector<std::string> save_attachments(json_view message) {
     std::vector<std::string> rows;
     for (const auto file : message["files"])
-      if (auto row = save_file(file["id"].text(), file))
+      if (auto row = save_file(file["id"].text(), file)) {
+        add_picture(*row, file, "thumbnail");
         rows.push_back(
           row->copy(file, {"name", "width", "height", "preview"}).text());
+      }
     return rows;
   }
 
-  void add_avatar(json_object& row, json_view owner) {
-    if (const auto id = owner["avatar"].text(); !id.empty())
+  void add_picture(json_object& row, json_view owner, const char* field) {
+    if (const auto id = owner[field].text(); !id.empty())
       if (const auto file = save_file(id, {}))
-        row.set("avatar", raw_json{file->text()});
+        row.set(field, raw_json{file->text()});
   }
 
   /// `known`: what a message says about the file. Nothing: it is lost, or was
