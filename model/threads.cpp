@@ -34,10 +34,11 @@ void add_participant(std::vector<user_id>& participants, const user_id& user) {
 }
 
 void add_own_message(std::vector<own_messages>& sent, message_seq seq) {
-  if (sent.size() < limits::sent_ahead_max)
-    sent.push_back({seq});
-  else
-    ++sent.back().count;
+  sent.push_back({seq});
+  if (sent.size() <= limits::sent_ahead_max)
+    return;
+  sent[0].count += sent[1].count;
+  sent.erase(sent.begin() + 1);
 }
 
 void remove_own_message(std::vector<own_messages>& sent, message_seq seq) {

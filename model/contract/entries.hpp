@@ -167,8 +167,8 @@ void describe_entry_events(auto take) {
   const conv_entry entry;
   Visitor message;
   message.event("message", "A message.",
-                "Implies that the author has received and read everything up "
-                "to this message.");
+                "If it directly follows its author's read mark and is not "
+                "`thread_only`, the mark moves to it.");
   message.include(entry);
   take(message);
   const auto describe_kind = [&](const auto& kind) {

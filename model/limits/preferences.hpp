@@ -23,8 +23,8 @@ inline constexpr std::size_t participants_max = 100;
 /// A member's unread replies in one conversation. Beyond: one is forgotten, if
 /// possible one whose thread has a later one.
 inline constexpr std::size_t unread_replies_max = 50;
-/// Own messages after a member's read mark whose places are known. Beyond: they
-/// are only counted, and a mark among them leaves the rest as unread.
+/// Own messages after a member's read mark whose places are known. Beyond: the
+/// oldest are only counted, and a mark among them leaves the rest as unread.
 inline constexpr std::size_t sent_ahead_max = 16;
 
 } // namespace caucus::limits

@@ -370,7 +370,7 @@ void client::take_mark(const packet& packet) {
   if (conversation == nullptr)
     return;
   if (packet.user == options_.user) {
-    conversation->raise_read(packet.read); // from the user's other device
+    conversation->raise_read(packet.read, me_); // from the user's other device
     conversation->raise_delivered(packet.delivered);
   } else if (packet.user == conversation->about.peer) {
     conversation->raise_peer_read(packet.read);
@@ -426,8 +426,14 @@ void client::drop(const std::string& conv, const failure& why) {
 }
 
 void client::mark_read(conversation& conversation) {
-  if (conversation.raise_read(conversation.log.seen()))
+  if (conversation.raise_read(conversation.log.seen(), me_))
     owe_mark(conversation.conv(), mark_kind::read);
+  // The terminal shows replies among the other messages.
+  const auto is_shown = [&](std::uint64_t seq) {
+    return seq > conversation.log.base() && seq <= conversation.read;
+  };
+  if (std::erase_if(conversation.unread_replies, is_shown) > 0)
+    owe_mark(conversation.conv(), mark_kind::thread);
 }
 
 void client::owe_mark(const std::string& conv, mark_kind kind) {
@@ -448,7 +454,7 @@ void client::send_marks() {
 }
 
 void client::send_mark(const conversation& conversation, mark_kind kind) {
-  const bool is_read = kind == mark_kind::read;
+  const bool is_read = kind != mark_kind::delivered;
   // `mark.read` also moves the delivered mark, and a large group shows none.
   if (!is_read
       && (conversation.delivered <= conversation.read
@@ -456,7 +462,9 @@ void client::send_mark(const conversation& conversation, mark_kind kind) {
     return;
   ++marks_in_flight_;
   touch(conversation.conv());
-  ask({{"op", is_read ? "mark.read" : "mark.delivered"},
+  ask({{"op", kind == mark_kind::thread ? "mark.thread"
+              : is_read                 ? "mark.read"
+                                        : "mark.delivered"},
        {"conv", conversation.conv()},
        {"seq", is_read ? conversation.read : conversation.delivered}},
       [this, conv = conversation.conv(), kind](const packet& answer) {

@@ -164,7 +164,7 @@ public:
   }
 
 private:
-  enum class mark_kind { delivered, read };
+  enum class mark_kind { delivered, read, thread };
 
   /// A command without an answer yet.
   struct request {

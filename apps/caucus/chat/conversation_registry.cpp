@@ -2,6 +2,7 @@
 #include "apps/caucus/chat/conversation_registry.hpp"
 
 #include "apps/caucus/chat/safe_text.hpp"
+#include "model/limits/preferences.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -20,6 +21,9 @@ void conversation::take_row(const row& from) {
   if (from.head >= about.head || !known()) {
     about = from;
     about.messages.clear();
+    unread_replies.clear();
+    for (const auto& reply : from.unread_replies)
+      unread_replies.insert(reply.seq);
   }
   active_at = std::max(active_at, from.last.ts);
   log.note_head(from.head);
@@ -37,17 +41,26 @@ void conversation::follow(const entry& one, const std::string& me) {
   const auto counted = one.seq <= about.head;
   if (one.kind == entry_kind::message) {
     active_at = std::max(active_at, one.ts);
-    if (one.from == me)
-      raise_read(one.seq); // the author has read everything before
-    else if (one.from == about.peer)
-      raise_peer_read(one.seq);
-    if (one.from != me && one.seq > read && !counted && !one.imported)
+    const bool is_news = one.from != me && !counted && !one.imported;
+    if (one.thread_only) {
+      if (is_news && std::ranges::count(one.participants, me) > 0
+          && unread_replies.size() < limits::unread_replies_max)
+        unread_replies.insert(one.seq);
+    } else if (one.from == me && one.seq == read + 1) {
+      raise_read(one.seq, me); // as the node does
+    } else if (is_news && one.seq > read) {
       ++unread;
+    }
   }
   if (counted)
     return;
   about.head = one.seq;
-  if (one.kind == entry_kind::deleted && one.target > read && unread > 0)
+  const auto was_not_counted = [&](const entry& line) {
+    return line.seq == one.target && (line.thread_only || line.from == me);
+  };
+  if (one.kind == entry_kind::deleted && unread_replies.erase(one.target) == 0
+      && one.target > read && unread > 0
+      && std::ranges::none_of(log.lines(), was_not_counted))
     --unread;
   if (one.kind == entry_kind::member_added)
     about.members += one.members.size();
@@ -59,16 +72,15 @@ void conversation::follow(const entry& one, const std::string& me) {
     about.title = one.title;
 }
 
-bool conversation::raise_read(std::uint64_t to) {
+bool conversation::raise_read(std::uint64_t to, const std::string& me) {
   if (to <= read)
     return false;
   read = to;
   delivered = std::max(delivered, read);
-  const auto above
-    = std::ranges::count_if(log.lines(), [this](const entry& one) {
-        return one.kind == entry_kind::message && one.removed == 0
-               && !one.imported && one.seq > read;
-      });
+  const auto above = std::ranges::count_if(log.lines(), [&](const entry& one) {
+    return one.kind == entry_kind::message && one.removed == 0 && !one.imported
+           && !one.thread_only && one.from != me && one.seq > read;
+  });
   // Only the node can count unread messages that are older than our log.
   if (read >= log.base() || !log.has_older())
     unread = static_cast<std::uint64_t>(above);

@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,7 +28,7 @@ struct conversation {
   void follow(const entry& one, const std::string& me);
 
   /// Moves the read mark forward. Returns false if it was there already.
-  bool raise_read(std::uint64_t to);
+  bool raise_read(std::uint64_t to, const std::string& me);
   bool raise_delivered(std::uint64_t to) noexcept {
     return std::exchange(delivered, std::max(delivered, to)) < to;
   }
@@ -38,6 +39,9 @@ struct conversation {
   [[nodiscard]] const std::string& conv() const noexcept { return about.conv; }
   /// For scripts: the title, else the other user's id, else `conv`.
   [[nodiscard]] const std::string& name() const noexcept;
+  [[nodiscard]] std::uint64_t all_unread() const noexcept {
+    return unread + unread_replies.size();
+  }
   /// Whether a row has arrived.
   [[nodiscard]] bool known() const noexcept { return !about.kind.empty(); }
 
@@ -47,6 +51,7 @@ struct conversation {
   std::uint64_t read = 0;
   std::uint64_t delivered = 0;
   std::uint64_t unread = 0;
+  std::set<std::uint64_t> unread_replies; // that stay in their threads
   std::uint64_t peer_read = 0; // by the other user of a direct conversation
   std::int64_t active_at = 0;  // time of the newest message; 0: there is none
   bool filling = false;        // the client is fetching missing entries

@@ -77,7 +77,8 @@ static void from_json(const json& in, entry& into) {
   copy("deleted", into.removed);
   CAUCUS_COPY_FIELDS(conv, seq, ts, from, cid, edited, hook, imported,
                      reactions, target, reaction, on, members, role, title,
-                     open, pinned, reply_to, until, stream, files, remaining)
+                     open, pinned, reply_to, until, stream, files, remaining,
+                     thread_only, participants)
   const auto body = in.find("body");
   if (body == in.end() || !body->is_object())
     return;
@@ -93,7 +94,7 @@ static void from_json(const json& in, entry& into) {
 static void from_json(const json& in, row& into) {
   const fields copy{in};
   CAUCUS_COPY_FIELDS(conv, kind, title, peer, head, read, unread, members, last,
-                     messages, first_seq, from_seq, to_seq)
+                     messages, first_seq, from_seq, to_seq, unread_replies)
 }
 
 static void from_json(const json& in, member& into) {

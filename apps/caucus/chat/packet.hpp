@@ -54,6 +54,8 @@ struct entry {
   bool pinned = false;
   reaction_table reactions{};
   std::uint64_t reply_to = 0; // 0: this is no reply
+  bool thread_only = false;
+  std::vector<std::string> participants{};
   /// Of a streamed message and its close: open, done, cancelled or failed.
   std::string stream{};
   // -- changes of the message `target`
@@ -90,6 +92,7 @@ struct row {
   /// The entries that `messages` covers. `from_seq` 0: this is no page.
   std::uint64_t from_seq = 0;
   std::uint64_t to_seq = 0;
+  std::vector<entry> unread_replies{}; // only `seq` and `from`
 };
 
 struct member {

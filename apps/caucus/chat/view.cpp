@@ -152,8 +152,8 @@ std::string list_line(const conversation& one,
     if (!status.empty())
       text += ", " + status;
   }
-  if (one.unread > 0)
-    text += ", " + std::to_string(one.unread) + " unread";
+  if (one.all_unread() > 0)
+    text += ", " + std::to_string(one.all_unread()) + " unread";
   return text + ") " + one.conv();
 }
 

@@ -284,7 +284,7 @@ std::string screen_view::status() {
   std::uint64_t unread = 0;
   for (const auto* one : of_->client().registry().sorted())
     if (one != of_->current())
-      unread += one->unread;
+      unread += one->all_unread();
   if (unread > 0)
     text += " | " + std::to_string(unread) + " unread elsewhere";
   if (scroll_ > 0)
@@ -306,12 +306,12 @@ void screen_view::draw_list(int columns) {
     }
     text += of_->client().registry().label(*one);
     const auto open = one == of_->current();
-    if (one->unread > 0 && !open)
-      text += " (" + std::to_string(one->unread) + ')';
+    if (one->all_unread() > 0 && !open)
+      text += " (" + std::to_string(one->all_unread()) + ')';
     write_at(row++, 0, text, columns - 1,
-             open              ? A_REVERSE
-             : one->unread > 0 ? A_BOLD
-                               : A_NORMAL);
+             open                    ? A_REVERSE
+             : one->all_unread() > 0 ? A_BOLD
+                                     : A_NORMAL);
   }
 }
 
