@@ -85,7 +85,7 @@ frame::conv_summary summarize(storage::state_store& store,
   out.mentioned_by = unread_mentions(out.conv, self);
   out.unread_replies = self.unread_replies;
   std::erase_if(out.unread_replies, [&](const auto& reply) {
-    return reply.message.seq < out.conv.first_seq;
+    return reply.message.message() < out.conv.first_seq;
   });
   const auto passed = passed_ordinal(store, out.conv, self);
   auto counted

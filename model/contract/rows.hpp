@@ -106,6 +106,8 @@ void describe(auto& d, const unread_reply& reply) {
   d.required("thread", reply.thread);
   d.required("seq", reply.message.seq);
   d.required("from", reply.message.from);
+  d.optional("target", reply.message.target,
+             "The reply, if `seq` is an edit that has added the mention.");
   d.optional("mention", reply.is_mention, "It mentions the caller.");
 }
 

@@ -31,7 +31,9 @@ struct message_mentions : state_machine {
   const conv_entry& message;
 
   void add(const user_id& user, authored_seq mention) {
-    if (message.is_thread_only() && mention.seq == message.seq) {
+    if (message.is_thread_only() && user != all_members) {
+      if (mention.seq != message.seq)
+        add_edited_reply(user, mention);
       mention = {}; // `unread_replies` has it, so it never joins `mentioned_by`
     } else if (user == all_members) {
       mention.is_here
@@ -46,9 +48,42 @@ struct message_mentions : state_machine {
       view_.put(key_of(user), mention_row{mention});
   }
 
+  void add_edited_reply(const user_id& user, const authored_seq& edit) {
+    auto* member = view_.member(keys_, conv.conv, user);
+    if (member == nullptr)
+      return;
+    auto& replies = member->row.unread_replies;
+    std::erase_if(replies, [&](const auto& reply) {
+      return reply.message.message() == message.seq;
+    });
+    add_unread_reply(replies, {message.thread()->root, edit, true});
+    view_.changed(*member);
+  }
+
+  /// The reply stays unread for a participant.
+  void forget_in_thread(const user_id& user) {
+    auto* member = view_.member(keys_, conv.conv, user);
+    if (member == nullptr)
+      return;
+    auto& replies = member->row.unread_replies;
+    const auto reply
+      = std::ranges::find(replies, message.seq, [](const auto& unread) {
+          return unread.message.message();
+        });
+    if (reply == replies.end())
+      return;
+    if (std::ranges::count(message.thread()->participants, user) > 0)
+      reply->is_mention = false;
+    else
+      replies.erase(reply);
+    view_.changed(*member);
+  }
+
   void forget(const user_id& user) {
     if (user == all_members) {
       take_out(conv.mentioned_by, user);
+    } else if (message.is_thread_only()) {
+      forget_in_thread(user);
     } else if (auto* member = view_.member(keys_, conv.conv, user);
                member != nullptr && take_out(member->row.mentioned_by, user)) {
       drop_up_to(member->row.mentioned_by, member->row.read);

@@ -355,8 +355,7 @@ struct message_commands : state_machine {
         continue;
       add_unread_reply(
         member->row.unread_replies,
-        {thread.root, entry.author(),
-         std::ranges::count(entry.as<message_entry>()->mentions, user) > 0});
+        {thread.root, entry.author(), mentions_user(entry, user)});
       view_.changed(*member);
       target_bytes += bytes_per_unit / rows_per_unit; // the price of a row
     }

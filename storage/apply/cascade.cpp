@@ -123,7 +123,7 @@ struct owner_cascade : state_machine {
 
   void forget_reply(const conv_id& conv, const conv_entry& entry) {
     const auto is_gone = [&](const unread_reply& reply) {
-      return reply.message.seq == entry.seq;
+      return reply.message.message() == entry.seq;
     };
     for (const auto& user : entry.thread()->participants)
       if (auto* member = view_.member(keys_, conv, user);

@@ -370,7 +370,8 @@ void client::take_mark(const packet& packet) {
   if (conversation == nullptr)
     return;
   if (packet.user == options_.user) {
-    conversation->raise_read(packet.read, me_); // from the user's other device
+    conversation->raise_read(packet.read,
+                             options_.user); // from the user's other device
     conversation->raise_delivered(packet.delivered);
   } else if (packet.user == conversation->about.peer) {
     conversation->raise_peer_read(packet.read);
@@ -426,7 +427,7 @@ void client::drop(const std::string& conv, const failure& why) {
 }
 
 void client::mark_read(conversation& conversation) {
-  if (conversation.raise_read(conversation.log.seen(), me_))
+  if (conversation.raise_read(conversation.log.seen(), options_.user))
     owe_mark(conversation.conv(), mark_kind::read);
   // The terminal shows replies among the other messages.
   const auto is_shown = [&](std::uint64_t seq) {
