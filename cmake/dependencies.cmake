@@ -59,12 +59,16 @@ target_link_libraries(RocksDB::rocksdb INTERFACE "${rocksdb_LIBRARY}"
 
 find_library(mimalloc_LIBRARY mimalloc REQUIRED)
 
-# libunistring has no pkg-config file.
-find_path(unistring_INCLUDE_DIR uninorm.h REQUIRED)
-find_library(unistring_LIBRARY unistring REQUIRED)
-add_library(unistring INTERFACE)
-target_include_directories(unistring SYSTEM INTERFACE "${unistring_INCLUDE_DIR}")
-target_link_libraries(unistring INTERFACE "${unistring_LIBRARY}")
+# For libraries that have no pkg-config file.
+function(find_plain_library name header)
+  find_path(${name}_INCLUDE_DIR ${header} REQUIRED)
+  find_library(${name}_LIBRARY ${name} REQUIRED)
+  add_library(${name} INTERFACE)
+  target_include_directories(${name} SYSTEM INTERFACE "${${name}_INCLUDE_DIR}")
+  target_link_libraries(${name} INTERFACE "${${name}_LIBRARY}")
+endfunction()
+find_plain_library(unistring uninorm.h)
+find_plain_library(cctz cctz/time_zone.h)
 
 # Only data: the emoji codes of Slack (docs/internals/decisions/0038).
 find_file(emoji_CODEMAP emoji_codemap.go REQUIRED

@@ -6,6 +6,7 @@
 #include "model/files/file.hpp"
 #include "model/ids.hpp"
 #include "model/key_grant.hpp"
+#include "model/notification_settings.hpp"
 #include "model/password_reset.hpp"
 #include "model/preferences.hpp"
 #include "model/removal.hpp"
@@ -279,8 +280,9 @@ struct user_row {
   unix_ms created_ms = 0;
   /// When the user was last seen online; 0: never.
   unix_ms last_seen_ms = 0;
-  /// `chosen`, or `offline` if the user has no session. This is what the
-  /// shard's log says: a new leader uses it until it knows the sessions.
+  /// `chosen`, `offline` without a session, or `away` without an active one.
+  /// This is what the shard's log says: a new leader uses it until it knows the
+  /// sessions.
   presence_status status = presence_status::offline;
   /// How many contacts the user has.
   std::uint32_t contacts = 0;
@@ -310,6 +312,13 @@ struct user_row {
   /// Has only the right `send` by default, and is not in the directory.
   bool restricted = false;
   std::optional<right_overrides> rights{};
+  std::optional<notification_settings> notifications{};
+  /// A person uses a session, even if invisibly. Clients never see this.
+  bool is_active = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&user_row::notifications, 3},
+    added_field{&user_row::is_active, 3}};
 
   bool operator==(const user_row&) const = default;
 };

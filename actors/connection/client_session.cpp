@@ -25,6 +25,7 @@ struct client_session::pending_hello {
   std::vector<frame::command> behind{};  // came during the check
   std::optional<password_reset> last_reset{};
   std::vector<conv_id> large_groups{}; // not subscribed to yet
+  std::optional<bool> is_active{};
 };
 
 client_session::client_session(client_context& client,
@@ -76,7 +77,8 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
                   .user = std::move(claims.user),
                   .expires_ms = claims.expires_ms,
                   .quiet = hello.quiet,
-                  .status = hello.status});
+                  .status = hello.status,
+                  .is_active = hello.is_active});
   // Before the token is checked, so that no later revocation or new group
   // passes this node by.
   if (wants_events() && client_.node().actors.broker)
@@ -214,11 +216,11 @@ void client_session::begin_session() {
   client_.session = client_.services->new_session();
   // The relay runs on this thread. So it knows the session before anything is
   // sent to the user after this reply.
-  client_.self->send(client_.services->relay,
-                     session_up{client_.user, client_.session,
-                                client_.node().actors.node, false,
-                                hello->quiet || client_.is_program()},
-                     connection_actor{client_.self});
+  client_.self->send(
+    client_.services->relay,
+    session_up{client_.user, client_.session, client_.node().actors.node, false,
+               hello->quiet || client_.is_program(), hello->is_active},
+    connection_actor{client_.self});
   if (client_.has_key) // its `hello` waits for no shard
     recheck_token();
   commands_.answer(hello->ref, make_welcome(*hello));

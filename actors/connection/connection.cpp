@@ -503,6 +503,16 @@ private:
     session_.on_renew(ref, request);
   }
 
+  void on(command_ref ref, const person&, frame::session_set& request) {
+    client_.self->send(client_.services->relay,
+                       session_up{.user = client_.user,
+                                  .session = client_.session,
+                                  .node = client_.node().actors.node,
+                                  .is_active = request.is_active},
+                       connection_actor{client_.self});
+    commands_.answer(ref, frame::done{});
+  }
+
   /// Typing is the first work that an overloaded node leaves out.
   void on(command_ref ref, const person& by, frame::typing_set& request) {
     if (request.on && client_.is_node_overloaded())

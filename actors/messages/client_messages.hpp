@@ -69,6 +69,8 @@ struct session_up {
   bool again = false;
   /// Only the relay hears of this session, so nobody sees the user online.
   bool quiet = false;
+  /// Empty: the client does not say. A change repeats this message.
+  std::optional<bool> is_active{};
 };
 struct session_down {
   user_id user;
@@ -299,8 +301,8 @@ struct retire {
 /// the actor asks to end, as with `retire`.
 struct presence_changed {
   frame::presence_row row;
-  /// The status that the user chose. A new presence actor starts with it.
-  presence_status chosen = presence_status::offline;
+  /// As `user_row::status`. A new presence actor starts with it.
+  presence_status stored = presence_status::offline;
   bool gone = false;
   std::uint64_t handled = 0;
   /// Others were not told, because of overload. Asks for a flush after it.

@@ -34,8 +34,7 @@ public:
       shard_(std::move(shard)), origin_{shard_of(user_), term}, logic_(before),
       me_(std::make_shared<const std::vector<user_id>>(1, user_)),
       reported_(logic_.shown()), announced_(reported_.status),
-      announced_own_(before.status),
-      saved_online_(before.status != presence_status::offline) {}
+      announced_own_(before.status), saved_(before.status) {}
 
   presence_actor::behavior_type make_behavior() {
     read_choice();
@@ -69,7 +68,10 @@ private:
             return;
           price_ = presence_units(found.front().conversations.all);
           wanted_ = found.front().chosen;
+          saved_active_ = found.front().is_active;
           logic_.recall(found.front(), services_->now());
+          if (announced_own_ == presence_status::away) // perhaps not by choice
+            announced_own_ = wanted_;
         },
         // The shard starts a new actor.
         [this](const caf::error& why) { self_->quit(why); });
@@ -131,6 +133,12 @@ private:
   void apply_choice(presence_status status, unix_ms when) {
     logic_.choose(status, when);
     report();
+    if (saved_ && saved_ != presence_status::offline) {
+      saved_ = status; // the choice has replaced an automatic `away`
+      if (saving_ > choosing_)
+        saved_.reset(); // an older status follows it in the log
+      save();
+    }
     if (must_announce())
       refresh();
     else if (logic_.own().status == presence_status::offline)
@@ -143,39 +151,55 @@ private:
     if (!session.again && !logic_.had_session()
         && logic_.shown().status != presence_status::offline)
       announced_.reset();
-    logic_.up(session.session, services_->now());
+    logic_.up(session.session, services_->now(), session.is_active);
+    update_away_timer();
     leaving_ = false;
     // Another device may have chosen it since this session's `hello` was read.
     if (!session.again && logic_.own().status != presence_status::online)
       announced_own_.reset();
-    report(); // before others are told: if they ask the shard, it must agree
-    if (!postpone_under_overload())
-      save_and_announce();
+    publish();
   }
 
   void on_down(const session_down& session) {
     ++handled_;
     logic_.down(session.session, services_->now());
+    update_away_timer();
     report();
+  }
+
+  void update_away_timer() {
+    if (!logic_.is_going_away())
+      std::exchange(away_timer_, {}).dispose();
+    else if (!away_timer_)
+      away_timer_ = self_->run_delayed(limits::away_delay, [this] {
+        away_timer_ = {};
+        logic_.go_away(services_->now());
+        publish();
+      });
+  }
+
+  void publish() {
+    report(); // before others are told: if they ask the shard, it must agree
+    if (!postpone_under_overload())
+      save_and_announce();
   }
 
   void on_tick() {
     if (logic_.has_sessions())
       return;
     leaving_ = true;
-    if (logic_.expire(services_->now())) {
-      report();
-      if (!postpone_under_overload())
-        save_and_announce();
-    }
+    if (logic_.expire(services_->now()))
+      publish();
     leave_if_done();
   }
 
   /// Tells the shard what others see, because it answers their queries.
   void report() {
     auto row = logic_.shown();
-    const auto chosen = logic_.own().status;
-    if (row.status == reported_.status && chosen == chosen_
+    row.is_active = saved_active_ && saved_ && saving_ == choosing_;
+    const auto stored = logic_.stored();
+    if (row.status == reported_.status && stored == stored_
+        && row.is_active == reported_.is_active
         && row.last_seen_ms == reported_.last_seen_ms)
       return;
     // A query may see this status, even if the old one is back before
@@ -183,8 +207,8 @@ private:
     if (row.status != reported_.status)
       announced_.reset();
     reported_ = row;
-    chosen_ = chosen;
-    self_->send(shard_, presence_changed{std::move(row), chosen});
+    stored_ = stored;
+    self_->send(shard_, presence_changed{std::move(row), stored});
   }
 
   // -- telling others ---------------------------------------------------------
@@ -208,10 +232,10 @@ private:
         || !services_->status.overload.is_active(mono_now(self_)))
       return false;
     announce_own();
-    saved_online_.reset();
+    saved_.reset();
     if (!std::exchange(is_postponed_, true))
-      self_->send(shard_, presence_changed{.row = logic_.shown(),
-                                           .chosen = logic_.own().status,
+      self_->send(shard_, presence_changed{.row = reported_,
+                                           .stored = logic_.stored(),
                                            .is_postponed = true});
     return true;
   }
@@ -269,27 +293,42 @@ private:
 
   // -- the end ----------------------------------------------------------------
 
-  /// Writes whether the user is online and when it was last seen, for others
-  /// and for a new leader. An invisible user was last seen when it hid.
+  /// Writes whether the user is online and active, and when it was last seen,
+  /// for others and for a new leader. An invisible user was last seen when it
+  /// hid.
   void save() {
-    const auto own = logic_.own();
-    const bool online = own.status != presence_status::offline;
-    if (std::exchange(saved_online_, online) == online)
+    const auto status = logic_.stored();
+    const bool is_active = logic_.is_active()
+                           && services_->settings.cluster_version()
+                                >= set_last_seen::activity_since;
+    if (saved_ == status && saved_active_ == is_active)
       return;
+    saved_ = status;
+    saved_active_ = is_active;
     ++saving_;
-    propose_command(self_, services_->actors, shard_of(user_),
-                    set_last_seen{user_, own.last_seen_ms, own.status},
-                    [this, online](const apply_result& result) {
-                      if (result.error != errc::none)
-                        saved_online_ = !online; // the next change tries again
-                      --saving_;
-                      leave_if_done();
-                    });
+    report();
+    propose_command(
+      self_, services_->actors, shard_of(user_),
+      set_last_seen{user_, logic_.own().last_seen_ms, status, is_active},
+      [this](const apply_result& result) {
+        if (result.error != errc::none && result.error != errc::user_not_found)
+          save_later();
+        --saving_;
+        report();
+        leave_if_done();
+      });
+  }
+
+  /// Pushes would wait for as long as the disk says that the user is active.
+  void save_later() {
+    saved_.reset();
+    save_timer_.dispose();
+    save_timer_ = self_->run_delayed(limits::away_delay, [this] { save(); });
   }
 
   void leave_if_done() {
-    if (leaving_ && !loading_ && !saving_ && !is_postponed_)
-      self_->send(shard_, presence_changed{logic_.shown(), logic_.own().status,
+    if (leaving_ && !loading_ && !saving_ && saved_ && !is_postponed_)
+      self_->send(shard_, presence_changed{logic_.shown(), logic_.stored(),
                                            true, handled_});
   }
 
@@ -365,11 +404,14 @@ private:
   presence_logic logic_;
   people me_;
   frame::presence_row reported_;                      // to the shard
-  presence_status chosen_ = presence_status::offline; // to the shard too
+  presence_status stored_ = presence_status::offline; // to the shard too
   std::optional<presence_status> announced_;     // to others; empty: unsure
   std::optional<presence_status> announced_own_; // to the user itself
-  std::optional<bool> saved_online_;             // on disk; empty: outdated
+  std::optional<presence_status> saved_;         // on disk; empty: outdated
   std::unique_ptr<delivery> new_profile_;        // not announced yet
+  caf::disposable away_timer_;
+  caf::disposable save_timer_;
+  bool saved_active_ = false;
   bool loading_ = false;
   bool is_postponed_ = false;
   std::uint32_t price_ = 0; // of `refresh`, as far as the user's list is known

@@ -7,7 +7,9 @@
 #include "model/time.hpp"
 
 #include <algorithm>
-#include <set>
+#include <map>
+#include <optional>
+#include <ranges>
 
 namespace caucus {
 
@@ -18,24 +20,41 @@ namespace caucus {
 class presence_logic {
 public:
   /// Continues from the last leader, or from an actor that crashed. `before`
-  /// has the status that the user chose, or `offline` if it was not online.
+  /// has their `stored` status.
   explicit presence_logic(const frame::presence_row& before)
     : user_(before.user), online_(before.status != presence_status::offline),
       seen_ms_(before.last_seen_ms) {
     if (online_)
       chosen_ = before.status;
+    is_away_ = before.status == presence_status::away;
   }
 
-  void up(session_id session, unix_ms now) {
-    if (!sessions_.insert(session).second)
-      return;
+  /// A session has begun, or says whether it is active.
+  void up(session_id session, unix_ms now, std::optional<bool> is_active = {}) {
+    const bool is_new = sessions_.insert_or_assign(session, is_active).second;
+    const auto before = stored();
+    is_away_ = (is_away_ || !online_) && are_all_inactive();
+    is_active_ |= is_active == true;
     online_ = had_session_ = true;
-    if (visible())
+    if (visible() && (is_new || stored() != before))
       seen_ms_ = now;
   }
 
   void down(session_id session, unix_ms now) {
     if (sessions_.erase(session) > 0 && visible())
+      seen_ms_ = now;
+  }
+
+  /// If this holds for limits::away_delay, call `go_away`.
+  [[nodiscard]] bool is_going_away() const {
+    return has_sessions() && count_sessions(true) == 0
+           && (is_active_ || is_away_ != are_all_inactive());
+  }
+
+  void go_away(unix_ms now) {
+    is_active_ = false;
+    is_away_ = are_all_inactive();
+    if (visible())
       seen_ms_ = now;
   }
 
@@ -49,6 +68,7 @@ public:
   /// Takes over the row on disk. Call this first: the user may be invisible.
   void recall(const user_row& row, unix_ms now) {
     seen_ms_ = std::max(seen_ms_, row.last_seen_ms);
+    is_active_ = row.is_active;
     choose(row.chosen, now);
   }
 
@@ -60,6 +80,7 @@ public:
     // The user was online under the last leader. Nobody saw when it left.
     if (!had_session_ && visible())
       seen_ms_ = now;
+    is_active_ = false;
     return std::exchange(online_, false);
   }
 
@@ -76,7 +97,18 @@ public:
 
   /// What others see.
   [[nodiscard]] frame::presence_row shown() const {
-    return {user_, visible() ? chosen_ : presence_status::offline, seen_ms_};
+    return {user_, visible() ? stored() : presence_status::offline, seen_ms_};
+  }
+
+  [[nodiscard]] bool is_active() const noexcept { return is_active_; }
+
+  /// What a successor must know: see `user_row::status`.
+  [[nodiscard]] presence_status stored() const {
+    if (!online_)
+      return presence_status::offline;
+    return is_away_ && chosen_ == presence_status::online
+             ? presence_status::away
+             : chosen_;
   }
 
   /// Whether others may hear `shown` again. Repeating an old `offline` would
@@ -87,14 +119,26 @@ public:
   }
 
 private:
+  [[nodiscard]] std::size_t count_sessions(bool is_active) const {
+    return static_cast<std::size_t>(
+      std::ranges::count(std::views::values(sessions_), is_active));
+  }
+
+  /// A client that does not say may have a person in front of it.
+  [[nodiscard]] bool are_all_inactive() const {
+    return count_sessions(false) == sessions_.size();
+  }
+
   [[nodiscard]] bool visible() const noexcept {
     return online_ && chosen_ != presence_status::invisible;
   }
 
   user_id user_;
-  std::set<session_id> sessions_;
+  std::map<session_id, std::optional<bool>> sessions_; // whether each is active
   presence_status chosen_ = presence_status::online;
   bool online_ = false;
+  bool is_active_ = false;
+  bool is_away_ = false;     // for lack of an active session
   bool had_session_ = false; // as far as this actor knows
   /// Stays the same while the user is invisible: a change would reveal it.
   unix_ms seen_ms_ = 0;

@@ -26,6 +26,7 @@ public:
     /// The node became unreachable: the session may be gone.
     bool doubted = false;
     bool again = false; // as in `session_up`
+    std::optional<bool> is_active{};
   };
 
   struct entry {
@@ -35,8 +36,8 @@ public:
     std::vector<session> sessions{};
     /// What others see. `user` is empty until the presence actor reports it.
     frame::presence_row row{};
-    /// The status that the user chose. A new actor starts with it.
-    presence_status chosen = presence_status::offline;
+    /// As `user_row::status`. A new actor starts with it.
+    presence_status stored = presence_status::offline;
     mono_ms quiet_since = 0;
 
     [[nodiscard]] bool alive() const noexcept { return id != 0; }
@@ -50,14 +51,15 @@ public:
   }
 
   /// A session began or was reported again. `again` counts for new ones only.
-  entry& up(const user_id& user, session_id id, node_id node, bool again) {
+  entry& up(const user_id& user, session_id id, node_id node, bool again,
+            std::optional<bool> is_active = {}) {
     auto& x = entries_[user];
     auto& all = x.sessions;
     const auto i = std::ranges::find(all, id, &session::id);
     if (i == all.end())
-      all.push_back({id, node, false, again});
+      all.push_back({id, node, false, again, is_active});
     else
-      i->doubted = false;
+      *i = {id, node, false, i->again, is_active};
     return x;
   }
 
@@ -85,7 +87,7 @@ public:
       return;
     if (!i->second.alive()) {
       // Shown as online: the next `each_orphan` or `each_gone` ends that.
-      if (i->second.chosen == presence_status::offline)
+      if (i->second.stored == presence_status::offline)
         entries_.erase(i);
       return;
     }
@@ -109,13 +111,13 @@ public:
 
   /// Stores an actor's report. False if the actor was replaced.
   bool changed(child_id id, const frame::presence_row& row,
-               presence_status chosen) {
+               presence_status stored) {
     const auto i = by_id_.find(id);
     if (i == by_id_.end())
       return false;
     auto& x = entries_[i->second];
     x.row = row;
-    x.chosen = chosen;
+    x.stored = stored;
     return true;
   }
 
@@ -163,10 +165,10 @@ public:
 
   /// The user was online under the last leader. Others see it as online until
   /// all nodes have reported their sessions.
-  void remember(const frame::presence_row& row, presence_status chosen) {
+  void remember(const frame::presence_row& row, presence_status stored) {
     auto& x = entries_[row.user];
     x.row = row;
-    x.chosen = chosen;
+    x.stored = stored;
     remembered_.push_back(row.user);
   }
 

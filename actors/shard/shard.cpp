@@ -328,7 +328,7 @@ private:
   /// status that its predecessor reported.
   void make_presence(const user_id& user) {
     auto& entry = users_.of(user);
-    const frame::presence_row before{user, entry.chosen,
+    const frame::presence_row before{user, entry.stored,
                                      entry.row.last_seen_ms};
     auto handle = spawn_presence(self_->system(), services_, before,
                                  shard_actor{self_}, term_);
@@ -338,7 +338,8 @@ private:
     for (const auto& session : entry.sessions) {
       ++entry.forwarded;
       self_->send(entry.handle,
-                  session_up{user, session.id, session.node, session.again});
+                  session_up{user, session.id, session.node, session.again,
+                             false, session.is_active});
     }
   }
 
@@ -356,8 +357,8 @@ private:
   caf::result<void> on_session_up(const session_up& message) {
     if (!serving_)
       return {};
-    auto& entry
-      = users_.up(message.user, message.session, message.node, message.again);
+    auto& entry = users_.up(message.user, message.session, message.node,
+                            message.again, message.is_active);
     if (!entry.alive()) {
       make_presence(message.user);
       return {};
@@ -401,7 +402,7 @@ private:
 
   void on_presence_changed(const presence_changed& change) {
     const auto id = sender_id();
-    if (!users_.changed(id, change.row, change.chosen))
+    if (!users_.changed(id, change.row, change.stored))
       return;
     if (change.is_postponed)
       to_repeat_.insert(change.row.user);

@@ -10,6 +10,7 @@
 #include "actors/services/requests.hpp"
 #include "model/limits/removals.hpp"
 #include "net/outbound/sender.hpp"
+#include "support/time_zone.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -176,6 +177,25 @@ task<frame::reply> user_commands::on(caller call,
   auto seen = AWAIT(read_presence(call.user, std::move(request.users)));
   co_return frame::with_units(frame::presence_list{std::move(seen.rows)},
                               seen.units);
+}
+
+// -- notifications ----------------------------------------------------------
+
+task<frame::reply> user_commands::on(caller call, frame::notifications_get) {
+  const auto reply = AWAIT(read_row(call.user));
+  const auto& row = std::get<frame::user_reply>(reply).row;
+  co_return frame::notification_state{
+    row.notifications.value_or(notification_settings{}),
+    paused_until(row, services_->now()) != 0};
+}
+
+task<frame::reply> user_commands::on(caller call,
+                                     frame::notifications_set request) {
+  const auto& quiet = request.settings.quiet;
+  if (quiet && !is_time_zone(quiet->time_zone))
+    co_return error_with(errc::bad_request, "`time_zone` is unknown");
+  co_return AWAIT(
+    commit_and_confirm(call, set_notifications{call.user, request.settings}));
 }
 
 // -- blocks -----------------------------------------------------------------

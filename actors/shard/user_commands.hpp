@@ -44,6 +44,8 @@ private:
   task<frame::reply> on(caller call, frame::contact_add request);
   task<frame::reply> on(caller call, frame::contact_remove request);
   task<frame::reply> on(caller call, frame::contact_list request);
+  task<frame::reply> on(caller call, frame::notifications_get request);
+  task<frame::reply> on(caller call, frame::notifications_set request);
   task<frame::reply> on(caller call, frame::block_add request);
   task<frame::reply> on(caller call, frame::block_remove request);
   task<frame::reply> on(caller call, frame::block_list request);

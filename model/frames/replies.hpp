@@ -317,6 +317,8 @@ struct presence_row {
   user_id user;
   presence_status status = presence_status::offline;
   unix_ms last_seen_ms = 0; // 0: never
+  /// Only while `user_row::is_active` is on disk. Clients never see this.
+  bool is_active = false;
 
   void describe(auto& d) const {
     d.object("Presence", "A user's presence.");
@@ -350,6 +352,21 @@ struct contact_page {
     d.object("ContactPage", "The answer to `contact.list`.");
     d.required("contacts", contacts, api::rows);
     d.optional("next", next, api::next);
+  }
+};
+
+struct notification_state {
+  static constexpr unsigned wire_id = 155;
+  static constexpr version_number added_in = 3;
+
+  notification_settings settings{};
+  bool is_paused = false;
+
+  void describe(auto& d) const {
+    d.object("NotificationSettings", "The answer to `notifications.get`.");
+    d.include(settings);
+    d.optional("paused", is_paused,
+               "Notifications wait now, for quiet hours or the status `busy`.");
   }
 };
 
@@ -554,9 +571,9 @@ using reply_content = large_variant<std::variant<
   done, hello_ok, conv_created, msg_sent, history_page, conv_page, member_page,
   sync_page, entry_made, conv_summary, presence_row, presence_list,
   contact_page, token_renewed, user_reply, user_page, token_made, event_page,
-  import_done, reset_made, block_page, profile, profile_page, search_page,
-  match_page, mention_page, group_page, invite_info, invite_page,
-  invite_accepted, file_status, file_page, file_links, report_page,
+  import_done, reset_made, block_page, notification_state, profile,
+  profile_page, search_page, match_page, mention_page, group_page, invite_info,
+  invite_page, invite_accepted, file_status, file_page, file_links, report_page,
   report_total, hook_info, hook_page, stream_reply>>;
 
 struct reply : reply_content {

@@ -19,6 +19,7 @@ struct hello {
   /// The session does not make its user appear online.
   bool quiet = false;
   std::optional<presence_status> status{};
+  std::optional<bool> is_active{};
 
   static constexpr declaration declared{.name = "hello",
                                         .site = runs_at::session,
@@ -41,6 +42,7 @@ struct hello {
     d.optional("quiet", quiet, api::internal);
     d.optional("status", status, api::own_status,
                "As `presence.set`, but before anyone learns of the session.");
+    d.optional("active", is_active, "As `session.set`.");
     d.error(errc::bad_token, "The token is wrong or revoked.");
     d.error(errc::token_expired, "The token has expired.");
     d.error(errc::already_hello, "The session has a user already.");
@@ -50,6 +52,34 @@ struct hello {
 
   /// The session adds `presence_units`, which depend on the user.
   [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct session_set {
+  static constexpr unsigned wire_id = 155;
+
+  bool is_active = false;
+
+  static constexpr declaration declared{.name = "session.set",
+                                        .site = runs_at::session,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
+  using answer = struct done;
+
+  void describe(auto& d) {
+    d.about("Says whether a person is using this session.",
+            "Pushes wait while any session of the user is active. If all say "
+            "that they are not, others see `away` in place of `online`.");
+    d.required("active", is_active);
+  }
+
+  void named_rights(auto&) const {}
+
+  /// limits::away_delay paces what others are told.
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
 struct token_renew {
@@ -121,6 +151,59 @@ struct sync {
   [[nodiscard]] quota_cost cost() const {
     return {1 + since.size() / rows_per_unit, 0};
   }
+};
+
+struct notifications_get {
+  static constexpr unsigned wire_id = 156;
+  static constexpr version_number added_in = 3;
+
+  static constexpr declaration declared{.name = "notifications.get",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
+  using answer = struct notification_state;
+
+  void describe(auto& d) {
+    d.about("Returns the caller's settings for notifications.");
+    d.method("notifications()");
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct notifications_set {
+  static constexpr unsigned wire_id = 157;
+  static constexpr version_number added_in = 3;
+
+  notification_settings settings{};
+
+  static constexpr declaration declared{.name = "notifications.set",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
+  using answer = struct done;
+
+  void describe(auto& d) {
+    d.about(
+      "Replaces the caller's settings for notifications.",
+      "They hold on all devices. A field that is left out is turned off.");
+    d.method("setNotifications()");
+    d.include(settings);
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] static quota_cost cost() { return {10, 0}; }
 };
 
 struct push_register {
@@ -205,6 +288,7 @@ struct push_unregister {
 };
 
 using session_ops
-  = std::variant<hello, token_renew, sync, push_register, push_unregister>;
+  = std::variant<hello, session_set, token_renew, sync, notifications_get,
+                 notifications_set, push_register, push_unregister>;
 
 } // namespace caucus::frame

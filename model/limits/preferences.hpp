@@ -7,6 +7,8 @@ namespace caucus::limits {
 
 /// Bytes of a draft, so that `conv.info` stays short. Beyond: `too_large`.
 inline constexpr std::size_t draft_bytes_max = 8 * 1024;
+/// The name of a time zone. Beyond: `bad_request`.
+inline constexpr std::size_t time_zone_bytes_max = 64;
 /// People whom one user blocks. Beyond: `too_large`.
 inline constexpr std::size_t blocks_max = 1000;
 /// People who block a user, and whom the user's presence events skip. Beyond:

@@ -11,6 +11,9 @@ using namespace std::chrono_literals;
 
 /// Time from a user's last session to `offline`: enough to reload a page.
 inline constexpr auto presence_linger = 1s;
+/// A user counts as active for this time after its last active session. So a
+/// glance at another window costs nothing, and no client causes more changes.
+inline constexpr auto away_delay = 5s;
 /// People who are told about one user's presence. Sessions that watch the user
 /// with `presence.watch` do not count. Beyond: the others are not told.
 /// The watchers of at least as many groups are told.

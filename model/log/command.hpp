@@ -80,13 +80,19 @@ struct put_user {
 };
 
 /// Moves `last_seen_ms` forward, in the user's shard, or back by more than a
-/// minute if a clock was wrong. `status` only says `offline` or not.
+/// minute if a clock was wrong. `status` only says `offline`, `away` or
+/// neither.
 struct set_last_seen {
   static constexpr unsigned wire_id = 1;
+  static constexpr version_number activity_since = 3;
 
   user_id user{};
   unix_ms last_seen_ms = 0;
   presence_status status = presence_status::offline;
+  bool is_active = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&set_last_seen::is_active, 3}};
 };
 
 /// Changes the user's own list, in the user's shard. Comes from the outbox.

@@ -41,6 +41,8 @@ struct full_disk_rules {
     return true;
   }
 
+  bool operator()(const set_notifications&) const { return true; }
+
   bool operator()(const create_hook&) const { return false; }
   bool operator()(const note_hook_refusal&) const { return true; }
   bool operator()(const revoke_hook&) const { return true; }

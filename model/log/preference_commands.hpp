@@ -2,6 +2,7 @@
 // rules at the top of command.hpp hold.
 #pragma once
 
+#include "model/notification_settings.hpp"
 #include "model/preferences.hpp"
 
 #include <variant>
@@ -27,6 +28,15 @@ struct note_block {
   user_id blocked{};
   bool on = false;
   std::uint64_t version = 0;
+};
+
+/// Replaces the settings, in the shard of `user`.
+struct set_notifications {
+  static constexpr unsigned wire_id = 146;
+  static constexpr version_number added_in = 3;
+
+  user_id user{};
+  notification_settings settings{};
 };
 
 /// Sets a member's level. After `until_ms`, the last level without an end holds
@@ -83,7 +93,7 @@ struct mark_replies {
 };
 
 using commands_of_preferences
-  = std::variant<set_block, note_block, set_notify, set_folder, set_draft,
-                 set_unread, mark_replies>;
+  = std::variant<set_block, note_block, set_notify, set_notifications,
+                 set_folder, set_draft, set_unread, mark_replies>;
 
 } // namespace caucus

@@ -13,7 +13,7 @@ packages_of() {
       echo librocksdb-dev nlohmann-json3-dev doctest-dev libbenchmark-dev
       echo libsodium-dev libssl-dev libjwt-dev libcli11-dev libspdlog-dev libfmt-dev libncurses-dev liburing-dev
       echo libcurl4-openssl-dev libunistring-dev libzip-dev libhiredis-dev libsqlite3-dev
-      echo libmimalloc-dev
+      echo libmimalloc-dev libcctz-dev tzdata
       # They bundle the page, and run the process and browser tests.
       has_node 18.20 || echo nodejs
       command -v npm >/dev/null || echo npm

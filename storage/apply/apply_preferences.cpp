@@ -15,6 +15,16 @@ bool are_two_users(const user_id& user, const user_id& other) {
 }
 
 struct preference_commands : state_machine {
+  apply_result on(const set_notifications& command) {
+    user_row row;
+    if (!view_.read(keys_.user(command.user), row) || row.removal)
+      return {.error = errc::user_not_found};
+    if (std::exchange(row.notifications, command.settings) == command.settings)
+      return {};
+    view_.put(keys_.user(command.user), row);
+    return {.fresh = true};
+  }
+
   apply_result on(const set_block& command) {
     const auto& [user, blocked, is_wanted] = command;
     if (!are_two_users(user, blocked))

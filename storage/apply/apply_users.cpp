@@ -29,9 +29,14 @@ struct user_commands : state_machine {
     if (!view_.read(key, row))
       return {.error = errc::user_not_found};
     const bool online = command.status != presence_status::offline;
-    const auto status = online ? row.chosen : presence_status::offline;
+    auto status = online ? row.chosen : presence_status::offline;
+    if (status == presence_status::online
+        && command.status == presence_status::away
+        && version_ >= set_last_seen::activity_since)
+      status = command.status;
     const auto seen = seen_after(row.last_seen_ms, command.last_seen_ms);
-    if (seen == row.last_seen_ms && status == row.status)
+    if (seen == row.last_seen_ms && status == row.status
+        && command.is_active == row.is_active)
       return {};
     if (online != (row.status != presence_status::offline)) {
       auto mark = keys_.online(command.user);
@@ -39,6 +44,7 @@ struct user_commands : state_machine {
     }
     row.last_seen_ms = seen;
     row.status = status;
+    row.is_active = command.is_active;
     view_.put(key, row);
     return {.fresh = true};
   }

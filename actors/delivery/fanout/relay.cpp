@@ -85,6 +85,7 @@ private:
     mono_ms since = 0;                        // when the session began
     std::vector<cluster::channel> channels{}; // sorted; it subscribes to them
     user_id expected{};                       // see `expect_session`
+    std::optional<bool> is_active{};
   };
 
   void on_open(const connection_actor& conn) {
@@ -98,6 +99,9 @@ private:
     const auto i = clients_.find(conn.id());
     if (i == clients_.end())
       return; // the connection has ended
+    i->second.is_active = session.is_active;
+    if (!i->second.user.value().empty())
+      return report_session(i->second, true);
     i->second.user = session.user;
     i->second.session = session.session;
     i->second.since = mono_now(self_);
@@ -107,8 +111,17 @@ private:
       self_->send(conn, revoke_sessions{session.user, *rule});
     i->second.quiet = session.quiet;
     by_shard_[shard_of(session.user).value()].insert(conn.id());
-    if (!session.quiet)
-      self_->send(services_->actors.router, session);
+    report_session(i->second, false);
+  }
+
+  void report_session(const client& own, bool again) {
+    if (!own.quiet)
+      self_->send(services_->actors.router,
+                  session_up{.user = own.user,
+                             .session = own.session,
+                             .node = services_->actors.node,
+                             .again = again,
+                             .is_active = own.is_active});
   }
 
   /// A link keeps the frames of one leader in order, but a frame of the old
@@ -267,11 +280,7 @@ private:
       = mono_now(self_) - in_ms(limits::presence_repeat_age_max);
     for (const auto id : by_shard_.at(announcement.shard.value())) {
       const auto& client = clients_.at(id);
-      if (!client.quiet)
-        self_->send(services_->actors.router,
-                    session_up{client.user, client.session,
-                               services_->actors.node,
-                               client.since < long_ago});
+      report_session(client, client.since < long_ago);
       post_shared(self_, client.handle, caf::make_message(announcement));
     }
     self_->send(services_->actors.router,

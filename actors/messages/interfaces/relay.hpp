@@ -19,7 +19,8 @@ using relay_actor = caf::typed_actor<
   // ends.
   caf::result<void>(expect_session, connection_actor),
   // The connection's user is known: from now on it gets the user's frames.
-  // Tells the user's shard about the session.
+  // Tells the user's shard about the session. A repeat changes only
+  // `is_active`.
   caf::result<void>(session_up, connection_actor),
   // A frame for every session of some users. If the thread is behind, it waits
   // for its conversation's turn.

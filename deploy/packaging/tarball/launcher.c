@@ -49,6 +49,8 @@ static const char* find_authorities(const char* prefix) {
 int main(int argc, char** argv) {
   const char* prefix = find_prefix();
   setenv("SSL_CERT_FILE", find_authorities(prefix), false);
+  if (access("/usr/share/zoneinfo/tzdata.zi", R_OK) != 0)
+    setenv("TZDIR", join(prefix, "/share/zoneinfo"), false);
   setenv("TERMINFO_DIRS", join(prefix, "/share/terminfo"), false);
   // The system's locales may be in the format of another C library.
   setenv("LOCPATH", join(prefix, "/lib/locale"), true);

@@ -28,6 +28,11 @@ file(WRITE "${PROJECT_BINARY_DIR}/ca-certificates.crt" "${bundle}\n")
 install(FILES "${PROJECT_BINARY_DIR}/ca-certificates.crt" DESTINATION share/caucus)
 install_licence_of("${mozilla}")
 
+# For quiet hours, on a system without time zones.
+install(DIRECTORY /usr/share/zoneinfo DESTINATION share
+        REGEX "/(posix|right|localtime)$" EXCLUDE)
+install_licence_of(/usr/share/zoneinfo/tzdata.zi)
+
 # For `caucus chat`: the widths of characters, and the common terminals.
 install(FILES /usr/lib/locale/C.utf8/LC_CTYPE DESTINATION lib/locale/C.utf8)
 foreach(terminal l/linux s/screen s/screen-256color t/tmux t/tmux-256color

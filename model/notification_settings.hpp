@@ -1,0 +1,62 @@
+// When a person wants no notifications, and what they show. These structs are
+// stored (support/codec.hpp).
+#pragma once
+
+#include "model/contract/schema.hpp"
+#include "model/limits/preferences.hpp"
+#include "model/time.hpp"
+
+#include <limits>
+#include <optional>
+#include <string>
+
+namespace caucus {
+
+struct user_row;
+
+inline constexpr std::uint32_t minutes_per_day = 24 * 60;
+
+struct quiet_hours {
+  std::uint32_t from = 0;
+  std::uint32_t to = 0;
+  std::string time_zone{};
+
+  bool operator==(const quiet_hours&) const = default;
+};
+
+struct notification_settings {
+  std::optional<quiet_hours> quiet{};
+  bool hides_text = false;
+
+  bool operator==(const notification_settings&) const = default;
+};
+
+/// "Do not disturb" lasts until the person chooses another status.
+inline constexpr unix_ms paused_for_ever = std::numeric_limits<unix_ms>::max();
+
+/// Until when the user's notifications wait. 0: they do not.
+[[nodiscard]] unix_ms paused_until(const user_row& user, unix_ms now);
+
+[[nodiscard]] bool hides_text(const user_row& user);
+
+// -- the client protocol: a command fills these, and an answer reads them -----
+
+void describe(auto& d, std::derived_from<quiet_hours> auto& hours) {
+  constexpr auto minute = api::number(0, minutes_per_day - 1);
+  d.object("QuietHours", "A time of each day in which notifications wait.");
+  d.required("from", hours.from, minute, "In minutes after midnight.");
+  d.required("to", hours.to, minute, "If less than `from`, on the next day.");
+  d.required("time_zone", hours.time_zone,
+             api::text(1, limits::time_zone_bytes_max),
+             "An IANA name, such as `Europe/Berlin`.");
+  d.check(hours.from != hours.to, "`from` and `to` must differ");
+}
+
+void describe(auto& d,
+              std::derived_from<notification_settings> auto& settings) {
+  d.optional("quiet_hours", settings.quiet);
+  d.optional("hide_text", settings.hides_text,
+             "Notifications leave out the text of messages.");
+}
+
+} // namespace caucus
