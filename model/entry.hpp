@@ -197,6 +197,10 @@ struct settings_entry {
   std::uint32_t keep_messages_s = 0;
   std::optional<file_id> avatar{}; // only if it has changed
   std::optional<conv_policy> policy{};
+  std::optional<std::string> topic{}; // only if it has changed
+
+  static constexpr std::tuple added_fields{
+    added_field{&settings_entry::topic, 3}};
 
   bool operator==(const settings_entry&) const = default;
 };

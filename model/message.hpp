@@ -213,6 +213,7 @@ struct conversation_row {
   message_seq last_removal{};
   /// Who has last mentioned all members. Only the row on disk is up to date.
   author_list mentioned_by{};
+  std::string topic{};
 
   static constexpr std::tuple added_fields{
     added_field{&conversation_row::changed_at, 3},
@@ -220,7 +221,8 @@ struct conversation_row {
     added_field{&conversation_row::last_message_ms, 3},
     added_field{&conversation_row::has_channel, 3},
     added_field{&conversation_row::mentioned_by, 3},
-    added_field{&conversation_row::last_removal, 3}};
+    added_field{&conversation_row::last_removal, 3},
+    added_field{&conversation_row::topic, 3}};
 
   bool operator==(const conversation_row&) const = default;
 };
@@ -398,6 +400,15 @@ struct push_reach {
   bool operator==(const push_reach&) const = default;
 };
 
+/// The user of an outbox row can log in for the first time, and joins the
+/// server's default groups.
+struct newcomer {
+  static constexpr unsigned wire_id = 9; // in outbox_row
+  static constexpr version_number added_in = 3;
+
+  bool operator==(const newcomer&) const = default;
+};
+
 /// A row of the durable outbox: work that the shard of `user` must still do.
 struct outbox_row {
   std::uint64_t row = 0;
@@ -405,7 +416,8 @@ struct outbox_row {
   /// The user's list of conversations changes. Or somebody starts or stops
   /// watching the user, with the version `row`. Or pushes can reach the user,
   /// or no longer, which the shards of the user's conversations must know.
-  std::variant<membership_row, watcher_row, push_reach, block_change> work{};
+  std::variant<membership_row, watcher_row, push_reach, block_change, newcomer>
+    work{};
 
   /// Null: the work is of another kind.
   template <class Kind>

@@ -252,6 +252,10 @@ frame::hello_ok client_session::make_welcome(const pending_hello& hello) {
   const auto rights = own_rights(client_.rights);
   welcome.rights = rights;
   welcome.may_invite &= rights.has(right::invite);
+  auto server = client_.node().settings.welcome.get();
+  welcome.server_name = std::move(server.server_name);
+  if (rights.has(right::find))
+    welcome.default_groups = std::move(server.default_groups);
   return welcome;
 }
 

@@ -88,13 +88,18 @@ public:
   }
 
   /// Members after `after` in name order, at most `limit`, with their marks as
-  /// `reader` may see them.
+  /// `reader` may see them. `among` is sorted. Empty: everybody.
   [[nodiscard]] std::vector<member_row>
-  page(const user_id& reader, std::string_view after, std::size_t limit) const {
+  page(const user_id& reader, std::string_view after, std::size_t limit,
+       const std::vector<user_id>& among = {}) const {
+    const auto is_wanted = [&among](const user_id& user) {
+      return among.empty() || std::ranges::binary_search(among, user);
+    };
     std::vector<member_row> rows;
     for (auto i = members_.upper_bound(user_id{std::string{after}});
          i != members_.end() && rows.size() < limit; ++i)
-      rows.push_back(i->second);
+      if (is_wanted(i->first))
+        rows.push_back(i->second);
     for (auto& row : rows)
       if (row.shown && row.user != reader) {
         row.delivered = row.shown->delivered;
@@ -102,7 +107,7 @@ public:
       }
     if (row_.unannounced) { // hides whether the other one knows of it
       const auto other = peer_in(row_.conv, reader);
-      if (member(other) == nullptr && other.value() > after)
+      if (member(other) == nullptr && other.value() > after && is_wanted(other))
         insert(rows, {.user = other});
     }
     return rows;

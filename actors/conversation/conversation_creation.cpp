@@ -31,7 +31,8 @@ void conversation_creation::on(const conv_call& call,
     .privileged = named,
     .adder = call.privileged ? user_id{} : call.user,
     .is_public = request.is_public,
-    .policy = request.policy};
+    .policy = request.policy,
+    .topic = request.topic};
   if (direct && members != people_in(context_.conv))
     return context_.refuse(promise, errc::bad_request);
   if (members.size() > limits::people_list_max)

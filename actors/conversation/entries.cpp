@@ -134,7 +134,8 @@ command make_command(const conv_call& call, const frame::conv_update& request) {
                              .data = request.data,
                              .keep_messages_s = request.keep_messages_s,
                              .avatar = request.avatar,
-                             .policy = request.policy};
+                             .policy = request.policy,
+                             .topic = request.topic};
 }
 
 command make_command(const conv_call& call, const frame::msg_import& request) {

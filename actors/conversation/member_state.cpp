@@ -36,20 +36,22 @@ void member_state::on(const conv_call& call, const frame::conv_members& request,
     = request.limit == 0
         ? limits::list_page_max
         : std::min<std::size_t>(request.limit, limits::list_page_max);
+  const auto users = sorted_unique(request.users);
   const auto answer = [this, user = call.user, after = request.after, limit,
-                       promise](const conversation_cache& rows) {
-    answer_page(user, rows.page(user, after, limit + 1), limit, promise);
+                       users, promise](const conversation_cache& rows) {
+    answer_page(user, rows.page(user, after, limit + 1, users), limit, promise);
   };
   if (context_.cached->is_complete())
     return answer(*context_.cached);
-  context_.ask(
-    context_.services->actors.reader(),
-    read_conversation{.conv = context_.conv,
-                      .after = request.after,
-                      .limit = static_cast<std::uint32_t>(limit + 1)},
-    promise, [this, answer](const conv_snapshot& found) {
-      answer({context_.cached->row(), found.members});
-    });
+  context_.ask(context_.services->actors.reader(),
+               read_conversation{.conv = context_.conv,
+                                 .users = users,
+                                 .after = request.after,
+                                 .limit = static_cast<std::uint32_t>(
+                                   users.empty() ? limit + 1 : 0)},
+               promise, [this, answer](const conv_snapshot& found) {
+                 answer({context_.cached->row(), found.members});
+               });
 }
 
 void member_state::answer_page(const user_id& reader,

@@ -38,6 +38,7 @@ struct people_query {
   std::string text{};
   std::optional<std::vector<user_id>> among{}; // sorted; absent: everybody
   bool with_restricted = false;                // `among` always includes them
+  bool with_disabled = false;
 };
 
 /// The profiles of these users, by id.
@@ -96,7 +97,7 @@ struct messages_query {
   using page = frame::match_page; // also has `incomplete`
 
   std::string text{};
-  user_id from{};
+  frame::search_filter filter{};
   user_id viewer{};
   std::vector<conv_id> convs{}; // those without `viewer` are skipped
 };

@@ -27,7 +27,7 @@ task<frame::reply> search_own_messages(caf::scheduled_actor* self,
                                        const actor_registry& actors,
                                        user_id user, cancel_token by,
                                        frame::msg_search request) {
-  messages_query query{request.text, request.from, user};
+  messages_query query{request.text, request.filter, user};
   return read_own_conversations<messages_query>(
     self, actors,
     {std::move(query), request.before, request.limit, {}, user, by});

@@ -37,6 +37,7 @@ private:
 /// read them again for each decision. Thread safe.
 struct live_settings : synchronized<server_settings> {
   program_format program = this_program(); // constant
+  synchronized<welcome_settings> welcome;
   published_map map;
   /// The end of limits::map_lease. 0: the node has not heard the leading
   /// controller since its start.

@@ -341,7 +341,8 @@ task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   const auto result = AWAIT_RESULT(commit(call, command));
   const bool is_new = result && result->as<new_user_result>() != nullptr;
   std::size_t units = result ? result->units : 0;
-  if (command.name && result && result->fresh && !is_new) {
+  if ((command.name || command.disabled) && result && result->fresh
+      && !is_new) {
     const auto profile = AWAIT_RESULT(announce_profile(user));
     units += profile ? profile->units : 0;
   }

@@ -250,6 +250,8 @@ private:
   }
 
   void on(rid_type rid, const frame::conv_members& wanted) {
+    if (!wanted.users.empty())
+      return fail(rid, errc::bad_request);
     ask(rid, load::page, script_members,
         {room_of(wanted.conv), wanted.after,
          text_of(wanted.limit, limits::list_page_max)},
@@ -323,7 +325,8 @@ private:
     const auto& own = user_->user;
     std::erase(others, own);
     const auto is_direct = wanted.kind == conv_kind::direct;
-    if ((is_direct && others.size() > 1) || wanted.open || !wanted.data.empty())
+    if ((is_direct && others.size() > 1) || wanted.open || !wanted.topic.empty()
+        || !wanted.data.empty())
       return fail(rid, errc::bad_request);
     // A retry with the same `cid` gets the same group.
     const auto id = is_direct

@@ -241,6 +241,7 @@ void node::start_all(found_on_disk found) {
   services_->actors.node = identity_.node.value();
   services_->now = now_ms;
   services_->settings.set(settings_->get().values);
+  services_->settings.welcome.set(settings_->get().values.welcome);
   if (options_.cluster.listen)
     services_->settings.map_lease_end = 0;
   if (identity_.map.version != 0) // replicas need the cluster version at once
@@ -443,6 +444,7 @@ void node::obey(const parsed_settings& values, const setting_rows& changed) {
   push_maker_.set(
     std::make_shared<outbound::request_maker>(std::move(accounts)));
   services_->settings.set(values);
+  services_->settings.welcome.set(values.welcome);
   server_->set_rules(values.clients, values.origins);
   user_quotas_->set_limits(user_quota_of(values.clients));
   issuers_->set(values.issuers);

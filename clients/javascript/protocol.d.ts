@@ -227,6 +227,8 @@ export interface ConvUpdatedEvent {
   members?: string[];
   /** A group's title. */
   title?: string;
+  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  topic?: string;
   /** Everyone who knows the group's id may join. */
   open?: boolean;
   /** Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit. */
@@ -352,6 +354,8 @@ export interface ConvAddedEvent {
   kind: Kind;
   /** A group's title. */
   title: string;
+  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  topic?: string;
   /** A user's id. Case matters. `.` and `..` are not allowed. */
   creator: string;
   /** Milliseconds since 1970-01-01 UTC. */
@@ -572,6 +576,8 @@ export interface ProfileEvent {
   avatar?: string;
   /** Show this person as a former member. */
   removed?: true;
+  /** This person cannot log in. */
+  disabled?: true;
 }
 
 /** Old entries were removed. */
@@ -702,6 +708,10 @@ export interface Hello {
   rights?: Right[];
   /** Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit. */
   keep_messages_s?: number;
+  /** A display name. */
+  server_name?: string;
+  /** The groups that new people join. Only with the right `find`. */
+  default_groups?: string[];
   /** Either `off`, or the limits of uploads. */
   uploads?: UploadTerms;
   /** `msg.search` works. */
@@ -799,6 +809,8 @@ export interface SyncRow<B = Body> {
   kind: Kind;
   /** A group's title. */
   title: string;
+  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  topic?: string;
   /** The other user of a direct conversation. */
   peer?: string;
   /** Everyone who knows the group's id may join. */
@@ -1149,6 +1161,8 @@ export interface ConvCreateFields {
   members?: string[];
   /** A group's title. */
   title?: string;
+  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  topic?: string;
   /** Everyone who knows the group's id may join. */
   open?: boolean;
   /** An idempotency key: a retry with the same one gets the first answer. */
@@ -1197,6 +1211,8 @@ export interface ConvUpdateFields {
   conv: string;
   /** A group's title. */
   title?: string;
+  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  topic?: string;
   /** Everyone who knows the group's id may join. */
   open?: boolean;
   /** The product's own object, of at most 4 KiB. `{}` and `null` remove it. */
@@ -1228,6 +1244,8 @@ export interface ConversationRow<B = Body> {
   kind: Kind;
   /** A group's title. */
   title: string;
+  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  topic?: string;
   /** The other user of a direct conversation. */
   peer?: string;
   /** Everyone who knows the group's id may join. */
@@ -1310,6 +1328,8 @@ export interface ConvMembersFields {
   after?: string;
   /** Rows of a page. 0 means the default. Values above 100 count as 100. */
   limit?: number;
+  /** Only the members among these. */
+  users?: string[];
 }
 
 /** A member of a conversation, with marks and presence. */
@@ -1478,6 +1498,8 @@ export interface Profile {
   avatar?: string;
   /** Show this person as a former member. */
   removed?: true;
+  /** This person cannot log in. */
+  disabled?: true;
 }
 
 /** Returns the profiles of some users. */
@@ -1496,6 +1518,8 @@ export interface UserSearchFields {
   text?: string;
   /** Finds only its members. */
   conv?: string;
+  /** With `conv`: also finds disabled members. */
+  with_disabled?: boolean;
   /** Rows of the page; 20 by default. */
   limit?: number;
 }
@@ -1526,6 +1550,8 @@ export interface ListedGroup {
   conv: string;
   /** A group's title. */
   title: string;
+  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  topic?: string;
   members: number;
   /** Everyone who knows the group's id may join. */
   open: boolean;
@@ -1540,13 +1566,19 @@ export interface GroupPage {
   next?: string;
 }
 
-/** Finds messages by their words. */
+/** Finds messages by their words, author, time or files. */
 export interface MsgSearchFields {
   text?: string;
   /** Absent: all conversations of the caller. */
   conv?: string;
   /** Only messages of this author. */
   from?: string;
+  /** Only messages from this time on. */
+  since?: number;
+  /** Only messages before this time. */
+  until?: number;
+  /** Only messages with files. */
+  has_files?: boolean;
   /** The `next` of the previous page. */
   before?: string;
   /** Rows of the page; 20 by default. */
@@ -1600,7 +1632,7 @@ export interface MatchedMessage<B = Body> {
   thread?: number;
   reply_number?: number;
   replies?: number;
-  /** At most 32. */
+  /** At most 32. None without `text`. */
   matches: Match[];
 }
 
@@ -2048,6 +2080,8 @@ export interface ConvPutFields {
   restore?: boolean;
   /** A group's title. */
   title?: string;
+  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  topic?: string;
   /** Everyone who knows the group's id may join. */
   open?: boolean;
   /** A conversation cannot set `start`, `find`, `profile` or `account`. */
@@ -2151,6 +2185,8 @@ export interface Registration {
   /** `open`: everyone may register. `invite`: people with an invite link or an activation link.
    * `closed`: nobody. */
   registration: "open" | "invite" | "closed";
+  /** A display name. */
+  server_name?: string;
   /** Nobody has used the setup link yet. */
   setup?: true;
   /** The server has single sign-on. */
@@ -3195,7 +3231,7 @@ export interface Methods<B = Body> {
   /** Creates a conversation.
    *
    * The caller is always a member. A direct conversation exists once for each pair of users. A
-   * group is new each time. Only a group may have `title`, `open` and `data`.
+   * group is new each time. Only a group may have `title`, `topic`, `open` and `data`.
    *
    * Fails with `user_not_found`: A member does not exist.
    * Fails with `too_many_members`: The group would be too large.
@@ -3206,6 +3242,8 @@ export interface Methods<B = Body> {
     members?: string[];
     /** A group's title. */
     title?: string;
+    /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+    topic?: string;
     /** Everyone who knows the group's id may join. */
     open?: boolean;
     /** An idempotency key: a retry with the same one gets the first answer. */
@@ -3254,6 +3292,8 @@ export interface Methods<B = Body> {
   update(conv: string, options?: {
     /** A group's title. */
     title?: string;
+    /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+    topic?: string;
     /** Everyone who knows the group's id may join. */
     open?: boolean;
     /** The product's own object, of at most 4 KiB. `{}` and `null` remove it. */
@@ -3299,6 +3339,8 @@ export interface Methods<B = Body> {
     after?: string;
     /** Rows of a page. 0 means the default. Values above 100 count as 100. */
     limit?: number;
+    /** Only the members among these. */
+    users?: string[];
   }): Promise<MemberPage>;
   /** Keeps a member from writing for a time.
    *
@@ -3387,6 +3429,8 @@ export interface Methods<B = Body> {
     text?: string;
     /** Finds only its members. */
     conv?: string;
+    /** With `conv`: also finds disabled members. */
+    with_disabled?: boolean;
     /** Rows of the page; 20 by default. */
     limit?: number;
   }): Promise<ProfilePage>;
@@ -3403,7 +3447,9 @@ export interface Methods<B = Body> {
     /** Every conversation, by id. Only for services. */
     with_direct?: boolean;
   }): Promise<GroupPage>;
-  /** Finds messages by their words.
+  /** Finds messages by their words, author, time or files.
+   *
+   * Without any of these, it finds nothing.
    *
    * Fails with `forbidden`: The server has no search. */
   searchMessages(options?: {
@@ -3412,6 +3458,12 @@ export interface Methods<B = Body> {
     conv?: string;
     /** Only messages of this author. */
     from?: string;
+    /** Only messages from this time on. */
+    since?: number;
+    /** Only messages before this time. */
+    until?: number;
+    /** Only messages with files. */
+    has_files?: boolean;
     /** The `next` of the previous page. */
     before?: string;
     /** Rows of the page; 20 by default. */
@@ -3630,6 +3682,8 @@ export interface Methods<B = Body> {
     restore?: boolean;
     /** A group's title. */
     title?: string;
+    /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+    topic?: string;
     /** Everyone who knows the group's id may join. */
     open?: boolean;
     /** A conversation cannot set `start`, `find`, `profile` or `account`. */

@@ -816,7 +816,7 @@ operations:
       $ref: "#/channels/client"
     summary: Creates a conversation.
     description: |-
-      The caller is always a member. A direct conversation exists once for each pair of users. A group is new each time. Only a group may have `title`, `open` and `data`.
+      The caller is always a member. A direct conversation exists once for each pair of users. A group is new each time. Only a group may have `title`, `topic`, `open` and `data`.
 
       - `user_not_found`: A member does not exist.
       - `too_many_members`: The group would be too large.
@@ -1249,8 +1249,11 @@ operations:
     action: receive
     channel:
       $ref: "#/channels/client"
-    summary: Finds messages by their words.
-    description: "- `forbidden`: The server has no search."
+    summary: Finds messages by their words, author, time or files.
+    description: |-
+      Without any of these, it finds nothing.
+
+      - `forbidden`: The server has no search.
     x-errors:
       - forbidden
     messages:
@@ -3012,6 +3015,8 @@ components:
           $ref: "#/components/schemas/Kind"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         creator:
           $ref: "#/components/schemas/UserId"
         created:
@@ -3081,6 +3086,8 @@ components:
             $ref: "#/components/schemas/UserId"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         open:
           type: boolean
           default: false
@@ -3419,6 +3426,12 @@ components:
           description: The `next` of the previous page.
         limit:
           $ref: "#/components/schemas/Limit"
+        users:
+          type: array
+          maxItems: 100
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: Only the members among these.
     ConvMembersReply:
       type: object
       required:
@@ -3585,6 +3598,8 @@ components:
           description: Also creates a group with an id `g:...` from an export. Only for services.
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         open:
           type: boolean
           description: Everyone who knows the group's id may join.
@@ -3672,6 +3687,8 @@ components:
           $ref: "#/components/schemas/ConvId"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         open:
           type: boolean
           description: Everyone who knows the group's id may join.
@@ -3701,6 +3718,8 @@ components:
             - anyOf:
                 - required:
                     - title
+                - required:
+                    - topic
                 - required:
                     - open
                 - required:
@@ -3775,6 +3794,8 @@ components:
             $ref: "#/components/schemas/UserId"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         open:
           type: boolean
           description: Everyone who knows the group's id may join.
@@ -3814,6 +3835,8 @@ components:
             - anyOf:
                 - required:
                     - open
+                - required:
+                    - topic
                 - required:
                     - keep_messages_s
                 - required:
@@ -3860,6 +3883,8 @@ components:
           $ref: "#/components/schemas/Kind"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         peer:
           $ref: "#/components/schemas/UserId"
           description: The other user of a direct conversation.
@@ -4671,6 +4696,13 @@ components:
           description: The rights that the user has now.
         keep_messages_s:
           $ref: "#/components/schemas/KeepMessages"
+        server_name:
+          $ref: "#/components/schemas/Name"
+        default_groups:
+          type: array
+          items:
+            $ref: "#/components/schemas/ConvId"
+          description: The groups that new people join. Only with the right `find`.
         uploads:
           $ref: "#/components/schemas/UploadTerms"
         search:
@@ -5261,6 +5293,8 @@ components:
           $ref: "#/components/schemas/ConvId"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         members:
           type: integer
           minimum: 0
@@ -5494,10 +5528,9 @@ components:
           minimum: 1
         matches:
           type: array
-          minItems: 1
           items:
             $ref: "#/components/schemas/Match"
-          description: At most 32.
+          description: At most 32. None without `text`.
       allOf:
         - oneOf:
             - anyOf:
@@ -6358,7 +6391,7 @@ components:
           $ref: "#/components/schemas/Empty"
     MsgSearchCommand:
       type: object
-      description: Finds messages by their words.
+      description: Finds messages by their words, author, time or files.
       properties:
         op:
           type: string
@@ -6376,6 +6409,16 @@ components:
         from:
           $ref: "#/components/schemas/UserId"
           description: Only messages of this author.
+        since:
+          $ref: "#/components/schemas/SentTime"
+          description: Only messages from this time on.
+        until:
+          $ref: "#/components/schemas/SentTime"
+          description: Only messages before this time.
+        has_files:
+          type: boolean
+          default: false
+          description: Only messages with files.
         before:
           type: string
           maxLength: 512
@@ -6775,6 +6818,10 @@ components:
           type: boolean
           const: true
           description: Show this person as a former member.
+        disabled:
+          type: boolean
+          const: true
+          description: This person cannot log in.
     ProfileEvent:
       type: object
       description: A profile has changed.
@@ -6801,6 +6848,10 @@ components:
           type: boolean
           const: true
           description: Show this person as a former member.
+        disabled:
+          type: boolean
+          const: true
+          description: This person cannot log in.
     ProfileGetCommand:
       type: object
       description: Returns the profiles of some users.
@@ -7441,6 +7492,8 @@ components:
           $ref: "#/components/schemas/Kind"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         peer:
           $ref: "#/components/schemas/UserId"
           description: The other user of a direct conversation.
@@ -7635,6 +7688,10 @@ components:
       type: integer
       minimum: 0
       description: Seconds until the session's token expires, and the session with it.
+    Topic:
+      type: string
+      maxLength: 250
+      description: What a group is about. In a command or in `conv.updated`, an empty one removes the topic.
     TypingCommand:
       type: object
       description: Says that the caller is typing, or has stopped.
@@ -8168,6 +8225,10 @@ components:
         conv:
           $ref: "#/components/schemas/ConvId"
           description: Finds only its members.
+        with_disabled:
+          type: boolean
+          default: false
+          description: "With `conv`: also finds disabled members."
         limit:
           $ref: "#/components/schemas/Limit"
           description: Rows of the page; 20 by default.

@@ -4252,6 +4252,8 @@ components:
           $ref: "#/components/schemas/Kind"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         creator:
           $ref: "#/components/schemas/UserId"
         created:
@@ -4304,6 +4306,8 @@ components:
             $ref: "#/components/schemas/UserId"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         open:
           type: boolean
           default: false
@@ -4583,6 +4587,12 @@ components:
           description: The `next` of the previous page.
         limit:
           $ref: "#/components/schemas/Limit"
+        users:
+          type: array
+          maxItems: 100
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: Only the members among these.
     ConvMuteCommand:
       type: object
       description: Keeps a member from writing for a time.
@@ -4711,6 +4721,8 @@ components:
           description: Also creates a group with an id `g:...` from an export. Only for services.
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         open:
           type: boolean
           description: Everyone who knows the group's id may join.
@@ -4778,6 +4790,8 @@ components:
           $ref: "#/components/schemas/ConvId"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         open:
           type: boolean
           description: Everyone who knows the group's id may join.
@@ -4834,6 +4848,8 @@ components:
             $ref: "#/components/schemas/UserId"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         open:
           type: boolean
           description: Everyone who knows the group's id may join.
@@ -4872,6 +4888,8 @@ components:
           $ref: "#/components/schemas/Kind"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         peer:
           $ref: "#/components/schemas/UserId"
           description: The other user of a direct conversation.
@@ -5152,6 +5170,8 @@ components:
           $ref: "#/components/schemas/MemberRole"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         open:
           type: boolean
           description: Everyone who knows the group's id may join.
@@ -6877,7 +6897,7 @@ components:
           maxLength: 1024
     MsgSearchCommand:
       type: object
-      description: Finds messages by their words.
+      description: Finds messages by their words, author, time or files.
       properties:
         op:
           type: string
@@ -6895,6 +6915,16 @@ components:
         from:
           $ref: "#/components/schemas/UserId"
           description: Only messages of this author.
+        since:
+          $ref: "#/components/schemas/SentTime"
+          description: Only messages from this time on.
+        until:
+          $ref: "#/components/schemas/SentTime"
+          description: Only messages before this time.
+        has_files:
+          type: boolean
+          default: false
+          description: Only messages with files.
         before:
           type: string
           maxLength: 512
@@ -7373,6 +7403,9 @@ components:
         removed:
           type: boolean
           description: Show this person as a former member.
+        disabled:
+          type: boolean
+          description: This person cannot log in.
     ProfileGetCommand:
       type: object
       description: Returns the profiles of some users.
@@ -7541,6 +7574,8 @@ components:
           description: Also creates a group with an id `g:...` from an export. Only for services.
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         open:
           type: boolean
           description: Everyone who knows the group's id may join.
@@ -7681,6 +7716,8 @@ components:
             - invite
             - closed
           description: "`open`: everyone may register. `invite`: people with an invite link or an activation link. `closed`: nobody."
+        server_name:
+          $ref: "#/components/schemas/Name"
         setup:
           type: boolean
           description: Nobody has used the setup link yet.
@@ -8251,6 +8288,8 @@ components:
           $ref: "#/components/schemas/Kind"
         title:
           $ref: "#/components/schemas/Title"
+        topic:
+          $ref: "#/components/schemas/Topic"
         peer:
           $ref: "#/components/schemas/UserId"
           description: The other user of a direct conversation.
@@ -8373,6 +8412,10 @@ components:
         - removal_pending
         - account_removed
       description: Only with `bad_token`, if the text has news for the person.
+    Topic:
+      type: string
+      maxLength: 250
+      description: What a group is about. In a command or in `conv.updated`, an empty one removes the topic.
     TracedAccount:
       type: object
       description: The ways into an account that a key has made.
@@ -8810,6 +8853,10 @@ components:
         conv:
           $ref: "#/components/schemas/ConvId"
           description: Finds only its members.
+        with_disabled:
+          type: boolean
+          default: false
+          description: "With `conv`: also finds disabled members."
         limit:
           $ref: "#/components/schemas/Limit"
           description: Rows of the page; 20 by default.

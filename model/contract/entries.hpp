@@ -153,12 +153,13 @@ void describe_entry(auto& d, entry_header header,
                     const settings_entry& settings) {
   describe_conv_updated(d, header);
   d.required("title", settings.title, api::title);
+  d.optional("topic", settings.topic, api::topic);
   d.required("open", settings.open, api::open);
   d.optional("keep_messages_s", settings.keep_messages_s, api::keep_messages);
   d.include(settings.policy.value_or(conv_policy{}));
   d.optional("avatar", settings.avatar, api::avatar);
   d.optional("data", settings.data, api::data);
-  d.either({"role"}, {"open", "keep_messages_s", "avatar", "data"});
+  d.either({"role"}, {"open", "topic", "keep_messages_s", "avatar", "data"});
 }
 
 /// Shows each event of an entry to a new `Visitor`, and passes that to `take`.

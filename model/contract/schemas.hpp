@@ -125,6 +125,10 @@ inline constexpr auto kind
   = by_type.named("Kind", "The kind of a conversation.");
 inline constexpr auto title
   = label(0, limits::title_bytes_max).named("Title", "A group's title.");
+inline constexpr auto topic
+  = line(0, limits::topic_characters_max)
+      .named("Topic", "What a group is about. In a command or in "
+                      "`conv.updated`, an empty one removes the topic.");
 inline constexpr schema open{.about
                              = "Everyone who knows the group's id may join."};
 inline constexpr auto role

@@ -239,6 +239,7 @@ struct conv_put {
   bool is_public = false; // only for a new group; see conversation_row
   bool restore = false;   // also creates a group whose id another server made
   std::optional<policy_patch> policy{};
+  std::optional<std::string> topic{};
 
   static constexpr declaration declared{.name = "conv.put",
                                         .site = runs_at::conversation,
@@ -270,6 +271,7 @@ struct conv_put {
                "Also creates a group with an id `g:...` from an export. Only "
                "for services.");
     d.optional("title", title, api::title);
+    d.optional("topic", topic, api::topic);
     d.optional("open", open, api::open);
     policy_patch patch;
     d.optional(
@@ -292,6 +294,7 @@ struct conv_put {
 
   [[nodiscard]] quota_cost cost() const {
     return {2 + members.size(), entry_bytes(conv) + (title ? title->size() : 0)
+                                  + (topic ? topic->size() : 0)
                                   + limits::data_bytes_max
                                   + member_bytes * members.size()};
   }

@@ -21,6 +21,7 @@ struct conv_create {
   bool is_public = false; // INTERNAL: `conv.put` sets it
   bool restore = false;   // as in conv_put
   std::optional<policy_patch> policy{}; // INTERNAL: `conv.put` sets it
+  std::string topic{};
 
   static constexpr declaration declared{.name = "conv.create",
                                         .site = runs_at::conversation,
@@ -36,18 +37,19 @@ struct conv_create {
     d.about("Creates a conversation.",
             "The caller is always a member. A direct conversation exists once "
             "for each pair of users. A group is new each time. Only a group "
-            "may have `title`, `open` and `data`.");
+            "may have `title`, `topic`, `open` and `data`.");
     d.method("create()");
     d.required("kind", kind, api::kind);
     d.optional("members", members, api::members);
     d.optional("title", title, api::title);
+    d.optional("topic", topic, api::topic);
     d.optional("open", open, api::open);
     d.optional("cid", cid, api::retry_cid);
     d.optional("data", data, api::new_data);
     // The other person could neither change nor report them.
     d.check(kind == conv_kind::group
-              || (title.empty() && data.empty() && !open),
-            "only a group has `title`, `data` or `open`");
+              || (title.empty() && topic.empty() && data.empty() && !open),
+            "only a group has `title`, `topic`, `data` or `open`");
     d.error(errc::user_not_found, "A member does not exist.");
     d.error(errc::too_many_members, "The group would be too large.");
     d.error(errc::too_large, "A member is in too many conversations.");
@@ -61,7 +63,7 @@ struct conv_create {
 
   [[nodiscard]] quota_cost cost() const {
     return {1 + members.size() + title_units(title),
-            row_bytes + title.size() + data.size()
+            row_bytes + title.size() + topic.size() + data.size()
               + member_bytes * (1 + members.size())};
   }
 };
@@ -211,6 +213,7 @@ struct conv_update {
   std::optional<std::uint32_t> keep_messages_s{};
   std::optional<file_id> avatar{}; // an empty id removes it
   std::optional<policy_patch> policy{};
+  std::optional<std::string> topic{};
 
   static constexpr declaration declared{.name = "conv.update",
                                         .site = runs_at::conversation,
@@ -229,6 +232,7 @@ struct conv_update {
     d.method("update(conv)");
     d.required("conv", conv);
     d.optional("title", title, api::title);
+    d.optional("topic", topic, api::topic);
     d.optional("open", open, api::open);
     d.optional("data", data, api::new_data);
     d.optional("keep_messages_s", keep_messages_s, api::keep_messages);
@@ -238,8 +242,8 @@ struct conv_update {
     d.optional("history", patch.history, api::history);
     if (patch != policy_patch{})
       policy = patch;
-    d.either({"role"}, {"title", "open", "data", "keep_messages_s", "avatar",
-                        "read_only", "history"});
+    d.either({"role"}, {"title", "topic", "open", "data", "keep_messages_s",
+                        "avatar", "read_only", "history"});
     d.error(errc::message_not_found, "`avatar` is no upload of the caller.");
     d.error(errc::conflict, "`avatar` is unfinished or in use.");
   }
@@ -254,11 +258,11 @@ struct conv_update {
   /// The entry repeats the group's title and data, even if the command does
   /// not. Closing a group was paid for when it was opened.
   [[nodiscard]] quota_cost cost() const {
-    if (!title && !data && !keep_messages_s && !avatar && !policy
+    if (!title && !topic && !data && !keep_messages_s && !avatar && !policy
         && open == false)
       return {};
     return {1 + (title ? title_units(*title) : 0),
-            entry_bytes(conv)
+            entry_bytes(conv) + (topic ? topic->size() : 0)
               + (title ? title->size() : limits::title_bytes_max)
               + (data ? data->size() : limits::data_bytes_max)};
   }
@@ -380,6 +384,7 @@ struct conv_members {
   conv_id conv;
   std::string after;
   std::uint32_t limit = 0;
+  std::vector<user_id> users{};
 
   static constexpr declaration declared{.name = "conv.members",
                                         .site = runs_at::conversation,
@@ -397,11 +402,14 @@ struct conv_members {
     d.required("conv", conv);
     d.optional("after", after, api::after(limits::user_bytes_max));
     d.optional("limit", limit, api::limit);
+    d.optional("users", users, api::rows, "Only the members among these.");
   }
 
   void named_rights(auto&) const {}
 
-  [[nodiscard]] static quota_cost cost() { return {}; }
+  [[nodiscard]] quota_cost cost() const {
+    return {1 + users.size() / rows_per_unit, 0};
+  }
 };
 
 using conversation_ops

@@ -78,6 +78,7 @@ struct user_search {
   std::string text{};
   conv_id conv{}; // only its members; empty: all whom the sender may find
   std::uint32_t limit = 0;
+  bool with_disabled = false;
 
   static constexpr declaration declared{.name = "user.search",
                                         .site = runs_at::all_shards,
@@ -94,6 +95,8 @@ struct user_search {
     d.method("searchUsers()");
     d.optional("text", text, api::search_text);
     d.optional("conv", conv, "Finds only its members.");
+    d.optional("with_disabled", with_disabled,
+               "With `conv`: also finds disabled members.");
     d.optional("limit", limit, api::limit, "Rows of the page; 20 by default.");
   }
 
@@ -157,6 +160,7 @@ struct profile {
   std::string about{};
   bool removed = false;
   file_id avatar{};
+  bool disabled = false;
 
   void describe(auto& d) const {
     d.object("Profile", "What everybody may know about a user.");
@@ -165,11 +169,14 @@ struct profile {
     d.required("about", about, api::about);
     d.optional("avatar", avatar, api::avatar);
     d.optional("removed", removed, "Show this person as a former member.");
+    d.optional("disabled", disabled, "This person cannot log in.");
   }
 };
 
 [[nodiscard]] inline profile profile_of(const user_row& row) {
-  return {row.user, row.name, row.about, row.removal.has_value(), row.avatar};
+  return {row.user,   row.name,
+          row.about,  row.removal.has_value(),
+          row.avatar, row.disabled && !row.removal};
 }
 
 struct profile_page {
@@ -203,11 +210,13 @@ struct group_brief {
   std::uint32_t members = 0;
   bool open = false;
   unix_ms created_ms = 0;
+  std::string topic{};
 
   void describe(auto& d) const {
     d.object("ListedGroup", "A group in the directory.");
     d.required("conv", conv);
     d.required("title", title, api::title);
+    d.optional("topic", topic, api::topic);
     d.required("members", members);
     d.required("open", open, api::open);
     d.required("created", created_ms, api::time);

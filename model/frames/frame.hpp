@@ -124,6 +124,7 @@ struct conv_added_event {
     d.required("conv", conv.conv);
     d.required("kind", conv.kind, api::kind);
     d.required("title", conv.title, api::title);
+    d.optional("topic", conv.topic, api::topic);
     d.required("creator", conv.creator);
     d.required("created", conv.created_ms, api::time);
     d.optional("keep_messages_s", conv.keep_messages_s, api::keep_messages);

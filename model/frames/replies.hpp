@@ -72,6 +72,8 @@ struct hello_ok {
   std::optional<upload_terms> uploads{};
   std::uint32_t stream_silence_s = 0; // 0: the server has no streams
   std::optional<right_set> rights{};
+  std::string server_name{};
+  std::vector<conv_id> default_groups{};
 
   void describe(auto& d) const {
     d.object("Hello", "The answer to `hello`.");
@@ -93,6 +95,9 @@ struct hello_ok {
                "The user may invite people to the server.");
     d.optional("rights", rights, "The rights that the user has now.");
     d.optional("keep_messages_s", keep_messages_s, api::keep_messages);
+    d.optional("server_name", server_name, api::display_name);
+    d.optional("default_groups", default_groups,
+               "The groups that new people join. Only with the right `find`.");
     d.optional("uploads", uploads);
     d.optional("search", has_search, "`msg.search` works.");
     d.optional("operator", is_operator, "This admin is also an operator.");
@@ -258,6 +263,7 @@ struct conv_summary {
     d.required("conv", conv.conv);
     d.required("kind", conv.kind, api::kind);
     d.required("title", conv.title, api::title);
+    d.optional("topic", conv.topic, api::topic);
     d.optional("peer", peer, "The other user of a direct conversation.");
     d.optional("open", api::when(is_group, conv.open), api::open);
     d.optional("public", is_group && conv.is_public, "As in `conv.put`.");

@@ -10,12 +10,22 @@
 
 namespace caucus::frame {
 
+/// What a message must have besides the words of a search.
+struct search_filter {
+  user_id from{}; // empty: any author
+  unix_ms since_ms = 0;
+  unix_ms until_ms = 0; // 0: no end
+  bool has_files = false;
+
+  bool operator==(const search_filter&) const = default;
+};
+
 struct msg_search {
   static constexpr unsigned wire_id = 66;
 
   std::string text{};
-  conv_id conv{};       // empty: all conversations of the sender
-  user_id from{};       // empty: any author
+  conv_id conv{}; // empty: all conversations of the sender
+  search_filter filter{};
   std::string before{}; // the `next` of the page before
   std::uint32_t limit = 0;
 
@@ -30,11 +40,17 @@ struct msg_search {
   using answer = struct match_page;
 
   void describe(auto& d) {
-    d.about("Finds messages by their words.");
+    d.about("Finds messages by their words, author, time or files.",
+            "Without any of these, it finds nothing.");
     d.method("searchMessages()");
     d.optional("text", text, api::opaque(0, limits::search_text_bytes_max));
     d.optional("conv", conv, "Absent: all conversations of the caller.");
-    d.optional("from", from, "Only messages of this author.");
+    d.optional("from", filter.from, "Only messages of this author.");
+    d.optional("since", filter.since_ms, api::sent_time,
+               "Only messages from this time on.");
+    d.optional("until", filter.until_ms, api::sent_time,
+               "Only messages before this time.");
+    d.optional("has_files", filter.has_files, "Only messages with files.");
     d.optional("before", before, api::list_after);
     d.optional("limit", limit, api::limit, "Rows of the page; 20 by default.");
     d.error(errc::forbidden, "The server has no search.");
@@ -101,7 +117,7 @@ struct matched_message {
     d.object("MatchedMessage", "A message that `msg.search` has found.");
     d.entries_of(conv);
     d.include(message);
-    d.required("matches", matches, api::list(1), "At most 32.");
+    d.required("matches", matches, "At most 32. None without `text`.");
   }
 };
 

@@ -11,6 +11,10 @@ namespace caucus::limits {
 /// Beyond: `bad_request`. Names from imports and providers are cut.
 inline constexpr std::size_t name_characters_max = 64;
 inline constexpr std::size_t about_characters_max = 200;
+/// The same for a group's topic.
+inline constexpr std::size_t topic_characters_max = 250;
+/// Groups in the setting `default-groups`. Beyond: refused.
+inline constexpr std::size_t default_groups_max = 10;
 
 /// Words by which the directory finds a name or a title. Beyond: a search
 /// cannot start at the later ones.
@@ -31,6 +35,9 @@ inline constexpr std::size_t shared_conversations_max = 2000;
 /// Members of these conversations that one node reads. Beyond: members of
 /// further ones are not found.
 inline constexpr std::size_t shared_members_max = 16'000;
+/// Pages of matching users among whom a search looks for the members of a group
+/// with more than limits::people_list_max. Beyond: they need a longer text.
+inline constexpr std::size_t member_search_pages_max = 10;
 /// Without the right `find`, `profile.get` looks into the conversations that
 /// the connection has used last, and then into pages of
 /// `shared_conversations_max`. Beyond: people in further ones have no profile

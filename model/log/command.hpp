@@ -127,6 +127,10 @@ struct create_conversation {
   user_id adder{}; // as in membership_row
   bool is_public = false;
   std::optional<policy_patch> policy{};
+  std::string topic{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&create_conversation::topic, 3}};
 };
 
 /// Names a message before it has a `seq`.
@@ -336,6 +340,10 @@ struct update_conversation {
   std::optional<std::uint32_t> keep_messages_s{};
   std::optional<file_id> avatar{}; // an empty id removes it
   std::optional<policy_patch> policy{};
+  std::optional<std::string> topic{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&update_conversation::topic, 3}};
 };
 
 /// Removes a conversation's entries before `first_seq`. The proposer has found

@@ -125,6 +125,7 @@ struct full_disk_rules {
   }
   bool operator()(const update_conversation& command) const {
     return command.title.value_or("").empty()
+           && command.topic.value_or("").empty()
            && command.data.value_or("").empty() && command.open != true;
   }
   bool operator()(const put_user& command) const {

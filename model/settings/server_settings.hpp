@@ -43,4 +43,10 @@ struct server_settings {
   }
 };
 
+/// What a newcomer finds. Apart from the rules, which each command copies.
+struct welcome_settings {
+  std::string server_name{}; // empty: none
+  std::vector<conv_id> default_groups{};
+};
+
 } // namespace caucus

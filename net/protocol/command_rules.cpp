@@ -62,8 +62,8 @@ void begin_stream(field_reader& in, frame::msg_send& send) {
 }
 
 bool has_setting(const frame::conv_update& update) {
-  return update.title || update.open || update.data || update.keep_messages_s
-         || update.avatar || update.policy;
+  return update.title || update.topic || update.open || update.data
+         || update.keep_messages_s || update.avatar || update.policy;
 }
 
 } // namespace

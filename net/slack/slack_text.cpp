@@ -269,6 +269,28 @@ public:
     return result;
   }
 
+  std::string read_markup(std::string_view markup) {
+    std::string result;
+    while (!markup.empty()) {
+      const auto end
+        = markup.starts_with('<') ? markup.find_first_of("<>", 1) : markup.npos;
+      if (end != markup.npos && markup[end] == '>'
+          && is_slack_tag(markup.substr(1, end - 1))) {
+        result += read_tag(markup.substr(1, end - 1));
+        markup.remove_prefix(end + 1);
+      } else {
+        if (!markup.starts_with("\r\n"))
+          result += markup.front();
+        markup.remove_prefix(1);
+      }
+    }
+    result = replace_emoji_codes(unescape_markup(result));
+    const bool is_markdown = source_ == formatting::either
+                               ? has_markdown_blocks(result)
+                               : source_ == formatting::markdown;
+    return is_markdown ? result : mrkdwn_to_markdown(result);
+  }
+
 private:
   /// `text` and `blocks`. Often one repeats the other: Slack adds rich text to
   /// what people write, and programs add a short `text` for notifications.
@@ -343,28 +365,6 @@ private:
     return result;
   }
 
-  std::string read_markup(std::string_view markup) {
-    std::string result;
-    while (!markup.empty()) {
-      const auto end
-        = markup.starts_with('<') ? markup.find_first_of("<>", 1) : markup.npos;
-      if (end != markup.npos && markup[end] == '>'
-          && is_slack_tag(markup.substr(1, end - 1))) {
-        result += read_tag(markup.substr(1, end - 1));
-        markup.remove_prefix(end + 1);
-      } else {
-        if (!markup.starts_with("\r\n"))
-          result += markup.front();
-        markup.remove_prefix(1);
-      }
-    }
-    result = replace_emoji_codes(unescape_markup(result));
-    const bool is_markdown = source_ == formatting::either
-                               ? has_markdown_blocks(result)
-                               : source_ == formatting::markdown;
-    return is_markdown ? result : mrkdwn_to_markdown(result);
-  }
-
   std::string read_tag(std::string_view tag) {
     const std::string target{take_part(tag, '|')};
     const std::string label{tag};
@@ -397,6 +397,11 @@ private:
 slack_text read_slack_message(json_view message, const slack_names& names) {
   slack_reader reader{names, formatting::mrkdwn};
   return reader.finish(reader.read_message(message));
+}
+
+std::string read_slack_markup(std::string_view markup,
+                              const slack_names& names) {
+  return slack_reader{names, formatting::mrkdwn}.read_markup(markup);
 }
 
 slack_text read_hook_message(json_view message, const slack_names& names,

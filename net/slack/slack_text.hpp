@@ -42,4 +42,8 @@ struct slack_text {
                                                      const slack_names& names
                                                      = {});
 
+/// Converts a text outside of messages, such as a channel's topic.
+[[nodiscard]] std::string read_slack_markup(std::string_view markup,
+                                            const slack_names& names);
+
 } // namespace caucus::net

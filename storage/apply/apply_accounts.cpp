@@ -25,6 +25,8 @@ struct account_rows {
   bool loses_devices = false;
   /// No token has its epoch yet: it is new, or has ended all tokens.
   bool has_new_epoch = true;
+  /// Somebody could log in before this command.
+  bool was_claimed = false;
 
   /// Revokes all tokens issued until now. With an external issuer, the list of
   /// single revoked tokens stays: clocks differ, so one of them may have a
@@ -138,6 +140,7 @@ struct account_commands : state_machine {
     const bool exists = view_.read(keys_.user(user), account.row)
                         && view_.read(keys_.credentials(user), account.login);
     account.has_new_epoch = !exists;
+    account.was_claimed = exists && !account.row.unclaimed;
     return exists;
   }
 
@@ -151,7 +154,19 @@ struct account_commands : state_machine {
     view_.put(keys_.user(user), account.row);
     view_.put(keys_.credentials(user), account.login);
     index_user(user, account.row);
-    return account.loses_devices ? store_devices(user, {}) : 0;
+    const auto rows = note_newcomer(user, account);
+    return rows + (account.loses_devices ? store_devices(user, {}) : 0);
+  }
+
+  /// Every way to an account passes here. Returns the number of outbox rows.
+  std::uint32_t note_newcomer(const user_id& user,
+                              const account_rows& account) {
+    const auto& row = account.row;
+    if (version_ < newcomer::added_in || account.was_claimed || row.unclaimed
+        || row.restricted || row.disabled
+        || account.login.tokens.issuer == key_issuer())
+      return 0;
+    return put_outbox({{.user = user, .work = newcomer{}}});
   }
 
   /// Returns the number of outbox rows: 1 for the first device and the last.
@@ -214,9 +229,9 @@ struct account_commands : state_machine {
       account.make_operator();
       account.login.used_setup = true;
     }
-    store(user, account);
+    const auto outbox_rows = store(user, account);
     put_user_event(user, command.now_ms);
-    return {.fresh = true, .feed_only = true};
+    return {.fresh = true, .outbox_rows = outbox_rows, .feed_only = true};
   }
 
   apply_result on(const put_user& command) {
@@ -361,8 +376,9 @@ struct account_commands : state_machine {
     if (!account.grant_login(command.provenance, grant_kind::tokens,
                              command.now_ms))
       return too_many_grants();
-    store(command.user, account);
-    return {.fresh = true, .content = grant_result{rule.epoch}};
+    return {.fresh = true,
+            .outbox_rows = store(command.user, account),
+            .content = grant_result{rule.epoch}};
   }
 
   apply_result on(const end_all_tokens& command) {

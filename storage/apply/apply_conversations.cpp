@@ -45,8 +45,9 @@ bool well_formed(const create_conversation& command) {
 
 /// A direct conversation has no settings except a back end's policy.
 bool fits_direct(const update_conversation& command) {
-  return command.privileged && command.policy && !command.title && !command.open
-         && !command.data && !command.keep_messages_s && !command.avatar;
+  return command.privileged && command.policy && !command.title
+         && !command.topic && !command.open && !command.data
+         && !command.keep_messages_s && !command.avatar;
 }
 
 std::vector<user_id> users_in(const std::vector<member_row>& members) {
@@ -100,7 +101,8 @@ struct conversation_commands : state_machine {
                          .blocked = blocked,
                          .is_public = command.is_public,
                          .listed = command.open,
-                         .policy = patched({}, command.policy)};
+                         .policy = patched({}, command.policy),
+                         .topic = command.topic};
     return put_conversation(row, command);
   }
 
@@ -644,6 +646,8 @@ struct conversation_commands : state_machine {
       return verdict;
     auto& row = at.conv->row;
     const auto title = command.title.value_or(row.title);
+    const auto topic
+      = command.topic != row.topic ? command.topic : std::nullopt;
     const bool open = command.open.value_or(row.open);
     const auto data = command.data.value_or(row.data);
     const auto keep_s = command.keep_messages_s.value_or(row.keep_messages_s);
@@ -654,19 +658,20 @@ struct conversation_commands : state_machine {
                              snowflake::display_time(command.id, command.ts));
     if (avatar.error != errc::none)
       return avatar;
-    if (!avatar.fresh && title == row.title && open == row.open
+    if (!avatar.fresh && !topic && title == row.title && open == row.open
         && data == row.data && keep_s == row.keep_messages_s
         && policy == row.policy)
       return {};
     set_retention(row, keep_s);
     row.title = title;
+    row.topic = topic.value_or(row.topic);
     row.open = row.listed = open;
     row.data = data;
     row.policy = policy;
     index_group(command.conv);
     const settings_entry settings{
-      title, open, data, keep_s, avatar.fresh ? command.avatar : std::nullopt,
-      policy};
+      title,  open, data, keep_s, avatar.fresh ? command.avatar : std::nullopt,
+      policy, topic};
     return put_entry(at, entry_of(command, settings));
   }
 

@@ -100,6 +100,9 @@ public:
     store_.scan<data_table::block_copy>(check);
   }
 
+  /// A lost join stays lost, like any other.
+  void mend(const newcomer&) {}
+
   void mend_sign_on_links() {
     store_.scan<data_table::credentials>(
       [this](const names& key, const credentials_row& login) {

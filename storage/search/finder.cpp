@@ -10,9 +10,15 @@ namespace caucus::search {
 
 namespace {
 
-std::string position_of_message(const conv_id& conv, candidate message) {
+/// Comes just before the positions of all messages of this time.
+std::string position_of_time(unix_ms time) {
   std::string position;
-  append_big_endian(position, ~static_cast<std::uint64_t>(message.sent_ms), 8);
+  append_big_endian(position, ~static_cast<std::uint64_t>(time), 8);
+  return position;
+}
+
+std::string position_of_message(const conv_id& conv, candidate message) {
+  auto position = position_of_time(message.sent_ms);
   position.append(conv.value()).push_back('\0');
   append_big_endian(position, ~message.seq.value(), 8);
   return position;
@@ -78,7 +84,8 @@ private:
       result_.is_complete &= found.is_complete;
       result_.work.rows += convs.size() + found.ranges.size() / 4;
       for (const auto& [conv, each] : found.ranges)
-        if (position_of_message(conv, {each.oldest_ms}) > asked_.after)
+        if (each.newest_ms >= asked_.wanted.filter().since_ms
+            && position_of_message(conv, {each.oldest_ms}) > asked_.after)
           queue_.emplace(position_of_range(conv, each),
                          source{conv, each.number});
     }
@@ -116,8 +123,9 @@ private:
     result_.is_complete &= found.is_complete;
     result_.work.rows += rows_for(found);
     // Otherwise a page's cursor could tell that a hidden message has the word.
-    std::erase_if(found.candidates, [&conv](const candidate& message) {
-      return message.seq < conv.first_seq;
+    std::erase_if(found.candidates, [&](const candidate& message) {
+      return message.seq < conv.first_seq
+             || message.sent_ms < asked_.wanted.filter().since_ms;
     });
     return std::move(found.candidates);
   }
@@ -134,8 +142,8 @@ private:
     result_.work.rows += 1 + 2 * message->files.size()
                          + message->body.size() / compared_bytes_per_row;
     auto places = asked_.wanted.match(*entry, &result_.work);
-    return places.empty()
-           || sink_({conv.conv, std::move(*entry), std::move(places)},
+    return !places
+           || sink_({conv.conv, std::move(*entry), std::move(*places)},
                     position);
   }
 
@@ -162,9 +170,11 @@ private:
 } // namespace
 
 outcome find_messages(storage::state_store& store, node_index& index,
-                      const request& asked, const match_sink& sink) {
+                      request asked, const match_sink& sink) {
   if (asked.wanted.terms().empty())
     return {};
+  if (const auto until_ms = asked.wanted.filter().until_ms; until_ms != 0)
+    asked.after = std::max(asked.after, position_of_time(until_ms - 1));
   return page_finder{store, index, asked, sink}.run();
 }
 

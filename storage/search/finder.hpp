@@ -29,7 +29,7 @@ using match_sink
 /// Gives the matching messages to `sink`, the newest first. The index only
 /// proposes them: membership and text come from the store. Blocks.
 [[nodiscard]] outcome find_messages(storage::state_store& store,
-                                    node_index& index, const request& asked,
+                                    node_index& index, request asked,
                                     const match_sink& sink);
 
 } // namespace caucus::search

@@ -11,7 +11,7 @@ namespace caucus::search {
 namespace {
 
 /// A file with another number is built again.
-constexpr std::int64_t index_format = 3;
+constexpr std::int64_t index_format = 4;
 
 /// With these, a power cut loses the last transactions but damages nothing.
 constexpr auto index_settings = R"(

@@ -85,6 +85,7 @@ std::string author_term(const user_id& author) {
 }
 
 constexpr auto any_author_term = "u*";
+constexpr auto files_term = "f";
 
 /// Where a phrase is in the text of a search: [start, end).
 struct phrase_span {
@@ -224,6 +225,8 @@ std::vector<std::string> terms_of(const conv_entry& entry) {
   if (message == nullptr)
     return {};
   std::vector terms{author_term(entry.from)};
+  if (!message->files.empty())
+    terms.emplace_back(files_term);
   for (const auto& source : searchable_texts(*message)) {
     const folded_text text{source};
     for (std::size_t i = 0; i < text.infos.size(); ++i)
@@ -233,7 +236,8 @@ std::vector<std::string> terms_of(const conv_entry& entry) {
   return terms;
 }
 
-pattern::pattern(std::string_view text, user_id from) : from_(std::move(from)) {
+pattern::pattern(std::string_view text, frame::search_filter filter)
+  : filter_(std::move(filter)) {
   const folded_text wanted{text};
   for (const auto& span : split_phrases(wanted)) {
     phrases_.push_back(
@@ -243,25 +247,28 @@ pattern::pattern(std::string_view text, user_id from) : from_(std::move(from)) {
       phrases_.back().has_dotted_number |= is_dot_in_number(wanted.letters, i);
     add_wanted_terms(terms_, wanted, span);
   }
-  if (phrases_.empty())
+  if (phrases_.empty() && filter_ == frame::search_filter{})
     return;
   // Long words are rare, so they exclude the most messages.
   std::ranges::stable_sort(terms_, [](const auto& left, const auto& right) {
     return left.size() > right.size();
   });
   terms_.resize(std::min(terms_.size(), limits::search_terms_max));
-  if (!from_.value().empty())
-    terms_.push_back(author_term(from_));
-  if (terms_.empty()) // only signs, such as "->": each message is a candidate
+  if (!filter_.from.value().empty())
+    terms_.push_back(author_term(filter_.from));
+  if (filter_.has_files)
+    terms_.emplace_back(files_term);
+  if (terms_.empty()) // only a time, or signs such as "->"
     terms_.emplace_back(any_author_term);
 }
 
-std::vector<frame::match_place> pattern::match(const conv_entry& entry,
-                                               reading* work) const {
+std::optional<std::vector<frame::match_place>>
+pattern::match(const conv_entry& entry, reading* work) const {
   constexpr std::size_t comparisons_per_row = 256;
   const auto* message = entry.as<message_entry>();
   if (message == nullptr || message->is_open()
-      || (!from_.value().empty() && entry.from != from_))
+      || (filter_.has_files && message->files.empty())
+      || (!filter_.from.value().empty() && entry.from != filter_.from))
     return {};
   std::vector<frame::match_place> places;
   std::vector<bool> is_found(phrases_.size());

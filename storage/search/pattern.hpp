@@ -7,7 +7,7 @@
 namespace caucus::search {
 
 /// What the index keeps of a message: a term for each word or part of a word,
-/// and one for the author. Empty for other entries.
+/// one for the author, and one if it has files. Empty for other entries.
 [[nodiscard]] std::vector<std::string> terms_of(const conv_entry& entry);
 
 /// What was typed without a blank, or in quotes.
@@ -21,21 +21,24 @@ struct phrase {
 /// `body.text`, or in a file's name.
 class pattern {
 public:
-  /// `from` may be empty.
-  pattern(std::string_view text, user_id from);
+  pattern(std::string_view text, frame::search_filter filter);
+
+  [[nodiscard]] const frame::search_filter& filter() const { return filter_; }
 
   /// Each is among the `terms_of` every matching message. A final `*` stands
-  /// for any ending. Empty: the text has no phrase, and nothing matches.
+  /// for any ending. Empty: there is no phrase and no filter, and nothing
+  /// matches.
   [[nodiscard]] const std::vector<std::string>& terms() const { return terms_; }
 
-  /// The places that match, in their order. Empty: the entry does not match.
+  /// The places that match, in their order. Absent: the entry does not match.
+  /// The caller compares the time.
   /// Adds its price to `work`, if that is given.
-  [[nodiscard]] std::vector<frame::match_place>
+  [[nodiscard]] std::optional<std::vector<frame::match_place>>
   match(const conv_entry& entry, reading* work = nullptr) const;
 
 private:
   std::vector<phrase> phrases_;
-  user_id from_;
+  frame::search_filter filter_;
   std::vector<std::string> terms_;
 };
 

@@ -18,6 +18,7 @@ task<> update_and_add(command_context context, frame::conv_put request) {
   frame::conv_update update{request.conv, request.title, request.open,
                             request.data};
   update.policy = request.policy;
+  update.topic = request.topic;
   AWAIT(context.call_conversation(context.by, request.conv, update));
   for (auto& rest = request.members; !rest.empty();) {
     const auto first = rest.end()
@@ -58,7 +59,8 @@ frame::conv_create group_creation(const frame::conv_put& request) {
           .open = request.open.value_or(false),
           .data = request.data.value_or(""),
           .is_public = request.is_public,
-          .restore = request.restore};
+          .restore = request.restore,
+          .topic = request.topic.value_or("")};
 }
 
 } // namespace
@@ -180,8 +182,8 @@ reply_task run_in_connection(command_context context, frame::conv_put request) {
   if (const auto people = people_in(request.conv);
       !people.empty()
       && std::ranges::all_of(people, valid_user_id, &user_id::value)
-      && request.members.empty() && !request.title && !request.open
-      && !request.data)
+      && request.members.empty() && !request.title && !request.topic
+      && !request.open && !request.data)
     co_return AWAIT(put_direct(context, request));
   if (is_named(request.conv) || (request.restore && is_secret(request.conv))) {
     auto create = group_creation(request);

@@ -88,7 +88,7 @@ reply_task run_in_connection(command_context context,
     return context.call_user(context.by.user, std::move(request));
   return context.call_list(
     {messages_query{
-       request.text, request.from, context.by.user, {request.conv}},
+       request.text, request.filter, context.by.user, {request.conv}},
      request.before, request.limit});
 }
 

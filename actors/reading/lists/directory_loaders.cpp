@@ -135,7 +135,7 @@ std::optional<frame::profile> load_row(list_source source,
     = query.among && query.text.empty()
         ? source.store.user(user_id{position})
         : load_row(source, matching_users_query{query.text}, position);
-  if (!user || user->disabled
+  if (!user || (user->disabled && !query.with_disabled)
       || (query.with_restricted && user->role == user_role::service))
     return std::nullopt;
   return frame::profile_of(*user);
@@ -180,8 +180,8 @@ std::optional<frame::group_brief> load_row(list_source source,
           && is_shown_at(position, storage::listing_of(*group), query.text));
   if (!is_shown)
     return std::nullopt;
-  return frame::group_brief{group->conv, group->title, group->member_count,
-                            group->open, group->created_ms};
+  return frame::group_brief{group->conv, group->title,      group->member_count,
+                            group->open, group->created_ms, group->topic};
 }
 
 } // namespace caucus

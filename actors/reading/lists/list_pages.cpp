@@ -148,7 +148,7 @@ list_part load_matches(storage::state_store& store, const messages_query& query,
   page_filler<frame::match_page> filler{page_rows(request.limit)};
   const auto found = search::find_messages(
     store, *index,
-    {{query.text, query.from},
+    {{query.text, query.filter},
      query.viewer,
      query.convs,
      start_position(request).value_or("")},

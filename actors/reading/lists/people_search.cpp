@@ -75,6 +75,31 @@ task<fellow_search> collect_fellows(caf::scheduled_actor* self,
   co_return search;
 }
 
+/// For a group whose members are too many to read: asks the directory who
+/// matches, and then the group about those.
+task<fellow_search> add_matching_members(caf::scheduled_actor* self,
+                                         const actor_registry& actors,
+                                         fellow_search search, conv_id conv,
+                                         read_list list) {
+  std::vector<user_id> matches;
+  for (std::size_t i = 0; i < limits::member_search_pages_max; ++i) {
+    const auto reply = AWAIT(ask(self, actors.router, list));
+    const auto& page = std::get<frame::search_page>(reply);
+    search.work.rows += reply.units * rows_per_unit + page.profiles.size();
+    for (const auto& profile : page.profiles)
+      matches.push_back(profile.user);
+    list.after = page.next;
+    if (page.next.empty())
+      break;
+  }
+  if (matches.empty())
+    co_return search;
+  const read_members query{{conv}, search.user, sorted_unique(matches)};
+  const auto members = AWAIT(ask(self, actors.router, query));
+  search.add_members(members);
+  co_return search;
+}
+
 } // namespace
 
 task<frame::reply> search_known_people(caf::scheduled_actor* self,
@@ -82,7 +107,8 @@ task<frame::reply> search_known_people(caf::scheduled_actor* self,
                                        user_id user, cancel_token by,
                                        frame::user_search request) {
   fellow_search search{user};
-  if (request.conv.value().empty()) {
+  const bool has_conv = !request.conv.value().empty();
+  if (!has_conv) {
     search.pages_left = 1;
     search.note_fellow(user);
   } else {
@@ -94,11 +120,20 @@ task<frame::reply> search_known_people(caf::scheduled_actor* self,
   // Before the first message, the other person is not yet a member.
   for (const auto& person : people_in(request.conv))
     search.note_fellow(person);
-  const read_list list{
-    .query = people_query{request.text, sorted_unique(search.fellows)},
-    .limit = request.limit,
-    .user = user,
-    .by = by};
+  const bool with_disabled = has_conv && request.with_disabled;
+  read_list list{.user = user, .by = by};
+  if (has_conv && !request.text.empty()
+      && search.fellows.size() >= read_members::limit()) {
+    list.query = people_query{.text = request.text,
+                              .with_restricted = true,
+                              .with_disabled = with_disabled};
+    search = AWAIT(add_matching_members(self, actors, std::move(search),
+                                        request.conv, list));
+  }
+  list.query = people_query{.text = request.text,
+                            .among = sorted_unique(search.fellows),
+                            .with_disabled = with_disabled};
+  list.limit = request.limit;
   auto page = AWAIT(ask(self, actors.router, list));
   co_return frame::with_units(std::move(page), search.work.units());
 }

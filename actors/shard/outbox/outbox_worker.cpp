@@ -265,6 +265,24 @@ private:
       AWAIT(show_presence(watcher.watcher, row.user, false));
   }
 
+  /// A group that is full or gone must not hold up the outbox.
+  task<> put(shard_epoch, outbox_row row, newcomer) {
+    const auto welcome = services_->settings.welcome.get();
+    for (const auto& conv : welcome.default_groups) {
+      conv_call join{conv, row.user, {}, frame::conv_join{conv}};
+      join.privileged = true;
+      const auto joined = AWAIT_RESULT(ask_router(join));
+      if (joined)
+        continue;
+      if (retryable(code_of(joined)))
+        AWAIT(failed_task(joined.error()));
+      services_->events.add(log_level::warning, "default_group_refused", {},
+                            "check " + conv.value()
+                              + " in the setting default-groups: "
+                              + std::string{describe(code_of(joined))});
+    }
+  }
+
   /// Afterwards, both people see each other go offline, or come back.
   task<> put(shard_epoch, outbox_row row, block_change change) {
     AWAIT(copy_block(self_, services_->actors.router,

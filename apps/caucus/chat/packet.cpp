@@ -78,7 +78,7 @@ static void from_json(const json& in, entry& into) {
   CAUCUS_COPY_FIELDS(conv, seq, ts, from, cid, edited, hook, imported,
                      reactions, target, reaction, on, members, role, title,
                      open, pinned, reply_to, until, stream, files, remaining,
-                     thread_only, participants)
+                     thread_only, participants, topic)
   const auto body = in.find("body");
   if (body == in.end() || !body->is_object())
     return;

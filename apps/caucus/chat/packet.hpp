@@ -67,6 +67,7 @@ struct entry {
   std::uint64_t remaining = 0; // members of a large group, after a removal
   std::string role{};          // empty: title and open changed
   std::string title{};
+  std::string topic{}; // only a new one
   bool open = false;
   std::int64_t until = 0; // the end of a mute; 0: it was ended
 };

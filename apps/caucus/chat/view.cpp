@@ -85,6 +85,8 @@ std::string event_text(const entry& one, const name_book& book) {
     case entry_kind::updated:
       if (!one.role.empty())
         return " made " + names(one.members, book) + ' ' + safe_text(one.role);
+      if (!one.topic.empty())
+        return " set the topic: " + safe_text(one.topic);
       return " changed the group: \"" + safe_text(one.title) + "\", "
              + (one.open ? "open" : "closed");
     default: return " did what this client does not know";

@@ -381,9 +381,9 @@ private:
     try {
       context_.call_with_details(
         json_object{put}.set("members", first_members(absent_[0])), row_,
-        {"title", "data"}, conv_);
+        {"title", "topic", "data"}, conv_);
     } catch (const node_refusal&) { // `finish_group` names the bad member
-      context_.call_with_details(put, row_, {"title", "data"}, conv_);
+      context_.call_with_details(put, row_, {"title", "topic", "data"}, conv_);
     }
   }
 

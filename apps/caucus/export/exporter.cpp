@@ -141,7 +141,8 @@ private:
       return has_messages ? std::optional{row} : std::nullopt;
     row.copy(info.ok(), {"title"});
     if (user_.empty()) {
-      row.copy(info.ok(), {"open", "public", "data", "keep_messages_s"});
+      row.copy(info.ok(),
+               {"topic", "open", "public", "data", "keep_messages_s"});
       add_picture(row, info.ok(), "avatar");
     }
     return row.set_list("members", members);

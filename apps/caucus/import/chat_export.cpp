@@ -1,10 +1,21 @@
 // What the readers of all kinds of exports share.
 #include "apps/caucus/import/chat_export.hpp"
 
+#include "model/limits/directory.hpp"
 #include "model/limits/imports.hpp"
 #include "support/encoding/utf8.hpp"
 
 namespace caucus::cli {
+
+void chat_export::choose_topic(old_room& room, std::string_view topic,
+                               std::string_view purpose) {
+  const auto text = topic.empty() ? purpose : topic;
+  room.topic = line_form(text, limits::topic_characters_max);
+  if (room.topic != line_form(text, limits::topic_characters_max + 2))
+    ++extras_left_out["ends of long topics"];
+  if (!topic.empty() && !purpose.empty())
+    ++extras_left_out["purposes of channels that also have a topic"];
+}
 
 void line_list::add(std::string line) {
   if (++count <= limits::summary_lines_max)

@@ -40,6 +40,7 @@ struct old_room {
   std::set<std::string> members{};
   std::set<std::string> authors{};
   std::set<std::string> owners{};
+  std::string topic{};
 };
 
 struct old_reaction {
@@ -91,7 +92,6 @@ inline constexpr const char* outdated
   = "deleted messages, and earlier versions of edited ones";
 inline constexpr const char* too_large = "messages of more than 1 MiB";
 inline constexpr const char* files = "files (messages have their names)";
-inline constexpr const char* topics = "topics and purposes of channels";
 inline constexpr const char* bodies
   = "bodies that do not fit (their texts arrive)";
 inline constexpr const char* refused = "refused by the node";
@@ -122,6 +122,10 @@ public:
   /// Calls `take` once for each message of `rooms[room]`. Posts come oldest
   /// first.
   virtual void read(std::size_t room, const sink& take) = 0;
+
+  /// A group has one short topic. Counts what does not fit.
+  void choose_topic(old_room& room, std::string_view topic,
+                    std::string_view purpose);
 
   people_directory people{};
   std::vector<old_room> rooms{};

@@ -568,6 +568,8 @@ private:
         put("data", raw_json{imported_data});
       if (!plan.title.empty())
         put("title", plan.title);
+      if (!plan.topic.empty())
+        put("topic", plan.topic);
     });
   }
 

@@ -159,9 +159,7 @@ private:
     room.title = first_text({entry["display_name"], entry["name"]});
     if (entry["type"].text() == "O")
       room.kind = room_kind::public_channel;
-    for (const auto* field : {"header", "purpose"})
-      if (!entry[field].text().empty())
-        ++extras_left_out[reasons::topics];
+    choose_topic(room, entry["header"].text(), entry["purpose"].text());
   }
 
   void add_thread(std::size_t room, json_view thread, std::streamoff offset) {

@@ -99,6 +99,7 @@ room_plan plan_room(const old_room& room, const people_directory& people,
             .is_direct = true};
   room_plan plan{.conv = choose_group_id(room.name),
                  .title = choose_title(room, listed, names_team),
+                 .topic = room.topic,
                  .is_open = room.kind == room_kind::public_channel};
   plan.members_left_out["memberships of deactivated and outside people"]
     = listed.size() - only_active(listed).size();

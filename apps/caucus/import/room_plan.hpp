@@ -11,6 +11,7 @@ struct room_plan {
   bool is_direct = false;
   // -- groups only
   std::string title{};
+  std::string topic{};
   bool is_open = false;
   std::vector<std::string> members{}; // ids in Caucus, the owners first
   std::vector<std::string> owners{};

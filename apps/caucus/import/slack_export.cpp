@@ -236,9 +236,10 @@ private:
       base.pop_back();
     room.team = file_name_of(base);
     room.owners.insert(entry["creator"].text());
-    for (const auto* field : {"topic", "purpose"})
-      if (!entry[field]["value"].text().empty())
-        ++extras_left_out[reasons::topics];
+    const auto text_of = [&](const char* field) {
+      return net::read_slack_markup(entry[field]["value"].text(), names_);
+    };
+    choose_topic(room, text_of("topic"), text_of("purpose"));
   }
 
   /// The conversation's index in `rooms`. Adds it if it is new.

@@ -18,7 +18,8 @@ auto with_sender(const api_context& at, auto op) {
 ways_in serve(const api_context& at, const registration_info&) {
   return {at.services().settings.get().invites.mode,
           at.frontend->awaits_setup(),
-          {at.frontend->sign_on().label}};
+          {at.frontend->sign_on().label},
+          at.services().settings.welcome.get().server_name};
 }
 
 task<net::account_answer> serve(const api_context& at,

@@ -1,6 +1,7 @@
 // The settings of the whole server, and the types of their values.
 #include "apps/caucusd/settings/setting_table.hpp"
 
+#include "model/display_name.hpp"
 #include "model/limits/retention.hpp"
 #include "support/text.hpp"
 
@@ -201,6 +202,30 @@ std::string read_origins(const setting_input& input, parsed_settings& into) {
   return list_text(names);
 }
 
+std::string read_server_name(const setting_input& input,
+                             parsed_settings& into) {
+  if (make_display_name(input.text) != input.text)
+    throw bad_setting{fmt::format("needs a plain name of at most {} characters",
+                                  limits::name_characters_max)};
+  into.welcome.server_name = input.text == no_value ? "" : input.text;
+  return input.text;
+}
+
+std::string read_default_groups(const setting_input& input,
+                                parsed_settings& into) {
+  const auto ids = split_list(input.text);
+  if (ids.size() > limits::default_groups_max)
+    throw bad_setting{
+      fmt::format("takes at most {} groups", limits::default_groups_max)};
+  into.welcome.default_groups.clear();
+  for (const auto& id : ids) {
+    if (!valid_conv_id(id) || is_direct(conv_id{id}))
+      throw bad_setting{id + " is no id of a group, such as a:general"};
+    into.welcome.default_groups.emplace_back(id);
+  }
+  return list_text(ids);
+}
+
 // -- identity providers and push services -------------------------------------
 
 void refuse_value_if(const std::string& error) {
@@ -302,6 +327,13 @@ const std::vector<setting> setting_table = {
    choice_type(&invite_policy::mode,
                {registration_names.begin(), registration_names.end()},
                strictest::last)},
+  {"server-name",
+   "the name that the page shows, also before a login",
+   {.read = read_server_name}},
+  {"default-groups",
+   "ids of the groups that new people join, even closed ones; restricted users "
+   "join none",
+   {.read = read_default_groups, .form = setting_form::list}},
   {"invites", "who may make invite links that create accounts",
    choice_type(&invite_policy::members_invite, {"admins", "members"},
                strictest::first)},

@@ -16,6 +16,7 @@ namespace caucus::node {
 
 /// The values of all settings, as the parts of a node take them.
 struct parsed_settings : server_settings {
+  welcome_settings welcome{};
   net::allowed_origins origins{};
   std::vector<auth::issuer> issuers{};
   std::optional<auth::oidc::options> oidc{};

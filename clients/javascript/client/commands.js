@@ -85,7 +85,7 @@ export class Commands {
 
   async create(options = {}) {
     return this._write("conv.create", {},
-      withCid(checkedOptions(options, "kind", "members", "title", "open", "cid", "data")));
+      withCid(checkedOptions(options, "kind", "members", "title", "topic", "open", "cid", "data")));
   }
 
   async addMembers(conv, members) {
@@ -106,7 +106,7 @@ export class Commands {
 
   async update(conv, options = {}) {
     return this._write("conv.update", { conv },
-      checkedOptions(options, "title", "open", "data", "keep_messages_s", "avatar", "read_only", "history"));
+      checkedOptions(options, "title", "topic", "open", "data", "keep_messages_s", "avatar", "read_only", "history"));
   }
 
   async setRole(conv, members, role) {
@@ -124,7 +124,7 @@ export class Commands {
 
   async members(conv, options = {}) {
     return this._read("conv.members", { conv },
-      checkedOptions(options, "after", "limit"));
+      checkedOptions(options, "after", "limit", "users"));
   }
 
   async mute(conv, user, until) {
@@ -186,7 +186,7 @@ export class Commands {
 
   async searchUsers(options = {}) {
     return this._read("user.search", {},
-      checkedOptions(options, "text", "conv", "limit"));
+      checkedOptions(options, "text", "conv", "with_disabled", "limit"));
   }
 
   async groups(options = {}) {
@@ -196,7 +196,7 @@ export class Commands {
 
   async searchMessages(options = {}) {
     return this._read("msg.search", {},
-      checkedOptions(options, "text", "conv", "from", "before", "limit"));
+      checkedOptions(options, "text", "conv", "from", "since", "until", "has_files", "before", "limit"));
   }
 
   async beginUpload(options = {}) {
@@ -304,7 +304,7 @@ export class Commands {
 
   async putConversation(conv, options = {}) {
     return this._write("conv.put", { conv },
-      checkedOptions(options, "members", "data", "public", "restore", "title", "open", "rights", "check", "read_only", "history"));
+      checkedOptions(options, "members", "data", "public", "restore", "title", "topic", "open", "rights", "check", "read_only", "history"));
   }
 
   async deleteConversation(conv) {

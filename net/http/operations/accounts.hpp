@@ -69,12 +69,14 @@ struct ways_in {
   registration mode = registration::open;
   bool awaits_setup = false;
   sign_on_provider oidc{};
+  std::string server_name{};
 
   void describe(auto& d) const {
     d.object("Registration", "What a login page can offer.");
     d.required("registration", mode,
                "`open`: everyone may register. `invite`: people with an invite "
                "link or an activation link. `closed`: nobody.");
+    d.optional("server_name", server_name, api::display_name);
     d.optional("setup", awaits_setup, "Nobody has used the setup link yet.");
     d.optional("oidc", api::when(!oidc.label.empty(), oidc));
   }

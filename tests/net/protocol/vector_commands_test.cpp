@@ -193,6 +193,7 @@ struct meaning {
   json operator()(const frame::conv_update& request) const {
     json result{{"op", "conv.update"}, {"conv", request.conv.value()}};
     put_set(result, "title", request.title);
+    put_set(result, "topic", request.topic);
     put_set(result, "open", request.open);
     put_set(result, "data", request.data);
     return result;
@@ -501,7 +502,10 @@ struct meaning {
     json result{{"op", "msg.search"}};
     put(result, "text", request.text);
     put(result, "conv", request.conv.value());
-    put(result, "from", request.from.value());
+    put(result, "from", request.filter.from.value());
+    put(result, "since", request.filter.since_ms);
+    put(result, "until", request.filter.until_ms);
+    put(result, "has_files", request.filter.has_files);
     put(result, "before", request.before);
     put(result, "limit", request.limit);
     return result;

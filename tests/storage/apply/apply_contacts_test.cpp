@@ -18,7 +18,12 @@ const user_id bob{"bob"};
 
 struct person : test::machine_fixture {
   person() : machine_fixture(shard_of(ann)) {
-    run(create_user{ann, "Ann", "hash", 7});
+    // A restricted user joins no default groups, so the outbox stays empty.
+    run(create_user{.user = ann,
+                    .name = "Ann",
+                    .password_hash = "hash",
+                    .now_ms = 7,
+                    .restricted = true});
   }
 
   apply_result add(const user_id& contact) {

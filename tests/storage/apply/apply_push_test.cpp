@@ -24,7 +24,12 @@ push_device device(std::string name, std::string target = "https://x/") {
 
 struct person : test::machine_fixture {
   person() : machine_fixture(shard_of(ann)) {
-    run(create_user{ann, "Ann", "hash", 7});
+    // A restricted user joins no default groups, so the outbox stays empty.
+    run(create_user{.user = ann,
+                    .name = "Ann",
+                    .password_hash = "hash",
+                    .now_ms = 7,
+                    .restricted = true});
   }
   apply_result set(const push_device& device, bool on = true) {
     if (on)

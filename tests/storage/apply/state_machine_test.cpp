@@ -58,7 +58,8 @@ TEST_CASE("a command is either for the control group or for the shards") {
 
 TEST_CASE_FIXTURE(of_ann, "a new user gets a row and credentials") {
   auto result = run(create_user{ann, "Ann", "hash", 5});
-  CHECK(result == apply_result{.fresh = true, .feed_only = true});
+  CHECK(result
+        == apply_result{.fresh = true, .outbox_rows = 1, .feed_only = true});
   auto user = row<user_row>(keys.user(ann));
   REQUIRE(user);
   CHECK(user->name == "Ann");

@@ -86,7 +86,7 @@ struct rig {
     do {
       const auto full = found.size() + page_size;
       last = search::find_messages(
-        db->state(), *index, {{text, {}}, user, convs, last.stopped_at},
+        db->state(), *index, {{text, filter}, user, convs, last.stopped_at},
         [&](const frame::matched_message& row, const std::string&) {
           if (found.size() == full)
             return false;
@@ -103,6 +103,7 @@ struct rig {
   std::unique_ptr<storage::database> db = test::open_in_memory();
   std::optional<search::node_index> index;
   std::vector<conv_id> convs;
+  frame::search_filter filter;
   bool has_room = true;
   unix_ms ids = 0;
   std::size_t page_size = 7;
@@ -111,6 +112,22 @@ struct rig {
   std::vector<unix_ms> times;
   int pages = 0;
 };
+
+TEST_CASE_FIXTURE(rig,
+                  "a time or an author narrows a search, and needs no text") {
+  page_size = 1;
+  for (const unix_ms ts : {30, 10, 20, 40, 20}) // imports come in any order
+    say(ts == 30 ? "coffee" : "tea", 1, club, ts);
+  CHECK(find("").empty());
+  filter = {.since_ms = 20, .until_ms = 40};
+  CHECK(find("") == seqs{1, 5, 3});
+  CHECK(find("tea") == seqs{5, 3});
+  CHECK(find("", user_id{"eve"}).empty());
+  filter = {.from = ann, .until_ms = 11};
+  CHECK(find("") == seqs{2});
+  filter = {.from = user_id{"eve"}};
+  CHECK(find("").empty());
+}
 
 TEST_CASE_FIXTURE(rig, "a search follows edits and deletions at once") {
   SUBCASE("with open indexes") {}

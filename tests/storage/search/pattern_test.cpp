@@ -15,7 +15,8 @@ std::string marked(std::string_view wanted, std::string text) {
   const conv_entry entry{
     .content = message_entry{.body = R"({"text":")" + text + "\"}"}};
   const search::pattern pattern{wanted, {}};
-  const auto places = pattern.match(entry);
+  const auto places
+    = pattern.match(entry).value_or(std::vector<frame::match_place>{});
   if (places.empty())
     return {};
   for (const auto& needed : pattern.terms()) // the index must propose it too

@@ -368,6 +368,7 @@ class Commands(Sender):
         kind: types.Kind,
         members: Iterable[str] | None = None,
         title: str | None = None,
+        topic: str | None = None,
         open: bool | None = None,
         cid: str | None = None,
         data: dict[str, Any] | None = None,
@@ -375,7 +376,8 @@ class Commands(Sender):
         """Creates a conversation.
 
         The caller is always a member. A direct conversation exists once for each pair of
-        users. A group is new each time. Only a group may have `title`, `open` and `data`.
+        users. A group is new each time. Only a group may have `title`, `topic`, `open` and
+        `data`.
 
         Fails with `user_not_found`: A member does not exist.
         Fails with `too_many_members`: The group would be too large.
@@ -383,6 +385,8 @@ class Commands(Sender):
 
         `kind`: The kind of a conversation.
         `title`: A group's title.
+        `topic`: What a group is about. In a command or in `conv.updated`, an empty one
+        removes the topic.
         `open`: Everyone who knows the group's id may join.
         `cid`: An idempotency key: a retry with the same one gets the first answer.
         `data`: The product's own object, of at most 4 KiB. `{}` and `null` remove it."""
@@ -390,6 +394,7 @@ class Commands(Sender):
             "kind": kind,
             **given(members=None if members is None else checked_list(members, "members")),
             **given(title=title),
+            **given(topic=topic),
             **given(open=open),
             **given(cid=cid_or_new(cid)),
             **given(data=data),
@@ -464,6 +469,7 @@ class Commands(Sender):
         conv: str,
         *,
         title: str | None = None,
+        topic: str | None = None,
         open: bool | None = None,
         data: dict[str, Any] | None = None,
         keep_messages_s: int | None = None,
@@ -483,6 +489,8 @@ class Commands(Sender):
 
         `conv`: A conversation's id, opaque to clients.
         `title`: A group's title.
+        `topic`: What a group is about. In a command or in `conv.updated`, an empty one
+        removes the topic.
         `open`: Everyone who knows the group's id may join.
         `data`: The product's own object, of at most 4 KiB. `{}` and `null` remove it.
         `keep_messages_s`: Older messages are removed, in seconds. 0 in `conv.update` ends
@@ -494,6 +502,7 @@ class Commands(Sender):
         return cast(types.Entered, await self._persist("conv.update", **{
             "conv": conv,
             **given(title=title),
+            **given(topic=topic),
             **given(open=open),
             **given(data=data),
             **given(keep_messages_s=keep_messages_s),
@@ -555,14 +564,18 @@ class Commands(Sender):
     def members(
         self,
         conv: str,
+        *,
+        users: Iterable[str] | None = None,
     ) -> AsyncIterator[types.Member]:
         """Reads a page of a conversation's members.
 
         Yields the rows of all pages.
 
-        `conv`: A conversation's id, opaque to clients."""
+        `conv`: A conversation's id, opaque to clients.
+        `users`: Only the members among these."""
         return self._rows("conv.members", "members", **{
             "conv": conv,
+            **given(users=None if users is None else checked_list(users, "users")),
         })
 
     async def mute(
@@ -745,6 +758,7 @@ class Commands(Sender):
         *,
         text: str | None = None,
         conv: str | EllipsisType = ...,
+        with_disabled: bool | None = None,
         limit: int | None = None,
     ) -> types.ProfilePage:
         """Completes a name or an id.
@@ -752,10 +766,12 @@ class Commands(Sender):
         `text`: The beginning of an id, or of a word of a name. Case and accents do not
         matter.
         `conv`: Finds only its members.
+        `with_disabled`: With `conv`: also finds disabled members.
         `limit`: Rows of the page; 20 by default."""
         return cast(types.ProfilePage, await self._persist("user.search", **{
             **given(text=text),
             **scope(conv),
+            **given(with_disabled=with_disabled),
             **given(limit=limit),
         }))
 
@@ -786,21 +802,32 @@ class Commands(Sender):
         text: str | None = None,
         conv: str | EllipsisType = ...,
         author: str | None = None,
+        since: int | None = None,
+        until: int | None = None,
+        has_files: bool | None = None,
         before: str | None = None,
         limit: int | None = None,
     ) -> types.MatchPage:
-        """Finds messages by their words.
+        """Finds messages by their words, author, time or files.
+
+        Without any of these, it finds nothing.
 
         Fails with `forbidden`: The server has no search.
 
         `conv`: Absent: all conversations of the caller.
         `author`: Only messages of this author.
+        `since`: Only messages from this time on.
+        `until`: Only messages before this time.
+        `has_files`: Only messages with files.
         `before`: The `next` of the previous page.
         `limit`: Rows of the page; 20 by default."""
         return cast(types.MatchPage, await self._persist("msg.search", **{
             **given(text=text),
             **scope(conv),
             **author_field(author),
+            **given(since=since),
+            **given(until=until),
+            **given(has_files=has_files),
             **given(before=before),
             **given(limit=limit),
         }))
@@ -1200,6 +1227,7 @@ class Commands(Sender):
         public: bool | None = None,
         restore: bool | None = None,
         title: str | None = None,
+        topic: str | None = None,
         open: bool | None = None,
         rights: types.RightsPatch | None = None,
         check: str | None = None,
@@ -1221,6 +1249,8 @@ class Commands(Sender):
         `restore`: Also creates a group with an id `g:...` from an export. Only for
         services.
         `title`: A group's title.
+        `topic`: What a group is about. In a command or in `conv.updated`, an empty one
+        removes the topic.
         `open`: Everyone who knows the group's id may join.
         `rights`: A conversation cannot set `start`, `find`, `profile` or `account`.
         `check`: The webhook that checks messages. Empty removes it.
@@ -1233,6 +1263,7 @@ class Commands(Sender):
             **given(public=public),
             **given(restore=restore),
             **given(title=title),
+            **given(topic=topic),
             **given(open=open),
             **given(rights=rights),
             **given(check=check),

@@ -238,6 +238,7 @@ ConvUpdatedEvent = TypedDict("ConvUpdatedEvent", {
     "role": NotRequired[MemberRole],
     "members": NotRequired[list[str]],
     "title": NotRequired[str],
+    "topic": NotRequired[str],
     "open": NotRequired[bool],
     "keep_messages_s": NotRequired[int],
     "right_overrides": NotRequired[RightsOverrides],
@@ -258,6 +259,8 @@ do not.
 `from`: A user's id. Case matters. `.` and `..` are not allowed.
 `role`: What a member may do in a group.
 `title`: A group's title.
+`topic`: What a group is about. In a command or in `conv.updated`, an empty one
+removes the topic.
 `open`: Everyone who knows the group's id may join.
 `keep_messages_s`: Older messages are removed, in seconds. 0 in `conv.update` ends
 the group's own limit.
@@ -383,6 +386,7 @@ ConvAddedEvent = TypedDict("ConvAddedEvent", {
     "conv": str,
     "kind": Kind,
     "title": str,
+    "topic": NotRequired[str],
     "creator": str,
     "created": int,
     "keep_messages_s": NotRequired[int],
@@ -403,6 +407,8 @@ do not.
 `conv`: A conversation's id, opaque to clients.
 `kind`: The kind of a conversation.
 `title`: A group's title.
+`topic`: What a group is about. In a command or in `conv.updated`, an empty one
+removes the topic.
 `creator`: A user's id. Case matters. `.` and `..` are not allowed.
 `created`: Milliseconds since 1970-01-01 UTC.
 `keep_messages_s`: Older messages are removed, in seconds. 0 in `conv.update` ends
@@ -629,6 +635,7 @@ ProfileEvent = TypedDict("ProfileEvent", {
     "about": str,
     "avatar": NotRequired[str],
     "removed": NotRequired[Literal[True]],
+    "disabled": NotRequired[Literal[True]],
 })
 """A profile has changed.
 
@@ -639,7 +646,8 @@ do not.
 `about`: A line that users write about themselves.
 `avatar`: The id of a picture. In a command or in `conv.updated`, an empty one
 removes the picture.
-`removed`: Show this person as a former member."""
+`removed`: Show this person as a former member.
+`disabled`: This person cannot log in."""
 
 ConvExpiredEvent = TypedDict("ConvExpiredEvent", {
     "ev": Literal["conv.expired"],
@@ -826,6 +834,8 @@ Hello = TypedDict("Hello", {
     "may_invite": bool,
     "rights": NotRequired[list[Right]],
     "keep_messages_s": NotRequired[int],
+    "server_name": NotRequired[str],
+    "default_groups": NotRequired[list[str]],
     "uploads": NotRequired[UploadTerms],
     "search": NotRequired[Literal[True]],
     "operator": NotRequired[Literal[True]],
@@ -848,6 +858,8 @@ group. `service`: a program, which may also act for others.
 `rights`: The rights that the user has now.
 `keep_messages_s`: Older messages are removed, in seconds. 0 in `conv.update` ends
 the group's own limit.
+`server_name`: A display name.
+`default_groups`: The groups that new people join. Only with the right `find`.
 `uploads`: Either `off`, or the limits of uploads.
 `search`: `msg.search` works.
 `operator`: This admin is also an operator.
@@ -923,6 +935,7 @@ SyncRow = TypedDict("SyncRow", {
     "conv": str,
     "kind": Kind,
     "title": str,
+    "topic": NotRequired[str],
     "peer": NotRequired[str],
     "open": NotRequired[bool],
     "public": NotRequired[Literal[True]],
@@ -961,6 +974,8 @@ SyncRow = TypedDict("SyncRow", {
 `conv`: A conversation's id, opaque to clients.
 `kind`: The kind of a conversation.
 `title`: A group's title.
+`topic`: What a group is about. In a command or in `conv.updated`, an empty one
+removes the topic.
 `peer`: The other user of a direct conversation.
 `open`: Everyone who knows the group's id may join.
 `public`: As in `conv.put`.
@@ -1108,6 +1123,7 @@ ConversationRow = TypedDict("ConversationRow", {
     "conv": str,
     "kind": Kind,
     "title": str,
+    "topic": NotRequired[str],
     "peer": NotRequired[str],
     "open": NotRequired[bool],
     "public": NotRequired[Literal[True]],
@@ -1138,6 +1154,8 @@ ConversationRow = TypedDict("ConversationRow", {
 `conv`: A conversation's id, opaque to clients.
 `kind`: The kind of a conversation.
 `title`: A group's title.
+`topic`: What a group is about. In a command or in `conv.updated`, an empty one
+removes the topic.
 `peer`: The other user of a direct conversation.
 `open`: Everyone who knows the group's id may join.
 `public`: As in `conv.put`.
@@ -1237,6 +1255,7 @@ Profile = TypedDict("Profile", {
     "about": str,
     "avatar": NotRequired[str],
     "removed": NotRequired[Literal[True]],
+    "disabled": NotRequired[Literal[True]],
 })
 """What everybody may know about a user.
 
@@ -1245,7 +1264,8 @@ Profile = TypedDict("Profile", {
 `about`: A line that users write about themselves.
 `avatar`: The id of a picture. In a command or in `conv.updated`, an empty one
 removes the picture.
-`removed`: Show this person as a former member."""
+`removed`: Show this person as a former member.
+`disabled`: This person cannot log in."""
 
 ProfileList = TypedDict("ProfileList", {
     "profiles": list[Profile],
@@ -1261,6 +1281,7 @@ ProfilePage = TypedDict("ProfilePage", {
 ListedGroup = TypedDict("ListedGroup", {
     "conv": str,
     "title": str,
+    "topic": NotRequired[str],
     "members": int,
     "open": bool,
     "created": int,
@@ -1269,6 +1290,8 @@ ListedGroup = TypedDict("ListedGroup", {
 
 `conv`: A conversation's id, opaque to clients.
 `title`: A group's title.
+`topic`: What a group is about. In a command or in `conv.updated`, an empty one
+removes the topic.
 `open`: Everyone who knows the group's id may join.
 `created`: Milliseconds since 1970-01-01 UTC."""
 
@@ -1331,7 +1354,7 @@ program.
 `reactions`: Who put each reaction on the message. At most 20 different ones.
 `reply_to`: An entry's position in its conversation's log.
 `thread`: The thread's first message.
-`matches`: At most 32."""
+`matches`: At most 32. None without `text`."""
 
 MatchPage = TypedDict("MatchPage", {
     "messages": list[MatchedMessage],
@@ -1612,6 +1635,7 @@ SignOnProvider = TypedDict("SignOnProvider", {
 
 Registration = TypedDict("Registration", {
     "registration": Literal["open", "invite", "closed"],
+    "server_name": NotRequired[str],
     "setup": NotRequired[Literal[True]],
     "oidc": NotRequired[SignOnProvider],
 })
@@ -1619,6 +1643,7 @@ Registration = TypedDict("Registration", {
 
 `registration`: `open`: everyone may register. `invite`: people with an invite link
 or an activation link. `closed`: nobody.
+`server_name`: A display name.
 `setup`: Nobody has used the setup link yet.
 `oidc`: The server has single sign-on."""
 
