@@ -6,6 +6,9 @@
 const REDRAW_MS = 30_000;
 /** How often to look for unsent messages of tabs that were closed. */
 const TAKE_OVER_MS = 3000;
+/** Without input for this time, the person has left. */
+const IDLE_MS = 180_000;
+const INPUTS = ["focus", "keydown", "input", "pointerdown", "pointermove", "wheel"];
 
 /** Connects the browser's events to the client and the store, until `signal`
  * aborts. */
@@ -16,13 +19,30 @@ export function followDevice(store, client, written, signal) {
   // Do not trust this event: a node on this machine is still reachable. The
   // client checks whether the connection works.
   listen(window, "offline", () => client.wake());
+  const reportActivity = () => client.setActive(store.isLooking);
   function followLook() {
+    reportActivity(); // a hidden page may not draw again
     if (!store.isLooking) {
       client.flushMarks();
       store.lookAway();
     }
     store.changed();
   }
+  let inputAt = Date.now(); // unlike `performance`, it goes on while the device sleeps
+  function followInput(time = inputAt) {
+    inputAt = time;
+    const wasIdle = store.isIdle;
+    store.isIdle = Date.now() - inputAt >= IDLE_MS;
+    if (store.isIdle !== wasIdle)
+      followLook();
+  }
+  for (const name of INPUTS)
+    addEventListener(name, () => followInput(Date.now()), { signal, capture: true, passive: true });
+  store.on("change", () => {
+    followInput();
+    reportActivity();
+  });
+  reportActivity();
   listen(window, "focus", followLook);
   listen(window, "blur", followLook);
   listen(document, "visibilitychange", () => {

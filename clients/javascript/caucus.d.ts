@@ -226,6 +226,8 @@ export class CaucusClient<B extends object = Body> {
   /** Chooses "online", "away", "busy" or "invisible", for all of the user's
    * devices. */
   setStatus(status: OwnStatus): void;
+  /** Says whether a person is using this client: then pushes wait. Holds across reconnects. */
+  setActive(active: boolean): void;
   /** Asks for the presence of further users until the connection ends. Returns their
    * presence now. */
   watch(users: string[]): Promise<Required<PresenceList>>;

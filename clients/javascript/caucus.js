@@ -49,7 +49,7 @@ import { Outbox } from "./client/outbox.js";
 import { requestPersistently } from "./client/persistent.js";
 import { Rights } from "./client/rights.js";
 import { Sender } from "./client/sender.js";
-import { Status } from "./client/status.js";
+import { Choice, Status } from "./client/status.js";
 import { writeStream } from "./client/streams/stream_writer.js";
 import { randomId, realTimers } from "./client/timers.js";
 import { TokenKeeper } from "./client/token_keeper.js";
@@ -84,6 +84,7 @@ export class CaucusClient extends Commands {
   #catchUp;
   #keeper;
   #status;
+  #active;
   #rights;
   #typists;
 
@@ -100,6 +101,8 @@ export class CaucusClient extends Commands {
     const shared = { outbox: this.outbox, socket: this.#socket,
                      timers: this.#timers };
     this.#status = new Status({ ...shared, random: this.#options.random });
+    this.#active = new Choice("session.set", "active",
+                              { ...shared, random: this.#options.random });
     this.#rights = new Rights({ ...shared, client: this, random: this.#options.random });
     this.#typists = new Typists({ ...shared, emit: event => this.emit("typing", event) });
     this.on("state", ({ state }) => state !== "online" && this.#typists.endAll());
@@ -217,14 +220,17 @@ export class CaucusClient extends Commands {
   async #greet(connection) {
     const { device, agent } = this.#options;
     const status = this.#status.unsaid;
+    this.#active.unsaid = null;
     this.#onHello(await connection.request("hello", {
-      token: this.#keeper.say(), device, agent, ...(status && { status }) }));
+      token: this.#keeper.say(), device, agent, ...(status && { status }),
+      ...given({ active: this.#active.value }) }));
     const resumed = await this.#catchUp.begin(connection);
     return () => {
       this.#keeper.watch(this.hello.token_s ?? Infinity);
       this.emit("ready", { resumed });
       this.#sender.resume();
       this.#status.say();
+      this.#active.say();
       this.#inbox.marks.sendDue();
       this.#inbox.loadMissing();
     };
@@ -393,6 +399,13 @@ export class CaucusClient extends Commands {
 
   setStatus(status) {
     this.#status.choose(status);
+  }
+
+  setActive(active) {
+    if (typeof active !== "boolean")
+      throw new TypeError("setActive needs true or false");
+    if (active !== this.#active.value && this.knows("session.set"))
+      this.#active.choose(active);
   }
 
   watch(users) {

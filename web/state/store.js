@@ -31,6 +31,8 @@ export class Store extends People {
   #leaving = null;
   #listing = null;
   #growthTimer = null;
+  /** Nobody has touched the page for a while, so its person may have left the desk. */
+  isIdle = false;
   /** The `unreadFrom` that the open conversation had when it was opened. */
   #markAtOpen = null;
 
@@ -69,7 +71,7 @@ export class Store extends People {
 
   /** Only then does a message in view count as read. */
   get isLooking() {
-    return !document.hidden && document.hasFocus();
+    return !this.isIdle && !document.hidden && document.hasFocus();
   }
 
   /** Whether the user has a right in the open conversation. Until the node has

@@ -240,6 +240,8 @@ public:
     error_code not_pollable;
     input_.assign(STDIN_FILENO, not_pollable);
     client().start(clock::now());
+    if (screen_ != nullptr)
+      client().note_input();
     while (!ends_) {
       client().run(clock::now());
       if (login_due_)
@@ -351,6 +353,9 @@ private:
     client().run(clock::now()); // commands need the current time
     if (screen_ == nullptr)
       return lines_.read();
+    client().note_input();
+    if (auto* open = presenter_.current())
+      client().mark_read(*open);
     pollfd tty{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
     ::poll(&tty, 1, 0);
     if (!screen_->read_keys() || (tty.revents & (POLLHUP | POLLERR)) != 0)

@@ -137,6 +137,7 @@ void client::on_hello(const packet& answer) {
 void client::go_online() {
   if (state_ != client_state::catching_up)
     return;
+  report_activity();
   reload_presence();
   attempt_ = 0;
   set_state(client_state::online);
@@ -144,6 +145,30 @@ void client::go_online() {
     plan_fill(conversation, 0ms);
   send_marks();
   send_drafts();
+}
+
+void client::note_input() {
+  idle_at_ = now_ + 3min; // as in the page
+  if (std::exchange(is_active_, true) == true)
+    return;
+  report_activity();
+  check_idleness();
+}
+
+void client::check_idleness() {
+  if (now_ < idle_at_)
+    return timers_.at(idle_at_, [this] { check_idleness(); });
+  is_active_ = false;
+  report_activity();
+}
+
+void client::report_activity() {
+  if (is_active_)
+    ask({{"op", "session.set"}, {"active", *is_active_}},
+        [this](const packet& answer) {
+          if (answer.refused && answer.refused->retry && connected())
+            later(1s, [this] { report_activity(); });
+        });
 }
 
 void client::on_frame(std::string_view text, clock::time_point now) {
@@ -427,6 +452,8 @@ void client::drop(const std::string& conv, const failure& why) {
 }
 
 void client::mark_read(conversation& conversation) {
+  if (is_active_ == false)
+    return;
   if (conversation.raise_read(conversation.log.seen(), options_.user))
     owe_mark(conversation.conv(), mark_kind::read);
   // The terminal shows replies among the other messages.

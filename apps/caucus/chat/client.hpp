@@ -121,6 +121,9 @@ public:
 
   // -- what the user does -----------------------------------------------------
 
+  /// A key was pressed, so the session is active for a while. A script never
+  /// calls this.
+  void note_input();
   /// Sends as soon as possible. Returns false if too many messages wait.
   [[nodiscard]] bool send(const std::string& conv, const std::string& text,
                           std::uint64_t reply_to = 0);
@@ -128,7 +131,8 @@ public:
   void ask(const json& command, answer then);
   /// Sends a command without an answer. Does nothing without a connection.
   void tell(const json& command);
-  /// Marks everything that the client has of this conversation as read.
+  /// Marks everything that the client has of this conversation as read, unless
+  /// the person has left.
   void mark_read(conversation& conversation);
   /// Watches this conversation if it is a group, and no other one. The watch
   /// begins again on each connection.
@@ -189,6 +193,8 @@ private:
   void open();
   void on_hello(const packet& answer);
   void go_online();
+  void report_activity();
+  void check_idleness();
   void lose(const std::string& why);
   void give_up(const std::string& why);
   void set_state(client_state to, const std::string& why = {});
@@ -269,6 +275,8 @@ private:
   std::optional<clock::time_point> catch_up_at_;
   bool is_catching_up_ = false;
   bool shows_names_ = false;
+  std::optional<bool> is_active_;
+  clock::time_point idle_at_{};
   std::uint64_t next_cid_ = 1;
 };
 

@@ -1,37 +1,33 @@
-// The status that the user has chosen. The node keeps it for all of
-// the user's devices. A status chosen without a connection goes into the next
-// `hello`, so that nobody sees the old one.
+// What a session says about its user: the status, and whether the person is active.
+// A value chosen without a connection goes into the next `hello`, so that nobody
+// sees the old one.
 
 import { retryWaitMs } from "./backoff.js";
 
-export class Status {
-  value = "online";
-  /** The status that was chosen here and that the node does not know yet; or
-   * null. */
+/** A value that the command `op` sets with its `field`. */
+export class Choice {
+  value;
+  /** The value that was chosen here and that the node does not know yet; or null. */
   unsaid = null;
+  #op;
+  #field;
   #socket;
   #timers;
   #random;
   #saying = false;
 
-  constructor({ socket, timers, random }) {
+  constructor(op, field, { socket, timers, random }) {
+    this.#op = op;
+    this.#field = field;
     this.#socket = socket;
     this.#timers = timers;
     this.#random = random;
   }
 
-  choose(status) {
-    this.value = status;
-    this.unsaid = status;
+  choose(value) {
+    this.value = value;
+    this.unsaid = value;
     this.say();
-  }
-
-  /** Takes over a status from the node, perhaps chosen on another device. */
-  adopt(status) {
-    if (this.unsaid === status)
-      this.unsaid = null;
-    if (status && status !== "offline" && this.unsaid === null)
-      this.value = status;
   }
 
   /** Tells the node. Each attempt sends the newest choice: an older one must
@@ -41,12 +37,12 @@ export class Status {
       return;
     this.#saying = true;
     for (let tries = 1; this.unsaid !== null && this.#socket.online; ++tries) {
-      const status = this.unsaid;
-      const error = await this.#socket.request("presence.set", { status })
+      const value = this.unsaid;
+      const error = await this.#socket.request(this.#op, { [this.#field]: value })
         .then(() => null, failure => failure);
       if (error?.retry)
         await this.#wait(retryWaitMs(error, tries, this.#random));
-      else if (status === this.unsaid)
+      else if (value === this.unsaid)
         this.unsaid = null;
     }
     this.#saying = false;
@@ -54,5 +50,22 @@ export class Status {
 
   #wait(delayMs) {
     return new Promise(resolve => this.#timers.set(resolve, delayMs));
+  }
+}
+
+/** The node keeps it for all of the user's devices. */
+export class Status extends Choice {
+  value = "online";
+
+  constructor(options) {
+    super("presence.set", "status", options);
+  }
+
+  /** Takes over a status from the node, perhaps chosen on another device. */
+  adopt(status) {
+    if (this.unsaid === status)
+      this.unsaid = null;
+    if (status && status !== "offline" && this.unsaid === null)
+      this.value = status;
   }
 }

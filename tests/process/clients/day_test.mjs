@@ -30,6 +30,8 @@ const STORY = {
     ["0 send hello", "1 mark.delivered"]],
   "reading": [[`1 open ${DIRECT}`, "1 mark.read"], ["1 type", "1 typing"],
     ["1 send hi", "0 mark.read"]],
+  "another window": [["1 look away", "1 session.set"], ["0 send there?", "1 mark.delivered"],
+    ["1 look back", "1 mark.read"]],
   "a small group": [[`0 open ${SMALL}`, "0 msg.history"], ["0 type", "0 typing"],
     ["0 send tea", "1 mark.delivered"], [`1 open ${SMALL}`, "1 mark.read"]],
   "a large group": [[`0 open ${LARGE}`, "0 presence.watch"], [`1 open ${LARGE}`, "1 msg.history"],

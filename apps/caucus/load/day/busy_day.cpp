@@ -114,7 +114,10 @@ void busy_day::schedule(habits::habit habit, time_point previous) {
 void busy_day::perform(habits::action action, std::size_t person,
                        time_point due) {
   auto& page = pages_[person];
+  if (action != habits::action::roam)
+    page.look(action != habits::action::look_away);
   switch (action) {
+    case habits::action::look_away: return;
     case habits::action::write: return write(person, due);
     case habits::action::read: return open_unread(page);
     case habits::action::scroll: return page.scroll();
@@ -201,6 +204,8 @@ void busy_day::perform_line(const std::string& line) {
     return page.close();
   if (verb == "wait")
     return page.skip_wait();
+  if (verb == "look")
+    return page.look(word != "away");
   if (verb == "type")
     return page.type();
   if (verb == "send")

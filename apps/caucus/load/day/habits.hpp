@@ -1,5 +1,5 @@
 // All assumptions of the scenario `day`: whom people know, and how often they
-// act. They describe the busiest hour, in which everybody looks at the page.
+// act. They describe the busiest hour, in which everybody has the page open.
 // They are our estimates, not a recording, and they err on the busy side. After
 // a change here, figures cannot be compared with older ones.
 #pragma once
@@ -34,14 +34,22 @@ inline constexpr std::array<circle, 5> groups{{{4, 20, 4},
                                                {100, 3, 128},
                                                {company_size, 1, 128}}};
 
-enum class action : std::uint8_t { write, read, scroll, search, roam, leave };
+enum class action : std::uint8_t {
+  write,
+  read,
+  scroll,
+  search,
+  look_away,
+  roam,
+  leave
+};
 
 struct habit {
   action does;
   double per_hour; // for each person, at random times
 };
 
-inline constexpr std::array<habit, 6> rates{{
+inline constexpr std::array<habit, 7> rates{{
   // Opens a conversation, types and sends. That is a whole day's messages in
   // one hour, as in a lively exchange.
   {action::write, 60},
@@ -52,6 +60,8 @@ inline constexpr std::array<habit, 6> rates{{
   {action::scroll, 12},
   // Searches all own conversations for one word. It is rare, but expensive.
   {action::search, 2},
+  // Turns to another window, until the next action: 20 s on average.
+  {action::look_away, 20},
   // Loses the connection and resumes, as a phone does on the move.
   {action::roam, 12},
   // Closes the page, and later opens it with nothing in memory.

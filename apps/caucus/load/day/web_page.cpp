@@ -22,6 +22,7 @@ constexpr std::ptrdiff_t touched_chats_max = 4;
 constexpr double checkpoint_seconds = 30;
 constexpr double sync_soon_seconds = 0.5;
 constexpr double name_life_seconds = 600;
+constexpr auto settings_life = std::chrono::minutes{1};
 constexpr auto hole_patience = std::chrono::milliseconds{250};
 
 std::string conv_field_of(const web_page::chat& shown) {
@@ -129,6 +130,7 @@ void web_page::disconnect() {
 void web_page::close() {
   disconnect();
   cursor_.clear();
+  settings_expire_ = {};
   names_ = {};
   presence_ = {};
   has_contacts_ = has_pins_ = was_watched_ = false;
@@ -145,6 +147,11 @@ void web_page::open(std::size_t index) {
     ask("presence.unwatch", conv_field_of(*before));
   watch_current();
   draw();
+}
+
+void web_page::look(bool is_looking) {
+  if (std::exchange(is_looking_, is_looking) != is_looking)
+    ask("session.set", fmt::format(R"(,"active":{})", is_looking));
 }
 
 void web_page::type() {
@@ -186,9 +193,9 @@ void web_page::skip_wait() {
 // -- the client ---------------------------------------------------------------
 
 void web_page::on_open() {
-  const auto fields
-    = fmt::format(R"(,"token":"{}","device":"load","agent":"caucus load")",
-                  run_.accounts[session_.number].token);
+  const auto fields = fmt::format(
+    R"(,"token":"{}","device":"load","agent":"caucus load","active":{})",
+    run_.accounts[session_.number].token, is_looking_);
   ask("hello", fields, [this](std::string_view) { catch_up(); });
 }
 
@@ -339,6 +346,8 @@ void web_page::take_message(chat& shown, std::string_view message,
     const loop::clock::duration due{static_cast<loop::clock::rep>(
       leading_number(string_after(message, R"("cid")")))};
     run_.count_delivery(loop::clock::time_point{due}, loop::clock::now());
+    if (&shown != current_ || !is_looking_)
+      alert();
   }
   take_entry(shown, seq, author);
 }
@@ -441,6 +450,15 @@ void web_page::on_ready() {
   }
 }
 
+void web_page::alert() {
+  const auto now = loop::clock::now();
+  if (now < settings_expire_)
+    return;
+  settings_expire_ = run_.options.scripted ? loop::clock::time_point::max()
+                                           : now + settings_life;
+  ask("notifications.get", "");
+}
+
 void web_page::watch_current() {
   is_watching_ = false;
   if (!current_ || current_->room->is_direct())
@@ -486,7 +504,7 @@ void web_page::prepare(chat& shown) {
   if (shown.base > 0 && shown.seen - shown.base < screen_lines) {
     load_older(shown,
                std::clamp(shown.unread + 10, screen_lines, 2 * screen_lines));
-  } else if (shown.unread > 0) {
+  } else if (shown.unread > 0 && is_looking_) {
     shown.unread = 0;
     owe_mark(shown, shown.read);
   }

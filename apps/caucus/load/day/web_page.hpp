@@ -69,6 +69,7 @@ public:
   /// Shows the conversation with this index in `chats()`.
   void open(std::size_t index);
   // These need a connection, and all but `search` an open conversation.
+  void look(bool is_looking);
   void type();
   void send(const std::string& text, loop::clock::time_point due);
   void scroll();
@@ -116,6 +117,7 @@ private:
   // As in web/.
   void on_ready();
   void watch_current();
+  void alert();
   void draw();
   void prepare(chat& shown);
   void load_older(chat& shown, std::uint64_t limit);
@@ -136,6 +138,8 @@ private:
   known_names names_;
   loop::clock::time_point names_expire_;
   known_presence presence_;
+  loop::clock::time_point settings_expire_{};
+  bool is_looking_ = true;
   bool is_online_ = false;
   bool is_catching_up_ = false;
   bool has_contacts_ = false;

@@ -97,6 +97,7 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
         self._problem = CaucusError.disconnected()  # of the last connection
         self._token = token
         self._device = device
+        self._session: dict[str, bool] = {}  # the fields of `session.set`
         self._begins_now = since is None
         self._inbox = Inbox(self._ask_for_ever, dict(since or {}))
         self._typists = Typists(self._inbox.take)
@@ -158,6 +159,15 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
         With `repeat`, sends it again for up to 30 s if its answer is lost.
         """
         return await self._ask(op, checked_fields(fields), repeat, _PATIENCE_S)
+
+    async def set_active(self, active: bool) -> None:
+        """Says whether a person is using this client: then pushes wait.
+
+        Holds across reconnects. A bot does not call it.
+        """
+        self._session["active"] = bool(active)
+        if self._tasks:  # a retry sends the newest value
+            await self._ask("session.set", self._session, True, _PATIENCE_S)
 
     async def watch_group(self, conv: str) -> None:
         """Asks for a group's `typing` and `presence.batch` events.
@@ -298,7 +308,7 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
     async def _greet(self, connection: Connection) -> None:
         hello = await connection.request("hello", {
             "token": await self._next_token(), "device": self._device,
-            "agent": "caucus-python"})
+            "agent": "caucus-python", **self._session})
         self._refusals = 0
         self.me = hello["user"]
         self.hello = hello

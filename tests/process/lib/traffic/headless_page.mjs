@@ -17,6 +17,13 @@ export class HeadlessPage {
     this.client = new CaucusClient(this.#options);
     this.store = new Store(this.client);
     this.store.on("change", () => this.#draw());
+    this.look();
+    let settings; // a test is shorter than their life in alerts.js
+    this.store.on("messages", ({ conversation, messages }) => {
+      if (this.client.state === "online" && messages.some(({ from }) => from !== this.store.me)
+          && !(this.store.isLooking && conversation === this.store.current))
+        settings ??= this.client.notifications().catch(() => {});
+    });
   }
 
   /// Looks up the people that the sidebar, the header and the timeline show, and reads.
@@ -40,6 +47,12 @@ export class HeadlessPage {
   type() { this.client.typing(this.store.openConv, true); }
   scroll() { this.store.loadOlder(this.store.openConv); }
   search(text) { return this.client.searchMessages({ text }); }
+
+  look(where) {
+    this.store.isIdle = where === "away";
+    this.client.setActive(!this.store.isIdle);
+    this.store.changed();
+  }
 
   send(text) {
     this.client.typing(this.store.openConv, false);
