@@ -12,6 +12,7 @@ import { enter, followEntryLinks } from "./entry/entry.js";
 import { farewellCard } from "./entry/farewell.js";
 import { entryLinkIn } from "./entry/links.js";
 import { showResetNotice } from "./entry/reset_notice.js";
+import { WaitingFiles } from "./files/waiting_files.js";
 import { hideUseless } from "./hidden.js";
 import { followKeys } from "./keyboard/shortcuts.js";
 import { findNodes, nodes, socketUrls } from "./nodes.js";
@@ -21,6 +22,7 @@ import { BASE } from "./base_url.js";
 import { showCard } from "./people/card.js";
 import { showOwnRemoval } from "./people/removal.js";
 import { Session } from "./session.js";
+import { cacheStorage, emptyStorage, fileStorageOf } from "./state/storage.js";
 import { Store } from "./state/store.js";
 import { ask } from "./ui/ask.js";
 import { h } from "./ui/dom.js";
@@ -71,7 +73,7 @@ function showEntry(known) {
 function makeClient(session, written) {
   return new CaucusClient({
     url: socketUrls(), token: session.token,
-    device: "web", outboxStore: written, longestHole: LONGEST_HOLE,
+    device: "web", outboxStore: written, storage: cacheStorage, longestHole: LONGEST_HOLE,
     // A `goaway` may name a node that this page may not use.
     roams: false,
   });
@@ -94,6 +96,7 @@ function renewDevice(client, notifications) {
 
 /** The actions of the account menu. */
 function accountActions(store, session, notifications, written) {
+  const isAllSent = async () => written.isEmpty && store.waitingFiles.isEmpty();
   const logOut = async () => {
     await notifications.turnOff().catch(() => {});
     session.logOut();
@@ -105,7 +108,7 @@ function accountActions(store, session, notifications, written) {
   };
   return {
     onLogout: async () => {
-      if (written.isEmpty || await ask({
+      if (await isAllSent() || await ask({
         title: "Log out?", button: "Log out", text: UNSENT }))
         await logOut();
     },
@@ -117,7 +120,7 @@ function accountActions(store, session, notifications, written) {
       const wanted = await ask({
         title: "Log out everywhere?", button: "Log out",
         text: `You have to log in again on all your devices. ${
-          written.isEmpty ? "" : UNSENT}`,
+          await isAllSent() ? "" : UNSENT}`,
       });
       if (wanted)
         await store.attempt(() => session.logOutEverywhere());
@@ -130,17 +133,20 @@ function showConversations(remembered) {
   const client = makeClient(remembered, written);
   client.on("ready", () => hideUseless(client.commands));
   client.on("ready", () => { nodes.current = baseOf(client.url); });
-  const store = new Store(client);
+  const fileStorage = fileStorageOf(remembered.user);
+  const store = new Store(client, new WaitingFiles(fileStorage));
   const ended = new AbortController();
   const notifications = new Notifications(client);
   const alerts = new Alerts(store, notifications, ended.signal);
   const session = new Session(remembered, client, { onEnd: (expired, farewell) => {
     ended.abort();
+    client.cache.erase();
     // The next user of this browser must not get notifications about this
     // user's messages.
     notifications.turnOff().catch(() => {});
     if (!expired) {
       written.forget();
+      emptyStorage(fileStorage);
       forgetAddress();
     }
     if (farewell)
@@ -198,6 +204,8 @@ function showConversations(remembered) {
 }
 
 async function start() {
+  if (!rememberedSession()) // the tab may have closed during a logout
+    emptyStorage(cacheStorage);
   // A link needs a request of its own, and the first view may take only five.
   if (!entryLinkIn(location.hash))
     await findNodes();

@@ -24,6 +24,7 @@ export function followDevice(store, client, written, signal) {
     reportActivity(); // a hidden page may not draw again
     if (!store.isLooking) {
       client.flushMarks();
+      client.cache.flush();
       store.lookAway();
     }
     store.changed();

@@ -1,5 +1,5 @@
 // The part of the service worker that lets the page start without a network. It
-// keeps the files of one build, and never a message or an answer of the API.
+// keeps the files of one build, and never an answer of the API: the client has its own cache.
 //
 // The bundler defines BUILD: {version, files}, the page's script first. The worker
 // of a new build waits until all old tabs are closed, so these can still load the

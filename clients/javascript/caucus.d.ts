@@ -37,6 +37,31 @@ export interface Outbox<B = Body> {
   get(cid: string): OutboxEntry<B> | undefined;
 }
 
+/** Where a client keeps its cache. It may lose all records at any time, but never only some. */
+export interface ClientStorage {
+  /** Replaces all records with those that `change` returns for them, in one transaction.
+   * Resolves with the new records. Updates run in the order of the calls. */
+  update(change: (records: ReadonlyMap<string, string>) => ReadonlyMap<string, string>):
+    Promise<ReadonlyMap<string, string>>;
+}
+
+/** Returns a storage in the browser's database with this name. Tabs may share it. */
+export function indexedDbStorage(name: string): ClientStorage;
+
+/** The client's copy in its `storage`. Without that option, the methods do nothing. */
+export interface ClientCache {
+  /** Resolves once the copy is restored, or has turned out to be of no use. */
+  readonly loaded?: Promise<void>;
+  /** Adds JSON of your own to the copy. Call this right after you have made the client. */
+  keep<Saved>(name: string, part: { save(): Saved; restore(saved: Saved): void }): void;
+  /** Call this when a part of your own has changed. */
+  saveSoon(): void;
+  /** Saves waiting changes now, for example when the page is hidden. */
+  flush(): Promise<void>;
+  /** Empties the storage, and saves nothing more. Call this at logout, in each tab. */
+  erase(): Promise<void>;
+}
+
 export interface ClientOptions<B = Body> {
   /** One address, or several that are tried in turn. */
   url: string | string[];
@@ -49,6 +74,8 @@ export interface ClientOptions<B = Body> {
   WebSocket?: new (url: string, protocol: string) => unknown;
   /** Keeps unsent messages over a restart. */
   outboxStore?: { load(): Unsent<B>[]; save(messages: Unsent<B>[]): void };
+  /** Keeps the newest conversations and messages, for a start without a network. */
+  storage?: ClientStorage;
   /** If more entries are missing, the conversation starts again behind them. */
   longestHole?: number;
   /** False stays with `url`, whatever address a `goaway` names. */
@@ -146,6 +173,7 @@ export class CaucusClient<B extends object = Body> {
   /** The user's own rights; none before the first `hello`. */
   readonly rights: readonly Right[];
   readonly outbox: Outbox<B>;
+  readonly cache: ClientCache;
   /** At first the 100 most recently active ones. Another joins them with its next entry. */
   readonly conversations: Map<string, Conversation<B>>;
   readonly hasAllConversations: boolean;
@@ -174,7 +202,7 @@ export class CaucusClient<B extends object = Body> {
    * the message that it answers. `files` has up to 10 results of `upload`, to
    * which you may add `width`, `height` and `preview`. */
   send(conv: string, body: B, mentions?: string[],
-       options?: { reply_to?: number; files?: FileRef[] }): Promise<Ack>;
+       options?: { cid?: string; reply_to?: number; files?: FileRef[] }): Promise<Ack>;
   /** Sends one message that grows with each piece of an async iterable: strings
    * or UTF-8 bytes. Resolves with {seq, status, length} once it is closed. If a
    * reader stops it, `status` is "cancelled". If the iterator throws or the node

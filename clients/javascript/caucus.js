@@ -37,6 +37,7 @@
 //   token         {user, token, expires_ms}: replaces a token that expires soon
 
 import { baseOf } from "./client/account.js";
+import { Cache } from "./client/cache.js";
 import { CatchUp } from "./client/catch_up.js";
 import { bearer, checkedFields, checkedOptions, TOKEN_FIELDS } from "./client/checks.js";
 import { Commands } from "./client/commands.js";
@@ -57,11 +58,12 @@ import { Typists } from "./client/typists.js";
 import { Upload } from "./client/upload.js";
 
 export * from "./client/account.js";
+export * from "./client/indexed_db.js";
 export * from "./client/sign_on.js";
 export { CaucusError };
 
 const OPTIONS = ["url", ...TOKEN_FIELDS, "device", "agent", "WebSocket", "outboxStore",
-                 "longestHole", "roams", "renewToken", "timers", "random"];
+                 "storage", "longestHole", "roams", "renewToken", "timers", "random"];
 
 /** Leaves out options that are undefined. */
 function given(options = {}) {
@@ -71,6 +73,7 @@ function given(options = {}) {
 
 export class CaucusClient extends Commands {
   outbox;
+  cache;
   /** The commands that the server knows; undefined: all of them. */
   commands;
   /** The node's newest answer to `hello`, with the user's `role`; {} at first. */
@@ -112,7 +115,7 @@ export class CaucusClient extends Commands {
     this.on("state", () => this.#keeper.stop()); // until the next `hello`
     this.#inbox = new Inbox({
       ...shared, random: this.#options.random, longestHole: this.#options.longestHole,
-      onMarked: conv => this.#catchUp.touch(conv),
+      onMarked: conv => this.#onMarked(conv),
       emit: (name, detail) => this.emit(name, detail),
     });
     this.#catchUp = new CatchUp({
@@ -129,6 +132,13 @@ export class CaucusClient extends Commands {
     // one behind it must not wait on.
     this.on("outbox", ({ conv }) => this.#sender.pump(conv));
     this.on("state", () => this.#socket.failure && this.#sender.resume());
+    this.cache = this.#makeCache();
+  }
+
+  #makeCache() {
+    return new Cache(this, {
+      storage: this.#options.storage, inbox: this.#inbox, catchUp: this.#catchUp,
+      keeper: this.#keeper, timers: this.#timers, onHello: hello => this.#onHello(hello) });
   }
 
   #makeSocket() {
@@ -209,6 +219,7 @@ export class CaucusClient extends Commands {
   close() {
     this.#inbox.marks.close();
     this.#socket.close();
+    this.cache.flush();
   }
 
   wake() {
@@ -218,6 +229,7 @@ export class CaucusClient extends Commands {
   /** Says hello and catches up. Returns a function for the socket to call once
    * the state is "online". */
   async #greet(connection) {
+    await this.cache.loaded;
     const { device, agent } = this.#options;
     const status = this.#status.unsaid;
     this.#active.unsaid = null;
@@ -275,10 +287,12 @@ export class CaucusClient extends Commands {
   }
 
   async send(conv, body, mentions = [], options = {}) {
-    const reply_to = checkedOptions(options, "reply_to", "files").reply_to ?? undefined;
+    const reply_to = checkedOptions(options, "cid", "reply_to", "files").reply_to ?? undefined;
     const files = [...options.files ?? []];
     checkedFields({ conv });
-    const cid = randomId();
+    const cid = options.cid ?? randomId();
+    if (this.outbox.get(cid))
+      throw new CaucusError("conflict", "A message with this cid is being sent.");
     // Copies what the node will store, so that later changes to `body` do no
     // harm.
     const entry = JSON.parse(toJson({ conv, cid, body, mentions, reply_to,
@@ -467,13 +481,20 @@ export class CaucusClient extends Commands {
     }
   }
 
+  #onMarked(conv) {
+    this.#catchUp.touch(conv);
+    this.cache.saveSoon();
+  }
+
   #onHello(hello) {
     const { user, status, commands, token_s } = hello;
     this.hello = hello;
     this.#keeper.setClock(token_s);
     this.commands = commands;
-    this.#inbox.me = user;
     this.outbox.user = user;
+    if (this.me !== null && this.me !== user) // the cache was another user's
+      [...this.conversations.keys()].forEach(conv => this.#inbox.forget(conv));
+    this.#inbox.me = user;
     this.#status.adopt(status);
     this.#rights.takeOwn(hello);
   }

@@ -36,8 +36,11 @@ export class Attachment {
     try {
       this.uploaded = await this.#upload(isOriginal, signal);
     } catch (error) {
-      if (!signal.aborted)
-        this.error = error;
+      if (signal.aborted)
+        return;
+      if (error.retry && this.#options.client.state !== "online") // a long tunnel
+        return this.start(isOriginal);
+      this.error = error;
     }
     this.#options.onChange();
   }
@@ -47,6 +50,21 @@ export class Attachment {
     if (this.uploaded) // otherwise the node deletes it after a day
       this.#options.client.cancelUpload(this.uploaded.id).catch(() => {});
     Object.assign(this, { uploaded: null, error: null, progress: 0, isStalled: false });
+  }
+
+  async #waitForConnection(signal) {
+    const { client, onChange } = this.#options;
+    if (client.state !== "online" && !signal.aborted) {
+      this.isStalled = true;
+      onChange();
+      let stopListening;
+      await new Promise(resolve => {
+        stopListening = client.on("ready", resolve);
+        signal.addEventListener("abort", resolve);
+      });
+      stopListening();
+    }
+    signal.throwIfAborted();
   }
 
   async #upload(isOriginal, signal) {
@@ -59,6 +77,7 @@ export class Attachment {
     const { file, thumbnail = null, ...measured } = await preparation;
     this.thumbnail = thumbnail;
     onChange();
+    await this.#waitForConnection(signal);
     const { max_file } = client.hello.uploads;
     if (file.size > max_file)
       throw new Error(`Too large. The limit is ${sizeText(max_file)}.`);

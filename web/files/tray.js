@@ -1,5 +1,6 @@
 // The files above the message box. They upload while the user writes. A message
-// that is sent before they are done waits here, and the box is free again.
+// that is sent before they are done waits here, and the box is free again. Such a
+// message also survives a reload, see waiting_files.js.
 
 import { randomId } from "../client/timers.js";
 import { textButton } from "../ui/dialog.js";
@@ -17,25 +18,41 @@ function canBeOriginal({ source }) {
   return source instanceof Blob && mayHaveCameraData(source);
 }
 
+function listenIf(isWanted, name, handler) {
+  (isWanted ? addEventListener : removeEventListener)(name, handler);
+}
+
 export class Tray {
   element = h("ul", { class: "tray", "aria-label": "Files to send", hidden: true });
   #store;
+  #composerId;
   #handlers;
   #conv;
   #draftKey;
   /** The files of each message: [{key, conv, draftKey, attachments, isOriginal,
-   * message?}]. A batch has its `message` once the user has sent it. */
+   * message?, at?, isKept?}]. A batch has its `message` once the user has sent it. */
   #batches = [];
   #warnBeforeUnload = event => event.preventDefault();
-  #dropAll = () => this.#drop(() => true);
+  /** Ends all uploads. Kept messages wait for the next `#adopt`, in any tab. */
+  #stop = () => {
+    for (const { attachments } of this.#batches.filter(({ isKept }) => isKept))
+      attachments.filter(({ source }) => source instanceof Blob) // the others have no second copy
+        .forEach(attachment => attachment.cancel());
+    this.#batches = this.#batches.filter(({ isKept }) => !isKept);
+    this.#drop(() => true);
+    this.#store.waitingFiles.releaseAll();
+  };
 
   /** `onChange()`: `hasFiles` may have changed. `onReturn(draftKey, text)`: a
    * waiting message will not be sent. `onBlur()`: the focus needs a new place. */
-  constructor(store, handlers) {
+  constructor(store, composerId, handlers) {
     this.#store = store;
+    this.#composerId = composerId;
     this.#handlers = handlers;
-    store.client.on("state", ({ state }) => state === "stopped" && this.#dropAll());
+    store.client.on("state", ({ state }) => state === "stopped" && this.#stop());
     store.client.on("removed", ({ conv }) => this.#drop(batch => batch.conv === conv));
+    store.client.on("ready", () => this.#adopt());
+    this.#adopt();
   }
 
   open(conv, draftKey) {
@@ -61,9 +78,14 @@ export class Tray {
     if (!this.#draft)
       this.#batches.push({ key: randomId(), conv: this.#conv, draftKey: this.#draftKey,
                            attachments: [], isOriginal: false });
-    const { conv, attachments, isOriginal } = this.#draft;
-    const room = FILES_MAX - attachments.length;
-    for (const source of sources.slice(0, room)) {
+    const room = FILES_MAX - this.#draft.attachments.length;
+    this.#attach(this.#draft, sources.slice(0, room));
+    if (sources.length > room)
+      throw new Error(`A message can have ${FILES_MAX} files.`);
+  }
+
+  #attach({ conv, attachments, isOriginal }, sources) {
+    for (const source of sources) {
       const attachment = new Attachment(
         source, { client: this.#store.client, conv, onChange: () => this.#update() });
       attachments.push(attachment);
@@ -71,14 +93,30 @@ export class Tray {
         attachment.start(isOriginal);
     }
     this.#update();
-    if (sources.length > room)
-      throw new Error(`A message can have ${FILES_MAX} files.`);
   }
 
   /** Sends the open draft's files with this text, as soon as the node has all. */
   send(text, replyTo) {
-    this.#draft.message = { text, replyTo };
+    this.#onEdit(Object.assign(this.#draft, { message: { text, replyTo }, at: Date.now() }));
+  }
+
+  /** Call this when the user has changed a batch. */
+  async #onEdit(batch) {
     this.#update();
+    if (!batch.message || !this.#batches.includes(batch))
+      return;
+    const { attachments, ...fields } = batch;
+    batch.isKept = await this.#store.waitingFiles.keep({
+      ...fields, composerId: this.#composerId, sources: attachments.map(({ source }) => source) });
+    this.#update();
+  }
+
+  #adopt() {
+    const isWanted = ({ composerId }) => composerId === this.#composerId;
+    this.#store.waitingFiles.adopt(isWanted, ({ sources, ...fields }) => {
+      this.#batches.push({ ...fields, attachments: [], isKept: true });
+      this.#attach(this.#batches.at(-1), sources);
+    });
   }
 
   #drop(isDropped) {
@@ -92,16 +130,15 @@ export class Tray {
       || (message && attachments.every(({ uploaded }) => uploaded));
     const over = this.#batches.filter(isOver);
     this.#batches = this.#batches.filter(batch => !isOver(batch));
-    for (const { conv, draftKey, attachments, message } of over)
+    for (const { key, conv, draftKey, attachments, message } of over)
       if (attachments.length > 0)
         this.#store.send(message.text, message.replyTo,
-                         { conv, files: attachments.map(({ uploaded }) => uploaded) });
+                         { conv, cid: key, files: attachments.map(({ uploaded }) => uploaded) });
       else if (message?.text)
         this.#handlers.onReturn(draftKey, message.text);
-    // Files do not survive a reload.
-    const listen = this.#batches.length > 0 ? addEventListener : removeEventListener;
-    listen("beforeunload", this.#warnBeforeUnload);
-    listen("pagehide", this.#dropAll);
+    over.forEach(({ key }) => this.#store.waitingFiles.remove(key));
+    listenIf(this.#batches.some(({ isKept }) => !isKept), "beforeunload", this.#warnBeforeUnload);
+    listenIf(this.#batches.length > 0, "pagehide", this.#stop);
     this.#draw();
     this.#handlers.onChange();
   }
@@ -122,7 +159,7 @@ export class Tray {
 
   #restart(batch, attachments) {
     attachments.forEach(attachment => attachment.start(batch.isOriginal));
-    this.#update();
+    this.#onEdit(batch);
   }
 
   #rowOf(attachment, batch) {
@@ -131,7 +168,7 @@ export class Tray {
     const remove = () => {
       attachment.cancel();
       batch.attachments = batch.attachments.filter(other => other !== attachment);
-      this.#update();
+      this.#onEdit(batch);
     };
     const build = () => h("li", { class: "attachment" }, thumbnail ?? icon("file"),
       h("span", { class: "file-text" }, h("strong", { title: name }, name),

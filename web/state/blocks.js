@@ -29,6 +29,14 @@ export class Blocks {
     return [...this.#users].sort();
   }
 
+  save() {
+    return this.users;
+  }
+
+  restore(users) {
+    this.#users = new Set(users);
+  }
+
   has(user) {
     return this.#users.has(user);
   }

@@ -16,6 +16,8 @@ import { Presence } from "./presence.js";
 import { Profiles } from "./profiles.js";
 
 const MEMBERS_PAGE = 100;
+/** The cache has the members of so many conversations, those that were loaded last. */
+const CACHED_LISTS_MAX = 30;
 
 /** The part of the store that is about people. */
 export class People extends Emitter {
@@ -36,8 +38,9 @@ export class People extends Emitter {
   constructor(client) {
     super();
     this.#client = client;
-    this.profiles = new Profiles(client, () => this.changed());
-    this.blocks = new Blocks(client, () => this.changed());
+    this.profiles = new Profiles(client, () => this.#onCachedChange());
+    this.blocks = new Blocks(client, () => this.#onCachedChange());
+    this.#keepInCache();
     this.links = new FileLinks(client, () => this.changed());
     codesLoaded.then(() => this.changed());
     this.#presence = new Presence(
@@ -165,6 +168,7 @@ export class People extends Emitter {
     try {
       const page = await this.#loadPage(conv);
       const before = this.membersOf(conv);
+      this.#members.delete(conv); // it becomes the last one
       this.#members.set(conv, { rows: new Map(), next: page.next });
       this.#takePage(conv, page, before);
     } catch (error) {
@@ -209,7 +213,7 @@ export class People extends Emitter {
     }
     // A silent member may have the same name as one who writes.
     this.profiles.load(page.members.map(({ user }) => user));
-    this.changed();
+    this.#onCachedChange();
   }
 
   /** Marks only rise, but after a restored backup they are lower. */
@@ -230,6 +234,27 @@ export class People extends Emitter {
       this.#notified = false;
       this.emit("change");
     });
+  }
+
+  // -- the cache --------------------------------------------------------------
+
+  #keepInCache() {
+    const { cache } = this.#client;
+    cache.keep("profiles", this.profiles);
+    cache.keep("blocks", this.blocks);
+    cache.keep("members", {
+      save: () => [...this.#members].slice(-CACHED_LISTS_MAX).map(([conv, { rows, next }]) =>
+        ({ conv, rows: [...rows].slice(0, MEMBERS_PAGE),
+           next: rows.size > MEMBERS_PAGE ? [...rows.keys()][MEMBERS_PAGE - 1] : next })),
+      restore: lists => lists.forEach(({ conv, rows, next }) => {
+        this.#members.set(conv, { rows: new Map(rows), next });
+        this.#stale.add(conv);
+      }) });
+  }
+
+  #onCachedChange() {
+    this.#client.cache.saveSoon();
+    this.changed();
   }
 
   // -- events from the client -------------------------------------------------

@@ -12,6 +12,8 @@ const FRESH_MS = 10 * 60_000;
 const RETRY_MS = 3000;
 /** Beyond this, the page forgets the profiles that no view has used lately. */
 const KEPT_MAX = 5000;
+/** The client's cache has those that were loaded last. */
+const CACHED_MAX = 1000;
 /** Names that imitate what the page itself writes: "Ann (@ann)", "(program) CI", or "You". */
 const IMITATION = /@|\(program|^(you|former member)?$/;
 /** A Cyrillic or Greek letter beside a Latin one: many of them look the same. */
@@ -121,6 +123,16 @@ export class Profiles {
         this.#holders.set(key, (this.#holders.get(key) ?? new Set()).add(user));
     }
     this.#onChange();
+  }
+
+  save() {
+    return [...this.#profiles].slice(-CACHED_MAX)
+      .map(([user, { folded, changed, ...profile }]) => ({ ...profile, user, about: "" }));
+  }
+
+  restore(profiles) {
+    this.#store(profiles, 0);
+    this.doubt();
   }
 
   /** Changes the user's own profile. */

@@ -2,6 +2,7 @@
 // conversation, where the new messages begin, and what the user does.
 
 import { isOpen, textChangeOf, usersOf } from "../client/entries.js";
+import { WaitingFiles } from "../files/waiting_files.js";
 import { Reading } from "../reading/reading.js";
 import { People } from "./people.js";
 import { Pins } from "./pins.js";
@@ -21,6 +22,7 @@ export class Store extends People {
   connection = { state: "stopped", retryMs: 0 };
   /** The pinned messages of the open conversation. */
   pins;
+  waitingFiles;
   reading = new Reading(this);
   #dividers = new Map();
   #loading = new Set();
@@ -36,8 +38,9 @@ export class Store extends People {
   /** The `unreadFrom` that the open conversation had when it was opened. */
   #markAtOpen = null;
 
-  constructor(client) {
+  constructor(client, waitingFiles = new WaitingFiles()) {
     super(client);
+    this.waitingFiles = waitingFiles;
     this.pins = new Pins(client, () => this.changed());
     this.on("change", () => this.groupWatch.follow(this.current));
     client.on("conversation", () => {
@@ -171,12 +174,12 @@ export class Store extends People {
   }
 
   /** `reply_to`: the seq of the message that it answers, if any. */
-  send(text, reply_to, { conv = this.openConv, files } = {}) {
+  send(text, reply_to, { conv = this.openConv, files, cid } = {}) {
     this.#dividers.set(conv, null);
     this.client.conversations.get(conv)?.clearUnreadMark(); // the node does the same
     const mentions = mentionsIn(text, name => this.canName(conv, name));
     // The list shows an error at the message itself.
-    this.client.send(conv, text ? { text } : {}, mentions, { reply_to, files })
+    this.client.send(conv, text ? { text } : {}, mentions, { reply_to, files, cid })
       .catch(() => {});
   }
 

@@ -45,7 +45,7 @@ export class Composer {
     this.#onSent = onSent;
     this.#onLeave = onLeave;
     this.#buildReplyBar();
-    this.#buildFiles();
+    this.#buildFiles(names);
     this.#build(names);
   }
 
@@ -57,8 +57,8 @@ export class Composer {
       iconButton("close", "Cancel the reply", () => this.reply(null)));
   }
 
-  #buildFiles() {
-    this.#tray = new Tray(this.#store, {
+  #buildFiles({ id }) {
+    this.#tray = new Tray(this.#store, id, {
       onChange: () => this.#drawSendButton(), onBlur: () => this.input.focus(),
       onReturn: (draftKey, text) => this.#returnToDraft(draftKey, text) });
     this.fileInput = fileInput({ multiple: true }, files => this.#addFiles(files));

@@ -20,7 +20,7 @@ export function missingView(store, onBack) {
 
   function draw(conv) {
     element.hidden = conv === null;
-    const isLoaded = store.client.hasAllConversations;
+    const isLoaded = store.client.hasAllConversations && store.client.state === "online";
     // The node does not tell strangers whether a group is open, or even exists.
     // They can only try to join. That never works for groups that a product has
     // named.

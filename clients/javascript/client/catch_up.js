@@ -310,4 +310,22 @@ export class CatchUp {
     this.#wantsAll?.resolve();
     this.#wantsAll = null;
   }
+
+  // -- the cache --------------------------------------------------------------
+
+  /** Returns null while no cursor covers the inbox. */
+  save() {
+    return this.#cursor === null || this.#unconfirmed.size > 0 ? null
+      : { cursor: this.#cursor, touched: [...this.#touched], hasAll: this.hasAll };
+  }
+
+  restore({ cursor, touched, hasAll }) {
+    this.#cursor = cursor;
+    this.#touched = new Set(touched);
+    this.hasAll = hasAll;
+    if (hasAll) {
+      this.#wantsAll?.resolve();
+      this.#wantsAll = null;
+    }
+  }
 }

@@ -318,4 +318,37 @@ export class Conversation {
   get #readIsHeld() {
     return this.firstUnread > this.log.base || !this.log.hasOlder;
   }
+
+  /** Returns plain JSON for the cache, with at most `lineCount` lines. It has no
+   * rights, because the cursor does not cover them. */
+  save(lineCount) {
+    const { log, unfinished, filling, rights, mutedUntil, ...fields } = this;
+    return {
+      fields, log: log.save(lineCount), unfinished: [...unfinished.values()],
+      last: this.last, mentioned: this.mentioned, unsure: this.wantsRow, asOf: this.#asOf,
+      counted: { unread: this.unread,
+                 head: this.#readIsHeld ? log.seen : Math.max(log.seen, this.#counted.head) } };
+  }
+
+  static restore({ fields, log, unfinished, last, mentioned, unsure, asOf, counted }, user) {
+    const restored = Object.assign(new Conversation(fields.conv, 0, user), fields);
+    Object.assign(restored.log, log);
+    if (last?.seq === log.base) // so even one that was never opened shows something
+      restored.log.prepend({ messages: [last], from_seq: last.seq, to_seq: last.seq });
+    restored.unfinished = new Map(unfinished.map(message => [message.seq, message]));
+    restored.#listed = last;
+    restored.#listedMentions = mentioned;
+    restored.#unsure = unsure;
+    restored.#asOf = asOf;
+    restored.#counted = counted;
+    return restored;
+  }
+}
+
+/** Returns a saved conversation without the lines from before this time of the node. */
+export function withoutLinesBefore(saved, ms) {
+  const { log, last, unfinished } = saved;
+  const base = log.lines.findLast(({ ts }) => ts < ms)?.seq ?? log.base;
+  return { ...saved, log: { ...log, base, lines: log.lines.filter(({ seq }) => seq > base) },
+           last: last?.ts >= ms ? last : null, unfinished: unfinished.filter(({ ts }) => ts >= ms) };
 }

@@ -176,13 +176,18 @@ export class Inbox {
   /** Removes a conversation that the user is no longer in. */
   drop(conv) {
     this.#doubtRow(conv);
-    const one = this.conversations.get(conv);
-    if (!one)
+    if (!this.conversations.has(conv))
       return;
-    this.conversations.delete(conv);
-    this.marks.drop(conv);
     for (const { cid } of this.#outbox.of(conv))
       this.#outbox.discard(cid);
+    this.forget(conv);
+  }
+
+  /** Removes a conversation, but not its unsent messages. */
+  forget(conv) {
+    const one = this.conversations.get(conv);
+    this.conversations.delete(conv);
+    this.marks.drop(conv);
     this.#emit("removed", one);
   }
 

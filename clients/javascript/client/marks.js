@@ -18,7 +18,7 @@ export class Marks {
   #owed = new Map();
   /** key -> timer: no such mark leaves before the timer ends. */
   #pauses = new Map();
-  #inFlight = 0;
+  #inFlight = new Set();
 
   /** `onDone(conversation, kind)`: the node has stored a mark, or it was given up. */
   constructor({ socket, timers, random, onDone }) {
@@ -41,7 +41,7 @@ export class Marks {
   /** Sends the marks whose pause is over. Call this after a new connection. */
   sendDue() {
     for (const [key, mark] of this.#owed) {
-      if (!this.#socket.online || this.#inFlight >= IN_FLIGHT_MAX)
+      if (!this.#socket.online || this.#inFlight.size >= IN_FLIGHT_MAX)
         return;
       if (!this.#pauses.has(key))
         this.#send(key, mark);
@@ -77,16 +77,17 @@ export class Marks {
     }, delayMs));
   }
 
-  async #send(key, { conversation, kind, tries }) {
+  async #send(key, mark) {
+    const { conversation, kind, tries } = mark;
     const { conv, [kind]: seq } = conversation;
     this.#owed.delete(key);
     if (kind === "delivered" && seq <= conversation.read)
       return;
     this.#pause(key, PAUSE_MS);
-    ++this.#inFlight;
+    this.#inFlight.add(mark);
     const error = await this.#socket.request(`mark.${kind}`, { conv, seq })
       .then(() => null, failure => failure);
-    --this.#inFlight;
+    this.#inFlight.delete(mark);
     // A late read mark would remove an unread mark that was set after it.
     if (error?.retry && (kind === "delivered" || conversation.unreadFrom === null)) {
       this.#owed.set(key, { conversation, kind, tries: tries + 1 });
@@ -98,5 +99,17 @@ export class Marks {
       this.#onDone(conversation, kind);
     }
     this.sendDue();
+  }
+
+  /** Returns the marks that the node may lack, for the cache. */
+  save() {
+    return [...this.#owed.values(), ...this.#inFlight]
+      .map(({ conversation, kind }) => [conversation.conv, kind]);
+  }
+
+  restore(saved, conversations) {
+    for (const [conv, kind] of saved)
+      if (conversations.has(conv))
+        this.owe(conversations.get(conv), kind);
   }
 }

@@ -186,4 +186,10 @@ export class MessageLog {
     this.#held.clear();
     return waiting.sort((a, b) => a.seq - b.seq).flatMap(m => this.offer(m));
   }
+
+  /** Returns the public fields, with only the newest `count` lines. */
+  save(count) {
+    const cut = Math.max(0, this.lines.length - count);
+    return { ...this, lines: this.lines.slice(cut), base: this.lines[cut - 1]?.seq ?? this.base };
+  }
 }

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { connected, LONG_MS } from "../support/client.mjs";
+import { connected, LONG_MS, MemoryStorage } from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
 
 const ROUNDS = 120;
@@ -58,13 +58,18 @@ it("a client has the same data as its node in the end", async () => {
     const node = new FakeNode();
     const group = node.addConversation("c", pick(40), { kind: "group" });
     USERS.forEach(user => group.people.set(user, "owner"));
-    const { client, timers } = await connected(node);
+    const storage = new MemoryStorage();
+    let { client, timers } = await connected(node, { storage });
     const waiting = [];
     for (let step = 0; step < STEPS; ++step) {
       waiting.push(act(group, pick));
       if (seed % 3 === 0 && pick(20) === 0) // old entries go away
         group.row.first_seq += pick(group.log.length + 2 - group.row.first_seq);
       await meddle({ node, client, timers, waiting, pick });
+      if (seed % 2 === 0 && pick(10) === 0) { // the page crashes, and starts from its cache
+        node.drop();
+        ({ client, timers } = await connected(node, { storage }));
+      }
     }
     node.tell({ ev: "heads", heads: { c: group.log.length } });
     if (group.row.first_seq > 1)

@@ -21,6 +21,18 @@ export async function connected(node, options = {}) {
   return { client, timers, shown };
 }
 
+export class MemoryStorage {
+  records = new Map();
+
+  get text() {
+    return [...this.records.values()].join("");
+  }
+
+  async update(change) {
+    return this.records = change(this.records);
+  }
+}
+
 export function oneConversation(count = 0) {
   const node = new FakeNode();
   node.addConversation("c", count);

@@ -53,9 +53,9 @@ class Club {
   }
 
   /** Opens the page of a user. It closes at the end of the test. */
-  async visit(user, path = "") {
+  async visit(user, path = "", options = {}) {
     const person = await Person.arrive(this.browser, this.node.url + path, user, {
-      permissions: ["clipboard-read", "clipboard-write"],
+      permissions: ["clipboard-read", "clipboard-write"], ...options,
       before: page => {
         page.on("websocket", socket => socket.on("framesent", ({ payload }) =>
           this.sent.push(...[JSON.parse(payload)].flat())));

@@ -1,0 +1,168 @@
+// Copies what the client knows into its storage, and restores it at the next start
+// (decision 0118). Each save replaces the whole copy, so its conversations always
+// fit its cursor. A storage that fails never stops the client.
+
+import { claimsOf } from "./claims.js";
+import { Conversation, withoutLinesBefore } from "./conversation.js";
+import { randomId } from "./timers.js";
+
+/** A copy in another format is dropped. Raise the number when a `save` changes. */
+const FORMAT = `1 ${Object.keys(new Conversation())}`;
+/** The keys of all other records are the ids of conversations. */
+const HEAD = "";
+/** Beyond these limits, the least recently active conversations are left out. */
+const CONVERSATIONS_MAX = 500;
+const CHARS_MAX = 3_000_000;
+/** Beyond this, further conversations keep only their last message. */
+const CHARS_WITH_LINES_MAX = 2_000_000;
+const LINES_MAX = 50;
+/** A save waits for more changes, and longer if the copy is large. */
+const WAIT_MS = 100;
+const CHARS_PER_WAIT_MS = 1000;
+/** Then the client starts without its copy. */
+const LOAD_TIMEOUT_MS = 3000;
+/** The events of the client that may change the copy. */
+const CHANGES = ["ready", "rights", "conversation", "entries", "older", "restarted",
+                 "expired", "removed"];
+
+function headOf(records) {
+  try {
+    return JSON.parse(records.get(HEAD));
+  } catch {
+    return null;
+  }
+}
+
+export class Cache {
+  /** Resolves once the copy is restored, or has turned out to be of no use. */
+  loaded;
+  #client;
+  #options;
+  #storage;
+  #parts = new Map();
+  /** Names the copy that this client has loaded, or has saved with news. */
+  #revision = null;
+  /** Whether the client has been online since its last save. */
+  #hasNews = false;
+  #chars = 0;
+  #timer = null;
+
+  /** `options`: {storage, inbox, catchUp, keeper, timers, onHello}. */
+  constructor(client, options) {
+    this.#client = client;
+    this.#options = options;
+    this.#storage = options.storage;
+    if (!this.#storage)
+      return;
+    CHANGES.forEach(name => client.on(name, () => this.saveSoon()));
+    this.loaded = this.#load().catch(() => { this.#empty(); });
+  }
+
+  keep(name, part) {
+    this.#parts.set(name, part);
+  }
+
+  saveSoon() {
+    if (!this.#storage)
+      return;
+    this.#hasNews ||= this.#client.state === "online";
+    this.#timer ??= this.#options.timers.set(
+      () => this.flush(), WAIT_MS + this.#chars / CHARS_PER_WAIT_MS);
+  }
+
+  async flush() {
+    const [hasNews, isDue] = [this.#hasNews, this.#timer !== null];
+    this.#options.timers.clear(this.#timer);
+    this.#timer = null;
+    this.#hasNews = false;
+    if (!isDue || !this.#storage)
+      return;
+    if (hasNews)
+      this.#revision = randomId();
+    const revision = this.#revision;
+    try {
+      const records = this.#makeRecords();
+      // A tab without a connection must not bring back what another has seen deleted.
+      await this.#storage.update(stored =>
+        this.#storage && (hasNews || headOf(stored)?.revision === revision) ? records : stored);
+    } catch {
+      await this.#empty(); // the old copy may have deleted messages
+    }
+  }
+
+  async erase() {
+    const emptied = this.#empty();
+    this.#storage = null;
+    await emptied;
+  }
+
+  async #empty() {
+    await this.#storage?.update(() => new Map()).catch(() => {});
+  }
+
+  #makeRecords() {
+    const { inbox, catchUp, keeper } = this.#options;
+    const position = catchUp.save();
+    if (!position)
+      return new Map();
+    const records = this.#saveConversations();
+    position.hasAll &&= records.size === inbox.conversations.size;
+    return records.set(HEAD, JSON.stringify({
+      format: FORMAT, revision: this.#revision, subject: claimsOf(keeper.token).sub,
+      hello: { ...this.#client.hello, rights: this.#client.rights, status: this.#client.status },
+      clockOffsetMs: keeper.clockOffsetMs, position, marks: inbox.marks.save(),
+      parts: [...this.#parts].map(([name, part]) => [name, part.save()]) }));
+  }
+
+  #saveConversations() {
+    const newest = [...this.#client.conversations.values()].filter(({ unknown }) => !unknown)
+      .sort((a, b) => b.activeAt - a.activeAt).slice(0, CONVERSATIONS_MAX);
+    const records = new Map();
+    this.#chars = 0;
+    for (const conversation of newest) {
+      const lineCount = this.#chars < CHARS_WITH_LINES_MAX ? LINES_MAX : 0;
+      const text = JSON.stringify(this.#withoutExpired(conversation.save(lineCount)));
+      if (this.#chars + text.length > CHARS_MAX)
+        continue;
+      this.#chars += text.length;
+      records.set(conversation.conv, text);
+    }
+    return records;
+  }
+
+  /** Without a connection, no node says what has expired. */
+  #withoutExpired(saved, hello = this.#client.hello) {
+    const keepS = Math.min(saved.fields.keepMessagesS || Infinity,
+                           hello.keep_messages_s || Infinity);
+    return withoutLinesBefore(saved, this.#client.nodeTime() - keepS * 1000);
+  }
+
+  async #load() {
+    const { keeper, timers } = this.#options;
+    let timer;
+    const records = await new Promise((resolve, reject) => {
+      timer = timers.set(() => resolve(new Map()), LOAD_TIMEOUT_MS);
+      this.#storage.update(stored => stored).then(resolve, reject);
+    }).finally(() => timers.clear(timer));
+    const head = headOf(records);
+    if (head?.format === FORMAT && (!keeper.token || head.subject === claimsOf(keeper.token).sub))
+      this.#restore(head, [...records].filter(([key]) => key !== HEAD));
+    else if (records.size > 0)
+      this.#empty();
+  }
+
+  #restore({ revision, hello, clockOffsetMs, position, marks, parts }, records) {
+    const { inbox, catchUp, keeper, onHello } = this.#options;
+    keeper.clockOffsetMs = clockOffsetMs;
+    // First, so that a damaged record restores nothing.
+    const conversations = records.map(([, text]) =>
+      Conversation.restore(this.#withoutExpired(JSON.parse(text), hello), hello.user));
+    this.#revision = revision;
+    conversations.forEach(restored => inbox.conversations.set(restored.conv, restored));
+    catchUp.restore(position);
+    inbox.marks.restore(marks, inbox.conversations);
+    onHello(hello);
+    parts.forEach(([name, saved]) => this.#parts.get(name)?.restore(saved));
+    conversations.forEach(restored => this.#client.emit("conversation", restored));
+  }
+}

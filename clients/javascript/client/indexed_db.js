@@ -1,0 +1,47 @@
+// The browser's storage for a client: see `ClientStorage` in caucus.d.ts.
+
+const STORE = "records";
+
+function openDatabase(name) {
+  return new Promise((resolve, reject) => {
+    const request = indexedDB.open(name);
+    request.onupgradeneeded = () => request.result.createObjectStore(STORE);
+    request.onsuccess = () => resolve(request.result);
+    request.onerror = () => reject(request.error);
+  });
+}
+
+function writeDifference(store, before, after) {
+  for (const key of before.keys())
+    if (!after.has(key))
+      store.delete(key);
+  for (const [key, value] of after)
+    if (value !== before.get(key))
+      store.put(value, key);
+}
+
+function runTransaction(database, change) {
+  return new Promise((resolve, reject) => {
+    const transaction = database.transaction(STORE, "readwrite");
+    const store = transaction.objectStore(STORE);
+    const [keys, values] = [store.getAllKeys(), store.getAll()];
+    values.onsuccess = () => {
+      const before = new Map(keys.result.map((key, i) => [key, values.result[i]]));
+      const after = change(before);
+      writeDifference(store, before, after);
+      transaction.oncomplete = () => resolve(after);
+    };
+    transaction.onabort = () => reject(transaction.error);
+  });
+}
+
+/** Each update has its own connection: Safari cuts idle ones, and the browser may
+ * delete the database at any time. */
+export function indexedDbStorage(name) {
+  return {
+    async update(change) {
+      const database = await openDatabase(name);
+      return runTransaction(database, change).finally(() => database.close());
+    },
+  };
+}

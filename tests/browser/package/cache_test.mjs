@@ -1,0 +1,120 @@
+// The client's cache, with a fake node. converge_test.mjs restarts clients at random.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { connected, LONG_MS, MemoryStorage, oneGroup } from "../support/client.mjs";
+import { FakeNode } from "../support/fake_node.mjs";
+
+const textsOf = client => client.conversations.get("c").log.lines.map(({ body }) => body?.text);
+
+/** A client has loaded the group's messages, and has ended. */
+async function usedOnce(count, prepare = () => {}) {
+  const { node, group } = oneGroup(count);
+  const storage = new MemoryStorage();
+  prepare(group, node);
+  const { client } = await connected(node, { storage });
+  await client.loadOlder("c", 100);
+  client.close();
+  node.heard.length = 0;
+  return { node, group, storage };
+}
+
+function startOffline(storage, options) {
+  return connected(Object.assign(new FakeNode(), { reachable: false }), { storage, ...options });
+}
+
+it("starts offline, keeps a read mark, and then asks only what has changed", async () => {
+  const { node, group, storage } = await usedOnce(70);
+  const { client } = await startOffline(storage);
+  assert.deepEqual([client.me, textsOf(client).length, client.conversations.get("c").unread],
+                   ["anna", 50, 70]);
+  client.markRead("c", 70);
+  client.close();
+  group.say("ben", "missed");
+  const { shown } = await connected(node, { storage });
+  assert.deepEqual(shown, ["missed"]);
+  assert.deepEqual(node.heard.map(({ op }) => op), ["hello", "sync", "mark.read"]);
+});
+
+for (const [name, remove] of Object.entries({
+  "a deletion": group => group.erase("ben", 1),
+  "an edit": group => group.edit("ben", 1, "other"),
+  "retention": group => { group.row.first_seq = 2; },
+  "the end of the membership": (group, node) => node.conversations.clear(),
+  "a restored backup": (group, node) => node.addConversation("c", 0) && node.cursors.clear(),
+}))
+  it(`${name} removes the text, and a tab without a connection does not bring it back`, async () => {
+    const { node, group, storage } = await usedOnce(1);
+    const stale = await startOffline(storage);
+    assert.match(storage.text, /text 1/);
+    remove(group, node);
+    await (await connected(node, { storage })).timers.advance(LONG_MS);
+    stale.client.markRead("c", 1);
+    await stale.timers.advance(LONG_MS);
+    assert.doesNotMatch(storage.text, /text 1/);
+  });
+
+it("messages expire without a connection too", async () => {
+  const { storage } = await usedOnce(2, group => {
+    group.row.keep_messages_s = 30;
+    group.log.forEach((message, i) => { message.ts = 1_700_000_000_000 + i * LONG_MS; });
+  });
+  const { timers } = await startOffline(new MemoryStorage());
+  await timers.advance(LONG_MS);
+  assert.match(storage.text, /text 1/);
+  const { client } = await startOffline(storage, { timers });
+  await client.cache.flush();
+  assert.deepEqual(textsOf(client), ["text 2"]);
+  assert.doesNotMatch(storage.text, /text 1/);
+});
+
+it("is bounded, and lists the other conversations again", async () => {
+  const node = new FakeNode();
+  const storage = new MemoryStorage();
+  for (let i = 0; i < 800; ++i)
+    node.addConversation(`c${i}`, 0).say("ben", "x".repeat(i % 2 * 15_000));
+  for (let start = 0; start < 2; ++start) {
+    const { client, timers } = await connected(node, { storage });
+    await Promise.all([client.loadAllConversations(), timers.advance(LONG_MS)]);
+    assert.equal(client.conversations.size, 800);
+    assert.ok(storage.records.size <= 501 && storage.text.length < 3_010_000);
+  }
+});
+
+it("fills a storage that has vanished, but not one that it has erased", async () => {
+  const { node, group, storage } = await usedOnce(1);
+  const { client, timers } = await connected(node, { storage });
+  storage.records = new Map();
+  node.tellEntry(group.say("ben", "news"));
+  await timers.advance(LONG_MS);
+  assert.deepEqual(textsOf((await startOffline(storage)).client), ["text 1", "news"]);
+  await client.cache.erase();
+  node.tellEntry(group.say("ben", "late"));
+  await timers.advance(LONG_MS);
+  assert.equal(storage.text, "");
+});
+
+it("works with a storage that fails, hangs or is damaged", async () => {
+  const { node, storage: damaged } = await usedOnce(1);
+  damaged.records.set("c", "{");
+  for (const storage of [damaged, { update: () => Promise.reject(new Error("full")) },
+                         { update: () => new Promise(() => {}) }]) {
+    const { client, timers } = await connected(node, { storage });
+    await timers.advance(LONG_MS);
+    assert.deepEqual([client.state, client.conversations.size], ["online", 1]);
+  }
+});
+
+it("drops another user's copy, by the token or else by the node's answer", async () => {
+  const token = `x.${btoa('{"sub":"ben"}')}.x`;
+  const bens = Object.assign(new FakeNode(), { user: "ben" });
+  for (const start of [storage => startOffline(storage, { token }),
+                       storage => connected(bens, { storage })]) {
+    const { storage } = await usedOnce(1);
+    const { client } = await start(storage);
+    await client.cache.flush();
+    assert.equal(client.conversations.size, 0);
+    assert.doesNotMatch(storage.text, /text 1/);
+  }
+});

@@ -1,0 +1,65 @@
+// The page without a network: it starts from the browser's storage.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { withClub } from "../support/club.mjs";
+import { chooseFiles, LOADED, makePhoto } from "../support/files.mjs";
+import { checkScreen } from "../support/screens.mjs";
+
+/** Waits until the text is in one of the page's databases, or in none. */
+async function waitUntilStored(page, text, isWanted = true) {
+  const readAll = async () => {
+    const { indexedDbStorage } = await import("/caucus.js");
+    return JSON.stringify(await Promise.all((await indexedDB.databases()).map(
+      async ({ name }) => [...await indexedDbStorage(name).update(records => records)])));
+  };
+  while ((await page.evaluate(readAll)).includes(text) !== isWanted)
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+}
+
+withClub("the page in a tunnel", [], club => {
+  it("starts, takes a text and a photo, sends each once from two tabs, and forgets", async () => {
+    const conv = await club.group("ben", "Hiking", ["ann", "zola"]);
+    await club.ask("ann", "block.add", { user: "zola" });
+    await club.say("zola", conv, "Rude words");
+    const seq = await club.say("ben", conv, "The code is 4711");
+    const ann = await club.visit("ann", `#/c/${encodeURIComponent(conv)}`,
+                                 { serviceWorkers: "allow" });
+    const { page, context } = ann;
+    await page.waitForFunction(() => navigator.serviceWorker.controller?.state === "activated");
+    for (const text of ["Rude words", "Ben Ott", "Émile Zola"])
+      await waitUntilStored(page, text);
+    await club.node.kill();
+
+    await page.reload();
+    await ann.message("The code is 4711").getByText("Ben Ott").waitFor();
+    assert.equal(await page.getByText("Rude words").count(), 0);
+    await ann.write("On my way, @ben");
+    await chooseFiles(page, [await makePhoto(page)]);
+    await ann.write("The view");
+    const second = await context.newPage();
+    await second.goto(page.url());
+    await second.getByText("On my way").first().waitFor();
+    await page.reload(); // the second tab takes the photo over
+    await second.getByText("Sends after the upload").waitFor();
+    await checkScreen(second, "tunnel");
+
+    club.sent = [];
+    await club.node.start();
+    for (const tab of [second, page])
+      await tab.evaluate(() => dispatchEvent(new Event("online")));
+    await ann.message("The view").locator(LOADED).waitFor();
+    await waitUntilStored(page, "draftKey", false);
+    const { messages } = await club.ask("ben", "msg.history", { conv, after: seq });
+    assert.deepEqual(messages.map(({ mentions, files }) => mentions?.[0] ?? files[0].name).sort(),
+                     ["ben", "hills.jpg"]);
+    assert.ok(!club.sent.some(({ op }) => op === "conv.list"));
+
+    await club.ask("ben", "msg.delete", { conv, seq });
+    await waitUntilStored(page, "code is", false);
+    await ann.choose("Log out");
+    await second.getByLabel("Username").waitFor();
+    await waitUntilStored(page, '"', false);
+  });
+});
