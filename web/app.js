@@ -1,6 +1,6 @@
-// Starts the page. Shows the login form or the conversations, opens
-// the conversation in the address (`#/c/CONV`), or a message (`#/c/CONV/SEQ`).
+// Starts the page. Shows the login form or the conversations.
 
+import { followAddress } from "./address.js";
 import { adminPage, isAtAdminPage } from "./admin/admin_page.js";
 import { Alerts } from "./alerts/alerts.js";
 import { levelButton } from "./alerts/level_menu.js";
@@ -26,7 +26,7 @@ import { cacheStorage, emptyStorage, fileStorageOf } from "./state/storage.js";
 import { Store } from "./state/store.js";
 import { ask } from "./ui/ask.js";
 import { h } from "./ui/dom.js";
-import { convOf, hashOf, seqOf } from "./ui/names.js";
+import { hashOf } from "./ui/names.js";
 import { announcer } from "./views/announcer.js";
 import { bannerView } from "./views/banner.js";
 import { chatView } from "./views/chat.js";
@@ -45,16 +45,6 @@ const UNSENT = "Your drafts and unsent messages will be deleted.";
 
 function show(...elements) {
   document.getElementById("app").replaceChildren(...elements);
-}
-
-/** Opens what the address names, until `signal` aborts. */
-function followAddress(store, signal) {
-  const open = () => store.open(convOf(location.hash), seqOf(location.hash));
-  addEventListener("hashchange", open, { signal });
-  // Otherwise a second click on the same link would change nothing.
-  store.on("reached", () => seqOf(location.hash)
-    && history.replaceState(null, "", hashOf(store.openConv)));
-  open();
 }
 
 function forgetAddress() {

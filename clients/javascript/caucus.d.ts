@@ -15,6 +15,7 @@ export interface Unsent<B = Body> {
   body: B;
   mentions: string[];
   reply_to?: number;
+  thread_only?: boolean;
   files?: FileRef[];
   at: number;
   user?: string;
@@ -110,6 +111,9 @@ export interface Conversation<B = Body> {
   readonly read: number;
   readonly delivered: number;
   readonly unread: number;
+  /** In threads in which the user takes part. `unread` does not count them. */
+  readonly unreadReplies: { thread: number; seq: number; from: string; target?: number;
+                            mention?: boolean }[];
   readonly unreadFrom: number | null;
   readonly firstUnread: number;
   readonly mentioned: { seq: number; from: string }[];
@@ -202,7 +206,8 @@ export class CaucusClient<B extends object = Body> {
    * the message that it answers. `files` has up to 10 results of `upload`, to
    * which you may add `width`, `height` and `preview`. */
   send(conv: string, body: B, mentions?: string[],
-       options?: { cid?: string; reply_to?: number; files?: FileRef[] }): Promise<Ack>;
+       options?: { cid?: string; reply_to?: number; thread_only?: boolean;
+                   files?: FileRef[] }): Promise<Ack>;
   /** Sends one message that grows with each piece of an async iterable: strings
    * or UTF-8 bytes. Resolves with {seq, status, length} once it is closed. If a
    * reader stops it, `status` is "cancelled". If the iterator throws or the node
@@ -230,6 +235,8 @@ export class CaucusClient<B extends object = Body> {
   loadOlder(conv: string, limit?: number): Promise<number>;
   /** Marks everything up to `seq` as read, and undoes `markUnread`. */
   markRead(conv: string, seq: number): void;
+  /** Marks the `unreadReplies` of a thread as read; with null, those of all threads. */
+  markThreadRead(conv: string, thread: number | null, seq?: number): void;
   /** Sends gathered marks now. Call this when your page is hidden: it may never run again. */
   flushMarks(): void;
   /** Tells the other members that the user is typing, or has stopped. Repeat `on` every 3 s.

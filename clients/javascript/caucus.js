@@ -53,6 +53,7 @@ import { Sender } from "./client/sender.js";
 import { Choice, Status } from "./client/status.js";
 import { writeStream } from "./client/streams/stream_writer.js";
 import { randomId, realTimers } from "./client/timers.js";
+import { ALL_THREADS, raiseThreadMark } from "./client/threads.js";
 import { TokenKeeper } from "./client/token_keeper.js";
 import { Typists } from "./client/typists.js";
 import { Upload } from "./client/upload.js";
@@ -287,7 +288,8 @@ export class CaucusClient extends Commands {
   }
 
   async send(conv, body, mentions = [], options = {}) {
-    const reply_to = checkedOptions(options, "cid", "reply_to", "files").reply_to ?? undefined;
+    checkedOptions(options, "cid", "reply_to", "thread_only", "files");
+    const reply_to = options.reply_to ?? undefined;
     const files = [...options.files ?? []];
     checkedFields({ conv });
     const cid = options.cid ?? randomId();
@@ -296,6 +298,7 @@ export class CaucusClient extends Commands {
     // Copies what the node will store, so that later changes to `body` do no
     // harm.
     const entry = JSON.parse(toJson({ conv, cid, body, mentions, reply_to,
+                                      thread_only: options.thread_only || undefined,
                                       ...(files.length > 0 && { files }) }));
     const { promise } = this.outbox.add({ ...entry, at: this.#timers.now() });
     this.emit("outbox", { conv, cid });
@@ -303,7 +306,7 @@ export class CaucusClient extends Commands {
   }
 
   async stream(conv, pieces, options = {}) {
-    checkedOptions(options, "cid", "body", "mentions", "reply_to");
+    checkedOptions(options, "cid", "body", "mentions", "reply_to", "thread_only");
     const persist = (op, fields) => this.persist(op, fields);
     return writeStream({ persist, timers: this.#timers }, conv, pieces, options);
   }
@@ -393,6 +396,14 @@ export class CaucusClient extends Commands {
     const wasMarked = one?.clearUnreadMark();
     if (one?.raiseMarks({ read: seq }) || wasMarked) {
       this.#inbox.marks.owe(one, "read");
+      this.emit("conversation", one);
+    }
+  }
+
+  markThreadRead(conv, thread, seq = Infinity) {
+    const one = this.conversations.get(conv);
+    if (one && raiseThreadMark(one, thread ?? ALL_THREADS, seq)) {
+      this.#inbox.marks.owe(one, "thread");
       this.emit("conversation", one);
     }
   }

@@ -43,6 +43,7 @@ export interface CheckRequest<B = Body> {
   /** A file that the sender cannot attach has only its `id`. */
   files?: { id: string; name?: string; type?: string; size?: number }[];
   reply_to?: number;
+  thread_only?: boolean;
   /** The name that the post of an incoming hook has chosen. */
   hook?: string;
 }

@@ -7,7 +7,8 @@ export type ConnectionSnapshot = Pick<CaucusClient, "state" | "me" | "rights">;
 
 export type ConversationSummary<B = Body> = Pick<Conversation<B>,
   | "conv" | "kind" | "title" | "avatar" | "peer" | "open" | "role" | "members" | "created"
-  | "data" | "read" | "unread" | "firstUnread" | "mentioned" | "notify" | "last" | "activeAt">;
+  | "data" | "read" | "unread" | "firstUnread" | "mentioned" | "notify" | "last" | "activeAt"
+  | "unreadReplies">;
 
 /** After a failure, call the client's `retry(cid)` or `discard(cid)`. */
 export type UnsentSnapshot<B = Body> = Readonly<Omit<Unsent<B>, "user" | "refusal">

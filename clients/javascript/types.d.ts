@@ -43,6 +43,7 @@ export interface StreamOptions<B = Body> {
   body?: B extends unknown ? Omit<B, "text"> : never;
   mentions?: string[];
   reply_to?: number;
+  thread_only?: boolean;
   cid?: string;
 }
 

@@ -96,8 +96,9 @@ export class Tray {
   }
 
   /** Sends the open draft's files with this text, as soon as the node has all. */
-  send(text, replyTo) {
-    this.#onEdit(Object.assign(this.#draft, { message: { text, replyTo }, at: Date.now() }));
+  send(text, replyTo, { thread_only }) {
+    const message = { text, replyTo, thread_only };
+    this.#onEdit(Object.assign(this.#draft, { message, at: Date.now() }));
   }
 
   /** Call this when the user has changed a batch. */
@@ -133,7 +134,8 @@ export class Tray {
     for (const { key, conv, draftKey, attachments, message } of over)
       if (attachments.length > 0)
         this.#store.send(message.text, message.replyTo,
-                         { conv, cid: key, files: attachments.map(({ uploaded }) => uploaded) });
+                         { conv, cid: key, thread_only: message.thread_only,
+                           files: attachments.map(({ uploaded }) => uploaded) });
       else if (message?.text)
         this.#handlers.onReturn(draftKey, message.text);
     over.forEach(({ key }) => this.#store.waitingFiles.remove(key));

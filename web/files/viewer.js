@@ -4,6 +4,7 @@
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { shortTimeOf } from "../ui/format.js";
+import { closeOnBack } from "../ui/history.js";
 import { fileNameOf, kindOf } from "./kinds.js";
 import { downloadLink, linkedImage } from "./linked.js";
 
@@ -50,6 +51,7 @@ class Viewer {
     this.#title.parentElement.after(this.#download);
     this.#dialog.addEventListener("keydown", ({ key }) => this.#walk(KEY_STEPS[key]));
     this.#followSwipes();
+    closeOnBack(this.#dialog);
     drawWhileOpen(this.#dialog, this.#store, () => this.#draw());
   }
 

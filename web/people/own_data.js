@@ -81,7 +81,7 @@ class OwnData {
         for (const file of message.files ?? [])
           files.push(yield* this.#file(file));
         rows.push({ number: numbers.size, cid, from, ts, body, stream, mentions, edited, deleted,
-                    reply_to: numbers.get(message.reply_to),
+                    reply_to: numbers.get(message.reply_to), thread_only: message.thread_only,
                     files: message.files && files.filter(Boolean) });
       }
     }

@@ -28,9 +28,11 @@ export class Excerpt extends Copies {
   }
 
   /** Starts with the lines of the client's log around the seq `place`. */
-  static ofLog(store, one, place) {
-    const { lines, base, seen, hasOlder } = one.log;
-    const excerpt = Object.assign(new Excerpt(store, one, Infinity), {
+  static ofLog(store, one, place, thread) {
+    const { base, seen } = one.log;
+    const lines = one.log.lines.filter(line => !thread || line.thread === thread);
+    const hasOlder = one.log.hasOlder && !(base <= thread);
+    const excerpt = Object.assign(new Excerpt(store, one, Infinity, thread), {
       base, seen, hasOlder, place, bySeq: new Map(lines.map(line => [line.seq, line])) });
     excerpt.#trim();
     return excerpt;
@@ -77,6 +79,10 @@ export class Excerpt extends Copies {
   }
 
   #trim() {
+    // A long thread must not push out the room's lines. A jump may lead to a reply.
+    for (const { seq, thread_only } of this.thread ? [] : this.bySeq.values())
+      if (thread_only && seq !== this.place)
+        this.bySeq.delete(seq);
     const { lines } = this;
     const before = lines.filter(({ seq }) => seq < this.place).length;
     const start = Math.max(0, Math.min(before - LINES_MAX / 2, lines.length - LINES_MAX));

@@ -23,9 +23,10 @@ export class Originals extends Copies {
   }
 
   #loadWanted() {
-    const seqs = [...this.#wanted].slice(-BATCH_MAX);
+    // An answer may have come since the draw.
+    const seqs = [...this.#wanted].filter(seq => !this.bySeq.has(seq)).slice(-BATCH_MAX);
     this.#wanted.clear();
-    if (this.store.client.state !== "online")
+    if (seqs.length === 0 || this.store.client.state !== "online")
       return;
     if (this.bySeq.size > ORIGINALS_MAX)
       this.bySeq.clear();

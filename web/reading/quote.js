@@ -33,8 +33,14 @@ export function repliesText(count) {
   return count === 1 ? "1 reply" : `${count} replies`;
 }
 
-export function repliesButton({ seq, replies }, onOpen) {
+export function newRepliesText(count) {
+  return count === 1 ? "1 new reply" : `${count} new replies`;
+}
+
+export function repliesButton({ seq, replies }, store, onOpen) {
+  const unread = store.reading.unreadIn(seq).length;
   return h("button", { type: "button", class: "replies",
                        onClick: () => onOpen(seq) },
-           icon("thread"), repliesText(replies));
+           icon("thread"), repliesText(replies),
+           unread > 0 && h("span", { class: "badge" }, `${unread} new`));
 }

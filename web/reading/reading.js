@@ -11,7 +11,11 @@ function covers(range, seq) {
 export class Reading {
   /** Shown instead of the client's log, or null. */
   excerpt = null;
-  /** The Excerpt with the replies of the open thread, or null. */
+  /** The first message of the open thread, or null. */
+  thread = null;
+  /** The reply that the thread was opened for, or null. */
+  reply = null;
+  /** The Excerpt with the replies of the open thread. Null until its conversation is known. */
   replies = null;
   /** Where the list must scroll to: {seq, isExact, isQuiet, state}, or null. The
    * state is "wanted", "loading" or "loaded". */
@@ -61,11 +65,12 @@ export class Reading {
       return;
     if (covers(one.log, target.seq))
       return this.#arrive(null);
-    if (covers(this.excerpt, target.seq))
+    if (target.isExact ? this.excerpt?.bySeq.has(target.seq) : covers(this.excerpt, target.seq))
       return this.#arrive(this.excerpt);
     if (client.state !== "online")
       return;
     const excerpt = new Excerpt(this.#store, one, target.seq - 1);
+    excerpt.place = target.seq;
     Object.assign(target, { state: "loading", excerpt });
     const isLoaded = await excerpt.loadNewer() && await excerpt.loadOlder();
     if (target !== this.target)
@@ -77,6 +82,12 @@ export class Reading {
   }
 
   #arrive(excerpt) {
+    const { seq, isExact } = this.target;
+    const message = excerpt ? excerpt.bySeq.get(seq) : this.#store.current.log.at(seq);
+    if (isExact && message?.thread_only) {
+      this.target = null;
+      return this.openThread(message.thread, seq);
+    }
     this.excerpt = excerpt;
     this.target.state = "loaded";
     this.#store.changed();
@@ -92,11 +103,35 @@ export class Reading {
     return target;
   }
 
-  /** `seq`: the thread's first message; null closes the thread. */
-  openThread(seq) {
+  /** `thread`: its first message; null closes it. `reply`: the seq to show, or Infinity
+   * for the newest. By default, the first unread one. */
+  openThread(thread, reply = null) {
+    Object.assign(this, { thread, reply, replies: null });
+    this.#store.emit("thread");
+    this.#store.changed();
+  }
+
+  /** Returns `replies`, and begins them as soon as that is possible. */
+  prepareReplies() {
     const store = this.#store;
-    this.replies = seq && new Excerpt(store, store.current, Infinity, seq);
-    store.changed();
+    const { current: one } = store;
+    if (!this.thread || !one || one.unknown)
+      return null;
+    const place = this.reply ?? this.firstUnreadReply ?? Infinity;
+    return this.replies ??= place > one.log.base
+      ? Excerpt.ofLog(store, one, place, this.thread)
+      : new Excerpt(store, one, place - 1, this.thread);
+  }
+
+  unreadIn(thread) {
+    return this.#store.unreadRepliesOf(this.#store.current)
+      .filter(reply => reply.thread === thread);
+  }
+
+  /** Its seq, or undefined. */
+  get firstUnreadReply() {
+    const [first] = this.unreadIn(this.thread);
+    return first?.target ?? first?.seq;
   }
 
   /** Takes new entries, and older messages as they are now. */
@@ -108,10 +143,9 @@ export class Reading {
 
   /** The client has skipped entries, so every copy may be out of date. */
   restart() {
-    const { target, excerpt, replies } = this;
+    const { target, excerpt } = this;
     this.#originals = new Originals(this.#store, this.#store.openConv);
-    this.excerpt = null;
-    this.openThread(replies?.thread ?? null);
+    this.excerpt = this.replies = null;
     if (target)
       this.goTo(target.seq, target);
     else if (excerpt?.hasNewer)

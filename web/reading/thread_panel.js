@@ -1,8 +1,11 @@
 // The panel beside a conversation: a message, its replies, and a box to answer.
 
+import { BASE } from "../base_url.js";
+import { copyText } from "../ui/clipboard.js";
 import { h, iconButton } from "../ui/dom.js";
 import { isComposing } from "../ui/keys.js";
-import { Composer } from "../views/composer.js";
+import { threadHashOf } from "../ui/names.js";
+import { Composer, SENT_BELOW } from "../views/composer.js";
 import { MessageList } from "../views/message_list.js";
 import { repliesText } from "./quote.js";
 
@@ -11,6 +14,11 @@ export class ThreadPanel {
   #list;
   #count = h("p", { class: "thread-count" });
   #replies = null;
+  /** The seq that the list must still scroll to, if any. */
+  #target;
+  /** The line "New messages" follows this seq. Null: there is none. */
+  #readUpTo = null;
+  #wasLooking = true;
   #onClosed;
 
   /** `onClosed()`: the user has closed it, so the focus needs a new place. */
@@ -19,11 +27,13 @@ export class ThreadPanel {
     this.#onClosed = onClosed;
     this.composer = new Composer(store, {
       written, id: "thread-composer", label: "Reply in the thread",
-      placeholder: "Write a reply", onSent: () => this.#goToNewest(),
+      placeholder: "Write a reply",
+      onSent: () => store.reading.firstUnreadReply ? store.emit("problem", { text: SENT_BELOW })
+        : this.#goToNewest(),
       onLeave: () => this.#close() });
     this.#list = new MessageList(store, {
       label: "Replies", composer: this.composer,
-      onMove: () => this.#replies && this.#list.extend(this.#replies),
+      onMove: () => this.#afterMove(),
       onEnd: () => this.#goToNewest(),
       onGoTo: seq => this.#list.findFrom(seq) === seq ? this.#list.reveal(seq)
         : store.reading.goTo(seq) });
@@ -34,12 +44,13 @@ export class ThreadPanel {
     this.composer.acceptFilesIn(this.element);
     this.head = h("header", { class: "chat-head" },
       h("div", { class: "chat-names" }, h("h2", {}, "Thread"), this.#count),
+      parent === window && iconButton("link", "Copy the link to the thread", () => this.#copyLink()),
       iconButton("close", "Close the thread", () => this.#close()));
   }
 
   draw() {
     const { current: one, reading, client } = this.#store;
-    const replies = one && reading.replies;
+    const replies = reading.prepareReplies();
     if (replies !== this.#replies)
       this.#begin(replies);
     if (!replies)
@@ -48,13 +59,58 @@ export class ThreadPanel {
     const first = reading.messageAt(thread);
     this.#count.textContent = first ? repliesText(first.replies ?? 0) : "";
     this.composer.open(one.conv, thread);
+    this.#returnToUnseen();
     this.#list.draw({
-      thread, hasNewer, isLoading, start: "", readUpTo: null, base: 0,
+      thread, hasNewer, isLoading, start: "", readUpTo: this.#readUpTo, base: 0,
       lines: first && !hasOlder ? [first, ...lines] : lines,
       pending: client.outbox.of(one.conv).filter(({ reply_to }) =>
         reply_to === thread || replies.bySeq.has(reply_to)),
     });
-    this.#list.extend(replies);
+    this.#scrollToTarget();
+    this.#afterMove();
+  }
+
+  /** The list also follows its end while nobody looks, past replies that stay unread. */
+  #returnToUnseen() {
+    const { isLooking, reading } = this.#store;
+    if (isLooking && !this.#wasLooking && this.#list.position.follows && reading.firstUnreadReply)
+      this.#aimAt(this.#target);
+    this.#wasLooking = isLooking;
+  }
+
+  #aimAt(seq) {
+    const first = this.#store.reading.firstUnreadReply;
+    this.#readUpTo = first ? first - 1 : null;
+    this.#target = seq ?? first;
+  }
+
+  #scrollToTarget() {
+    const seq = this.#list.findFrom(this.#target);
+    if (seq || !this.#replies.hasNewer)
+      this.#target = undefined;
+    if (seq === this.#store.reading.reply)
+      this.#list.reveal(seq);
+    else if (seq)
+      this.#list.scrollTo(seq);
+  }
+
+  #afterMove() {
+    const { current: one, reading, client, isLooking } = this.#store;
+    if (!one || !this.#replies || this.#replies !== reading.replies)
+      return;
+    this.#list.extend(this.#replies);
+    if (this.#target || !isLooking || !this.#wasLooking)
+      return;
+    const { lastSeen = 0 } = this.#list;
+    const unseen = reading.unreadIn(reading.thread)
+      .find(({ seq, target = seq }) => target > lastSeen);
+    client.markThreadRead(one.conv, reading.thread, unseen && unseen.seq - 1);
+  }
+
+  async #copyLink() {
+    const store = this.#store;
+    if (await copyText(`${BASE}/${threadHashOf(store.openConv, store.reading.thread)}`))
+      store.emit("problem", { text: "Copied." });
   }
 
   #begin(replies) {
@@ -68,11 +124,12 @@ export class ThreadPanel {
     if (!wasOpen)
       this.element.append(this.head, this.#list.element, this.composer.element);
     this.#list.clear();
+    this.#aimAt(this.#store.reading.reply);
   }
 
   #goToNewest() {
     if (this.#replies.hasNewer)
-      this.#store.reading.openThread(this.#replies.thread);
+      this.#store.reading.openThread(this.#replies.thread, Infinity);
     this.#list.position.toEnd();
   }
 

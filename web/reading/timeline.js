@@ -43,6 +43,10 @@ export class Timeline {
     return getComputedStyle(this.element).visibility === "hidden";
   }
 
+  get isAtEnd() {
+    return this.#list.position.follows;
+  }
+
   focus() {
     this.#list.scroller.focus();
   }

@@ -278,17 +278,10 @@ export class People extends Emitter {
       this.#presence.doubt([peer]);
     for (const entry of entries)
       if (isMessage(entry))
-        this.#onMessage(conv, entry);
+        this.#typing.get(conv)?.delete(entry.from);
       else
         this.#onPeople(conv, entry);
     this.changed();
-  }
-
-  #onMessage(conv, { from, seq }) {
-    this.#typing.get(conv)?.delete(from);
-    // Whoever sends a message has read everything before it. The node sends no
-    // mark for that.
-    this.#onMark({ conv, user: from, delivered: seq, read: seq });
   }
 
   #onPeople(conv, { ev, members, role, seq, until }) {

@@ -15,7 +15,7 @@ const GROWTH_DRAW_MS = 80;
 
 /** Events: `change`, once for all changes of a moment; `messages`, new ones with
  * their whole text; `problem` {text}, a short text to show; `reached`, after a
- * jump to a message. */
+ * jump to a message; `thread`, when one opens or closes. */
 export class Store extends People {
   /** The id of the open conversation, or null. */
   openConv = null;
@@ -106,6 +106,11 @@ export class Store extends People {
     return one.mentioned.filter(({ from }) => !this.blocks.has(from));
   }
 
+  /** The user's unread replies in threads, without those by blocked people. */
+  unreadRepliesOf(one) {
+    return one.unreadReplies.filter(({ from }) => !this.blocks.has(from));
+  }
+
   /** The loaded conversations, the most recently active one first. */
   sorted() {
     return [...this.client.conversations.values()]
@@ -174,12 +179,15 @@ export class Store extends People {
   }
 
   /** `reply_to`: the seq of the message that it answers, if any. */
-  send(text, reply_to, { conv = this.openConv, files, cid } = {}) {
-    this.#dividers.set(conv, null);
-    this.client.conversations.get(conv)?.clearUnreadMark(); // the node does the same
+  send(text, reply_to, { conv = this.openConv, files, cid, thread_only } = {}) {
+    const one = this.client.conversations.get(conv);
+    if (one?.unreadFrom && !thread_only)
+      this.client.markRead(conv, one.read); // ends "Mark as unread"
+    if (!one?.unread && !thread_only)
+      this.#dividers.set(conv, null);
     const mentions = mentionsIn(text, name => this.canName(conv, name));
     // The list shows an error at the message itself.
-    this.client.send(conv, text ? { text } : {}, mentions, { reply_to, files, cid })
+    this.client.send(conv, text ? { text } : {}, mentions, { reply_to, files, cid, thread_only })
       .catch(() => {});
   }
 

@@ -4,7 +4,7 @@
 import { claimsOf } from "../client/claims.js";
 
 const USER = /^(?!\.{1,2}$)[a-z0-9._@|+=~-]{1,64}$/i;
-const LINK = /#\/c\/([^\s/]+)(?:\/(\d{1,15}))?$/;
+const LINK = /#\/c\/([^\s/]+)(?:\/(\d{1,15})|\/thread\/(\d{1,15}))?$/;
 /** Unicode does not split these into a letter and an accent. The node's directory
  * treats them alike (support/folding.cpp). */
 const PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ð: "d",
@@ -56,6 +56,10 @@ export function hashOf(conv, seq) {
   return `#/c/${encodeURIComponent(conv)}${seq ? `/${seq}` : ""}`;
 }
 
+export function threadHashOf(conv, thread) {
+  return `${hashOf(conv)}/thread/${thread}`;
+}
+
 /** `base`: the address of the page, without a slash at the end. */
 export function linkOf(conv, base, seq) {
   return `${base}/${hashOf(conv, seq)}`;
@@ -64,6 +68,11 @@ export function linkOf(conv, base, seq) {
 /** The message of a link, or null. */
 export function seqOf(text) {
   return Number(LINK.exec(text)?.[2]) || null;
+}
+
+/** The first message of a link's thread, or null. */
+export function threadOf(text) {
+  return Number(LINK.exec(text)?.[3]) || null;
 }
 
 /** The conversation of a link, or a bare id; null if the text is neither. */

@@ -14,15 +14,16 @@ const GROUP_MS = 5 * 60_000;
  * `lines`: messages and notices. `pending`: entries of the outbox. `first` and
  * `last`: the message's position in its group of bubbles. `readUpTo`: the line
  * for new messages stands above the first later one; null for no line.
+ * `thread`: the thread that the rows show; without it, they show the room.
  * `nodeTime(at)`: the node's time for a time of this device.
  */
-export function rowsOf({ lines, pending, me, readUpTo, base, nameOf,
+export function rowsOf({ lines, pending, me, readUpTo, base, nameOf, thread,
                          nodeTime = at => at }) {
   const items = [
     ...lines,
     ...pending.map(entry => (
       { from: me, ts: nodeTime(entry.at), body: entry.body, cid: entry.cid,
-        mentions: entry.mentions, reply_to: entry.reply_to,
+        mentions: entry.mentions, reply_to: entry.reply_to, thread_only: entry.thread_only,
         ...(entry.files && { files: entry.files }), entry })),
   ];
   const rows = [];
@@ -31,7 +32,7 @@ export function rowsOf({ lines, pending, me, readUpTo, base, nameOf,
   let earlier = null; // the last notice that had the title
   let day = null;
   for (const { entry, ...line } of items) {
-    if (isNotice(line) && isSilent(line, earlier))
+    if (isNotice(line) ? isSilent(line, earlier) : !thread && staysInThread(line, entry))
       continue;
     if (day === null || !sameDay(day, line.ts)) {
       rows.push({ type: "day", ts: line.ts });
@@ -61,6 +62,11 @@ export function rowsOf({ lines, pending, me, readUpTo, base, nameOf,
     previous = row;
   }
   return rows;
+}
+
+/** The room shows a reply that was refused, because its thread may be closed by now. */
+function staysInThread({ thread_only }, entry) {
+  return thread_only && entry?.state !== "failed";
 }
 
 function joins(earlier, later) {

@@ -3,6 +3,7 @@
 
 import { aloneBar } from "../invites/first_steps.js";
 import { blockedBar } from "../moderation/blocked_bar.js";
+import { newRepliesBar } from "../reading/new_replies.js";
 import { ThreadPanel } from "../reading/thread_panel.js";
 import { Timeline } from "../reading/timeline.js";
 import { avatarOf } from "../ui/avatar.js";
@@ -10,7 +11,7 @@ import { textButton } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
 import { membersText, presenceText, typingText } from "../ui/format.js";
 import { logo } from "../ui/logo.js";
-import { Composer } from "./composer.js";
+import { Composer, SENT_BELOW } from "./composer.js";
 import { missingView } from "./missing.js";
 import { pinsView } from "./pins.js";
 
@@ -39,11 +40,14 @@ function emptyView(startButton) {
 /** Returns {element, draw, redrawDraft(key)}. */
 export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const composer = new Composer(store, {
-    written, onSent: () => list.goToNewest(), onLeave: () => list.focus() });
+    written, onLeave: () => list.focus(),
+    onSent: () => store.current.unread > 0 && !list.isAtEnd
+      ? store.emit("problem", { text: SENT_BELOW }) : list.goToNewest() });
   const list = new Timeline(store, composer);
   const thread = new ThreadPanel(store, {
     written, onClosed: () => list.focus() });
   const pins = pinsView(store);
+  const replies = newRepliesBar(store);
   const alone = aloneBar(store);
   const blocked = blockedBar(store);
   const onClick = () => store.current.peer ? store.showPerson(store.current.peer)
@@ -61,7 +65,8 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
                  { class: "icon-button back" }),
       face, h("div", { class: "chat-names", onClick }, title, subtitle), bell, contact,
       people),
-    alone.element, pins.element, list.element, composer.element, blocked.element);
+    alone.element, pins.element, replies.element, list.element,
+    composer.element, blocked.element);
   composer.acceptFilesIn(chat);
   const start = textButton("New conversation", onNew, "primary");
   const empty = emptyView(start);
@@ -100,6 +105,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     alone.draw();
     blocked.draw();
     pins.draw();
+    replies.draw();
     composer.open(one.conv);
     list.draw();
   }

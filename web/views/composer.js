@@ -20,6 +20,8 @@ const TYPING_EVERY_MS = 3000;
 const TYPING_PAUSE_MS = 5000;
 /** Below the node's limit of 16 KiB for a body. */
 const TEXT_BYTES_MAX = 16_000;
+/** A jump to the new message would mark those before it as read. */
+export const SENT_BELOW = "Your message is below the unread ones.";
 
 export class Composer {
   #store;
@@ -55,6 +57,9 @@ export class Composer {
     this.replyBar = h("div", { class: "edit-bar reply-bar", hidden: true },
       icon("reply"), this.replyName, this.replyText,
       iconButton("close", "Cancel the reply", () => this.reply(null)));
+    this.toRoom = h("input", { type: "checkbox" });
+    this.toRoomRow = h("label", { class: "check-row to-room", hidden: true },
+                       this.toRoom, "Also send to the conversation");
   }
 
   #buildFiles({ id }) {
@@ -93,7 +98,7 @@ export class Composer {
     }, this.problem, this.#tray.element, this.editBar, this.replyBar,
        h("div", { class: "composer-box" }, this.#suggestions.element,
          this.#suggestions.count, this.#buildEmojiPicker(), this.input,
-         this.fileInput, this.attachButton, this.sendButton));
+         this.fileInput, this.attachButton, this.sendButton), this.toRoomRow);
   }
 
   #buildSuggestions() {
@@ -156,6 +161,7 @@ export class Composer {
     this.#stopTyping();
     this.#conv = conv;
     this.#thread = thread;
+    this.toRoom.checked = false;
     this.#draftKey = draftKey;
     this.#tray.open(conv, draftKey);
     this.#load();
@@ -196,6 +202,8 @@ export class Composer {
   }
 
   #drawReply() {
+    this.toRoomRow.hidden = !this.#thread || this.#edited !== null
+      || !this.#store.client.knows("mark.thread");
     // The composer keeps its conversation after the user has closed it.
     this.replyBar.hidden = !this.#replyTo || this.#edited !== null
       || this.#store.current?.conv !== this.#conv;
@@ -251,7 +259,8 @@ export class Composer {
   #editLast() {
     const { current, reading } = this.#store;
     const { lines } = this.#thread ? reading.replies : current.log;
-    const last = lines.findLast(line => isMessage(line) && this.#store.mayEdit(line));
+    const last = lines.findLast(line => isMessage(line) && this.#store.mayEdit(line)
+      && (this.#thread || !line.thread_only));
     if (last)
       this.edit(last);
     return last !== undefined;
@@ -322,7 +331,9 @@ export class Composer {
     this.#suggestions.close();
     // Send before the draft is deleted, so that the text is never lost.
     const sender = this.#tray.hasFiles ? this.#tray : this.#store;
-    sender.send(text, this.#replyTo ?? this.#findThreadMessage());
+    sender.send(text, this.#replyTo ?? this.#findThreadMessage(),
+                { thread_only: !this.toRoomRow.hidden && !this.toRoom.checked });
+    this.toRoom.checked = false;
     this.#replyTo = undefined;
     this.#show("");
     this.#keep();

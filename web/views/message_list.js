@@ -91,7 +91,7 @@ export class MessageList {
   draw({ start, isLoading, hasNewer, thread, pending, ...shown }) {
     const store = this.#store;
     const rows = rowsOf({
-      ...shown, pending: hasNewer ? [] : pending, me: store.me,
+      ...shown, thread, pending: hasNewer ? [] : pending, me: store.me,
       nodeTime: at => store.client.nodeTime(at),
       nameOf: user => store.profiles.nameOf(user),
     });

@@ -17,16 +17,17 @@ async function copy(store, text) {
 export function menuItemsOf(message, store, button) {
   const { conv, seq } = message;
   const isOwn = message.from === store.me;
+  const isInRoom = !message.thread_only;
   return [
     store.client.knows("msg.get") && {
       icon: "thread", label: "Open thread",
       run: () => store.reading.openThread(message.thread ?? seq) },
     message.reply_to && { icon: "up", label: "Go to the original",
                           run: () => store.reading.goTo(message.reply_to) },
-    message.from === store.me && { icon: "checks", label: "Who has read it",
-                                   run: () => showReaders(button, seq, store) },
-    { icon: "unread", label: "Mark as unread",
-      run: () => store.attempt(() => store.client.markUnread(conv, seq)) },
+    isOwn && isInRoom && { icon: "checks", label: "Who has read it",
+                           run: () => showReaders(button, seq, store) },
+    isInRoom && { icon: "unread", label: "Mark as unread",
+                  run: () => store.attempt(() => store.client.markUnread(conv, seq)) },
     textOf(message) !== "" && {
       icon: "copy", label: "Copy text",
       run: () => copy(store, textOf(message)) },

@@ -105,7 +105,7 @@ function meta(row, ticks, actions) {
     }, "(edited)"),
     h("time", {}, clockOf(message.ts)),
     own && message.deleted === undefined && entry?.state !== "failed"
-      && tick(ticks, message.seq, actions));
+      && tick(ticks, !message.thread_only && message.seq, actions));
 }
 
 function reactions(message, { store, me, actions }) {
@@ -171,7 +171,7 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow }) {
       filesOf(message, store, oldRow),
       wordsOf(message, store), meta(row, ticks, actions),
       message.replies > 0 && !thread
-        && repliesButton(message, actions.openThread)),
+        && repliesButton(message, store, actions.openThread)),
     reactions(message, { store, me, actions }),
     failed && failure(entry, actions));
 }
@@ -232,8 +232,9 @@ export function drawnRow(row, context) {
 
 function messageRow(row, context) {
   const { message, own, entry } = row;
-  const ticks = !own ? "" : message.seq ? context.tickOf(message.seq)
-    : entry.state === "acked" ? "sent" : "waiting";
+  // The marks of others say nothing about a reply that stays in its thread.
+  const ticks = !own ? "" : message.seq && !message.thread_only ? context.tickOf(message.seq)
+    : message.seq || entry.state === "acked" ? "sent" : "waiting";
   const build = oldRow => {
     const node = bubble(row, { ...context, ticks, oldRow });
     node.classList.toggle("arrives", !oldRow && context.animate(row));
@@ -242,5 +243,6 @@ function messageRow(row, context) {
   return { build, version: versionOf(row, ticks)
     + peopleVersionOf(message, context.store)
     + (message.reactions ? context.store.mayHere("react") : "")
+    + (message.replies && context.store.reading.unreadIn(message.seq).length)
     + quoteVersionOf(message, context) };
 }

@@ -2,6 +2,7 @@
 
 import { changed, isMessage, isOpen, textChangeOf } from "./entries.js";
 import { MessageLog } from "./message_log.js";
+import { dropReplies, followReplies, takeListedReplies } from "./threads.js";
 
 const ROW_FIELDS = ["kind", "title", "peer", "creator", "created", "open",
                     "public", "role", "members", "data"];
@@ -46,6 +47,10 @@ export class Conversation {
   notify = null;
   /** The seq from which the user has marked messages as unread, or null. */
   unreadFrom = null;
+  /** threads.js keeps these three. `threadMarks`: thread -> seq, until the node has it. */
+  unreadReplies = [];
+  repliesAsOf = 0;
+  threadMarks = {};
   /** seq -> message: the known open messages, also those before the run. */
   unfinished = new Map();
   /** Unread mentions according to a row. The run may not have them. */
@@ -169,6 +174,7 @@ export class Conversation {
     this.notify = row.notify ?? null;
     this.unreadFrom = row.unread_from ?? null;
     this.#count(row);
+    takeListedReplies(this, row);
   }
 
   /** Removes the mark of `unreadFrom`. Returns whether there was one. */
@@ -198,6 +204,7 @@ export class Conversation {
 
   /** Updates the fields after an entry has joined the run. */
   follow(entry, me) {
+    followReplies(this, entry, me);
     if (this.#listed && this.#listed.seq === entry.target)
       this.#listed = changed(this.#listed, entry);
     if (entry.seq <= this.#asOf)
@@ -210,9 +217,8 @@ export class Conversation {
     switch (entry.ev) {
       case "message.deleted":
         this.#forgetMention(entry.target);
-        if (entry.target >= this.firstUnread
-            && entry.target <= this.#counted.head)
-          this.#counted.unread = Math.max(0, this.#counted.unread - 1);
+        if (entry.target >= this.firstUnread && entry.target <= this.#counted.head)
+          this.#uncount(this.log.at(entry.target) ?? this.#listed, entry.target);
         break;
       case "conv.member_added":
         this.members += entry.members.length;
@@ -234,6 +240,14 @@ export class Conversation {
     }
   }
 
+  /** Without the deleted message, only the node knows whether it has counted. */
+  #uncount(message, seq) {
+    if (message?.seq !== seq)
+      this.#unsure ||= this.#counted.unread > 0;
+    else if (this.#counts(message))
+      this.#counted.unread = Math.max(0, this.#counted.unread - 1);
+  }
+
   /** Updates the fields after a page has joined the run. It has the outcome of
    * edits and deletions, but not these entries themselves. */
   followPage({ messages, changed: older = [], to_seq }) {
@@ -243,6 +257,8 @@ export class Conversation {
         this.#listed = changed(this.#listed, message);
       if (message.deleted !== undefined)
         this.#forgetMention(message.seq);
+      if (message.deleted !== undefined)
+        followReplies(this, message);
       // Only the node knows whether it counted before or after the deletion.
       this.#unsure ||= message.deleted !== undefined && to_seq > head
         && message.seq >= this.firstUnread && message.seq <= head;
@@ -264,6 +280,7 @@ export class Conversation {
   /** Forgets the messages that the node no longer has. */
   dropBefore(firstSeq) {
     this.log.dropBefore(firstSeq);
+    dropReplies(this, ({ seq, target = seq }) => target < firstSeq);
     this.unfinished = new Map([...this.unfinished].filter(([seq]) => seq >= firstSeq));
     this.#listedMentions = this.#listedMentions.filter(({ seq }) => seq >= firstSeq);
     if (this.#listed?.seq < firstSeq)
@@ -290,6 +307,7 @@ export class Conversation {
   forget(start) {
     this.log = new MessageLog(start);
     this.unfinished.clear();
+    Object.assign(this, { unreadReplies: [], repliesAsOf: 0, threadMarks: {} });
     this.read = 0;
     this.delivered = 0;
     this.#listed = null;
@@ -304,14 +322,17 @@ export class Conversation {
     return rose;
   }
 
-  /** The user's own messages do not count: sending one marks everything before
-   * it as read. Nor do imported ones. */
+  /** The user's own messages count only if they were read, and then marked as unread. */
+  #counts(line) {
+    return isMessage(line) && !line.imported && !line.thread_only
+      && (line.from !== this.#user || line.seq <= this.read);
+  }
+
   #messagesAbove(seq) {
     const { lines } = this.log;
     let count = 0;
     for (let i = lines.length - 1; i >= 0 && lines[i].seq > seq; --i)
-      count += isMessage(lines[i]) && lines[i].deleted === undefined
-               && !lines[i].imported ? 1 : 0;
+      count += lines[i].deleted === undefined && this.#counts(lines[i]) ? 1 : 0;
     return count;
   }
 

@@ -309,10 +309,12 @@ export class Inbox {
     this.#settle(messages);
     for (const entry of joined)
       one.follow(entry, this.me);
-    // Whoever sends a message has read everything before it. The node sends no
-    // mark for that.
-    const own = messages.findLast(({ from }) => from === this.me)?.seq ?? 0;
-    this.raiseMarks(one, { read: own, delivered: own });
+    // The node does the same, and sends no mark for it.
+    for (const { seq, from, thread_only, imported } of messages)
+      if (from === this.me && seq === one.read + 1 && !thread_only && !imported)
+        this.raiseMarks(one, { read: seq });
+    if (one.wantsRow && joined.some(({ ev }) => ev === "message.deleted"))
+      this.#reloadRow(one.conv);
     if (messages.length > 0)
       this.#emit("messages", { conversation: one, messages });
     if (joined.length > 0 || changed.length > 0)
@@ -325,8 +327,10 @@ export class Inbox {
   #tellDelivered(one, close) {
     if (one.unknown || isLargeGroup(one))
       return;
-    const { last } = one;
-    const seq = Math.max(last && last.from !== this.me ? last.seq : 0, close?.seq ?? 0);
+    // The user's own message does not confirm those before it.
+    const last = one.last?.from !== this.me ? one.last
+      : one.log.lines.findLast(line => isMessage(line) && line.from !== this.me);
+    const seq = Math.max(last?.seq ?? 0, close?.seq ?? 0);
     if (seq > 0 && one.raiseMarks({ delivered: seq }))
       this.marks.owe(one, "delivered");
   }

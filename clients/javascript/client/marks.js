@@ -1,6 +1,7 @@
 // Gathers the user's marks, and repeats each until the node has answered it.
 
 import { retryWaitMs } from "./backoff.js";
+import { sendThreadMarks } from "./threads.js";
 
 /** A delivered mark waits this long, because a read mark may replace it. */
 const DELIVERED_WAIT_MS = 250;
@@ -28,11 +29,11 @@ export class Marks {
     this.#onDone = onDone;
   }
 
-  /** The conversation's mark has risen. `kind`: "read" or "delivered". */
+  /** The conversation's mark has risen. `kind`: "read", "thread" or "delivered". */
   owe(conversation, kind) {
     const key = `${kind} ${conversation.conv}`;
     this.#owed.set(key, { conversation, kind, tries: 1 });
-    if (kind === "read")
+    if (kind !== "delivered")
       this.sendDue();
     else if (!this.#pauses.has(key))
       this.#pause(key, DELIVERED_WAIT_MS);
@@ -57,7 +58,7 @@ export class Marks {
 
   /** Forgets the marks of a conversation that is gone. */
   drop(conv) {
-    for (const kind of ["read", "delivered"])
+    for (const kind of ["read", "thread", "delivered"])
       this.#owed.delete(`${kind} ${conv}`);
   }
 
@@ -85,11 +86,12 @@ export class Marks {
       return;
     this.#pause(key, PAUSE_MS);
     this.#inFlight.add(mark);
-    const error = await this.#socket.request(`mark.${kind}`, { conv, seq })
-      .then(() => null, failure => failure);
+    const request = kind === "thread" ? sendThreadMarks(conversation, this.#socket)
+      : this.#socket.request(`mark.${kind}`, { conv, seq });
+    const error = await request.then(() => null, failure => failure);
     this.#inFlight.delete(mark);
     // A late read mark would remove an unread mark that was set after it.
-    if (error?.retry && (kind === "delivered" || conversation.unreadFrom === null)) {
+    if (error?.retry && (kind !== "read" || conversation.unreadFrom === null)) {
       this.#owed.set(key, { conversation, kind, tries: tries + 1 });
       if (this.#socket.online)
         this.#pause(key, retryWaitMs(error, tries, this.#random));

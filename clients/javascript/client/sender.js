@@ -78,7 +78,7 @@ export class Sender {
     this.pump(conv);
   }
 
-  async #send({ conv, cid, body, mentions, reply_to, files, at }) {
+  async #send({ conv, cid, body, mentions, reply_to, thread_only, files, at }) {
     if (this.#timers.now() - at > AGE_MAX_MS)
       throw new CaucusError("expired", "It has waited for days. Check whether "
                             + "an earlier attempt has arrived.");
@@ -86,6 +86,7 @@ export class Sender {
       "msg.send",
       { conv, cid, body, ...(mentions?.length ? { mentions } : {}),
         ...(files && { files: fileRefsOf(files) }),
+        ...(thread_only && { thread_only }),
         ...(reply_to !== undefined && { reply_to }) });
   }
 
@@ -93,6 +94,9 @@ export class Sender {
     const { conv, cid } = entry;
     if (error.code === "disconnected") {
       entry.losses = (entry.losses ?? 0) + 1;
+      this.#outbox.setState(cid, "queued");
+    } else if (error.code === "upgrade_pending" && entry.thread_only) {
+      delete entry.thread_only; // until the upgrade, all replies are in the room
       this.#outbox.setState(cid, "queued");
     } else if (this.#isFinal(entry, error)) {
       this.#outbox.setState(cid, "failed", error);

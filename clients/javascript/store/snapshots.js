@@ -4,7 +4,7 @@ import { isMessage } from "../client/entries.js";
 
 const SUMMARY_FIELDS = [
   "conv", "kind", "title", "avatar", "peer", "open", "role", "members", "created", "data",
-  "read", "unread", "firstUnread", "mentioned", "notify", "last", "activeAt"];
+  "read", "unread", "unreadReplies", "firstUnread", "mentioned", "notify", "last", "activeAt"];
 
 function isPlain(value) {
   return Array.isArray(value) || (typeof value === "object" && value !== null
@@ -43,8 +43,8 @@ export function summaryOf(conversation) {
   return Object.fromEntries(SUMMARY_FIELDS.map(field => [field, conversation[field]]));
 }
 
-function unsentOf({ conv, cid, body, mentions, reply_to, files, at, state, outcome }) {
-  return { conv, cid, body, mentions, reply_to, files, at,
+function unsentOf({ conv, cid, body, mentions, reply_to, thread_only, files, at, state, outcome }) {
+  return { conv, cid, body, mentions, reply_to, thread_only, files, at,
            ...(state === "failed" ? { state, error: outcome } : { state: "sending" }) };
 }
 

@@ -83,7 +83,7 @@ class StreamCommands(Commands):
     async def stream(self, conv: str, source: Source, *,
                      body: dict[str, Any] | None = None, mentions: Iterable[str] = (),
                      cid: str | None = None, reply_to: int | None = None,
-                     author: str | None = None) -> StreamResult:
+                     thread_only: bool = False, author: str | None = None) -> StreamResult:
         """Sends one message whose text comes from an async iterator of str, or of
         UTF-8 bytes. Returns when the message is closed.
 
@@ -100,7 +100,8 @@ class StreamCommands(Commands):
             raise TypeError("source must be an async iterator of text")
         body = {"text": "", **(body or {})}
         seq = (await self.send(conv, body, cid=cid, stream=True, author=author,
-                               mentions=mentions, reply_to=reply_to))["seq"]
+                               mentions=mentions, reply_to=reply_to,
+                               thread_only=thread_only))["seq"]
         try:
             await self._append_all(conv, seq, len(body["text"].encode()), source, author)
         except (Exception, asyncio.CancelledError) as error:
