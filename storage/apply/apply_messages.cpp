@@ -384,10 +384,11 @@ struct message_commands : state_machine {
     if (version_ < threads_version || (is_next && entry.is_counted())) {
       advance_marks(sender.row, {entry.seq, entry.seq}, entry.seq, false);
       sender.row.read_ordinal = entry.ordinal;
-      sender.row.unread.reset();
     } else if (entry.is_counted()) {
       add_own_message(sender.row.sent_ahead, entry.seq);
     }
+    if (entry.is_counted())
+      sender.row.unread.reset();
     if (version_ >= advance_mark_batch::added_in)
       sender.row.last_sent = entry.seq;
     view_.changed(sender);

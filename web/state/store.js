@@ -181,8 +181,8 @@ export class Store extends People {
   /** `reply_to`: the seq of the message that it answers, if any. */
   send(text, reply_to, { conv = this.openConv, files, cid, thread_only } = {}) {
     const one = this.client.conversations.get(conv);
-    if (one?.unreadFrom && !thread_only)
-      this.client.markRead(conv, one.read); // ends "Mark as unread"
+    if (!thread_only)
+      one?.clearUnreadMark(); // the node does the same
     if (!one?.unread && !thread_only)
       this.#dividers.set(conv, null);
     const mentions = mentionsIn(text, name => this.canName(conv, name));

@@ -21,7 +21,7 @@ withNode("replies", scene => {
     const club = await GroupScene.found(scene);
     const old = await club.fill("line", 120);
     await club.fill("answer", 10, i => ({ reply_to: old[i] }));
-    await club.say("anna", "I have read it all");
+    await club.ask("anna", "mark.read", { seq: 130 });
     const anna = await club.arrive();
     const quote = anna.message("answer 9").locator(".quote");
     await quote.getByText("line 9").waitFor();
@@ -58,11 +58,15 @@ withNode("replies", scene => {
     assert.deepEqual(await thread.locator(".quote span").allTextContents(),
                      ["I have two"]);
     await checkScreen(page, "thread");
+    await thread.getByLabel("Also send to the conversation").check();
+    await thread.getByRole("textbox").pressSequentially("All set\n");
+    await button(page, "4 replies").waitFor();
     await thread.getByRole("textbox").fill("a draft");
     await page.keyboard.press("Escape");
     await thread.waitFor({ state: "hidden" });
     assert.equal(await page.locator("#composer").inputValue(), "Thanks");
-    await anna.act("Mine too", "More");
+    assert.equal(await anna.message("Mine too").count(), 0);
+    await anna.act("All set", "More");
     await checkScreen(page, "replies");
     await page.getByRole("menuitem", { name: "Open thread" }).click();
     assert.equal(await thread.getByRole("textbox").inputValue(), "a draft");
@@ -74,6 +78,7 @@ withNode("replies", scene => {
     const club = await GroupScene.found(scene);
     const first = await club.say("ben", "Count");
     await club.fill("number", 60, () => ({ reply_to: first }));
+    await club.ask("anna", "mark.read", { seq: first + 60 });
     await club.say("anna", "Enough", { reply_to: first });
     const anna = await club.arrive({ viewport: PHONE, hasTouch: true,
                                      isMobile: true });

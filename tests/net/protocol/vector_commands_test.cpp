@@ -325,6 +325,13 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::mark_thread& request) const {
+    return {{"op", "mark.thread"},
+            {"conv", request.conv.value()},
+            {"seq", request.seq.value()},
+            {"thread", request.thread.value()}};
+  }
+
   json operator()(const frame::mark_unread& request) const {
     return {{"op", "mark.unread"},
             {"conv", request.conv.value()},

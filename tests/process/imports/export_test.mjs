@@ -65,7 +65,7 @@ async function fillGroup() {
   await ask("cyd", "conv.join", { conv });
   await ask("ann", "conv.mute", { conv, user: "cyd", until: 4e12 });
   await old.service.ask("conv.put", { conv, history: "shared", read_only: "members", rights: { cancel: false } });
-  await send("bob", conv, "nice", { reply_to: seq });
+  await send("bob", conv, "nice", { reply_to: seq, thread_only: true });
   const { path } = await ask("ann", "hook.create", { conv, name: "CI" });
   await fetch(old.node.http + path, { method: "POST", body: '{"text":"green"}' });
   await fetch(`${old.node.http}/api/v1/conversations/${conv}/messages`, { method: "POST",
@@ -124,7 +124,7 @@ test("export, import and export again give the same bytes, also after a failed i
   const { read_only, members } = linesOf("second/conversations.jsonl").find(({ conv }) => conv === tea);
   assert.deepEqual([read_only, members.at(-1)], ["members", { user: "cyd", role: "member", muted_until: 4e12, first_number: 3 }]);
   const seenAt = async (server) => (await messagesAt(server, tea)).map(
-    ({ seq, id, imported, reply_to, thread, files, ...rest }) => [rest, files?.map(({ id, ...file }) => file)]);
+    ({ seq, id, imported, reply_to, thread, participants, files, ...rest }) => [rest, files?.map(({ id, ...file }) => file)]);
   assert.deepEqual(await seenAt(fresh), await seenAt(old));
   const { restricted, right_overrides } = await fresh.service.ask("user.info", { user: "ann" });
   assert.deepEqual([restricted, right_overrides], [true, { find: false, pin: true }]);

@@ -130,7 +130,7 @@ test("an export of Mattermost arrives", async () => {
     ["eve@example.org", "second"],
     ["eve@example.org", "third"],
   ]);
-  assert.equal(square[2].reply_to, square[0].seq);
+  assert.deepEqual([square[2].reply_to, square[2].thread_only], [square[0].seq, true]);
   assert.deepEqual([square[0].pinned, square[0].reactions],
     [true, { "\u{1F44D}": ["eve@example.org"] }]);
   assert.equal((await history("d:dan@example.org:eve@example.org")).length, 1);

@@ -90,6 +90,7 @@ const cases = {
   "conv.draft": { fields: ({ conv }) => ({ conv, draft: { text: "x".repeat(8100) } }),
     takesAway: ({ conv }) => ({ conv }) },
   "conv.notify": { fields: ({ conv }) => ({ conv, level: "mentions" }) },
+  "mark.thread": { fields: ({ conv, seq }) => ({ conv, seq }) },
   "mark.unread": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "mark.read" },
   "hook.create": { fields: ({ conv }) => ({ conv, name: "CI" }) },
   "hook.list": { fields: ({ conv }) => ({ conv }) },

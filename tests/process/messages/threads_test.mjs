@@ -1,0 +1,75 @@
+// What is unread after a send, and after replies that stay in their thread.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { Client } from "../lib/client.mjs";
+import { Node } from "../lib/node.mjs";
+import { mint } from "../lib/token.mjs";
+
+let node, ann, bob, cat;
+
+before(async () => {
+  node = await Node.start();
+  [ann, bob, cat] = await Promise.all(["ann", "bob", "cat"].map(async (user) => {
+    await node.register(user);
+    return Client.open(node, mint(node, user));
+  }));
+});
+after(() => node?.remove());
+
+const newGroup = async () =>
+  (await ann.ask("conv.create", { kind: "group", members: ["bob", "cat"] })).conv;
+const rowOf = (client, conv) => client.ask("conv.info", { conv });
+const reply = (client, conv, reply_to, fields) =>
+  client.send(conv, "reply", { reply_to, thread_only: true, ...fields });
+/// "@3" is a reply with seq 3 that mentions the user.
+const repliesOf = async (client, conv) => ((await rowOf(client, conv)).unread_replies ?? [])
+  .map(({ seq, mention }) => `${mention ? "@" : ""}${seq}`).join(" ");
+
+test("a send leaves unseen messages unread, and is never unread itself", async () => {
+  const conv = await newGroup();
+  const marks = async () => {
+    const { read, unread, mentioned = [] } = await rowOf(ann, conv);
+    return [read, unread, mentioned.length];
+  };
+  await ann.send(conv, "1");
+  await bob.send(conv, "2", { mentions: ["ann"] });
+  await ann.sendMany(conv, 20, String);
+  await bob.send(conv, "23");
+  await ann.send(conv, "24");
+  await ann.ask("msg.delete", { conv, seq: 4 });
+  assert.deepEqual(await marks(), [1, 2, 1]);
+  await ann.ask("mark.read", { conv, seq: 23 });
+  assert.deepEqual(await marks(), [24, 0, 0]);
+});
+
+test("a reply is unread for those who take part, until they read its thread", async () => {
+  const conv = await newGroup();
+  await ann.sendMany(conv, 2, String);
+  await reply(bob, conv, 1);
+  await reply(bob, conv, 2, { mentions: ["cat"] });
+  await reply(bob, conv, 4);
+  assert.equal((await rowOf(cat, conv)).unread, 2);
+  await ann.ask("mark.read", { conv, seq: 5 });
+  assert.deepEqual(await Promise.all([ann, bob, cat].map((client) => repliesOf(client, conv))),
+    ["@3 @4 5", "", "@4 5"]);
+  const { cursor } = await ann.ask("sync");
+  await ann.ask("mark.thread", { conv, thread: 2, seq: 4 });
+  const [row] = (await ann.ask("sync", { cursor })).conversations;
+  assert.deepEqual(row.unread_replies.map(({ seq }) => seq), [3, 5]);
+  await bob.ask("msg.edit", { conv, seq: 3, body: { text: "@cat" }, mentions: ["cat"] });
+  await cat.ask("mark.read", { conv, seq: 6 });
+  assert.equal(await repliesOf(cat, conv), "@4 5 @6");
+  for (const seq of [3, 5]) await bob.ask("msg.delete", { conv, seq });
+  assert.equal(await repliesOf(cat, conv), "@4");
+  await cat.ask("mark.thread", { conv, seq: 8 });
+  assert.equal(await repliesOf(cat, conv), "");
+});
+
+test("the other person of a direct conversation takes part, and a flood hides no thread", async () => {
+  const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["bob"] });
+  await ann.sendMany(conv, 2, String);
+  await reply(ann, conv, 1);
+  await reply(ann, conv, 2, { mentions: ["bob"] });
+  await Promise.all(Array.from({ length: 50 }, () => reply(ann, conv, 2)));
+  assert.match(await repliesOf(bob, conv), /^3 @4 7 .* 54$/);
+});
