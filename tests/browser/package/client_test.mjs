@@ -4,8 +4,6 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { CaucusClient } from "../../../clients/javascript/caucus.js";
-import { Store } from "../../../web/state/store.js";
-import { tickOf } from "../../../web/ui/rows.js";
 import { connected, LONG_MS, oneConversation, reconnect }
   from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
@@ -205,31 +203,17 @@ describe("messages that come in", () => {
   });
 });
 
-describe("a user who sends a message has read everything before it", () => {
-  it("even if another device has sent it", async () => {
+describe("the user's own message", () => {
+  it("is not unread, and leaves earlier ones unread", async () => {
     const node = oneConversation(3);
     const { client } = await connected(node);
-    assert.equal(client.conversations.get("c").unread, 3);
+    const one = client.conversations.get("c");
     node.tellEntry(node.append("c", "anna", "from the phone"));
     await settled();
-    assert.equal(client.conversations.get("c").unread, 0);
-    assert.equal(node.count("mark.read"), 0, "the node knows");
-  });
-
-  it("and the page shows that for other users", async () => {
-    const node = oneConversation(1);
-    node.intercept = ({ op, rid, conv }, socket) => op === "conv.members"
-      && (socket.say({ re: rid, ok: { conv, members: [
-        { user: "anna", role: "owner", delivered: 1, read: 1 },
-        { user: "ben", role: "member", delivered: 0, read: 0 }] } }), true);
-    const { client } = await connected(node);
-    const store = new Store(client);
-    await store.loadMembers("c");
-    const { seq } = await client.send("c", { text: "hello?" });
-    assert.equal(tickOf(seq, store.membersOf("c"), "anna"), "sent");
-    node.tellEntry(node.append("c", "ben", "yes"));
-    await settled();
-    assert.equal(tickOf(seq, store.membersOf("c"), "anna"), "read");
+    assert.deepEqual([one.read, one.unread], [0, 3]);
+    client.markRead("c", 4);
+    await client.send("c", { text: "hello?" });
+    assert.deepEqual([one.read, one.unread], [5, 0]);
   });
 });
 

@@ -60,8 +60,6 @@ describe("three nodes that find each other by multicast", () => {
         Array.from({ length: count }, (_, i) => i + 1));
       assert.deepEqual(heard, clients[0].messages(conv));
     }
-    // The sender has read everything before their own message, without a mark
-    // event.
     const { seq } = await clients[0].send(conv, "the last");
     await clients[2].ask("mark.read", { conv, seq });
     await clients[0].event("a mark of another node's user", (e) =>

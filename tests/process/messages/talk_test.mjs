@@ -161,7 +161,6 @@ describe("history", () => {
 
 describe("marks", () => {
   test("are reported to the other user, and never go back", async () => {
-    // A sender has read everything up to their own message: Bob wrote 41 or 40.
     await b.ask("mark.delivered", { conv, seq: 43 });
     await a.event("delivered 43", (e) => e.ev === "mark" && e.conv === conv
       && e.user === "bob" && e.read <= 41 && e.delivered === 43);
@@ -193,11 +192,6 @@ describe("marks", () => {
     assert.equal(row.kind, "direct");
     assert.equal(row.peer, "ann");
     assert.equal(row.members, 2);
-    // A sender has read everything up to their own message, without a mark
-    // event.
-    const { members } = await b.ask("conv.members", { conv });
-    assert.equal(members.find((m) => m.user === "ann").read, 46);
-    assert(!b.events.some((e) => e.ev === "mark" && e.user === "ann"));
   });
 });
 

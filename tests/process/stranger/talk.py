@@ -56,8 +56,7 @@ async def marks(writer, reader, conv, head):
     assert (row["delivered"], row["read"], row["unread"]) == (seq, seq, 0), row
     members = (await writer.call("conv.members", conv=conv))["members"]
     found = {member["user"]: member["read"] for member in members}
-    # A message implies that its sender has read up to it.
-    assert found[writer.user] == seq and found[reader.user] == seq, found
+    assert found[reader.user] == seq, found
     assert not writer.said("mark", conv=conv, user=writer.user)
     return seq
 
