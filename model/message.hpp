@@ -143,6 +143,9 @@ struct member_row {
   std::vector<own_messages> sent_ahead{};
   /// Only the row on disk is up to date.
   std::vector<unread_reply> unread_replies{};
+  silenced_seqs silenced{};
+  /// A device may show a push, so the user's shard must hear of the next read.
+  bool has_notification = false;
 
   static constexpr std::tuple added_fields{
     added_field{&member_row::changed_at, 3},
@@ -150,7 +153,9 @@ struct member_row {
     added_field{&member_row::folder, 3},
     added_field{&member_row::drafted_at, 3},
     added_field{&member_row::sent_ahead, 3},
-    added_field{&member_row::unread_replies, 3}};
+    added_field{&member_row::unread_replies, 3},
+    added_field{&member_row::silenced, 3},
+    added_field{&member_row::has_notification, 3}};
 
   bool operator==(const member_row&) const = default;
 };
@@ -214,6 +219,9 @@ struct conversation_row {
   /// Who has last mentioned all members. Only the row on disk is up to date.
   author_list mentioned_by{};
   std::string topic{};
+  /// The last entries that have closed streamed messages. Only the row on disk
+  /// is up to date.
+  std::vector<message_seq> closes{};
 
   static constexpr std::tuple added_fields{
     added_field{&conversation_row::changed_at, 3},
@@ -222,7 +230,8 @@ struct conversation_row {
     added_field{&conversation_row::has_channel, 3},
     added_field{&conversation_row::mentioned_by, 3},
     added_field{&conversation_row::last_removal, 3},
-    added_field{&conversation_row::topic, 3}};
+    added_field{&conversation_row::topic, 3},
+    added_field{&conversation_row::closes, 3}};
 
   bool operator==(const conversation_row&) const = default;
 };
@@ -369,10 +378,13 @@ struct push_device {
   std::string auth{};
   /// Whether `key` is encrypted with `token.key`.
   bool is_encrypted = false;
+  /// It wants to hear when a notification is out of date.
+  bool clears = false;
 
   static constexpr version_number encrypted_since = 3;
   static constexpr std::tuple added_fields{
-    added_field{&push_device::is_encrypted, encrypted_since}};
+    added_field{&push_device::is_encrypted, encrypted_since},
+    added_field{&push_device::clears, 3}};
 
   bool operator==(const push_device&) const = default;
 };
@@ -409,6 +421,26 @@ struct newcomer {
   bool operator==(const newcomer&) const = default;
 };
 
+/// What a user's devices were told about a conversation.
+struct pushed_row {
+  static constexpr version_number added_in = 3;
+
+  message_seq seq{};     // the `cause` of the last alert
+  bool is_shown = false; // its notification was not cleared
+
+  bool operator==(const pushed_row&) const = default;
+};
+
+/// A member has read something, so a notification may be out of date.
+struct notification_check {
+  static constexpr unsigned wire_id = 20; // in outbox_row
+  static constexpr version_number added_in = 3;
+
+  conv_id conv{};
+
+  bool operator==(const notification_check&) const = default;
+};
+
 /// A row of the durable outbox: work that the shard of `user` must still do.
 struct outbox_row {
   std::uint64_t row = 0;
@@ -416,7 +448,8 @@ struct outbox_row {
   /// The user's list of conversations changes. Or somebody starts or stops
   /// watching the user, with the version `row`. Or pushes can reach the user,
   /// or no longer, which the shards of the user's conversations must know.
-  std::variant<membership_row, watcher_row, push_reach, block_change, newcomer>
+  std::variant<membership_row, watcher_row, push_reach, block_change, newcomer,
+               notification_check>
     work{};
 
   /// Null: the work is of another kind.

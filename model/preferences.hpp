@@ -67,6 +67,14 @@ to_string(conv_folder folder) noexcept {
   return "unknown";
 }
 
+/// Up to which entries a member's earlier levels have silenced these.
+struct silenced_seqs {
+  message_seq messages{};
+  message_seq mentions{};
+
+  bool operator==(const silenced_seqs&) const = default;
+};
+
 /// A member wants to read again from the entry `from` on.
 struct unread_mark {
   message_seq from{};

@@ -2,7 +2,7 @@
 // These messages go to other nodes, so the rule of support/codec.hpp holds.
 #pragma once
 
-#include "model/message.hpp"
+#include "model/attention.hpp"
 
 #include <optional>
 #include <vector>
@@ -36,6 +36,12 @@ enum class entry_state : std::uint8_t {
     state);
 }
 
+struct member_attention {
+  attention reason = attention::none;
+  bool is_read = false;
+  bool is_worth_push = false;
+};
+
 struct receipt_page {
   entry_state state = entry_state::stored;
   user_id from{}; // this and `ts`: not if it has expired
@@ -45,9 +51,11 @@ struct receipt_page {
   std::vector<member_row> members{};
   user_id next{}; // empty: the last page
   std::optional<user_id> hook_creator{};
+  std::vector<member_attention> attentions{}; // one for each of `members`
 
   static constexpr std::tuple added_fields{
-    added_field{&receipt_page::hook_creator, 3}};
+    added_field{&receipt_page::hook_creator, 3},
+    added_field{&receipt_page::attentions, 3}};
 };
 
 // -- from the shards of the members -------------------------------------------
@@ -68,6 +76,14 @@ struct recipient_facts {
   std::uint32_t devices = 0;
   bool has_queued_push = false;
   std::vector<failed_push> given_up{}; // those that were about the message
+  bool is_active = false;
+  bool is_paused = false;
+  bool is_pushed = false; // the message, or a later one
+
+  static constexpr std::tuple added_fields{
+    added_field{&recipient_facts::is_active, 3},
+    added_field{&recipient_facts::is_paused, 3},
+    added_field{&recipient_facts::is_pushed, 3}};
 };
 
 struct recipient_list {

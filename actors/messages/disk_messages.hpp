@@ -69,6 +69,11 @@ struct read_summaries {
   std::vector<membership_row> memberships;
   cancel_token by{};
   bool privileged = false; // as in conv_call
+  /// Present: only the rows that have `news`.
+  std::optional<alert_filter> alerts{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&read_summaries::alerts, 3}};
 };
 
 /// Answers one frame::sync_row per membership with changes, within the page

@@ -4,6 +4,7 @@
 #include "actors/reading/history.hpp"
 #include "actors/reading/page_budget.hpp"
 #include "actors/reading/partial_answers.hpp"
+#include "actors/services/alert_finder.hpp"
 #include "model/ids.hpp"
 #include "model/large_groups.hpp"
 #include "model/limits.hpp"
@@ -119,6 +120,23 @@ load_summary(storage::state_store& store, const user_id& user,
     *self, membership);
 }
 
+std::optional<frame::conv_summary>
+load_alert(storage::state_store& store, const read_summaries& query,
+           const membership_row& membership) {
+  const auto conv = store.conversation(membership.conv);
+  const auto self = store.member(membership.conv, query.user);
+  if (!conv || !self)
+    return std::nullopt;
+  alert_finder finder{store, *conv, *query.alerts};
+  const auto found = finder.find(*self);
+  if (!found)
+    return std::nullopt;
+  auto row = summarize(store, seen_by(*conv, *self), *self, membership);
+  row.news = found;
+  row.last = *finder.find_message(found->cause);
+  return row;
+}
+
 } // namespace
 
 std::vector<frame::conv_summary> load_summaries(storage::state_store& store,
@@ -126,10 +144,13 @@ std::vector<frame::conv_summary> load_summaries(storage::state_store& store,
   std::vector<frame::conv_summary> out;
   page_budget budget;
   for (const auto& membership : query.memberships) {
-    auto row = load_summary(store, query.user, membership, query.privileged);
+    auto row = query.alerts ? load_alert(store, query, membership)
+                            : load_summary(store, query.user, membership,
+                                           query.privileged);
     if (!row)
       continue;
-    row->last = store.message(row->conv, row->conv.last_message);
+    if (!row->news)
+      row->last = store.message(row->conv, row->conv.last_message);
     out.push_back(std::move(*row));
     if (!budget.take(net::encoded_size(out.back())))
       break;
@@ -338,10 +359,9 @@ private:
 
 bool is_important(const frame::conv_summary& row) {
   // A level with an end may be over by now.
-  const auto level = level_at(row.notify, std::numeric_limits<unix_ms>::max());
   return row.folder == conv_folder::favourites || !row.draft.empty()
-         || row.unread_from != message_seq{} || !row.mentioned_by.empty()
-         || (row.unread > 0 && level == notify_level::all);
+         || row.unread_from != message_seq{} || has_attention(row, 0)
+         || has_attention(row, std::numeric_limits<unix_ms>::max());
 }
 
 void add_conv_time(storage::state_store& store, const read_sync& query,

@@ -138,6 +138,11 @@ task<frame::reply> user_commands::on(caller call,
   return commit_and_confirm(call, unregister_device{call.user, request.device});
 }
 
+task<frame::reply> user_commands::on(caller call, frame::push_test request) {
+  return ask(self_, services_->actors.pusher,
+             user_call{call.user, {}, std::move(request)});
+}
+
 task<frame::reply> user_commands::on(caller call, frame::contact_list request) {
   const auto limit = page_rows(request.limit);
   auto found = AWAIT(ask(self_, services_->actors.reader(),

@@ -51,6 +51,7 @@ private:
   task<frame::reply> on(caller call, frame::block_list request);
   task<frame::reply> on(caller call, frame::push_register request);
   task<frame::reply> on(caller call, frame::push_unregister request);
+  task<frame::reply> on(caller call, frame::push_test request);
   task<frame::reply> on(caller call, frame::profile_set request);
   task<frame::reply> on(caller call, frame::profile_get request);
   task<frame::reply> on(caller call, frame::user_search request);

@@ -332,10 +332,11 @@ void node::start_pusher() {
   auto sender = outbound::with_fcm_tokens(
     [this] { return fcm_account_.get(); },
     outbound::start_sender({is_private_allowed, options_.proxy}), now_ms);
-  services_->actors.pusher = keep(spawn_pusher(
-    *system_, {services_->actors, services_->now, &db_->state(),
-               std::move(sender), [this] { return push_maker_.get(); },
-               push_stats_, tokens_, random_seed()}));
+  services_->actors.pusher = keep(
+    spawn_pusher(*system_, {services_->actors, services_->settings,
+                            services_->now, &db_->state(), std::move(sender),
+                            [this] { return push_maker_.get(); }, push_stats_,
+                            tokens_, random_seed()}));
 }
 
 /// Its own sender, so that slow receivers do not delay pushes.

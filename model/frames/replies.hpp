@@ -1,6 +1,7 @@
 // The answers to commands, `{"re":rid,"ok":{...}}`, as structs.
 #pragma once
 
+#include "model/attention.hpp"
 #include "model/directory_mode.hpp"
 #include "model/frames/frame_ops.hpp"
 #include "model/limits.hpp"
@@ -252,10 +253,12 @@ struct conv_summary {
   conv_folder folder = conv_folder::main;
   std::string draft{};
   std::vector<unread_reply> unread_replies{};
+  std::optional<alert> news{}; // only for the pusher. `last` is its message
 
   static constexpr std::tuple added_fields{
     added_field{&conv_summary::folder, 3}, added_field{&conv_summary::draft, 3},
-    added_field{&conv_summary::unread_replies, 3}};
+    added_field{&conv_summary::unread_replies, 3},
+    added_field{&conv_summary::news, 3}};
 
   void describe(auto& d) const {
     d.object("ConversationRow", "A conversation as the caller sees it.");

@@ -246,6 +246,9 @@ struct push_register {
                   api::text(1, limits::push_target_bytes_max),
                   "For `fcm` and `apns`: the service's token. That of `apns` "
                   "has at most 128 hexadecimal digits.");
+    d.optional("clears", device.clears,
+               "Also sends the device a silent push of the type `clear` when a "
+               "notification's messages have been read.");
     d.either({"url"}, {"token"});
     d.present_if("kind", {"webhook"}, {"secret"});
     d.present_if("kind", {"webpush"}, {"p256dh", "auth"});
@@ -287,8 +290,40 @@ struct push_unregister {
   [[nodiscard]] static quota_cost cost() { return {10, 0}; }
 };
 
+struct push_test {
+  static constexpr unsigned wire_id = 150;
+  static constexpr version_number added_in = 3;
+
+  std::string device;
+
+  static constexpr declaration declared{.name = "push.test",
+                                        .site = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
+  using answer = struct done;
+
+  void describe(auto& d) {
+    d.about("Sends a test to the caller's devices.",
+            "It goes out at once, even in quiet hours, and is tried once. The "
+            "answer does not wait for the push service.");
+    d.method("testPush()");
+    d.optional("device", device, api::text(1, limits::device_bytes_max),
+               "Only to this device, which must exist.");
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] static quota_cost cost() {
+    return {limits::push_devices_max, 0};
+  }
+};
+
 using session_ops
   = std::variant<hello, session_set, token_renew, sync, notifications_get,
-                 notifications_set, push_register, push_unregister>;
+                 notifications_set, push_register, push_unregister, push_test>;
 
 } // namespace caucus::frame

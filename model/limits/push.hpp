@@ -1,6 +1,8 @@
 // Limits of push notifications.
 #pragma once
 
+#include "support/version_marks.hpp"
+
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -15,8 +17,8 @@ inline constexpr std::size_t push_devices_max = 20;
 inline constexpr std::size_t push_target_bytes_max = 2048;
 inline constexpr std::size_t push_secret_bytes_max = 128;
 inline constexpr std::size_t push_secret_bytes_min = 16;
-/// Time from a message to the first check of who lacks it. By then connected
-/// clients have confirmed it, and messages in a row become one push.
+/// Time from a message to the check for whom it is meant. Messages in a row
+/// become one push.
 inline constexpr auto push_delay = 1s;
 /// A conversation pauses this long for each member that it told of a message:
 /// each costs a log entry, and thousands of a busy group may be away.
@@ -24,15 +26,20 @@ inline constexpr auto push_member_rest = 20ms;
 inline constexpr std::chrono::milliseconds push_rest_max = 100s;
 /// The pause between two pages of one conversation's members.
 inline constexpr auto push_page_pause = 50ms;
-/// How long the node waits for an online user to confirm a message, as the
-/// connection may be lost unnoticed. Then the message counts as received.
-inline constexpr auto push_patience = 90s;
-/// How often the node checks such a user in the meantime.
+/// The pusher's longest timer.
 inline constexpr auto push_recheck = 5s;
-/// The same for members of large groups, who never confirm.
-inline constexpr auto held_push_recheck = 30s;
-/// Their pushes that wait in a node's memory. Beyond: they wait on disk.
-inline constexpr std::size_t held_pushes_max = 32 * 1024;
+/// How often it compares a pause with the wall clock, which may jump.
+inline constexpr auto push_pause_recheck = 60s;
+/// A user's first device gets no push for older messages. Clocks differ.
+inline constexpr auto push_backdate = 60s;
+/// Entries that the search for an unread message steps over, such as those of
+/// blocked people. Beyond: it finds only mentions and replies in threads.
+inline constexpr std::size_t alert_search_max = 256;
+/// Closes of streamed messages that a conversation remembers for pushes.
+/// Beyond: the oldest is forgotten.
+inline constexpr changed_limit listed_closes_max{0, 3, 8};
+/// Bytes of a message's text in a push. Beyond: it is cut.
+inline constexpr std::size_t push_text_bytes_max = 300;
 /// Rows read from a shard, and members of a conversation told, at a time.
 inline constexpr std::size_t push_page = 64;
 /// Pushes that a node works on or will try again. Beyond: they wait on disk.

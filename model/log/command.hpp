@@ -609,8 +609,8 @@ struct note_reach {
   bool on = false;
 };
 
-/// Records in the user's shard that the user lacks messages up to `seq`.
-/// `fresh` is false if that is known, or if the user has no device.
+/// Makes the pusher check a conversation for a user, who may lack the entries
+/// up to `seq`. 0: nothing is new. `fresh` is false if the user has no device.
 struct queue_push {
   static constexpr unsigned wire_id = 23;
 
@@ -632,7 +632,7 @@ struct finish_unpushed {
 };
 
 /// The user's push for the messages up to `seq` is done. Deletes its row,
-/// unless that names a newer message.
+/// unless that has changed since.
 struct finish_push {
   static constexpr unsigned wire_id = 24;
 
@@ -640,6 +640,24 @@ struct finish_push {
   conv_id conv{};
   message_seq seq{};
   std::vector<failed_push> given_up{}; // at most one for each device
+  std::uint64_t round = 0;             // of the row
+  /// Not 0: all of the user's conversations need a check at this time.
+  unix_ms paused_until_ms = 0;
+  std::optional<pushed_row> pushed{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&finish_push::round, 3},
+    added_field{&finish_push::paused_until_ms, 3},
+    added_field{&finish_push::pushed, 3}};
+};
+
+/// Sets the member's `has_notification`.
+struct note_notification {
+  static constexpr unsigned wire_id = 142;
+  static constexpr version_number added_in = 3;
+
+  conv_id conv{};
+  user_id user{};
 };
 
 // -- how much a user may write ------------------------------------------------
@@ -824,7 +842,7 @@ using commands_of_retention = std::variant<expire_entries>;
 using commands_of_users
   = std::variant<set_last_seen, choose_status, count_bytes, put_membership,
                  add_contact, remove_contact, note_watcher, note_reach,
-                 queue_push, finish_unpushed, finish_push>;
+                 queue_push, finish_unpushed, finish_push, note_notification>;
 
 using command = large_variant<joined_variant<
   commands_of_accounts, commands_of_control, commands_of_conversations,

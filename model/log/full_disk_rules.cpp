@@ -16,9 +16,14 @@ struct full_disk_rules {
   bool operator()(
     const one_of<create_conversation, create_invite, reserve_invite,
                  report_message, append_message, import_messages, edit_message,
-                 add_people, add_contact, register_device, queue_push,
-                 begin_file, charge_file> auto&) const {
+                 add_people, add_contact, register_device, begin_file,
+                 charge_file> auto&) const {
     return false;
+  }
+
+  /// One without news comes from the outbox, which must not get stuck.
+  bool operator()(const queue_push& command) const {
+    return command.seq == message_seq{};
   }
 
   // These delete rows, or replace a small one.
@@ -28,8 +33,8 @@ struct full_disk_rules {
                  delete_message, remove_people, remove_contact,
                  unregister_device, end_token, end_all_tokens, set_password,
                  choose_status, set_last_seen, count_bytes, finish_outbox,
-                 finish_push, finish_unpushed, trim_feed, stop_feed,
-                 grant_tokens, fence_key, revoke_grants, advance_job,
+                 finish_push, note_notification, finish_unpushed, trim_feed,
+                 stop_feed, grant_tokens, fence_key, revoke_grants, advance_job,
                  start_purge, expire_entries> auto&) const {
     return true;
   }

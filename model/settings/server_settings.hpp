@@ -34,6 +34,7 @@ struct server_settings {
   /// Without an account at a push service, its devices are refused.
   bool has_fcm = false;
   bool has_apns = false;
+  bool has_push_text = true;
   /// Whether requests may go to private addresses, and without TLS.
   bool push_private = false;
   bool webhook_private = false;

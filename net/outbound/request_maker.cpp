@@ -21,10 +21,22 @@ std::string dump_mended(const json& value) {
   return value.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
-std::string to_json(const notice& notice) {
-  json out{{"user", notice.user.value()},    {"conv", notice.conv.value()},
-           {"kind", to_string(notice.kind)}, {"seq", notice.seq.value()},
-           {"from", notice.from.value()},    {"unread", notice.unread}};
+std::string to_json(const notice& notice, bool is_encrypted = false) {
+  json out{{"type", name_in({"message", "clear", "test"}, notice.type)},
+           {"user", notice.user.value()}};
+  if (notice.type != notice_type::test)
+    out["conv"] = notice.conv.value();
+  if (notice.type != notice_type::message)
+    return dump_mended(out);
+  out.update({{"kind", to_string(notice.kind)},
+              {"seq", notice.seq.value()},
+              {"from", notice.from.value()},
+              {"unread", notice.unread},
+              {"reason", to_string(notice.reason)}});
+  if (notice.thread != message_seq{})
+    out["thread"] = notice.thread.value();
+  if (is_encrypted && !notice.text.empty())
+    out["text"] = notice.text;
   if (!notice.title.empty())
     out["title"] = notice.title;
   if (!notice.from_name.empty())
@@ -34,6 +46,8 @@ std::string to_json(const notice& notice) {
 
 /// For push services that show the notification themselves.
 std::string title_of(const notice& notice) {
+  if (notice.type == notice_type::test)
+    return "Test";
   if (!notice.title.empty())
     return notice.title;
   if (!notice.from_name.empty())
@@ -42,6 +56,8 @@ std::string title_of(const notice& notice) {
 }
 
 std::string words_of(const notice& notice) {
+  if (notice.type == notice_type::test)
+    return "Notifications work on this device.";
   return notice.unread == 1 ? "1 new message"
                             : std::to_string(notice.unread) + " new messages";
 }
@@ -69,15 +85,16 @@ request to_webhook(const push_device& device, const notice& notice,
 request to_fcm(const fcm_account& account, const push_device& device,
                const notice& notice) {
   const auto tag = topic_of(notice.conv);
-  const json body{{"message",
-                   {{"token", device.target},
-                    {"notification",
-                     {{"title", title_of(notice)}, {"body", words_of(notice)}}},
-                    {"data", {{"caucus", to_json(notice)}}},
-                    {"android",
-                     {{"collapse_key", tag},
-                      {"priority", "high"},
-                      {"notification", {{"tag", tag}}}}}}}};
+  json message{{"token", device.target},
+               {"data", {{"caucus", to_json(notice)}}},
+               {"android", {{"collapse_key", tag}}}};
+  if (notice.type != notice_type::clear) {
+    message["notification"]
+      = {{"title", title_of(notice)}, {"body", words_of(notice)}};
+    message["android"]["priority"] = "high";
+    message["android"]["notification"]["tag"] = tag;
+  }
+  const json body{{"message", message}};
   return {
     account.send_url, {"Content-Type: application/json"}, dump_mended(body)};
 }
@@ -98,17 +115,24 @@ std::string apns_maker::token(unix_ms now) {
 request apns_maker::make(const push_device& device, const notice& notice,
                          unix_ms now) {
   constexpr unix_ms day_s = 24 * 60 * 60;
-  const json body{
+  const bool is_silent = notice.type == notice_type::clear;
+  json body{
     {"aps",
      {{"alert", {{"title", title_of(notice)}, {"body", words_of(notice)}}},
+      {"sound", "default"},
       {"thread-id", notice.conv.value()}}},
     {"caucus", json::parse(to_json(notice))}};
-  request out{account_.base + "/3/device/" + device.target,
-              {"Authorization: bearer " + token(now),
-               "apns-topic: " + account_.topic, "apns-push-type: alert",
-               "apns-collapse-id: " + topic_of(notice.conv),
-               "apns-expiration: " + std::to_string(now / 1000 + day_s)},
-              dump_mended(body)};
+  if (is_silent)
+    body["aps"] = {{"content-available", 1}};
+  request out{
+    account_.base + "/3/device/" + device.target,
+    {"Authorization: bearer " + token(now), "apns-topic: " + account_.topic,
+     is_silent ? "apns-push-type: background" : "apns-push-type: alert",
+     "apns-collapse-id: " + topic_of(notice.conv),
+     "apns-expiration: " + std::to_string(now / 1000 + day_s)},
+    dump_mended(body)};
+  if (is_silent)
+    out.headers.emplace_back("apns-priority: 5");
   out.http2 = true;
   return out;
 }
@@ -127,7 +151,7 @@ std::string request_maker::public_key() const {
 std::optional<request> request_maker::to_browser(const push_device& device,
                                                  const notice& notice,
                                                  unix_ms now) const {
-  auto body = seal(to_json(notice), {device.key, device.auth},
+  auto body = seal(to_json(notice, true), {device.key, device.auth},
                    curve_key::random(), random_bytes(16));
   if (body.empty())
     return std::nullopt;

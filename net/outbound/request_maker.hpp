@@ -2,7 +2,7 @@
 // kind of device.
 #pragma once
 
-#include "model/message.hpp"
+#include "model/attention.hpp"
 #include "model/time.hpp"
 #include "net/outbound/fcm.hpp"
 #include "net/outbound/keys.hpp"
@@ -16,18 +16,24 @@
 
 namespace caucus::outbound {
 
-/// The state of a conversation for a user who is away. Contains no text of
-/// messages: the client fetches that itself.
+/// `clear`: the conversation's notification is out of date.
+enum class notice_type : std::uint8_t { message, clear, test, last = test };
+
+/// The state of a conversation for a user who is away.
 struct notice {
   user_id user{};
   conv_id conv{};
   conv_kind kind = conv_kind::direct;
   std::string title{};
-  /// The newest message and its author.
+  /// The newest message that is meant for the user, and its author.
   message_seq seq{};
   user_id from{};
   std::uint64_t unread = 0;
   std::string from_name{}; // empty: unknown, or the same as `from`
+  notice_type type = notice_type::message;
+  attention reason = attention::message;
+  message_seq thread{}; // 0: the message is in the room
+  std::string text{};   // only Web Push has it, because that is encrypted
 };
 
 /// Has no header `Authorization`: `with_fcm_tokens` adds it.

@@ -620,6 +620,8 @@ struct account_commands : state_machine {
     if (!add_grants(account.row.grants, provenance, grant_kind::device,
                     command.now_ms, command.device.device))
       return too_many_grants();
+    if (devices.since_ms == 0 && version_ >= pushed_row::added_in)
+      devices.since_ms = command.now_ms;
     devices.all.push_back(command.device);
     return {};
   }

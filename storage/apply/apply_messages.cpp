@@ -457,6 +457,8 @@ struct message_commands : state_machine {
     if (row.read != read_before)
       row.read_ordinal
         = std::max(row.read_ordinal, ordinal_at(at.conv->row, row.read));
+    const auto outbox_rows
+      = row.read != read_before ? check_notification(command.conv, row) : 0;
     row.changed_at = stamp();
     view_.changed(*at.self);
     if (auto& conv = at.conv->row;
@@ -464,13 +466,17 @@ struct message_commands : state_machine {
         && conv.member_count <= limits::named_members_max.in(version_)
         && std::exchange(conv.marked_at, stamp()) != stamp())
       view_.changed(*at.conv);
-    return {.fresh = true, .content = written_rows{.members = {row}}};
+    return {.fresh = true,
+            .outbox_rows = outbox_rows,
+            .content = written_rows{.members = {row}}};
   }
 
   apply_result on(const advance_mark_batch& command) {
     std::map<user_id, member_row> changed;
+    std::uint32_t outbox_rows = 0;
     for (const auto& mark : command.marks) {
       const auto result = on(mark);
+      outbox_rows += result.outbox_rows;
       if (const auto* written = result.as<written_rows>())
         changed.insert_or_assign(mark.user, written->members.front());
     }
@@ -479,7 +485,8 @@ struct message_commands : state_machine {
     written_rows changes;
     for (auto& [user, row] : changed)
       changes.members.push_back(std::move(row));
-    return {.fresh = true, .content = std::move(changes)};
+    return {
+      .fresh = true, .outbox_rows = outbox_rows, .content = std::move(changes)};
   }
 
   // -- edits, reactions and pins ---------------------------------------------

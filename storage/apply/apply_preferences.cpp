@@ -22,7 +22,7 @@ struct preference_commands : state_machine {
     if (std::exchange(row.notifications, command.settings) == command.settings)
       return {};
     view_.put(keys_.user(command.user), row);
-    return {.fresh = true};
+    return {.fresh = true, .outbox_rows = release_pushes(command.user)};
   }
 
   apply_result on(const set_block& command) {
@@ -84,6 +84,8 @@ struct preference_commands : state_machine {
       rule = {command.level, command.until_ms, lasting};
     if (rule == before)
       return {};
+    if (version_ >= pushed_row::added_in)
+      note_silence(at, before);
     at.self->row.notify
       = rule == notify_rule{} ? std::nullopt : std::optional{rule};
     return put_member(*at.self);
@@ -114,6 +116,15 @@ struct preference_commands : state_machine {
     return put_member(*at.self);
   }
 
+  /// Remembers what the level that ends has silenced.
+  static void note_silence(const context& at, const notify_rule& rule) {
+    const auto level = level_at(rule, at.conv->row.last_message_ms);
+    if (level != notify_level::all)
+      at.self->row.silenced.messages = at.conv->row.head;
+    if (level == notify_level::nothing)
+      at.self->row.silenced.mentions = at.conv->row.head;
+  }
+
   apply_result on(const set_unread& command) {
     const auto at = find_context(command.conv, command.user);
     if (at.error != errc::none)
@@ -139,7 +150,10 @@ struct preference_commands : state_machine {
     };
     if (std::erase_if(at.self->row.unread_replies, is_read) == 0)
       return {};
-    return put_member(*at.self);
+    const auto outbox_rows = check_notification(command.conv, at.self->row);
+    auto result = put_member(*at.self);
+    result.outbox_rows = outbox_rows;
+    return result;
   }
 
   apply_result put_member(apply_view::cached_member& member) {

@@ -142,6 +142,7 @@ struct stream_commands : state_machine {
     result.units = static_cast<std::uint32_t>(
       2 * chunk_units(length) + message.body.size() / bytes_per_unit);
     if (at.conv->row.reachable > 0) {
+      note_close(*at.conv);
       result.outbox_rows = put_unpushed(
         *at.conv, target, previous_seq(target.seq), at.conv->row.head);
       result.units += result.outbox_rows * at.conv->row.reachable;
@@ -149,6 +150,14 @@ struct stream_commands : state_machine {
     std::get<entry_result>(result.content).entry.content
       = edit_entry{target.seq, std::move(message.body), message.stream};
     return result;
+  }
+
+  void note_close(apply_view::cached_conversation& conv) {
+    auto& closes = conv.row.closes;
+    closes.push_back(conv.row.head);
+    if (closes.size() > limits::listed_closes_max.in(version_))
+      closes.erase(closes.begin());
+    view_.changed(conv);
   }
 
   /// The caller stores `conv`.

@@ -44,9 +44,21 @@ struct user_commands : state_machine {
     }
     row.last_seen_ms = seen;
     row.status = status;
-    row.is_active = command.is_active;
+    const bool was_active = std::exchange(row.is_active, command.is_active);
     view_.put(key, row);
-    return {.fresh = true};
+    if (row.is_active && !was_active)
+      date_devices(command.user, seen);
+    return {.fresh = true,
+            .outbox_rows
+            = was_active && !row.is_active ? release_pushes(command.user) : 0};
+  }
+
+  /// rc.1 has not recorded its pushes, and they must not come again.
+  void date_devices(const user_id& user, unix_ms now) {
+    devices_row devices;
+    if (view_.read(keys_.devices(user), devices)
+        && std::exchange(devices.since_ms, now) == 0)
+      view_.put(keys_.devices(user), devices);
   }
 
   /// A user who hides while online gets this moment as the time last seen.
@@ -59,13 +71,17 @@ struct user_commands : state_machine {
       return {.error = errc::bad_request};
     if (command.status == row.chosen)
       return {};
-    row.chosen = command.status;
+    const bool was_busy
+      = std::exchange(row.chosen, command.status) == presence_status::busy;
+    if (version_ >= pushed_row::added_in)
+      date_devices(command.user, command.now_ms);
     if (row.status != presence_status::offline) {
       row.status = command.status;
       row.last_seen_ms = seen_after(row.last_seen_ms, command.now_ms);
     }
     view_.put(key, row);
-    return {.fresh = true};
+    return {.fresh = true,
+            .outbox_rows = was_busy ? release_pushes(command.user) : 0};
   }
 
   /// Late commands must not bring back the rows of a removed person.
@@ -116,6 +132,9 @@ struct user_commands : state_machine {
       view_.put(keys_.large_group(user, membership.conv), large_group_row{});
     else if (before.has_channel)
       view_.erase(keys_.large_group(user, membership.conv));
+    if (const auto pushed = keys_.pushed(user, membership.conv);
+        membership.gone && view_.exists(pushed))
+      view_.erase(pushed);
     if (membership.gone ? is_listed : had_left)
       view_.erase(membership.gone ? listed_key : left_key);
     auto counted
@@ -251,12 +270,13 @@ struct user_commands : state_machine {
       view_.changed(*conv);
     }
     // A new member's first message may have been applied before this command.
-    if (!command.on || member->row.delivered >= conv->row.last_message)
+    const auto known = version_ >= pushed_row::added_in ? member->row.read
+                                                        : member->row.delivered;
+    if (!command.on || known >= conv->row.last_message)
       return {.fresh = true};
     conv_entry last;
     view_.read(keys_.message(command.conv, conv->row.last_message), last);
-    return {.fresh = true,
-            .outbox_rows = put_unpushed(*conv, last, member->row.delivered)};
+    return {.fresh = true, .outbox_rows = put_unpushed(*conv, last, known)};
   }
 
   apply_result on(const queue_push& command) {
@@ -274,9 +294,11 @@ struct user_commands : state_machine {
     push_row row;
     if (!view_.read(key, row))
       row.since_ms = command.now_ms;
-    if (row.seq >= command.seq)
+    if (version_ >= pushed_row::added_in)
+      ++row.round;
+    else if (row.seq >= command.seq)
       return {};
-    row.seq = command.seq;
+    row.seq = std::max(row.seq, command.seq);
     view_.put(key, row);
     return {.fresh = true, .outbox_rows = 1};
   }
@@ -316,16 +338,52 @@ struct user_commands : state_machine {
 
   apply_result on(const finish_push& command) {
     keep_failed_pushes(command);
-    const auto key = keys_.push(command.user, command.conv);
+    const auto& user = command.user;
+    const auto key = keys_.push(user, command.conv);
     push_row row;
-    if (!view_.read(key, row) || row.seq > command.seq)
+    if (!view_.read(key, row))
+      return {};
+    if (command.pushed
+        && view_.exists(keys_.user_conversation(user, command.conv)))
+      view_.put(keys_.pushed(user, command.conv), *command.pushed);
+    if (row.seq > command.seq || row.round != command.round)
       return {};
     view_.erase(key);
+    const auto all = keys_.push(user, conv_id{});
+    if (command.paused_until_ms == 0 || view_.exists(all))
+      return {.fresh = true};
+    view_.put(all, push_row{.round = row.round + 1,
+                            .paused_until_ms = command.paused_until_ms});
+    return {.fresh = true, .outbox_rows = 1};
+  }
+
+  apply_result on(const note_notification& command) {
+    auto* member = view_.member(keys_, command.conv, command.user);
+    if (member == nullptr || std::exchange(member->row.has_notification, true))
+      return {};
+    view_.changed(*member);
     return {.fresh = true};
   }
 };
 
 } // namespace
+
+std::uint32_t state_machine::release_pushes(const user_id& user) {
+  if (version_ < pushed_row::added_in || !view_.exists(keys_.devices(user)))
+    return 0;
+  const auto key = keys_.push(user, conv_id{});
+  push_row before;
+  view_.read(key, before); // no row: round 0
+  view_.put(key, push_row{.round = before.round + 1});
+  return 1;
+}
+
+std::uint32_t state_machine::check_notification(const conv_id& conv,
+                                                member_row& member) {
+  if (!std::exchange(member.has_notification, false))
+    return 0;
+  return put_outbox({{.user = member.user, .work = notification_check{conv}}});
+}
 
 apply_result state_machine::handle(command_view<commands_of_users> command) {
   return command.pass_to(user_commands{*this});

@@ -185,6 +185,11 @@ protected:
   std::uint32_t put_reach(const user_id& user, const conv_id& conv, bool on) {
     return put_outbox({{.user = user, .work = push_reach{conv, on}}});
   }
+  /// Makes the pusher check all of the user's conversations. This and the next
+  /// return `outbox_rows`.
+  std::uint32_t release_pushes(const user_id& user);
+  /// The member has read something. The caller stores the row.
+  std::uint32_t check_notification(const conv_id& conv, member_row& member);
   /// Stores one unpushed row for the conversation, however many messages wait.
   /// Returns 1 if the row is new. Otherwise returns 0: the pusher notices by
   /// itself that the row has changed. `message` is the newest one, and

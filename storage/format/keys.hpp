@@ -34,10 +34,12 @@ enum class data_table : std::uint8_t {
 };
 
 constexpr auto added_values(data_table) {
-  return std::array{
-    added_value{data_table::reserved_name, 3},
-    added_value{data_table::reaction, 3}, added_value{data_table::mention, 3},
-    added_value{data_table::draft, 3}, added_value{data_table::large_group, 3}};
+  return std::array{added_value{data_table::reserved_name, 3},
+                    added_value{data_table::reaction, 3},
+                    added_value{data_table::pushed, 3},
+                    added_value{data_table::mention, 3},
+                    added_value{data_table::draft, 3},
+                    added_value{data_table::large_group, 3}};
 }
 
 /// The rows that the directory lists: their table, and how their ids start.

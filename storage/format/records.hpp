@@ -327,6 +327,10 @@ struct file_usage_row {
 struct devices_row {
   std::vector<push_device> all{};
   std::vector<failed_push> given_up{}; // the newest last
+  unix_ms since_ms = 0;                // older messages cause no push
+
+  static constexpr std::tuple added_fields{
+    added_field{&devices_row::since_ms, 3}};
 
   bool operator==(const devices_row&) const = default;
 };
@@ -343,13 +347,19 @@ struct reach_row {
 struct unpushed_row {
   message_seq seq{};
   message_seq after{};   // messages up to here need none
-  author_list authors{}; // of the messages in between
+  author_list authors{}; // only rc.1 reads it
 };
 
-/// The newest message that a user may need a push for.
+/// The pusher must check a conversation for a user, or all if the id is empty.
 struct push_row {
   message_seq seq{};
   unix_ms since_ms = 0;
+  std::uint64_t round = 0; // rises with each request for a check
+  unix_ms paused_until_ms = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&push_row::round, 3},
+    added_field{&push_row::paused_until_ms, 3}};
 
   bool operator==(const push_row&) const = default;
 };

@@ -133,6 +133,10 @@ CAUCUS_TABLE(18, push, push_row, (user_id user, conv_id conv),
   .conversation = kept("until the pusher reads it"),
   .person = erased.since(cascade_version),
   .purge = purged::never)
+CAUCUS_TABLE(84, pushed, pushed_row, (user_id user, conv_id conv),
+  .conversation = with(data_table::user_conversation),
+  .person = erased,
+  .purge = purged::never)
 CAUCUS_TABLE(19, reach, reach_row, (conv_id conv, user_id user),
   .conversation = erased,
   .person = with(data_table::member).except("in direct conversations"))

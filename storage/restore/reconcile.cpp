@@ -74,6 +74,18 @@ public:
     });
   }
 
+  /// A conversation that has lost entries uses their seqs again.
+  void mend(const notification_check&) {
+    store_.scan<data_table::pushed>([this](const names& key, pushed_row row) {
+      const conv_id conv{key.second};
+      const auto head
+        = state_.conversation(conv).value_or(conversation_row{}).head;
+      if (std::exchange(row.seq, head) > head)
+        store_.put(store_.keys(key.shard).pushed(user_id{key.first}, conv),
+                   row);
+    });
+  }
+
   void mend(const watcher_row&) {
     store_.scan<data_table::contact>([this](const names& key, const auto&) {
       mend_watcher(user_id{key.second}, user_id{key.first});

@@ -575,6 +575,17 @@ std::optional<push_row> state_store::queued_push(const user_id& user,
   return find<data_table::push>(shard_of(user), user, conv);
 }
 
+pushed_row state_store::pushed(const user_id& user, const conv_id& conv) {
+  return find<data_table::pushed>(shard_of(user), user, conv)
+    .value_or(pushed_row{});
+}
+
+unix_ms state_store::pushes_since(const user_id& user) {
+  return find<data_table::devices>(shard_of(user), user)
+    .value_or(devices_row{})
+    .since_ms;
+}
+
 std::vector<user_id> state_store::reachable(const conv_id& conv,
                                             const user_id& after,
                                             std::size_t limit) {
@@ -593,8 +604,8 @@ state_store::unpushed(shard_id shard, const conv_id& after, std::size_t limit) {
     return read_page<unpushed_row>(
       handles_, keys.begin_of(data_table::unpushed), after.value(), limit,
       [](std::string name, const unpushed_row& row) {
-        return std::optional{unpushed_item{conv_id{std::move(name)}, row.seq,
-                                           row.after, row.authors}};
+        return std::optional{
+          unpushed_item{conv_id{std::move(name)}, row.seq, row.after}};
       });
   });
 }
@@ -610,8 +621,7 @@ state_store::pushes(shard_id shard, const push_item& after, std::size_t limit) {
       limit, [](const std::string& names, const push_row& row) {
         const auto end = names.find('\0');
         return std::optional{push_item{user_id{names.substr(0, end)},
-                                       conv_id{names.substr(end + 1)}, row.seq,
-                                       row.since_ms}};
+                                       conv_id{names.substr(end + 1)}, row}};
       });
   });
 }

@@ -38,16 +38,14 @@ struct stream_item {
 struct unpushed_item {
   conv_id conv{};
   message_seq seq{};
-  message_seq after{}; // this and the next: as in unpushed_row
-  author_list authors{};
+  message_seq after{}; // as in unpushed_row
 };
 
-/// A user who has not received the newest messages of a conversation.
+/// A `push_row` with its key.
 struct push_item {
   user_id user{};
   conv_id conv{};
-  message_seq seq{};
-  unix_ms since_ms = 0; // when the first of these messages was stored
+  push_row row{};
 };
 
 /// The keys of a table that start with `scope` and then `prefix`.
@@ -192,6 +190,8 @@ public:
   std::vector<failed_push> failed_pushes(const user_id& user);
   std::optional<unpushed_row> unpushed_of(const conv_id& conv);
   std::optional<push_row> queued_push(const user_id& user, const conv_id& conv);
+  pushed_row pushed(const user_id& user, const conv_id& conv);
+  unix_ms pushes_since(const user_id& user);
   /// Members with a device, sorted by name, starting after `after`.
   std::vector<user_id> reachable(const conv_id& conv, const user_id& after,
                                  std::size_t limit);

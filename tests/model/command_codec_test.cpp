@@ -105,6 +105,7 @@ std::vector<command> one_of_each() {
     note_reach{conv, ann, 7, true},
     queue_push{ann, conv, message_seq{4}, 5},
     finish_push{ann, conv, message_seq{4}},
+    note_notification{conv, ann},
     count_bytes{ann, 20'000, ~0ULL, 5},
     choose_status{ann, presence_status::invisible, 5},
     pin_message{conv, ann, message_seq{1}, false, message_id{2}},

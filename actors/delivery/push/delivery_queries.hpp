@@ -7,10 +7,11 @@
 namespace caucus {
 
 [[nodiscard]] errc load_receipts(storage::state_store& store,
-                                 const read_receipts& query,
+                                 const read_receipts& query, unix_ms now,
                                  receipt_page& page);
 
 [[nodiscard]] recipient_list load_recipients(storage::state_store& store,
-                                             const read_recipients& query);
+                                             const read_recipients& query,
+                                             unix_ms now);
 
 } // namespace caucus

@@ -50,19 +50,21 @@ public:
     retry,  // try again at `due`
   };
 
-  /// A try begins. The user lacks messages up to `seq`.
-  void begin(message_seq seq, mono_ms now) {
+  /// A try begins.
+  void begin(mono_ms now) {
     busy_ = true;
     tried_at_ = now;
-    cover(seq, now);
   }
 
   /// From now on devices are told of messages up to `seq`, if that is newer.
-  void cover(message_seq seq, mono_ms now) {
+  void cover(message_seq seq) {
     if (seq <= seq_)
       return;
     seq_ = seq;
-    since_ = now;
+    tell_again();
+  }
+
+  void tell_again() {
     for (auto& [device, way] : ways_)
       way.told = false;
   }
@@ -71,22 +73,13 @@ public:
   [[nodiscard]] bool busy() const noexcept { return busy_; }
   [[nodiscard]] mono_ms due() const noexcept { return due_; }
 
-  /// Whether the job can wait until `due`, although the user lacks `seq`: there
-  /// is no newer message, or no device can be tried now.
-  [[nodiscard]] bool rests(message_seq seq, mono_ms now) const {
+  /// Whether the job can wait until `due`: nothing is new, or no device can be
+  /// tried now.
+  [[nodiscard]] bool rests(bool has_news, mono_ms now) const {
     return now < due_
-           && (seq <= seq_ || std::ranges::none_of(ways_, [now](const auto& x) {
-                 return x.second.due <= now;
-               }));
-  }
-
-  /// The user is online, but has not confirmed the messages. True: check again
-  /// at `due`. False: limits::push_patience is over: they count as received.
-  [[nodiscard]] bool hold(mono_ms now) {
-    if (now - since_ >= in_ms(limits::push_patience))
-      return false;
-    postpone(now + in_ms(limits::push_recheck));
-    return true;
+           && (!has_news || std::ranges::none_of(ways_, [now](const auto& x) {
+                return x.second.due <= now;
+              }));
   }
 
   /// This try is over. The next one comes at `until`.
@@ -163,7 +156,6 @@ private:
   }
 
   message_seq seq_{};
-  mono_ms since_ = 0; // when `seq_` last changed
   mono_ms due_ = 0;
   mono_ms tried_at_ = 0;
   bool busy_ = false;

@@ -2,11 +2,11 @@
 #include "actors/delivery/push/pusher.hpp"
 
 #include "actors/delivery/push/delivery_queries.hpp"
-#include "actors/delivery/push/held_pushes.hpp"
+#include "actors/delivery/push/notices.hpp"
 #include "actors/delivery/push/push_job.hpp"
-#include "actors/delivery/push/push_rules.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
+#include "actors/services/alert_finder.hpp"
 #include "actors/services/requests.hpp"
 
 #include <list>
@@ -17,13 +17,12 @@ namespace caucus {
 
 namespace {
 
-/// Works on two tables of the shards that are led here. `unpushed` has
-/// conversations with messages that members with a device may lack: the pusher
-/// tells the shards of these members, once for many messages. `push` has users
-/// who lack messages: if they are offline, the pusher tells their devices how
-/// the conversation stands. A row is deleted after its work is done, so a crash
-/// may repeat a push but loses only `held_pushes`. Reads the disk, so it needs
-/// a thread of its own. Sets no timer while there is nothing to do.
+/// Works on two tables of the shards that are led here (decision 0111).
+/// `unpushed` has conversations with news: the pusher tells the shards of the
+/// members for whom it is meant, unless they are active. `push` has what it
+/// must check for a user: one conversation, or all. A row is deleted after its
+/// work is done, so a crash may repeat a push but loses none. Reads the disk,
+/// so it needs a thread of its own. Sets no timer while there is nothing to do.
 class pusher_state : actor_scoped {
 public:
   static inline const char* name = "pusher";
@@ -40,13 +39,22 @@ public:
       [this](const leadership& leadership) { follow(leadership); },
       [this](const read_receipts& query) -> caf::result<receipt_page> {
         receipt_page page;
-        if (const auto code = load_receipts(*deps_.state, query, page);
+        if (const auto code
+            = load_receipts(*deps_.state, query, deps_.now(), page);
             code != errc::none)
           return caf::make_error(code);
+        if (!is_upgraded())
+          page.attentions.clear();
         return page;
       },
       [this](const read_recipients& query) {
-        return load_recipients(*deps_.state, query);
+        auto list = load_recipients(*deps_.state, query, deps_.now());
+        for (auto& facts : list.users)
+          facts.is_paused &= is_upgraded();
+        return list;
+      },
+      [this](const user_call& call) {
+        return send_test(call.user, std::get<frame::push_test>(call.op));
       },
       [this](push_done& done) { answered(done); },
       [this](caf::tick_atom) { check_due_shards(); },
@@ -61,9 +69,12 @@ private:
     auto operator<=>(const job_key&) const = default;
   };
 
-  /// A job, with what `finish` stores about it for operators.
+  /// A job, with what `finish` stores about it.
   struct tracked_job : push_job {
-    message_seq delivered{}; // the user's mark at the last try
+    storage::push_row row{}; // at the last try
+    pushed_row pushed{};
+    bool is_clearing = false;
+    message_seq read{}; // the user's mark at the last try
     std::vector<failed_push> failures{};
   };
 
@@ -71,7 +82,7 @@ private:
 
   struct request_row {
     job_key key;
-    job_ptr job;
+    job_ptr job; // null: a test
     push_device device;
     outbound::notice notice;
   };
@@ -169,9 +180,8 @@ private:
       const auto users
         = deps_.state->reachable(news.conv, after, limits::push_page);
       auto pushes = make_pushes(news, users);
+      pushes = AWAIT(skip_active(std::move(pushes)));
       told += pushes.size();
-      if (is_large_group(news.conv))
-        pushes = AWAIT(held_.hold_for_online(std::move(pushes)));
       std::vector<task<apply_result>> commits;
       for (const auto& push : pushes)
         commits.push_back(
@@ -200,20 +210,46 @@ private:
   [[nodiscard]] std::vector<queue_push>
   make_pushes(const storage::unpushed_item& news,
               const std::vector<user_id>& users) const {
-    const auto now = deps_.now();
+    const auto conv = deps_.state->conversation(news.conv);
+    if (!conv)
+      return {};
+    const alert_filter filter{deps_.now()};
+    alert_finder finder{*deps_.state, *conv, filter, news.after};
     std::vector<queue_push> pushes;
-    for (const auto& user : users)
-      if (const auto member = deps_.state->member(news.conv, user))
-        if (auto authors = find_notifying_authors(news, *member, now);
-            !authors.empty())
-          pushes.push_back(
-            {user, news.conv, news.seq, now, std::move(authors)});
+    for (const auto& user : users) {
+      const auto member = deps_.state->member(news.conv, user);
+      const auto found = member ? finder.find(*member) : std::nullopt;
+      if (!found)
+        continue;
+      pushes.push_back({user, news.conv, found->cause, filter.now_ms});
+      if (!is_upgraded())
+        pushes.back().authors
+          = {finder.find_message(found->cause)->author().from};
+    }
     return pushes;
   }
 
-  [[nodiscard]] bool is_large_group(const conv_id& conv) const {
-    const auto row = deps_.state->conversation(conv);
-    return row && row->member_count > limits::small_group_members_max;
+  /// Active users need no row, because `check_all` runs when they leave. In
+  /// doubt nobody is active: the user's shard checks again before it pushes.
+  task<std::vector<queue_push>> skip_active(std::vector<queue_push> pushes) {
+    if (pushes.empty())
+      co_return pushes;
+    presence_query query;
+    for (const auto& push : pushes)
+      query.users.push_back(push.user);
+    const auto rows = AWAIT_RESULT(
+      ask(self_, deps_.actors.router, query, limits::command_timeout));
+    if (rows)
+      for (const auto& row : *rows)
+        if (row.is_active)
+          std::erase_if(pushes, [&row](const queue_push& push) {
+            return push.user == row.user;
+          });
+    co_return pushes;
+  }
+
+  [[nodiscard]] bool is_upgraded() const {
+    return deps_.settings.cluster_version() >= pushed_row::added_in;
   }
 
   /// Ends the conversation's job, and checks its shard again after `wait`.
@@ -223,7 +259,6 @@ private:
   }
 
   // -- pushes -----------------------------------------------------------------
-  // If a user who lacks messages is away, tells the user's devices.
 
   void check_pushes(shard_id shard) {
     storage::push_item after;
@@ -234,7 +269,7 @@ private:
         if (item.user != after.user)
           held = jobs_of(shard, item.user);
         after = item;
-        if (!consider({shard, item.user, item.conv}, item.seq, held)) {
+        if (!consider({shard, item.user, item.conv}, item.row, held)) {
           schedule_check(shard, mono_now(self_) + in_ms(limits::push_delay));
           return;
         }
@@ -246,13 +281,20 @@ private:
 
   /// Starts a job if one is due. False if there is no room for it now. A user
   /// has only a share of the jobs, so that dead devices do not block others.
-  bool consider(const job_key& key, message_seq seq, user_jobs& held) {
+  bool consider(const job_key& key, const storage::push_row& row,
+                user_jobs& held) {
     const auto now = mono_now(self_);
+    if (const auto wait = row.paused_until_ms - deps_.now(); wait > 0) {
+      schedule_check(
+        key.shard,
+        now + std::min<mono_ms>(wait, in_ms(limits::push_pause_recheck)));
+      return true;
+    }
     auto at = jobs_.find(key);
     if (at != jobs_.end()) {
       if (at->second->busy())
         return true; // checked again when the job ends
-      if (at->second->rests(seq, now)) {
+      if (at->second->rests(row != at->second->row, now)) {
         schedule_check(key.shard, at->second->due());
         return true;
       }
@@ -271,103 +313,190 @@ private:
     }
     count_jobs();
     ++held.busy;
-    at->second->begin(seq, now);
-    read_summary(key, job_ptr{at->second});
+    start_try(key, job_ptr{at->second}, row);
     return true;
   }
 
-  /// Asks the conversation's shard what the user has received and read.
-  void read_summary(const job_key& key, const job_ptr& job) {
-    self_
-      ->request(deps_.actors.router, limits::command_timeout,
-                read_summaries{key.user, {membership_row{.conv = key.conv}}})
-      .then(
-        [this, key, job](const std::vector<frame::conv_summary>& found) {
-          if (is_current(key, job))
-            decide(key, job, found);
-        },
-        [this, key, job](const caf::error&) {
-          // The shard has no leader now: tries again later.
-          if (is_current(key, job))
-            postpone(key, job, mono_now(self_) + in_ms(limits::push_retry_min));
-        });
+  void start_try(const job_key& key, const job_ptr& job,
+                 const storage::push_row& row) {
+    if (job->seq() == message_seq{})
+      job->pushed = deps_.state->pushed(key.user, key.conv);
+    job->row = row;
+    job->begin(mono_now(self_));
+    (key.conv.value().empty() ? check_all(key, job) : check_one(key, job))
+      .then([this, key, job](const caf::expected<void>& result) {
+        if (!result && is_current(key, job)) // a shard has no leader now
+          postpone(key, job, mono_now(self_) + in_ms(limits::push_retry_min));
+      });
   }
 
-  /// If the author's shard does not answer, the push has no name.
-  void read_author(const job_key& key, const job_ptr& job,
-                   const std::vector<frame::conv_summary>& found,
-                   const user_id& author) {
-    const auto go_on = [this, key, job, found](const user_row& row) {
-      if (is_current(key, job))
-        decide(key, job, found, &row);
-    };
-    self_
-      ->request(deps_.actors.router, limits::command_timeout,
-                user_call{author, {}, frame::user_info{author}})
-      .then(
-        [go_on, author](const frame::reply& reply) {
-          const auto* info = std::get_if<frame::user_reply>(&reply);
-          go_on(info != nullptr ? info->row : user_row{author});
-        },
-        [go_on, author](const caf::error&) { go_on(user_row{author}); });
+  task<std::vector<frame::conv_summary>>
+  read_alerts(const user_id& user, std::vector<membership_row> memberships) {
+    read_summaries query{user, std::move(memberships)};
+    if (is_upgraded())
+      query.alerts = alert_filter{
+        deps_.now(),
+        deps_.state->pushes_since(user) - in_ms(limits::push_backdate),
+        deps_.state->blocks_of(user, {}, limits::blocks_max)};
+    return ask(self_, deps_.actors.router, std::move(query),
+               limits::command_timeout);
   }
 
-  /// Runs twice if a push is due: `read_author` calls it again with
-  /// `author_row`. Most checks end without a push, and save that request.
-  void decide(const job_key& key, const job_ptr& job,
-              const std::vector<frame::conv_summary>& found,
-              const user_row* author_row = nullptr) {
-    const auto now = mono_now(self_);
-    const auto user = deps_.state->user(key.user);
-    const auto is_blocked = [&](const user_id& other) {
-      return deps_.state->blocks(key.user, other);
-    };
-    const auto author
-      = found.empty() || !lacks_news(found.front(), job->seq())
-          ? std::nullopt
-          : find_push_author(found.front(), key.user, deps_.now(), is_blocked);
-    if (!user || !author) {
-      finish(key, job);
-    } else if (user->status != presence_status::offline) {
-      job->hold(now) ? postpone(key, job, job->due()) : finish(key, job);
-    } else if (requests_.size() >= limits::push_jobs_max
-               || has_many_requests(key.user)) {
-      postpone(key, job, now + in_ms(limits::push_delay));
-    } else if (author_row == nullptr) {
-      read_author(key, job, found, *author);
-    } else {
-      job->cover(found.front().conv.last_message, now);
-      send_all(key, job, found.front(), *author_row);
+  /// Queues a push for each of the user's conversations that has untold news.
+  task<> check_all(job_key key, job_ptr job) {
+    for (std::string after; is_current(key, job) && !hold(key, job);) {
+      const auto page
+        = deps_.state->conversations_of(key.user, after, limits::push_page);
+      if (page.empty())
+        co_return finish(key, job);
+      const auto rows = AWAIT(read_alerts(key.user, page));
+      std::vector<task<apply_result>> commits;
+      for (const auto& row : rows)
+        if (row.news->cause > deps_.state->pushed(key.user, row.conv.conv).seq)
+          commits.push_back(commit_command(
+            self_, deps_.actors.router, key.shard,
+            queue_push{key.user, row.conv.conv, row.news->cause, deps_.now()}));
+      AWAIT(when_all_ended(std::move(commits)));
+      // A full answer may have ended before the page did.
+      after = (rows.empty() ? page.back().conv : rows.back().conv.conv).value();
     }
   }
 
+  task<> check_one(job_key key, job_ptr job) {
+    const std::vector<membership_row> conv{{.conv = key.conv}};
+    auto rows = AWAIT(read_alerts(key.user, conv));
+    while (!rows.empty() && rows[0].news && !rows[0].news->has_notification
+           && has_clearing_device(key.user)) {
+      const note_notification command{key.conv, key.user};
+      AWAIT(commit_command(self_, deps_.actors.router, shard_of(key.conv),
+                           command));
+      rows = AWAIT(read_alerts(key.user, conv)); // it may have been read since
+    }
+    if (!rows.empty() && !rows[0].news)
+      guess_alert(key, job->row.seq, rows[0]);
+    if (!is_current(key, job))
+      co_return;
+    if (rows.empty() || !rows[0].news)
+      co_return clear_notification(key, job);
+    if (rows[0].news->cause <= job->pushed.seq)
+      co_return finish(key, job);
+    auto notice = make_notice(key.user, rows[0], shows_text(key.user));
+    if (notice.from_name.empty() && !notice.from.value().empty())
+      notice.from_name = AWAIT(read_name(notice.from));
+    if (!is_current(key, job) || hold(key, job))
+      co_return;
+    job->read = rows[0].read;
+    job->cover(rows[0].news->cause);
+    send_all(key, job, notice);
+  }
+
+  /// Until an upgrade from rc.1 is finished, the summary has no alert.
+  void guess_alert(const job_key& key, message_seq queued,
+                   frame::conv_summary& row) const {
+    if (row.conv.blocked || row.delivered >= queued
+        || !has_attention(row, deps_.now()))
+      return;
+    row.news = alert{queued, attention::message};
+    if (row.last
+        && (row.last->seq != queued
+            || deps_.state->blocks(key.user, row.last->author().from)))
+      row.last.reset();
+  }
+
+  /// Empty if it is the same as the id, or if the user's shard does not answer.
+  task<std::string> read_name(user_id user) {
+    const user_call call{user, {}, frame::user_info{user}};
+    const auto reply = AWAIT_RESULT(
+      ask(self_, deps_.actors.router, call, limits::command_timeout));
+    const auto* info
+      = reply ? std::get_if<frame::user_reply>(&*reply) : nullptr;
+    if (info == nullptr || info->row.name == user.value())
+      co_return std::string{};
+    co_return info->row.name;
+  }
+
+  [[nodiscard]] bool shows_text(const user_id& user) const {
+    const auto row = deps_.state->user(user);
+    return deps_.settings.get().has_push_text && row && !hides_text(*row);
+  }
+
+  [[nodiscard]] bool has_clearing_device(const user_id& user) const {
+    return std::ranges::any_of(deps_.state->devices_of(user),
+                               &push_device::clears);
+  }
+
+  /// Ends the try, and returns true, if the user must get no push now.
+  bool hold(const job_key& key, const job_ptr& job) {
+    const auto user
+      = deps_.state->user(key.user).value_or(user_row{.disabled = true});
+    const auto until = paused_until(user, deps_.now());
+    if (!is_upgraded()
+        && (until != 0 || user.status != presence_status::offline))
+      postpone(key, job, mono_now(self_) + in_ms(limits::push_recheck));
+    else if (user.disabled || user.is_active || until != 0)
+      finish(key, job, until);
+    else
+      return false;
+    return true;
+  }
+
+  void clear_notification(const job_key& key, const job_ptr& job) {
+    if (job->pushed.is_shown)
+      send_all(key, job,
+               {.user = key.user,
+                .conv = key.conv,
+                .type = outbound::notice_type::clear});
+    else
+      finish(key, job);
+  }
+
   void send_all(const job_key& key, const job_ptr& job,
-                const frame::conv_summary& at, const user_row& author) {
-    outbound::notice notice{.user = key.user,
-                            .conv = key.conv,
-                            .kind = at.conv.kind,
-                            .title = at.conv.title,
-                            .seq = at.conv.last_message,
-                            .from = author.user,
-                            .unread = std::max<std::uint64_t>(at.unread, 1)};
-    if (author.name != author.user.value())
-      notice.from_name = author.name;
-    if (const auto* last = at.last ? at.last->as<message_entry>() : nullptr;
-        last != nullptr && !last->hook.empty() && at.last->from == author.user)
-      notice.from_name = "(program) " + last->hook;
-    job->delivered = at.delivered;
+                const outbound::notice& notice) {
+    if (!has_room(key.user))
+      return postpone(key, job, mono_now(self_) + in_ms(limits::push_delay));
+    const bool is_clear = notice.type == outbound::notice_type::clear;
+    if (std::exchange(job->is_clearing, is_clear) != is_clear)
+      job->tell_again();
+    job->pushed.is_shown = true; // until a clear has ended
     for (const auto& device : deps_.state->devices_of(key.user))
-      if (job->wants(device.device)) {
+      if (job->wants(device.device) && (device.clears || !is_clear)) {
         job->asked();
-        requests_.emplace(++last_request_,
-                          request_row{key, job, device, notice});
-        auto& waiting = by_user_[key.user].waiting;
-        if (waiting.empty())
-          waiting_users_.push_back(key.user);
-        waiting.push_back(last_request_);
+        add_request({key, job, device, notice});
       }
     send_waiting();
     settle(key, job);
+  }
+
+  /// A test is tried once, and nothing holds it.
+  caf::result<frame::reply> send_test(const user_id& user,
+                                      const frame::push_test& request) {
+    auto devices = deps_.state->devices_of(user);
+    if (!request.device.empty()) {
+      std::erase_if(devices, [&request](const push_device& device) {
+        return device.device != request.device;
+      });
+      if (devices.empty())
+        return error_with(errc::bad_request, "you have no such device");
+    }
+    if (!has_room(user) || requests_.size() >= limits::push_backlog_max)
+      return error_with(errc::overloaded);
+    for (const auto& device : devices)
+      add_request({{shard_of(user), user, {}},
+                   nullptr,
+                   device,
+                   {.user = user, .type = outbound::notice_type::test}});
+    send_waiting();
+    return frame::reply{frame::done{}};
+  }
+
+  // -- requests ---------------------------------------------------------------
+
+  void add_request(request_row row) {
+    auto& waiting = by_user_[row.key.user].waiting;
+    if (waiting.empty())
+      waiting_users_.push_back(row.key.user);
+    waiting.push_back(++last_request_);
+    requests_.emplace(last_request_, std::move(row));
   }
 
   /// The oldest first, but only within its user's share: a device that never
@@ -391,7 +520,7 @@ private:
       const auto number = own.waiting.front();
       own.waiting.pop_front();
       if (const auto& row = requests_.at(number);
-          is_current(row.key, row.job)) {
+          !row.job || is_current(row.key, row.job)) {
         ++own.under_way;
         ++under_way_;
         send_one(number, row);
@@ -454,11 +583,14 @@ private:
                       [](const apply_result&) {
                         // If this fails, the next push gets the same answer.
                       });
+    } else if (!job && outcome != push_outcome::sent) {
+      deps_.stats->give_up({deps_.now(), key.user, {}, device.device, why});
     } else if (outcome == push_outcome::refused) {
       give_up(key, *job, device.device, why);
     }
-    job->answered(device.device, done.answer, std::move(why), mono_now(self_),
-                  rng_);
+    if (job)
+      job->answered(device.device, done.answer, std::move(why), mono_now(self_),
+                    rng_);
     if (is_current(key, job))
       settle(key, job);
     send_waiting();
@@ -471,8 +603,8 @@ private:
     std::erase_if(job.failures, [&device](const failed_push& old) {
       return old.device == device;
     });
-    if (job.failures.size() < limits::push_failures_max)
-      job.failures.push_back({key.conv, job.delivered, job.seq(), now, device,
+    if (!job.is_clearing && job.failures.size() < limits::push_failures_max)
+      job.failures.push_back({key.conv, job.read, job.seq(), now, device,
                               why.substr(0, limits::push_reason_bytes_max)});
   }
 
@@ -482,8 +614,10 @@ private:
       give_up(key, *job, device, why);
     if (step == push_job::step::retry)
       schedule_check(key.shard, job->due());
-    else if (step == push_job::step::finish)
-      finish(key, job);
+    if (step != push_job::step::finish)
+      return;
+    job->pushed = {std::max(job->pushed.seq, job->seq()), !job->is_clearing};
+    finish(key, job);
   }
 
   /// If too many jobs wait, forgets this one. Its row in the table remains.
@@ -496,11 +630,15 @@ private:
     }
   }
 
-  /// Deletes the job's row, unless it has newer messages: then checks it again.
-  void finish(const job_key& key, const job_ptr& job) {
+  /// Deletes the job's row, unless that has changed: then checks it again.
+  void finish(const job_key& key, const job_ptr& job,
+              unix_ms paused_until_ms = 0) {
+    finish_push command{key.user,      key.conv,       job->row.seq,
+                        job->failures, job->row.round, paused_until_ms};
+    if (is_upgraded() && job->pushed != pushed_row{})
+      command.pushed = job->pushed;
     propose_command(
-      self_, deps_.actors, key.shard,
-      finish_push{key.user, key.conv, job->seq(), job->failures},
+      self_, deps_.actors, key.shard, command,
       [this, key, job](const apply_result& result) {
         if (!is_current(key, job))
           return;
@@ -531,10 +669,11 @@ private:
   }
 
   /// Counts requests, not jobs: a job has one for each device.
-  [[nodiscard]] bool has_many_requests(const user_id& user) const {
+  [[nodiscard]] bool has_room(const user_id& user) const {
     const auto own = by_user_.find(user);
-    return own != by_user_.end()
-           && own->second.size() >= limits::push_user_requests_max;
+    return requests_.size() < limits::push_jobs_max
+           && (own == by_user_.end()
+               || own->second.size() < limits::push_user_requests_max);
   }
 
   [[nodiscard]] user_jobs jobs_of(shard_id shard, const user_id& user) const {
@@ -556,7 +695,6 @@ private:
   pusher_actor::pointer self_;
   pusher_deps deps_;
   std::minstd_rand rng_;
-  held_pushes held_{self_, deps_.actors, *deps_.state};
   std::map<shard_id, led_shard> led_;
   tick_timer timer_;
   std::set<conv_id> unpushed_; // whose members are being told, or that rest

@@ -21,6 +21,8 @@ using pusher_actor = caf::typed_actor<
   // From an operator: how far a message has come, in shards that are led here.
   caf::result<receipt_page>(read_receipts),
   caf::result<recipient_list>(read_recipients),
+  // From the user's shard: a frame::push_test.
+  caf::result<frame::reply>(user_call),
   // INTERNAL: from the sender's thread: the answer of a push service.
   caf::result<void>(push_done),
   // INTERNAL: it is time to look for work.

@@ -407,6 +407,11 @@ private:
                    .joins = conv.row->has_channel});
   }
 
+  task<> put(shard_epoch, outbox_row row, notification_check check) {
+    const queue_push command{row.user, check.conv};
+    AWAIT(commit(shard_of(row.user), command));
+  }
+
   // -- who can be reached by push ---------------------------------------------
   // Tells a user's conversations whether the user has a device for pushes.
   // Conversations without such members do no work for pushes.

@@ -125,7 +125,7 @@ scatter_gather::ask(const read_summaries& query) {
     query.memberships,
     [&](auto part) {
       return read_summaries{query.user, std::move(part), query.by,
-                            query.privileged};
+                            query.privileged, query.alerts};
     },
     [memberships = query.memberships](const auto& asked, auto found) {
       return merge_summaries(asked, memberships, std::move(found));

@@ -134,6 +134,8 @@ std::string timestamp_text(const json& object) {
 
 std::string notes_on_member(const json& member) {
   constexpr std::pair<const char*, const char*> flags[]{
+    {"active", "active, so pushes wait"},
+    {"paused", "does not want to be disturbed, so pushes wait"},
     {"joined_later", "joined later"},
     {"hidden", "cannot see this part of the history"},
     {"blocks_author", "has blocked the author"},
@@ -197,11 +199,13 @@ std::string lines_of_delivery(const json& answer) {
                             : "is " + field_words(replica, "state")));
   out += "\nin shard " + field_text(answer, "shard") + ": "
          + joined_phrases(replicas) + '\n';
-  std::vector<row> rows{{"MEMBER", "DELIVERED", "READ", "PUSH", "NOTES"}};
+  std::vector<row> rows{
+    {"MEMBER", "DELIVERED", "READ", "ATTENTION", "PUSH", "NOTES"}};
   for (const auto& member : answer.at("members"))
     rows.push_back({field_text(member, "user"),
                     member.at("delivered") == true ? "yes" : "no",
                     member.at("read") == true ? "yes" : "no",
+                    field_words(member, "attention"),
                     field_words(member, "push"), notes_on_member(member)});
   return rows.size() > 1 ? out + aligned(rows) : out;
 }

@@ -34,11 +34,18 @@ push_state find_push_state(const receipt_page& page,
                            const member_delivery& row) {
   if (row.facts.devices == 0)
     return push_state::no_device;
-  if (row.member.delivered < row.seq
-      && (row.facts.has_queued_push || page.is_unpushed))
+  const auto& facts = row.facts;
+  const bool is_due
+    = row.verdict.is_worth_push && !facts.blocks_author && !facts.joined_later;
+  if (is_due && !row.verdict.is_read && !facts.is_pushed
+      && (facts.has_queued_push || facts.is_active || facts.is_paused
+          || page.is_unpushed || page.state == entry_state::streaming))
     return push_state::waits;
-  return row.facts.given_up.empty() ? push_state::none_waits
-                                    : push_state::given_up;
+  if (!facts.given_up.empty())
+    return push_state::given_up;
+  return is_due && facts.is_pushed && !row.verdict.is_read
+           ? push_state::sent
+           : push_state::none_waits;
 }
 
 } // namespace
@@ -125,6 +132,11 @@ task<explained_delivery> serve(api_context at, msg_explain op) {
                             report->replicas};
   for (const auto& member : report->page.members) {
     member_delivery row{member, op.seq, at.services().now()};
+    const auto& verdicts = report->page.attentions;
+    if (result.members.size() < verdicts.size())
+      row.verdict = verdicts[result.members.size()];
+    else
+      row.verdict.is_read = member.read >= op.seq;
     if (report->recipients.contains(member.user)) {
       row.facts = report->recipients.at(member.user);
       row.push = find_push_state(report->page, row);

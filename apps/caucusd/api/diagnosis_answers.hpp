@@ -102,12 +102,13 @@ enum class push_state {
   waits,
   given_up,
   none_waits,
-  last = none_waits
+  sent,
+  last = sent
 };
 
 constexpr std::string_view to_string(push_state state) {
-  return name_in({"unknown", "no_device", "waits", "given_up", "none_waits"},
-                 state);
+  return name_in(
+    {"unknown", "no_device", "waits", "given_up", "none_waits", "sent"}, state);
 }
 
 struct member_delivery {
@@ -116,6 +117,7 @@ struct member_delivery {
   unix_ms now = 0;
   push_state push = push_state::unknown;
   recipient_facts facts{};
+  member_attention verdict{};
 
   void describe(auto& d) const {
     const bool is_known = push != push_state::unknown;
@@ -125,13 +127,23 @@ struct member_delivery {
     d.required("user", member.user);
     // A new member's marks begin at the head.
     d.required("delivered", !facts.joined_later && member.delivered >= seq);
-    d.required("read", !facts.joined_later && member.read >= seq);
+    d.required("read", !facts.joined_later && verdict.is_read);
     d.required("hidden", seq < member.first_seq,
                "The message is in the member's hidden history.");
     d.required("notify", level_at(member.notify, now), api::level);
     d.required("muted", member.muted_until_ms > now,
                "The member cannot write.");
-    d.required("push", push);
+    d.required("attention",
+               facts.blocks_author || facts.joined_later ? attention::none
+                                                         : verdict.reason,
+               "Why the message is meant for the member.");
+    d.required(
+      "push", push,
+      "`sent`: it is unread, and a push has named it or a later message.");
+    d.optional("active", facts.is_active,
+               "Pushes wait until the member leaves.");
+    d.optional("paused", facts.is_paused,
+               "Pushes wait for the end of `busy` or of quiet hours.");
     d.optional("joined_later", api::when(is_known, facts.joined_later),
                "Marks then say nothing, so `delivered` and `read` are false.");
     d.optional("blocks_author", api::when(is_known, facts.blocks_author));

@@ -261,6 +261,10 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::push_test& request) const {
+    return {{"op", "push.test"}, {"device", request.device}};
+  }
+
   json operator()(const frame::push_unregister& request) const {
     return {{"op", "push.unregister"}, {"device", request.device}};
   }

@@ -111,6 +111,7 @@ const cases = {
   "report.close": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "msg.report" },
   "push.register": { undo: "push.unregister", fields: () => ({ device: "phone",
     kind: "webhook", url: "http://127.0.0.1:9/push", secret: "s".repeat(16) }) },
+  "push.test": { fields: () => ({}) },
   "push.unregister": { fields: () => ({ device: "phone" }), undo: "push.register" },
   "user.put": { fields: ({ user, data }) => ({ user, name: "New", data }),
     takesAway: ({ user }) => ({ user, disabled: true }) },

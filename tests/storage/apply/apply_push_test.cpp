@@ -151,12 +151,11 @@ TEST_CASE_FIXTURE(person, "many missed messages are one push") {
   CHECK_FALSE(note(1).fresh); // there is no device
   set(device("a"));
   CHECK(note(1) == apply_result{.fresh = true, .outbox_rows = 1});
-  CHECK_FALSE(note(1).fresh);
   CHECK(note(5).fresh);
-  CHECK(push() == push_row{message_seq{5}, 101});
-  CHECK_FALSE(run(finish_push{ann, tea, message_seq{4}}).fresh);
+  CHECK(push() == push_row{message_seq{5}, 101, 2});
+  CHECK_FALSE(run(finish_push{ann, tea, message_seq{5}, {}, 1}).fresh);
   CHECK(push());
-  CHECK(run(finish_push{ann, tea, message_seq{5}}).fresh);
+  CHECK(run(finish_push{ann, tea, message_seq{5}, {}, 2}).fresh);
   CHECK_FALSE(push());
 }
 

@@ -14,7 +14,10 @@ using step = push_job::step;
 namespace {
 
 struct job_fixture {
-  job_fixture() { job.begin(message_seq{5}, 0); }
+  job_fixture() {
+    job.begin(0);
+    job.cover(message_seq{5});
+  }
 
   void end(const std::string& device, int status, mono_ms now = 0,
            std::uint32_t pause_s = 0) {
@@ -63,8 +66,8 @@ TEST_CASE_FIXTURE(job_fixture, "only the failed device is tried again") {
   CHECK_FALSE(job.busy());
   CHECK(job.due() >= 1000);
   CHECK(job.due() <= 2000);
-  CHECK(job.rests(message_seq{5}, 999));
-  job.begin(message_seq{5}, job.due());
+  CHECK(job.rests(false, 999));
+  job.begin(job.due());
   CHECK_FALSE(job.wants("a"));
   CHECK(job.wants("b"));
 }
@@ -74,14 +77,15 @@ TEST_CASE_FIXTURE(job_fixture, "a failed device does not delay the others") {
   end("b", 503, 0, 60);
   REQUIRE(next() == step::retry);
   CHECK(job.due() == 60'000);
-  CHECK_FALSE(job.rests(message_seq{6}, 7));
-  job.begin(message_seq{6}, 7);
+  CHECK_FALSE(job.rests(true, 7));
+  job.begin(7);
+  job.cover(message_seq{6});
   CHECK(job.wants("a"));
   CHECK_FALSE(job.wants("b"));
   end("a", 503, 7);
   REQUIRE(next() == step::retry);
   CHECK(job.due() < 60'000); // the device's own time
-  job.begin(message_seq{6}, job.due());
+  job.begin(job.due());
   end("a", 200, job.due());
   CHECK(next() == step::retry);
   CHECK(job.due() == 60'000);
@@ -91,7 +95,7 @@ TEST_CASE_FIXTURE(job_fixture,
                   "a device that is no longer registered is skipped") {
   end("a", 503);
   REQUIRE(next() == step::retry);
-  job.begin(message_seq{5}, job.due());
+  job.begin(job.due());
   CHECK(next() == step::finish);
   CHECK(job.take_given_up().empty());
 }
@@ -99,7 +103,7 @@ TEST_CASE_FIXTURE(job_fixture,
 TEST_CASE_FIXTURE(job_fixture, "a device is given up after several attempts") {
   std::uint32_t tries = 0;
   do {
-    job.begin(message_seq{5}, job.due());
+    job.begin(job.due());
     end("a", 503, job.due());
   } while (++tries < 100 && next() == step::retry);
   CHECK(tries == limits::push_tries_max);
@@ -111,14 +115,6 @@ TEST_CASE_FIXTURE(job_fixture,
   end("a", 503);
   CHECK(next(true) == step::finish);
   CHECK(job.take_given_up().contains("a"));
-}
-
-TEST_CASE_FIXTURE(
-  job_fixture, "a user who is online but silent is checked again for a while") {
-  mono_ms now = 0;
-  while (job.hold(now))
-    now = job.due();
-  CHECK(now == 90'000);
 }
 
 } // namespace push_job_test

@@ -149,6 +149,8 @@ struct full_tables : node_tables {
     fill_messages();
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       empty_outbox(shard_id{i});
+    run(shard_of(alice),
+        finish_push{.user = alice, .conv = group, .pushed = pushed_row{}});
     // Last, because a group that a contact has added has no row in `adder`.
     run(shard_of(bruno), add_contact{bruno, alice});
   }

@@ -1,0 +1,48 @@
+// Decides what a push says.
+#include "actors/delivery/push/notices.hpp"
+
+#include "model/limits.hpp"
+#include "support/encoding/json_view.hpp"
+#include "support/encoding/utf8.hpp"
+
+namespace caucus {
+
+namespace {
+
+std::string preview_of(const message_entry& message) {
+  std::string text{json_view::parse(message.body)["text"].text()};
+  if (text.size() <= limits::push_text_bytes_max)
+    return text;
+  text.resize(limits::push_text_bytes_max);
+  while (!valid_utf8(text))
+    text.pop_back();
+  return text + "…";
+}
+
+} // namespace
+
+outbound::notice make_notice(const user_id& user,
+                             const frame::conv_summary& row, bool shows_text) {
+  outbound::notice notice{.user = user,
+                          .conv = row.conv.conv,
+                          .kind = row.conv.kind,
+                          .title = row.conv.title,
+                          .seq = row.news->cause,
+                          .unread = std::max<std::uint64_t>(
+                            row.unread + row.unread_replies.size(), 1),
+                          .reason = row.news->reason};
+  const auto* message = row.last ? row.last->as<message_entry>() : nullptr;
+  if (message == nullptr)
+    return notice;
+  notice.seq = row.last->seq;
+  notice.from = row.last->from;
+  if (!message->hook.empty())
+    notice.from_name = "(program) " + message->hook;
+  if (row.last->is_thread_only())
+    notice.thread = message->thread->root;
+  if (shows_text)
+    notice.text = preview_of(*message);
+  return notice;
+}
+
+} // namespace caucus

@@ -1,0 +1,87 @@
+// Finds the newest unread message of a conversation that is worth a push.
+#include "actors/services/alert_finder.hpp"
+
+#include "model/limits.hpp"
+#include "model/snowflake.hpp"
+
+namespace caucus {
+
+std::optional<alert> alert_finder::find(const member_row& member) {
+  const auto level = level_at(member.notify, filter_.now_ms);
+  if (conv_.blocked || level == notify_level::nothing)
+    return std::nullopt;
+  alert newest{.cause = after_, .has_notification = member.has_notification};
+  const auto consider = [&](message_seq cause) {
+    if (cause <= newest.cause)
+      return;
+    if (const auto reason = judge(cause, member); reason != attention::none) {
+      newest.cause = cause;
+      newest.reason = reason;
+    }
+  };
+  for (const auto cause : list_causes(member))
+    consider(cause);
+  auto steps = level == notify_level::all ? limits::alert_search_max : 0;
+  for (auto seq = conv_.last_message;
+       steps > 0
+       && seq > std::max({newest.cause, member.read, member.silenced.messages});
+       seq = previous_seq(seq), --steps) {
+    const auto* entry = read_entry(seq);
+    if (entry == nullptr || entry->ordinal <= member.read_ordinal)
+      break;
+    if (!entry->is_counted())
+      continue;
+    if (snowflake::display_time(entry->id, entry->ts) < filter_.since_ms)
+      break;
+    consider(seq);
+  }
+  return newest.cause > after_ ? std::optional{newest} : std::nullopt;
+}
+
+/// The unread entries that rows name, the newest first.
+std::vector<message_seq> alert_finder::list_causes(const member_row& member) {
+  std::vector<message_seq> causes;
+  for (const auto& mention : unread_mentions(conv_, member))
+    causes.push_back(mention.seq);
+  for (const auto& reply : member.unread_replies)
+    causes.push_back(reply.message.seq);
+  for (const auto close : conv_.closes)
+    if (close > member.read)
+      causes.push_back(close);
+  std::ranges::sort(causes, std::greater{});
+  return causes;
+}
+
+attention alert_finder::judge(message_seq cause, const member_row& member) {
+  const auto* message = find_message(cause);
+  if (message == nullptr || message->is_open()
+      || message->seq < member.first_seq
+      || std::ranges::binary_search(filter_.blocked, message->author().from))
+    return attention::none;
+  const auto& entry = *read_entry(cause);
+  const auto at_ms = snowflake::display_time(entry.id, entry.ts);
+  if (at_ms < filter_.since_ms)
+    return attention::none;
+  const auto level = push_level(member, cause, at_ms, filter_.now_ms);
+  const auto* edit = entry.as<edit_entry>();
+  const bool needs_mention
+    = level != notify_level::all || (edit != nullptr && !edit->stream);
+  return needs_mention && is_only_here(*message, member.user)
+           ? attention::none
+           : attention_of(*message, member.user, level);
+}
+
+const conv_entry* alert_finder::find_message(message_seq cause) {
+  const auto* entry = read_entry(cause);
+  return entry != nullptr ? read_entry(entry->target().value_or(cause))
+                          : nullptr;
+}
+
+const conv_entry* alert_finder::read_entry(message_seq seq) {
+  const auto [at, is_new] = entries_.try_emplace(seq);
+  if (is_new)
+    at->second = store_.entry(conv_, seq);
+  return at->second ? &*at->second : nullptr;
+}
+
+} // namespace caucus
