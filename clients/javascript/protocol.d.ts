@@ -3,6 +3,9 @@
 
 import type { Body } from "./types.js";
 
+/** The message mentions all members. `here` causes no push. */
+export type Audience = "here" | "everyone";
+
 /** A file of a message. */
 export interface UploadedFile {
   /** The last segment of an upload's address. */
@@ -19,6 +22,8 @@ export interface UploadedFile {
   height?: number;
   /** A ThumbHash in base64. */
   preview?: string;
+  /** Another upload: a small picture of this file. */
+  thumbnail?: string;
 }
 
 /** Only streamed messages have it. */
@@ -45,6 +50,8 @@ export interface MessageEvent<B = Body> {
    * byte for byte. */
   body?: B;
   mentions?: string[];
+  /** The message mentions all members. `here` causes no push. */
+  mentions_all?: Audience;
   files?: UploadedFile[];
   /** An incoming hook has posted the message, under this name. Show it as a program. */
   hook?: string;
@@ -63,9 +70,15 @@ export interface MessageEvent<B = Body> {
   pinned?: true;
   /** An entry's position in its conversation's log. */
   reply_to?: number;
+  /** Who wrote `reply_to`, unless it was `from`. It counts as a mention. */
+  reply_to_user?: string;
   /** The thread's first message. */
   thread?: number;
   reply_number?: number;
+  /** Show the reply only in its thread. */
+  thread_only?: true;
+  /** With `thread_only`: who took part in the thread when this reply came. */
+  participants?: string[];
   replies?: number;
 }
 
@@ -88,6 +101,10 @@ export interface MessageEditedEvent<B = Body> {
   target: number;
   /** The message's body now. Absent if it was deleted since. */
   body?: B;
+  /** Present if the edit has replaced this and `mentions_all`. */
+  mentions?: string[];
+  /** The message mentions all members. `here` causes no push. */
+  mentions_all?: Audience;
 }
 
 /** A message was deleted. */
@@ -193,7 +210,7 @@ export interface ConvMemberRemovedEvent {
 export type MemberRole = "owner" | "admin" | "member";
 
 /** A named right. See rights.md. */
-export type Right = "start" | "find" | "profile" | "account" | "send" | "invite" | "leave" | "edit" | "delete" | "react" | "pin" | "upload" | "custom" | "stream" | "cancel";
+export type Right = "start" | "find" | "profile" | "account" | "send" | "invite" | "leave" | "edit" | "delete" | "react" | "pin" | "upload" | "custom" | "stream" | "cancel" | "mention_all";
 
 /** The rights that a back end has given or taken. */
 export type RightsOverrides = Partial<Record<Right, boolean>>;
@@ -522,6 +539,12 @@ export interface UserChangedEvent {
   removal?: Removal;
 }
 
+/** Where the user keeps a conversation. The default is `main`. */
+export type Folder = "main" | "favourites" | "archive";
+
+/** What the user has begun to write: any object of at most 8 KiB. */
+export type Draft = Record<string, unknown>;
+
 /** Which messages notify the user. */
 export type NotifyLevel = "all" | "mentions" | "nothing";
 
@@ -535,18 +558,37 @@ export interface Notify {
   then?: NotifyLevel;
 }
 
-/** The user's own level or unread mark has changed. */
+/** An unread reply in a thread in which the caller takes part. */
+export interface UnreadReply {
+  /** An entry's position in its conversation's log. */
+  thread: number;
+  /** An entry's position in its conversation's log. */
+  seq: number;
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  from: string;
+  /** The reply, if `seq` is an edit that has added the mention. */
+  target?: number;
+  /** It mentions the caller. */
+  mention?: true;
+}
+
+/** The user's own level, folder, draft or unread mark has changed. */
 export interface ConvPreferencesEvent {
   ev: "conv.preferences";
   /** A position in the event feed. Events that come from there have it, others do not. */
   cursor?: string;
   /** A conversation's id, opaque to clients. */
   conv: string;
+  /** Where the user keeps a conversation. The default is `main`. */
+  folder?: Folder;
+  /** What the user has begun to write: any object of at most 8 KiB. */
+  draft?: Draft;
   /** The level is `level` before `until`, and `then` afterwards. */
   notify?: Notify;
   /** An entry's position in its conversation's log. */
   unread_from?: number;
   unread: number;
+  unread_replies?: UnreadReply[];
   /** A seq, or 0 for none. */
   head: number;
 }
@@ -633,6 +675,8 @@ export interface HelloFields {
   agent?: string;
   /** As `presence.set`, but before anyone learns of the session. */
   status?: OwnStatus;
+  /** As `session.set`. */
+  active?: boolean;
 }
 
 /** The limits of this node that a client needs to know. In the rates, the burst and
@@ -671,6 +715,8 @@ export interface UploadTerms {
   max_file?: number;
   /** In bytes. 0 is no limit. */
   quota?: number;
+  /** A file may have a `thumbnail`. Absent until an upgrade from 1.0.0-rc.1 is finished. */
+  thumbnails?: boolean;
 }
 
 /** A reset link has replaced the password in the last 30 days. Show it to the user. */
@@ -724,6 +770,15 @@ export interface Hello {
   commands?: string[];
 }
 
+/** Says whether a person is using this session. */
+export interface SessionSetFields {
+  active: boolean;
+}
+
+/** Done. There is nothing to report. */
+export interface Empty {
+}
+
 /** Replaces the session's token. */
 export interface TokenRenewFields {
   /** From `POST /api/v1/login`, or from a trusted issuer. */
@@ -753,6 +808,8 @@ export interface Mention {
   seq: number;
   /** A user's id. Case matters. `.` and `..` are not allowed. */
   from: string;
+  /** The message, if `seq` is an edit that has added the mention. */
+  target?: number;
 }
 
 /** A message as it is now. */
@@ -773,6 +830,8 @@ export interface Message<B = Body> {
    * byte for byte. */
   body?: B;
   mentions?: string[];
+  /** The message mentions all members. `here` causes no push. */
+  mentions_all?: Audience;
   files?: UploadedFile[];
   /** An incoming hook has posted the message, under this name. Show it as a program. */
   hook?: string;
@@ -791,9 +850,15 @@ export interface Message<B = Body> {
   pinned?: true;
   /** An entry's position in its conversation's log. */
   reply_to?: number;
+  /** Who wrote `reply_to`, unless it was `from`. It counts as a mention. */
+  reply_to_user?: string;
   /** The thread's first message. */
   thread?: number;
   reply_number?: number;
+  /** Show the reply only in its thread. */
+  thread_only?: true;
+  /** With `thread_only`: who took part in the thread when this reply came. */
+  participants?: string[];
   replies?: number;
 }
 
@@ -830,12 +895,18 @@ export interface SyncRow<B = Body> {
   unread: number;
   /** Milliseconds since 1970-01-01 UTC. */
   muted_until?: number;
+  /** Where the user keeps a conversation. The default is `main`. */
+  folder?: Folder;
+  /** What the user has begun to write: any object of at most 8 KiB. */
+  draft?: Draft;
   /** The level is `level` before `until`, and `then` afterwards. */
   notify?: Notify;
   /** From `mark.unread`. */
   unread_from?: number;
-  /** The newest unread mention by each of the last four authors. */
+  /** The newest unread mention by each of the last few authors. */
   mentioned?: Mention[];
+  /** The oldest first. `unread` does not count them. */
+  unread_replies?: UnreadReply[];
   members: number;
   /** Milliseconds since 1970-01-01 UTC. */
   created: number;
@@ -891,6 +962,38 @@ export interface SyncPage<B = Body> {
   partial?: true;
 }
 
+/** Returns the caller's settings for notifications. */
+export interface NotificationsGetFields {
+}
+
+/** A time of each day in which notifications wait. */
+export interface QuietHours {
+  /** In minutes after midnight. */
+  from: number;
+  /** If less than `from`, on the next day. */
+  to: number;
+  /** An IANA name, such as `Europe/Berlin`. */
+  time_zone: string;
+}
+
+/** The answer to `notifications.get`. */
+export interface NotificationSettings {
+  /** A time of each day in which notifications wait. */
+  quiet_hours?: QuietHours;
+  /** Notifications leave out the text of messages. */
+  hide_text?: true;
+  /** Notifications wait now, for quiet hours or the status `busy`. */
+  paused?: true;
+}
+
+/** Replaces the caller's settings for notifications. */
+export interface NotificationsSetFields {
+  /** A time of each day in which notifications wait. */
+  quiet_hours?: QuietHours;
+  /** Notifications leave out the text of messages. */
+  hide_text?: boolean;
+}
+
 /** The service that reaches a device. */
 export type PushKind = "webhook" | "webpush" | "fcm" | "apns";
 
@@ -910,15 +1013,20 @@ export interface PushRegisterFields {
   /** For `fcm` and `apns`: the service's token. That of `apns` has at most 128 hexadecimal
    * digits. */
   token?: string;
-}
-
-/** Done. There is nothing to report. */
-export interface Empty {
+  /** Also sends the device a silent push of the type `clear` when a notification's messages
+   * have been read. */
+  clears?: boolean;
 }
 
 /** Ends a device's pushes. */
 export interface PushUnregisterFields {
   device: string;
+}
+
+/** Sends a test to the caller's devices. */
+export interface PushTestFields {
+  /** Only to this device, which must exist. */
+  device?: string;
 }
 
 /** What the sender says about a file. */
@@ -931,6 +1039,8 @@ export interface FileRef {
   height?: number;
   /** A ThumbHash in base64. */
   preview?: string;
+  /** Another upload: a small picture of this file. */
+  thumbnail?: string;
 }
 
 /** Sends a message. */
@@ -943,10 +1053,14 @@ export interface MsgSendFields<B = Body> {
    * byte for byte. */
   body: B;
   mentions?: string[];
+  /** The message mentions all members. `here` causes no push. */
+  mentions_all?: Audience;
   /** In whose name a service writes. The user need not be a member. Others may not use it. */
   from?: string;
   /** The message that this one answers. */
   reply_to?: number;
+  /** The reply stays in its thread. Only those who take part have it as unread. */
+  thread_only?: boolean;
   /** Finished uploads for this conversation. */
   files?: FileRef[];
   /** The message stays open for `msg.append`. */
@@ -978,6 +1092,10 @@ export interface MsgEditFields<B = Body> {
   body: B;
   /** An idempotency key: a retry with the same one gets the first answer. */
   cid?: string;
+  /** Absent: `mentions` and `mentions_all` stay as they are. */
+  mentions?: string[];
+  /** The message mentions all members. `here` causes no push. */
+  mentions_all?: Audience;
 }
 
 /** The answer to a command that adds an entry to the conversation. */
@@ -1265,12 +1383,18 @@ export interface ConversationRow<B = Body> {
   unread: number;
   /** Milliseconds since 1970-01-01 UTC. */
   muted_until?: number;
+  /** Where the user keeps a conversation. The default is `main`. */
+  folder?: Folder;
+  /** What the user has begun to write: any object of at most 8 KiB. */
+  draft?: Draft;
   /** The level is `level` before `until`, and `then` afterwards. */
   notify?: Notify;
   /** From `mark.unread`. */
   unread_from?: number;
-  /** The newest unread mention by each of the last four authors. */
+  /** The newest unread mention by each of the last few authors. */
   mentioned?: Mention[];
+  /** The oldest first. `unread` does not count them. */
+  unread_replies?: UnreadReply[];
   members: number;
   /** Milliseconds since 1970-01-01 UTC. */
   created: number;
@@ -1307,6 +1431,9 @@ export interface ConvListFields {
   /** `id` is the default. `recent` begins with the newest message, and its first page has a
    * `cursor`. */
   order?: ListOrder;
+  /** Only favourites, and those with a draft or with unread messages that are meant for the
+   * caller. */
+  important?: boolean;
 }
 
 /** The answer to `conv.list`. */
@@ -1469,12 +1596,38 @@ export interface ConvNotifyFields {
   until?: number;
 }
 
+/** Moves a conversation to the caller's favourites or archive, or back. */
+export interface ConvMoveFields {
+  /** A conversation's id, opaque to clients. */
+  conv: string;
+  /** Where the user keeps a conversation. The default is `main`. */
+  folder: Folder;
+}
+
+/** Stores the caller's draft for all devices. Without `draft`, deletes it. */
+export interface ConvDraftFields {
+  /** A conversation's id, opaque to clients. */
+  conv: string;
+  /** What the user has begun to write: any object of at most 8 KiB. */
+  draft?: Draft;
+}
+
 /** Marks messages as unread for the caller. */
 export interface MarkUnreadFields {
   /** A conversation's id, opaque to clients. */
   conv: string;
   /** The first message that counts as unread. */
   seq: number;
+}
+
+/** Marks the caller's `unread_replies` as read, up to `seq`. */
+export interface MarkThreadFields {
+  /** A conversation's id, opaque to clients. */
+  conv: string;
+  /** A seq, or 0 for none. */
+  seq: number;
+  /** The thread's first message. Absent: all threads. */
+  thread?: number;
 }
 
 /** Changes the caller's display name, line or picture. */
@@ -1610,6 +1763,8 @@ export interface MatchedMessage<B = Body> {
    * byte for byte. */
   body?: B;
   mentions?: string[];
+  /** The message mentions all members. `here` causes no push. */
+  mentions_all?: Audience;
   files?: UploadedFile[];
   /** An incoming hook has posted the message, under this name. Show it as a program. */
   hook?: string;
@@ -1628,9 +1783,15 @@ export interface MatchedMessage<B = Body> {
   pinned?: true;
   /** An entry's position in its conversation's log. */
   reply_to?: number;
+  /** Who wrote `reply_to`, unless it was `from`. It counts as a mention. */
+  reply_to_user?: string;
   /** The thread's first message. */
   thread?: number;
   reply_number?: number;
+  /** Show the reply only in its thread. */
+  thread_only?: true;
+  /** With `thread_only`: who took part in the thread when this reply came. */
+  participants?: string[];
   replies?: number;
   /** At most 32. None without `text`. */
   matches: Match[];
@@ -1644,6 +1805,72 @@ export interface MatchPage<B = Body> {
   next?: string;
   /** Messages may be missing from this page. */
   incomplete?: true;
+}
+
+/** Lists the messages that mention the caller or reply to them. */
+export interface MentionListFields {
+  /** The `next` of the previous page. */
+  before?: string;
+  /** Rows of the page; 20 by default. */
+  limit?: number;
+}
+
+/** A message of any conversation. */
+export interface ListedMessage<B = Body> {
+  /** A conversation's id, opaque to clients. */
+  conv: string;
+  /** An entry's position in its conversation's log. */
+  seq: number;
+  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  id: string;
+  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  ts: number;
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  from: string;
+  /** The client's own id of a message. */
+  cid: string;
+  /** Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node keeps it
+   * byte for byte. */
+  body?: B;
+  mentions?: string[];
+  /** The message mentions all members. `here` causes no push. */
+  mentions_all?: Audience;
+  files?: UploadedFile[];
+  /** An incoming hook has posted the message, under this name. Show it as a program. */
+  hook?: string;
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  hook_creator?: string;
+  /** From `msg.import`. Such a message is never unread. */
+  imported?: true;
+  /** Only streamed messages have it. */
+  stream?: StreamStatus;
+  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  edited?: number;
+  /** A deleted message has no body, mentions, reactions or pin. */
+  deleted?: number;
+  /** Who put each reaction on the message. At most 20 different ones. */
+  reactions?: Record<string, string[]>;
+  pinned?: true;
+  /** An entry's position in its conversation's log. */
+  reply_to?: number;
+  /** Who wrote `reply_to`, unless it was `from`. It counts as a mention. */
+  reply_to_user?: string;
+  /** The thread's first message. */
+  thread?: number;
+  reply_number?: number;
+  /** Show the reply only in its thread. */
+  thread_only?: true;
+  /** With `thread_only`: who took part in the thread when this reply came. */
+  participants?: string[];
+  replies?: number;
+}
+
+/** The answer to `mention.list`. */
+export interface MentionPage<B = Body> {
+  /** The newest first. */
+  messages: ListedMessage<B>[];
+  /** Present if more rows follow. Pass it as `before`. */
+  next?: string;
 }
 
 /** Begins an upload, as the POST of tus does. */
@@ -1875,6 +2102,17 @@ export interface ReportPage<B = Body> {
   reports: Report<B>[];
   /** Present if more rows follow. Pass it as `after`. */
   next?: string;
+}
+
+/** Counts the open reports, for a badge. */
+export interface ReportCountFields {
+}
+
+/** The answer to `report.count`. */
+export interface ReportCount {
+  count: number;
+  /** The node has stopped counting early. */
+  more?: true;
 }
 
 /** Deletes the reports of a message. */
@@ -2137,10 +2375,14 @@ export interface ImportedMessage<B = Body> {
    * byte for byte. */
   body: B;
   mentions?: string[];
+  /** The message mentions all members. `here` causes no push. */
+  mentions_all?: Audience;
   /** When it was written, in ms since 1970. */
   ts: number;
   /** An entry's position in its conversation's log. */
   reply_to?: number;
+  /** Ignored without `reply_to`. */
+  thread_only?: boolean;
   reactions?: ImportedReaction[];
   pinned?: boolean;
   /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
@@ -2672,7 +2914,14 @@ export interface MemberDelivery {
   notify: NotifyLevel;
   /** The member cannot write. */
   muted: boolean;
-  push: "unknown" | "no_device" | "waits" | "given_up" | "none_waits";
+  /** Why the message is meant for the member. */
+  attention: "none" | "message" | "thread" | "mention";
+  /** `sent`: it is unread, and a push has named it or a later message. */
+  push: "unknown" | "no_device" | "waits" | "given_up" | "none_waits" | "sent";
+  /** Pushes wait until the member leaves. */
+  active?: true;
+  /** Pushes wait for the end of `busy` or of quiet hours. */
+  paused?: true;
   /** Marks then say nothing, so `delivered` and `read` are false. */
   joined_later?: boolean;
   blocks_author?: boolean;
@@ -2930,10 +3179,14 @@ export type EventOfFeed<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | Me
 /** name -> [fields, answer] */
 export interface Commands<B = Body> {
   "hello": [HelloFields, Hello];
+  "session.set": [SessionSetFields, Empty];
   "token.renew": [TokenRenewFields, TokenRenewed];
   "sync": [SyncFields, SyncPage<B>];
+  "notifications.get": [NotificationsGetFields, NotificationSettings];
+  "notifications.set": [NotificationsSetFields, Empty];
   "push.register": [PushRegisterFields, Empty];
   "push.unregister": [PushUnregisterFields, Empty];
+  "push.test": [PushTestFields, Empty];
   "msg.send": [MsgSendFields<B>, Ack];
   "msg.edit": [MsgEditFields<B>, Entered];
   "msg.delete": [MsgDeleteFields, Entered];
@@ -2968,12 +3221,16 @@ export interface Commands<B = Body> {
   "block.remove": [BlockRemoveFields, Empty];
   "block.list": [BlockListFields, BlockPage];
   "conv.notify": [ConvNotifyFields, Empty];
+  "conv.move": [ConvMoveFields, Empty];
+  "conv.draft": [ConvDraftFields, Empty];
   "mark.unread": [MarkUnreadFields, Empty];
+  "mark.thread": [MarkThreadFields, Empty];
   "profile.set": [ProfileSetFields, Profile];
   "profile.get": [ProfileGetFields, ProfileList];
   "user.search": [UserSearchFields, ProfilePage];
   "group.list": [GroupListFields, GroupPage];
   "msg.search": [MsgSearchFields, MatchPage<B>];
+  "mention.list": [MentionListFields, MentionPage<B>];
   "file.begin": [FileBeginFields, UploadState];
   "file.info": [FileInfoFields, UploadState];
   "file.cancel": [FileCancelFields, Empty];
@@ -2988,6 +3245,7 @@ export interface Commands<B = Body> {
   "hook.revoke": [HookRevokeFields, Empty];
   "msg.report": [MsgReportFields, Empty];
   "report.list": [ReportListFields, ReportPage<B>];
+  "report.count": [ReportCountFields, ReportCount];
   "report.close": [ReportCloseFields, Empty];
   "user.remove": [UserRemoveFields, UserInfo];
   "account.remove": [AccountRemoveFields, UserInfo];
@@ -3051,6 +3309,17 @@ export interface Methods<B = Body> {
     /** What a client knows of all its conversations. Pass the newest one to `sync`. */
     cursor?: string;
   }): Promise<SyncPage<B>>;
+  /** Returns the caller's settings for notifications. */
+  notifications(): Promise<NotificationSettings>;
+  /** Replaces the caller's settings for notifications.
+   *
+   * They hold on all devices. A field that is left out is turned off. */
+  setNotifications(options?: {
+    /** A time of each day in which notifications wait. */
+    quiet_hours?: QuietHours;
+    /** Notifications leave out the text of messages. */
+    hide_text?: boolean;
+  }): Promise<Empty>;
   /** Registers a device for pushes.
    *
    * Replaces a device with the same name.
@@ -3072,9 +3341,20 @@ export interface Methods<B = Body> {
     /** For `fcm` and `apns`: the service's token. That of `apns` has at most 128 hexadecimal
      * digits. */
     token?: string;
+    /** Also sends the device a silent push of the type `clear` when a notification's messages
+     * have been read. */
+    clears?: boolean;
   }): Promise<Empty>;
   /** Ends a device's pushes. */
   unregisterPush(device: string): Promise<Empty>;
+  /** Sends a test to the caller's devices.
+   *
+   * It goes out at once, even in quiet hours, and is tried once. The answer does not wait for
+   * the push service. */
+  testPush(options?: {
+    /** Only to this device, which must exist. */
+    device?: string;
+  }): Promise<Empty>;
   /** Sends a message.
    *
    * The answer comes when the message is on disk on a majority of its replicas. A retry with
@@ -3092,10 +3372,14 @@ export interface Methods<B = Body> {
     /** The client's own id of a message. */
     cid?: string;
     mentions?: string[];
+    /** The message mentions all members. `here` causes no push. */
+    mentions_all?: Audience;
     /** In whose name a service writes. The user need not be a member. Others may not use it. */
     from?: string;
     /** The message that this one answers. */
     reply_to?: number;
+    /** The reply stays in its thread. Only those who take part have it as unread. */
+    thread_only?: boolean;
     /** Finished uploads for this conversation. */
     files?: FileRef[];
     /** The message stays open for `msg.append`. */
@@ -3116,6 +3400,10 @@ export interface Methods<B = Body> {
   edit(conv: string, seq: number, body: B, options?: {
     /** An idempotency key: a retry with the same one gets the first answer. */
     cid?: string;
+    /** Absent: `mentions` and `mentions_all` stay as they are. */
+    mentions?: string[];
+    /** The message mentions all members. `here` causes no push. */
+    mentions_all?: Audience;
   }): Promise<Entered>;
   /** Deletes a message.
    *
@@ -3331,6 +3619,9 @@ export interface Methods<B = Body> {
     /** `id` is the default. `recent` begins with the newest message, and its first page has a
      * `cursor`. */
     order?: ListOrder;
+    /** Only favourites, and those with a draft or with unread messages that are meant for the
+     * caller. */
+    important?: boolean;
   }): Promise<ConversationPage<B>>;
   /** Reads a page of a conversation's members.
    * @param conv A conversation's id, opaque to clients. */
@@ -3404,12 +3695,27 @@ export interface Methods<B = Body> {
     /** When the level ends, in ms since 1970. */
     until?: number;
   }): Promise<Empty>;
+  /** Moves a conversation to the caller's favourites or archive, or back.
+   * @param conv A conversation's id, opaque to clients.
+   * @param folder Where the user keeps a conversation. The default is `main`. */
+  moveConversation(conv: string, folder: Folder): Promise<Empty>;
+  /** Stores the caller's draft for all devices. Without `draft`, deletes it.
+   * @param conv A conversation's id, opaque to clients.
+   * @param draft What the user has begun to write: any object of at most 8 KiB. */
+  setDraft(conv: string, draft?: Draft): Promise<Empty>;
   /** Marks messages as unread for the caller.
    *
    * Fails with `message_not_found`: There is no such message.
    * @param conv A conversation's id, opaque to clients.
    * @param seq The first message that counts as unread. */
   markUnread(conv: string, seq: number): Promise<Empty>;
+  /** Marks the caller's `unread_replies` as read, up to `seq`.
+   * @param conv A conversation's id, opaque to clients.
+   * @param seq A seq, or 0 for none. */
+  markThread(conv: string, seq: number, options?: {
+    /** The thread's first message. Absent: all threads. */
+    thread?: number;
+  }): Promise<Empty>;
   /** Changes the caller's display name, line or picture.
    *
    * Fails with `message_not_found`: `avatar` is no upload of the caller.
@@ -3469,6 +3775,13 @@ export interface Methods<B = Body> {
     /** Rows of the page; 20 by default. */
     limit?: number;
   }): Promise<MatchPage<B>>;
+  /** Lists the messages that mention the caller or reply to them. */
+  listMentions(options?: {
+    /** The `next` of the previous page. */
+    before?: string;
+    /** Rows of the page; 20 by default. */
+    limit?: number;
+  }): Promise<MentionPage<B>>;
   /** Begins an upload, as the POST of tus does.
    *
    * Fails with `too_large`: The file is too large.
@@ -3567,6 +3880,8 @@ export interface Methods<B = Body> {
     /** Rows of a page. 0 means the default. Values above 100 count as 100. */
     limit?: number;
   }): Promise<ReportPage<B>>;
+  /** Counts the open reports, for a badge. */
+  countReports(): Promise<ReportCount>;
   /** Deletes the reports of a message.
    * @param conv A conversation's id, opaque to clients.
    * @param seq An entry's position in its conversation's log. */

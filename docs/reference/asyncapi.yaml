@@ -91,6 +91,10 @@ channels:
         $ref: "#/components/messages/command.hello"
       reply.hello:
         $ref: "#/components/messages/reply.hello"
+      command.session.set:
+        $ref: "#/components/messages/command.session.set"
+      reply.session.set:
+        $ref: "#/components/messages/reply.session.set"
       command.token.renew:
         $ref: "#/components/messages/command.token.renew"
       reply.token.renew:
@@ -99,6 +103,14 @@ channels:
         $ref: "#/components/messages/command.sync"
       reply.sync:
         $ref: "#/components/messages/reply.sync"
+      command.notifications.get:
+        $ref: "#/components/messages/command.notifications.get"
+      reply.notifications.get:
+        $ref: "#/components/messages/reply.notifications.get"
+      command.notifications.set:
+        $ref: "#/components/messages/command.notifications.set"
+      reply.notifications.set:
+        $ref: "#/components/messages/reply.notifications.set"
       command.push.register:
         $ref: "#/components/messages/command.push.register"
       reply.push.register:
@@ -107,6 +119,10 @@ channels:
         $ref: "#/components/messages/command.push.unregister"
       reply.push.unregister:
         $ref: "#/components/messages/reply.push.unregister"
+      command.push.test:
+        $ref: "#/components/messages/command.push.test"
+      reply.push.test:
+        $ref: "#/components/messages/reply.push.test"
       command.msg.send:
         $ref: "#/components/messages/command.msg.send"
       reply.msg.send:
@@ -243,10 +259,22 @@ channels:
         $ref: "#/components/messages/command.conv.notify"
       reply.conv.notify:
         $ref: "#/components/messages/reply.conv.notify"
+      command.conv.move:
+        $ref: "#/components/messages/command.conv.move"
+      reply.conv.move:
+        $ref: "#/components/messages/reply.conv.move"
+      command.conv.draft:
+        $ref: "#/components/messages/command.conv.draft"
+      reply.conv.draft:
+        $ref: "#/components/messages/reply.conv.draft"
       command.mark.unread:
         $ref: "#/components/messages/command.mark.unread"
       reply.mark.unread:
         $ref: "#/components/messages/reply.mark.unread"
+      command.mark.thread:
+        $ref: "#/components/messages/command.mark.thread"
+      reply.mark.thread:
+        $ref: "#/components/messages/reply.mark.thread"
       command.profile.set:
         $ref: "#/components/messages/command.profile.set"
       reply.profile.set:
@@ -267,6 +295,10 @@ channels:
         $ref: "#/components/messages/command.msg.search"
       reply.msg.search:
         $ref: "#/components/messages/reply.msg.search"
+      command.mention.list:
+        $ref: "#/components/messages/command.mention.list"
+      reply.mention.list:
+        $ref: "#/components/messages/reply.mention.list"
       command.file.begin:
         $ref: "#/components/messages/command.file.begin"
       reply.file.begin:
@@ -323,6 +355,10 @@ channels:
         $ref: "#/components/messages/command.report.list"
       reply.report.list:
         $ref: "#/components/messages/reply.report.list"
+      command.report.count:
+        $ref: "#/components/messages/command.report.count"
+      reply.report.count:
+        $ref: "#/components/messages/reply.report.count"
       command.report.close:
         $ref: "#/components/messages/command.report.close"
       reply.report.close:
@@ -489,6 +525,21 @@ operations:
       messages:
         - $ref: "#/channels/client/messages/reply.hello"
         - $ref: "#/channels/client/messages/reply.error"
+  session.set:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Says whether a person is using this session.
+    description: Pushes wait while any session of the user is active. If all say that they are not, others see `away` in place of `online`.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.session.set"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.session.set"
+        - $ref: "#/channels/client/messages/reply.error"
   token.renew:
     action: receive
     channel:
@@ -529,6 +580,35 @@ operations:
       messages:
         - $ref: "#/channels/client/messages/reply.sync"
         - $ref: "#/channels/client/messages/reply.error"
+  notifications.get:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Returns the caller's settings for notifications.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.notifications.get"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.notifications.get"
+        - $ref: "#/channels/client/messages/reply.error"
+  notifications.set:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Replaces the caller's settings for notifications.
+    description: They hold on all devices. A field that is left out is turned off.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.notifications.set"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.notifications.set"
+        - $ref: "#/channels/client/messages/reply.error"
   push.register:
     action: receive
     channel:
@@ -563,6 +643,21 @@ operations:
         $ref: "#/channels/client"
       messages:
         - $ref: "#/channels/client/messages/reply.push.unregister"
+        - $ref: "#/channels/client/messages/reply.error"
+  push.test:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Sends a test to the caller's devices.
+    description: It goes out at once, even in quiet hours, and is tried once. The answer does not wait for the push service.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.push.test"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.push.test"
         - $ref: "#/channels/client/messages/reply.error"
   msg.send:
     action: receive
@@ -1168,6 +1263,34 @@ operations:
       messages:
         - $ref: "#/channels/client/messages/reply.conv.notify"
         - $ref: "#/channels/client/messages/reply.error"
+  conv.move:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Moves a conversation to the caller's favourites or archive, or back.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.conv.move"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.conv.move"
+        - $ref: "#/channels/client/messages/reply.error"
+  conv.draft:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Stores the caller's draft for all devices. Without `draft`, deletes it.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.conv.draft"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.conv.draft"
+        - $ref: "#/channels/client/messages/reply.error"
   mark.unread:
     action: receive
     channel:
@@ -1183,6 +1306,20 @@ operations:
         $ref: "#/channels/client"
       messages:
         - $ref: "#/channels/client/messages/reply.mark.unread"
+        - $ref: "#/channels/client/messages/reply.error"
+  mark.thread:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Marks the caller's `unread_replies` as read, up to `seq`.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.mark.thread"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.mark.thread"
         - $ref: "#/channels/client/messages/reply.error"
   profile.set:
     action: receive
@@ -1263,6 +1400,20 @@ operations:
         $ref: "#/channels/client"
       messages:
         - $ref: "#/channels/client/messages/reply.msg.search"
+        - $ref: "#/channels/client/messages/reply.error"
+  mention.list:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Lists the messages that mention the caller or reply to them.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.mention.list"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.mention.list"
         - $ref: "#/channels/client/messages/reply.error"
   file.begin:
     action: receive
@@ -1488,6 +1639,20 @@ operations:
         $ref: "#/channels/client"
       messages:
         - $ref: "#/channels/client/messages/reply.report.list"
+        - $ref: "#/channels/client/messages/reply.error"
+  report.count:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Counts the open reports, for a badge.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.report.count"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.report.count"
         - $ref: "#/channels/client/messages/reply.error"
   report.close:
     action: receive
@@ -1742,6 +1907,16 @@ components:
         $ref: "#/components/schemas/HelloReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.session.set:
+      payload:
+        $ref: "#/components/schemas/SessionSetCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.session.set:
+      payload:
+        $ref: "#/components/schemas/SessionSetReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     command.token.renew:
       payload:
         $ref: "#/components/schemas/TokenRenewCommand"
@@ -1762,6 +1937,26 @@ components:
         $ref: "#/components/schemas/SyncReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.notifications.get:
+      payload:
+        $ref: "#/components/schemas/NotificationsGetCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.notifications.get:
+      payload:
+        $ref: "#/components/schemas/NotificationsGetReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
+    command.notifications.set:
+      payload:
+        $ref: "#/components/schemas/NotificationsSetCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.notifications.set:
+      payload:
+        $ref: "#/components/schemas/NotificationsSetReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     command.push.register:
       payload:
         $ref: "#/components/schemas/PushRegisterCommand"
@@ -1780,6 +1975,16 @@ components:
     reply.push.unregister:
       payload:
         $ref: "#/components/schemas/PushUnregisterReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
+    command.push.test:
+      payload:
+        $ref: "#/components/schemas/PushTestCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.push.test:
+      payload:
+        $ref: "#/components/schemas/PushTestReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
     command.msg.send:
@@ -2122,6 +2327,26 @@ components:
         $ref: "#/components/schemas/ConvNotifyReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.conv.move:
+      payload:
+        $ref: "#/components/schemas/ConvMoveCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.conv.move:
+      payload:
+        $ref: "#/components/schemas/ConvMoveReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
+    command.conv.draft:
+      payload:
+        $ref: "#/components/schemas/ConvDraftCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.conv.draft:
+      payload:
+        $ref: "#/components/schemas/ConvDraftReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     command.mark.unread:
       payload:
         $ref: "#/components/schemas/MarkUnreadCommand"
@@ -2130,6 +2355,16 @@ components:
     reply.mark.unread:
       payload:
         $ref: "#/components/schemas/MarkUnreadReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
+    command.mark.thread:
+      payload:
+        $ref: "#/components/schemas/MarkThreadCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.mark.thread:
+      payload:
+        $ref: "#/components/schemas/MarkThreadReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
     command.profile.set:
@@ -2180,6 +2415,16 @@ components:
     reply.msg.search:
       payload:
         $ref: "#/components/schemas/MsgSearchReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
+    command.mention.list:
+      payload:
+        $ref: "#/components/schemas/MentionListCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.mention.list:
+      payload:
+        $ref: "#/components/schemas/MentionListReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
     command.file.begin:
@@ -2322,6 +2567,16 @@ components:
         $ref: "#/components/schemas/ReportListReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.report.count:
+      payload:
+        $ref: "#/components/schemas/ReportCountCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.report.count:
+      payload:
+        $ref: "#/components/schemas/ReportCountReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     command.report.close:
       payload:
         $ref: "#/components/schemas/ReportCloseCommand"
@@ -2454,7 +2709,7 @@ components:
         $ref: "#/components/correlationIds/re"
     event.message:
       summary: A message.
-      description: Implies that the author has received and read everything up to this message.
+      description: If it directly follows its author's read mark and is not `thread_only`, the mark moves to it.
       payload:
         $ref: "#/components/schemas/MessageEvent"
     event.message.edited:
@@ -2556,7 +2811,7 @@ components:
       payload:
         $ref: "#/components/schemas/UserChangedEvent"
     event.conv.preferences:
-      summary: The user's own level or unread mark has changed.
+      summary: The user's own level, folder, draft or unread mark has changed.
       payload:
         $ref: "#/components/schemas/ConvPreferencesEvent"
     event.block:
@@ -2646,6 +2901,12 @@ components:
       maxLength: 64
       pattern: ^(?!\.{1,2}$)[A-Za-z0-9._@|+=~-]+$
       description: For whom a service acts, with this user's rights and no more. Others may not use it.
+    Audience:
+      type: string
+      enum:
+        - here
+        - everyone
+      description: The message mentions all members. `here` causes no push.
     Author:
       type: string
       minLength: 1
@@ -2794,10 +3055,14 @@ components:
     Command:
       oneOf:
         - $ref: "#/components/schemas/HelloCommand"
+        - $ref: "#/components/schemas/SessionSetCommand"
         - $ref: "#/components/schemas/TokenRenewCommand"
         - $ref: "#/components/schemas/SyncCommand"
+        - $ref: "#/components/schemas/NotificationsGetCommand"
+        - $ref: "#/components/schemas/NotificationsSetCommand"
         - $ref: "#/components/schemas/PushRegisterCommand"
         - $ref: "#/components/schemas/PushUnregisterCommand"
+        - $ref: "#/components/schemas/PushTestCommand"
         - $ref: "#/components/schemas/MsgSendCommand"
         - $ref: "#/components/schemas/MsgEditCommand"
         - $ref: "#/components/schemas/MsgDeleteCommand"
@@ -2832,12 +3097,16 @@ components:
         - $ref: "#/components/schemas/BlockRemoveCommand"
         - $ref: "#/components/schemas/BlockListCommand"
         - $ref: "#/components/schemas/ConvNotifyCommand"
+        - $ref: "#/components/schemas/ConvMoveCommand"
+        - $ref: "#/components/schemas/ConvDraftCommand"
         - $ref: "#/components/schemas/MarkUnreadCommand"
+        - $ref: "#/components/schemas/MarkThreadCommand"
         - $ref: "#/components/schemas/ProfileSetCommand"
         - $ref: "#/components/schemas/ProfileGetCommand"
         - $ref: "#/components/schemas/UserSearchCommand"
         - $ref: "#/components/schemas/GroupListCommand"
         - $ref: "#/components/schemas/MsgSearchCommand"
+        - $ref: "#/components/schemas/MentionListCommand"
         - $ref: "#/components/schemas/FileBeginCommand"
         - $ref: "#/components/schemas/FileInfoCommand"
         - $ref: "#/components/schemas/FileCancelCommand"
@@ -2852,6 +3121,7 @@ components:
         - $ref: "#/components/schemas/HookRevokeCommand"
         - $ref: "#/components/schemas/MsgReportCommand"
         - $ref: "#/components/schemas/ReportListCommand"
+        - $ref: "#/components/schemas/ReportCountCommand"
         - $ref: "#/components/schemas/ReportCloseCommand"
         - $ref: "#/components/schemas/UserRemoveCommand"
         - $ref: "#/components/schemas/AccountRemoveCommand"
@@ -3144,6 +3414,34 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Empty"
+    ConvDraftCommand:
+      type: object
+      description: Stores the caller's draft for all devices. Without `draft`, deletes it.
+      required:
+        - op
+        - conv
+      properties:
+        op:
+          type: string
+          const: conv.draft
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        draft:
+          $ref: "#/components/schemas/Draft"
+    ConvDraftReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Empty"
     ConvExpiredEvent:
       type: object
       description: Old entries were removed.
@@ -3287,6 +3585,10 @@ components:
           $ref: "#/components/schemas/Limit"
         order:
           $ref: "#/components/schemas/ListOrder"
+        important:
+          type: boolean
+          default: false
+          description: Only favourites, and those with a draft or with unread messages that are meant for the caller.
       required:
         - op
     ConvListReply:
@@ -3442,6 +3744,35 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/MemberPage"
+    ConvMoveCommand:
+      type: object
+      description: Moves a conversation to the caller's favourites or archive, or back.
+      required:
+        - op
+        - conv
+        - folder
+      properties:
+        op:
+          type: string
+          const: conv.move
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        folder:
+          $ref: "#/components/schemas/Folder"
+    ConvMoveReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Empty"
     ConvMuteCommand:
       type: object
       description: Keeps a member from writing for a time.
@@ -3541,7 +3872,7 @@ components:
           $ref: "#/components/schemas/MessageList"
     ConvPreferencesEvent:
       type: object
-      description: The user's own level or unread mark has changed.
+      description: The user's own level, folder, draft or unread mark has changed.
       required:
         - ev
         - conv
@@ -3555,6 +3886,10 @@ components:
           $ref: "#/components/schemas/Cursor"
         conv:
           $ref: "#/components/schemas/ConvId"
+        folder:
+          $ref: "#/components/schemas/Folder"
+        draft:
+          $ref: "#/components/schemas/Draft"
         notify:
           $ref: "#/components/schemas/Notify"
         unread_from:
@@ -3562,6 +3897,10 @@ components:
         unread:
           type: integer
           minimum: 0
+        unread_replies:
+          type: array
+          items:
+            $ref: "#/components/schemas/UnreadReply"
         head:
           $ref: "#/components/schemas/Head"
     ConvPutCommand:
@@ -3910,6 +4249,10 @@ components:
           minimum: 0
         muted_until:
           $ref: "#/components/schemas/Time"
+        folder:
+          $ref: "#/components/schemas/Folder"
+        draft:
+          $ref: "#/components/schemas/Draft"
         notify:
           $ref: "#/components/schemas/Notify"
         unread_from:
@@ -3919,7 +4262,12 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Mention"
-          description: The newest unread mention by each of the last four authors.
+          description: The newest unread mention by each of the last few authors.
+        unread_replies:
+          type: array
+          items:
+            $ref: "#/components/schemas/UnreadReply"
+          description: The oldest first. `unread` does not count them.
         members:
           type: integer
           minimum: 0
@@ -3997,6 +4345,10 @@ components:
         - shared
         - "off"
       description: "Whom members can find. Absent: the server has no profiles."
+    Draft:
+      type: object
+      additionalProperties: true
+      description: "What the user has begun to write: any object of at most 8 KiB."
     Empty:
       type: object
       description: Done. There is nothing to report.
@@ -4549,10 +4901,20 @@ components:
           maxLength: 64
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: A ThumbHash in base64.
+        thumbnail:
+          $ref: "#/components/schemas/FileId"
+          description: "Another upload: a small picture of this file."
     FirstSeq:
       type: integer
       minimum: 1
       description: The conversation has no entry before this seq.
+    Folder:
+      type: string
+      enum:
+        - main
+        - favourites
+        - archive
+      description: Where the user keeps a conversation. The default is `main`.
     GoawayEvent:
       type: object
       description: The node is stopping.
@@ -4749,6 +5111,9 @@ components:
         status:
           $ref: "#/components/schemas/OwnStatus"
           description: As `presence.set`, but before anyone learns of the session.
+        active:
+          type: boolean
+          description: As `session.set`.
     HelloReply:
       type: object
       required:
@@ -4932,11 +5297,17 @@ components:
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
         ts:
           $ref: "#/components/schemas/SentTime"
           description: When it was written, in ms since 1970.
         reply_to:
           $ref: "#/components/schemas/Seq"
+        thread_only:
+          type: boolean
+          default: false
+          description: Ignored without `reply_to`.
         reactions:
           type: array
           minItems: 1
@@ -5303,6 +5674,119 @@ components:
           description: Everyone who knows the group's id may join.
         created:
           $ref: "#/components/schemas/Time"
+    ListedMessage:
+      type: object
+      description: A message of any conversation.
+      required:
+        - conv
+        - seq
+        - id
+        - ts
+        - from
+        - cid
+      properties:
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        seq:
+          $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+        ts:
+          $ref: "#/components/schemas/SentTime"
+        from:
+          $ref: "#/components/schemas/UserId"
+        cid:
+          $ref: "#/components/schemas/Cid"
+        body:
+          $ref: "#/components/schemas/Body"
+        mentions:
+          type: array
+          minItems: 1
+          items:
+            $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
+        files:
+          type: array
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/UploadedFile"
+        hook:
+          type: string
+          description: An incoming hook has posted the message, under this name. Show it as a program.
+        hook_creator:
+          $ref: "#/components/schemas/UserId"
+        imported:
+          type: boolean
+          const: true
+          description: From `msg.import`. Such a message is never unread.
+        stream:
+          $ref: "#/components/schemas/StreamStatus"
+        edited:
+          $ref: "#/components/schemas/SentTime"
+        deleted:
+          $ref: "#/components/schemas/SentTime"
+          description: A deleted message has no body, mentions, reactions or pin.
+        reactions:
+          type: object
+          minProperties: 1
+          propertyNames:
+            type: string
+          additionalProperties:
+            type: array
+            minItems: 1
+            items:
+              $ref: "#/components/schemas/UserId"
+          description: Who put each reaction on the message. At most 20 different ones.
+        pinned:
+          type: boolean
+          const: true
+        reply_to:
+          $ref: "#/components/schemas/Seq"
+        reply_to_user:
+          $ref: "#/components/schemas/UserId"
+          description: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
+        thread:
+          $ref: "#/components/schemas/Seq"
+          description: The thread's first message.
+        reply_number:
+          type: integer
+          minimum: 1
+        thread_only:
+          type: boolean
+          const: true
+          description: Show the reply only in its thread.
+        participants:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "With `thread_only`: who took part in the thread when this reply came."
+        replies:
+          type: integer
+          minimum: 1
+      allOf:
+        - oneOf:
+            - anyOf:
+                - required:
+                    - deleted
+            - anyOf:
+                - required:
+                    - body
+        - oneOf:
+            - anyOf:
+                - required:
+                    - deleted
+            - anyOf:
+                - required:
+                    - body
+                - required:
+                    - edited
+                - required:
+                    - mentions
+                - required:
+                    - reactions
+                - required:
+                    - pinned
     MarkDeliveredCommand:
       type: object
       description: Moves the caller's delivered mark.
@@ -5375,6 +5859,38 @@ components:
         seq:
           $ref: "#/components/schemas/Head"
     MarkReadReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Empty"
+    MarkThreadCommand:
+      type: object
+      description: Marks the caller's `unread_replies` as read, up to `seq`.
+      required:
+        - op
+        - conv
+        - seq
+      properties:
+        op:
+          type: string
+          const: mark.thread
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        seq:
+          $ref: "#/components/schemas/Head"
+        thread:
+          $ref: "#/components/schemas/Seq"
+          description: "The thread's first message. Absent: all threads."
+    MarkThreadReply:
       type: object
       required:
         - re
@@ -5480,6 +5996,8 @@ components:
           minItems: 1
           items:
             $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
         files:
           type: array
           maxItems: 10
@@ -5517,12 +6035,24 @@ components:
           const: true
         reply_to:
           $ref: "#/components/schemas/Seq"
+        reply_to_user:
+          $ref: "#/components/schemas/UserId"
+          description: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The thread's first message.
         reply_number:
           type: integer
           minimum: 1
+        thread_only:
+          type: boolean
+          const: true
+          description: Show the reply only in its thread.
+        participants:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "With `thread_only`: who took part in the thread when this reply came."
         replies:
           type: integer
           minimum: 1
@@ -5616,6 +6146,55 @@ components:
           $ref: "#/components/schemas/Seq"
         from:
           $ref: "#/components/schemas/UserId"
+        target:
+          $ref: "#/components/schemas/Seq"
+          description: The message, if `seq` is an edit that has added the mention.
+    MentionListCommand:
+      type: object
+      description: Lists the messages that mention the caller or reply to them.
+      properties:
+        op:
+          type: string
+          const: mention.list
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        before:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The `next` of the previous page.
+        limit:
+          $ref: "#/components/schemas/Limit"
+          description: Rows of the page; 20 by default.
+      required:
+        - op
+    MentionListReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/MentionPage"
+    MentionPage:
+      type: object
+      description: The answer to `mention.list`.
+      required:
+        - messages
+      properties:
+        messages:
+          type: array
+          maxItems: 100
+          items:
+            $ref: "#/components/schemas/ListedMessage"
+          description: The newest first.
+        next:
+          type: string
+          description: Present if more rows follow. Pass it as `before`.
     Message:
       type: object
       description: A message as it is now.
@@ -5646,6 +6225,8 @@ components:
           minItems: 1
           items:
             $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
         files:
           type: array
           maxItems: 10
@@ -5683,12 +6264,24 @@ components:
           const: true
         reply_to:
           $ref: "#/components/schemas/Seq"
+        reply_to_user:
+          $ref: "#/components/schemas/UserId"
+          description: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The thread's first message.
         reply_number:
           type: integer
           minimum: 1
+        thread_only:
+          type: boolean
+          const: true
+          description: Show the reply only in its thread.
+        participants:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "With `thread_only`: who took part in the thread when this reply came."
         replies:
           type: integer
           minimum: 1
@@ -5811,6 +6404,14 @@ components:
         body:
           $ref: "#/components/schemas/Body"
           description: The message's body now. Absent if it was deleted since.
+        mentions:
+          type: array
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: Present if the edit has replaced this and `mentions_all`.
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
     MessageEvent:
       type: object
       description: A message.
@@ -5847,6 +6448,8 @@ components:
           minItems: 1
           items:
             $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
         files:
           type: array
           maxItems: 10
@@ -5884,12 +6487,24 @@ components:
           const: true
         reply_to:
           $ref: "#/components/schemas/Seq"
+        reply_to_user:
+          $ref: "#/components/schemas/UserId"
+          description: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The thread's first message.
         reply_number:
           type: integer
           minimum: 1
+        thread_only:
+          type: boolean
+          const: true
+          description: Show the reply only in its thread.
+        participants:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "With `thread_only`: who took part in the thread when this reply came."
         replies:
           type: integer
           minimum: 1
@@ -6152,6 +6767,14 @@ components:
           $ref: "#/components/schemas/Body"
         cid:
           $ref: "#/components/schemas/RetryCid"
+        mentions:
+          type: array
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Absent: `mentions` and `mentions_all` stay as they are."
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
     MsgEditReply:
       type: object
       required:
@@ -6466,11 +7089,17 @@ components:
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
         from:
           $ref: "#/components/schemas/Author"
         reply_to:
           $ref: "#/components/schemas/Seq"
           description: The message that this one answers.
+        thread_only:
+          type: boolean
+          default: false
+          description: The reply stays in its thread. Only those who take part have it as unread.
         files:
           type: array
           maxItems: 10
@@ -6514,6 +7143,72 @@ components:
       type: string
       minLength: 1
       description: Present if more rows follow. Pass it as `after`.
+    NotificationSettings:
+      type: object
+      description: The answer to `notifications.get`.
+      properties:
+        quiet_hours:
+          $ref: "#/components/schemas/QuietHours"
+        hide_text:
+          type: boolean
+          const: true
+          description: Notifications leave out the text of messages.
+        paused:
+          type: boolean
+          const: true
+          description: Notifications wait now, for quiet hours or the status `busy`.
+    NotificationsGetCommand:
+      type: object
+      description: Returns the caller's settings for notifications.
+      properties:
+        op:
+          type: string
+          const: notifications.get
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+      required:
+        - op
+    NotificationsGetReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/NotificationSettings"
+    NotificationsSetCommand:
+      type: object
+      description: Replaces the caller's settings for notifications.
+      properties:
+        op:
+          type: string
+          const: notifications.set
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        quiet_hours:
+          $ref: "#/components/schemas/QuietHours"
+        hide_text:
+          type: boolean
+          default: false
+          description: Notifications leave out the text of messages.
+      required:
+        - op
+    NotificationsSetReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Empty"
     Notify:
       type: object
       description: The level is `level` before `until`, and `then` afterwards.
@@ -6997,6 +7692,10 @@ components:
           maxLength: 2048
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: "For `fcm` and `apns`: the service's token. That of `apns` has at most 128 hexadecimal digits."
+        clears:
+          type: boolean
+          default: false
+          description: Also sends the device a silent push of the type `clear` when a notification's messages have been read.
       allOf:
         - oneOf:
             - anyOf:
@@ -7064,6 +7763,35 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Empty"
+    PushTestCommand:
+      type: object
+      description: Sends a test to the caller's devices.
+      properties:
+        op:
+          type: string
+          const: push.test
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        device:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: Only to this device, which must exist.
+      required:
+        - op
+    PushTestReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Empty"
     PushUnregisterCommand:
       type: object
       description: Ends a device's pushes.
@@ -7093,6 +7821,30 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Empty"
+    QuietHours:
+      type: object
+      description: A time of each day in which notifications wait.
+      required:
+        - from
+        - to
+        - time_zone
+      properties:
+        from:
+          type: integer
+          minimum: 0
+          maximum: 1439
+          description: In minutes after midnight.
+        to:
+          type: integer
+          minimum: 0
+          maximum: 1439
+          description: If less than `from`, on the next day.
+        time_zone:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: An IANA name, such as `Europe/Berlin`.
     Reaction:
       type: string
       minLength: 1
@@ -7190,6 +7942,42 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Empty"
+    ReportCount:
+      type: object
+      description: The answer to `report.count`.
+      required:
+        - count
+      properties:
+        count:
+          type: integer
+          minimum: 0
+        more:
+          type: boolean
+          const: true
+          description: The node has stopped counting early.
+    ReportCountCommand:
+      type: object
+      description: Counts the open reports, for a badge.
+      properties:
+        op:
+          type: string
+          const: report.count
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+      required:
+        - op
+    ReportCountReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/ReportCount"
     ReportListCommand:
       type: object
       description: Reads a page of open reports.
@@ -7290,6 +8078,7 @@ components:
         - custom
         - stream
         - cancel
+        - mention_all
       description: A named right. See rights.md.
     RightsChangedEvent:
       type: object
@@ -7341,6 +8130,32 @@ components:
       type: integer
       minimum: 1
       description: An entry's position in its conversation's log.
+    SessionSetCommand:
+      type: object
+      description: Says whether a person is using this session.
+      required:
+        - op
+        - active
+      properties:
+        op:
+          type: string
+          const: session.set
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        active:
+          type: boolean
+    SessionSetReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Empty"
     Status:
       type: string
       enum:
@@ -7519,6 +8334,10 @@ components:
           minimum: 0
         muted_until:
           $ref: "#/components/schemas/Time"
+        folder:
+          $ref: "#/components/schemas/Folder"
+        draft:
+          $ref: "#/components/schemas/Draft"
         notify:
           $ref: "#/components/schemas/Notify"
         unread_from:
@@ -7528,7 +8347,12 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Mention"
-          description: The newest unread mention by each of the last four authors.
+          description: The newest unread mention by each of the last few authors.
+        unread_replies:
+          type: array
+          items:
+            $ref: "#/components/schemas/UnreadReply"
+          description: The oldest first. `unread` does not count them.
         members:
           type: integer
           minimum: 0
@@ -7741,6 +8565,27 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Empty"
+    UnreadReply:
+      type: object
+      description: An unread reply in a thread in which the caller takes part.
+      required:
+        - thread
+        - seq
+        - from
+      properties:
+        thread:
+          $ref: "#/components/schemas/Seq"
+        seq:
+          $ref: "#/components/schemas/Seq"
+        from:
+          $ref: "#/components/schemas/UserId"
+        target:
+          $ref: "#/components/schemas/Seq"
+          description: The reply, if `seq` is an edit that has added the mention.
+        mention:
+          type: boolean
+          const: true
+          description: It mentions the caller.
     UploadPage:
       type: object
       description: The answer to `file.list`.
@@ -7799,6 +8644,9 @@ components:
           type: integer
           minimum: 0
           description: In bytes. 0 is no limit.
+        thumbnails:
+          type: boolean
+          description: A file may have a `thumbnail`. Absent until an upgrade from 1.0.0-rc.1 is finished.
     UploadedFile:
       type: object
       description: A file of a message.
@@ -7840,6 +8688,9 @@ components:
           maxLength: 64
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: A ThumbHash in base64.
+        thumbnail:
+          $ref: "#/components/schemas/FileId"
+          description: "Another upload: a small picture of this file."
     User:
       type: object
       description: A user, as services and admins see it.

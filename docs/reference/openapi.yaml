@@ -3754,6 +3754,12 @@ components:
       maxLength: 64
       pattern: ^(?!\.{1,2}$)[A-Za-z0-9._@|+=~-]+$
       description: For whom a service acts, with this user's rights and no more. Others may not use it.
+    Audience:
+      type: string
+      enum:
+        - here
+        - everyone
+      description: The message mentions all members. `here` causes no push.
     Author:
       type: string
       minLength: 1
@@ -4008,8 +4014,11 @@ components:
     Command:
       oneOf:
         - $ref: "#/components/schemas/SyncCommand"
+        - $ref: "#/components/schemas/NotificationsGetCommand"
+        - $ref: "#/components/schemas/NotificationsSetCommand"
         - $ref: "#/components/schemas/PushRegisterCommand"
         - $ref: "#/components/schemas/PushUnregisterCommand"
+        - $ref: "#/components/schemas/PushTestCommand"
         - $ref: "#/components/schemas/MsgSendCommand"
         - $ref: "#/components/schemas/MsgEditCommand"
         - $ref: "#/components/schemas/MsgDeleteCommand"
@@ -4042,12 +4051,16 @@ components:
         - $ref: "#/components/schemas/BlockRemoveCommand"
         - $ref: "#/components/schemas/BlockListCommand"
         - $ref: "#/components/schemas/ConvNotifyCommand"
+        - $ref: "#/components/schemas/ConvMoveCommand"
+        - $ref: "#/components/schemas/ConvDraftCommand"
         - $ref: "#/components/schemas/MarkUnreadCommand"
+        - $ref: "#/components/schemas/MarkThreadCommand"
         - $ref: "#/components/schemas/ProfileSetCommand"
         - $ref: "#/components/schemas/ProfileGetCommand"
         - $ref: "#/components/schemas/UserSearchCommand"
         - $ref: "#/components/schemas/GroupListCommand"
         - $ref: "#/components/schemas/MsgSearchCommand"
+        - $ref: "#/components/schemas/MentionListCommand"
         - $ref: "#/components/schemas/FileBeginCommand"
         - $ref: "#/components/schemas/FileInfoCommand"
         - $ref: "#/components/schemas/FileCancelCommand"
@@ -4062,6 +4075,7 @@ components:
         - $ref: "#/components/schemas/HookRevokeCommand"
         - $ref: "#/components/schemas/MsgReportCommand"
         - $ref: "#/components/schemas/ReportListCommand"
+        - $ref: "#/components/schemas/ReportCountCommand"
         - $ref: "#/components/schemas/ReportCloseCommand"
         - $ref: "#/components/schemas/UserRemoveCommand"
         - $ref: "#/components/schemas/AccountRemoveCommand"
@@ -4079,8 +4093,11 @@ components:
         propertyName: op
         mapping:
           sync: "#/components/schemas/SyncCommand"
+          notifications.get: "#/components/schemas/NotificationsGetCommand"
+          notifications.set: "#/components/schemas/NotificationsSetCommand"
           push.register: "#/components/schemas/PushRegisterCommand"
           push.unregister: "#/components/schemas/PushUnregisterCommand"
+          push.test: "#/components/schemas/PushTestCommand"
           msg.send: "#/components/schemas/MsgSendCommand"
           msg.edit: "#/components/schemas/MsgEditCommand"
           msg.delete: "#/components/schemas/MsgDeleteCommand"
@@ -4113,12 +4130,16 @@ components:
           block.remove: "#/components/schemas/BlockRemoveCommand"
           block.list: "#/components/schemas/BlockListCommand"
           conv.notify: "#/components/schemas/ConvNotifyCommand"
+          conv.move: "#/components/schemas/ConvMoveCommand"
+          conv.draft: "#/components/schemas/ConvDraftCommand"
           mark.unread: "#/components/schemas/MarkUnreadCommand"
+          mark.thread: "#/components/schemas/MarkThreadCommand"
           profile.set: "#/components/schemas/ProfileSetCommand"
           profile.get: "#/components/schemas/ProfileGetCommand"
           user.search: "#/components/schemas/UserSearchCommand"
           group.list: "#/components/schemas/GroupListCommand"
           msg.search: "#/components/schemas/MsgSearchCommand"
+          mention.list: "#/components/schemas/MentionListCommand"
           file.begin: "#/components/schemas/FileBeginCommand"
           file.info: "#/components/schemas/FileInfoCommand"
           file.cancel: "#/components/schemas/FileCancelCommand"
@@ -4133,6 +4154,7 @@ components:
           hook.revoke: "#/components/schemas/HookRevokeCommand"
           msg.report: "#/components/schemas/MsgReportCommand"
           report.list: "#/components/schemas/ReportListCommand"
+          report.count: "#/components/schemas/ReportCountCommand"
           report.close: "#/components/schemas/ReportCloseCommand"
           user.remove: "#/components/schemas/UserRemoveCommand"
           account.remove: "#/components/schemas/AccountRemoveCommand"
@@ -4344,6 +4366,24 @@ components:
           $ref: "#/components/schemas/As"
         conv:
           $ref: "#/components/schemas/ConvId"
+    ConvDraftCommand:
+      type: object
+      description: Stores the caller's draft for all devices. Without `draft`, deletes it.
+      required:
+        - op
+        - conv
+      properties:
+        op:
+          type: string
+          const: conv.draft
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        draft:
+          $ref: "#/components/schemas/Draft"
     ConvExpiredEvent:
       type: object
       description: Old entries were removed.
@@ -4457,6 +4497,10 @@ components:
           $ref: "#/components/schemas/Limit"
         order:
           $ref: "#/components/schemas/ListOrder"
+        important:
+          type: boolean
+          default: false
+          description: Only favourites, and those with a draft or with unread messages that are meant for the caller.
       required:
         - op
     ConvMemberAddedEvent:
@@ -4593,6 +4637,25 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
           description: Only the members among these.
+    ConvMoveCommand:
+      type: object
+      description: Moves a conversation to the caller's favourites or archive, or back.
+      required:
+        - op
+        - conv
+        - folder
+      properties:
+        op:
+          type: string
+          const: conv.move
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        folder:
+          $ref: "#/components/schemas/Folder"
     ConvMuteCommand:
       type: object
       description: Keeps a member from writing for a time.
@@ -4663,7 +4726,7 @@ components:
           $ref: "#/components/schemas/Seen"
     ConvPreferencesEvent:
       type: object
-      description: The user's own level or unread mark has changed.
+      description: The user's own level, folder, draft or unread mark has changed.
       required:
         - ev
         - conv
@@ -4677,6 +4740,10 @@ components:
           $ref: "#/components/schemas/Cursor"
         conv:
           $ref: "#/components/schemas/ConvId"
+        folder:
+          $ref: "#/components/schemas/Folder"
+        draft:
+          $ref: "#/components/schemas/Draft"
         notify:
           $ref: "#/components/schemas/Notify"
         unread_from:
@@ -4685,6 +4752,10 @@ components:
           type: integer
           minimum: 0
           format: int64
+        unread_replies:
+          type: array
+          items:
+            $ref: "#/components/schemas/UnreadReply"
         head:
           $ref: "#/components/schemas/Head"
     ConvPutCommand:
@@ -4915,6 +4986,10 @@ components:
           format: int64
         muted_until:
           $ref: "#/components/schemas/Time"
+        folder:
+          $ref: "#/components/schemas/Folder"
+        draft:
+          $ref: "#/components/schemas/Draft"
         notify:
           $ref: "#/components/schemas/Notify"
         unread_from:
@@ -4924,7 +4999,12 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Mention"
-          description: The newest unread mention by each of the last four authors.
+          description: The newest unread mention by each of the last few authors.
+        unread_replies:
+          type: array
+          items:
+            $ref: "#/components/schemas/UnreadReply"
+          description: The oldest first. `unread` does not count them.
         members:
           type: integer
           minimum: 0
@@ -5054,6 +5134,10 @@ components:
           type: number
         p99:
           type: number
+    Draft:
+      type: object
+      additionalProperties: true
+      description: "What the user has begun to write: any object of at most 8 KiB."
     Empty:
       type: object
       description: Done. There is nothing to report.
@@ -5100,6 +5184,8 @@ components:
           minItems: 1
           items:
             $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
         files:
           type: array
           maxItems: 10
@@ -5135,6 +5221,9 @@ components:
           type: boolean
         reply_to:
           $ref: "#/components/schemas/Seq"
+        reply_to_user:
+          $ref: "#/components/schemas/UserId"
+          description: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The thread's first message.
@@ -5142,6 +5231,14 @@ components:
           type: integer
           minimum: 1
           format: int64
+        thread_only:
+          type: boolean
+          description: Show the reply only in its thread.
+        participants:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "With `thread_only`: who took part in the thread when this reply came."
         replies:
           type: integer
           minimum: 1
@@ -5594,6 +5691,9 @@ components:
           maxLength: 64
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: A ThumbHash in base64.
+        thumbnail:
+          $ref: "#/components/schemas/FileId"
+          description: "Another upload: a small picture of this file."
     FileStore:
       type: object
       description: A folder or a bucket with files.
@@ -5658,6 +5758,13 @@ components:
       minimum: 1
       description: The conversation has no entry before this seq.
       format: int64
+    Folder:
+      type: string
+      enum:
+        - main
+        - favourites
+        - archive
+      description: Where the user keeps a conversation. The default is `main`.
     GoawayEvent:
       type: object
       description: The node is stopping.
@@ -5837,11 +5944,17 @@ components:
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
         ts:
           $ref: "#/components/schemas/SentTime"
           description: When it was written, in ms since 1970.
         reply_to:
           $ref: "#/components/schemas/Seq"
+        thread_only:
+          type: boolean
+          default: false
+          description: Ignored without `reply_to`.
         reactions:
           type: array
           minItems: 1
@@ -6176,6 +6289,28 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Head"
+    MarkThreadCommand:
+      type: object
+      description: Marks the caller's `unread_replies` as read, up to `seq`.
+      required:
+        - op
+        - conv
+        - seq
+      properties:
+        op:
+          type: string
+          const: mark.thread
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        seq:
+          $ref: "#/components/schemas/Head"
+        thread:
+          $ref: "#/components/schemas/Seq"
+          description: "The thread's first message. Absent: all threads."
     MarkUnreadCommand:
       type: object
       description: Marks messages as unread for the caller.
@@ -6206,6 +6341,7 @@ components:
         - hidden
         - notify
         - muted
+        - attention
         - push
       properties:
         user:
@@ -6222,6 +6358,14 @@ components:
         muted:
           type: boolean
           description: The member cannot write.
+        attention:
+          type: string
+          enum:
+            - none
+            - message
+            - thread
+            - mention
+          description: Why the message is meant for the member.
         push:
           type: string
           enum:
@@ -6230,6 +6374,14 @@ components:
             - waits
             - given_up
             - none_waits
+            - sent
+          description: "`sent`: it is unread, and a push has named it or a later message."
+        active:
+          type: boolean
+          description: Pushes wait until the member leaves.
+        paused:
+          type: boolean
+          description: Pushes wait for the end of `busy` or of quiet hours.
         joined_later:
           type: boolean
           description: Marks then say nothing, so `delivered` and `read` are false.
@@ -6261,6 +6413,30 @@ components:
           $ref: "#/components/schemas/Seq"
         from:
           $ref: "#/components/schemas/UserId"
+        target:
+          $ref: "#/components/schemas/Seq"
+          description: The message, if `seq` is an edit that has added the mention.
+    MentionListCommand:
+      type: object
+      description: Lists the messages that mention the caller or reply to them.
+      properties:
+        op:
+          type: string
+          const: mention.list
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        before:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The `next` of the previous page.
+        limit:
+          $ref: "#/components/schemas/Limit"
+          description: Rows of the page; 20 by default.
+      required:
+        - op
     Message:
       type: object
       description: A message as it is now.
@@ -6291,6 +6467,8 @@ components:
           minItems: 1
           items:
             $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
         files:
           type: array
           maxItems: 10
@@ -6326,6 +6504,9 @@ components:
           type: boolean
         reply_to:
           $ref: "#/components/schemas/Seq"
+        reply_to_user:
+          $ref: "#/components/schemas/UserId"
+          description: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The thread's first message.
@@ -6333,6 +6514,14 @@ components:
           type: integer
           minimum: 1
           format: int64
+        thread_only:
+          type: boolean
+          description: Show the reply only in its thread.
+        participants:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "With `thread_only`: who took part in the thread when this reply came."
         replies:
           type: integer
           minimum: 1
@@ -6433,6 +6622,14 @@ components:
         body:
           $ref: "#/components/schemas/Body"
           description: The message's body now. Absent if it was deleted since.
+        mentions:
+          type: array
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: Present if the edit has replaced this and `mentions_all`.
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
     MessageEvent:
       type: object
       description: A message.
@@ -6469,6 +6666,8 @@ components:
           minItems: 1
           items:
             $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
         files:
           type: array
           maxItems: 10
@@ -6504,6 +6703,9 @@ components:
           type: boolean
         reply_to:
           $ref: "#/components/schemas/Seq"
+        reply_to_user:
+          $ref: "#/components/schemas/UserId"
+          description: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The thread's first message.
@@ -6511,6 +6713,14 @@ components:
           type: integer
           minimum: 1
           format: int64
+        thread_only:
+          type: boolean
+          description: Show the reply only in its thread.
+        participants:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "With `thread_only`: who took part in the thread when this reply came."
         replies:
           type: integer
           minimum: 1
@@ -6732,6 +6942,14 @@ components:
           $ref: "#/components/schemas/Body"
         cid:
           $ref: "#/components/schemas/RetryCid"
+        mentions:
+          type: array
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Absent: `mentions` and `mentions_all` stay as they are."
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
     MsgGetCommand:
       type: object
       description: Reads certain messages, in the order of `seqs`.
@@ -6962,11 +7180,17 @@ components:
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
         from:
           $ref: "#/components/schemas/Author"
         reply_to:
           $ref: "#/components/schemas/Seq"
           description: The message that this one answers.
+        thread_only:
+          type: boolean
+          default: false
+          description: The reply stays in its thread. Only those who take part have it as unread.
         files:
           type: array
           maxItems: 10
@@ -7163,6 +7387,38 @@ components:
           items:
             type: string
           description: Empty unless the request went to this node's own `--client-url`.
+    NotificationsGetCommand:
+      type: object
+      description: Returns the caller's settings for notifications.
+      properties:
+        op:
+          type: string
+          const: notifications.get
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+      required:
+        - op
+    NotificationsSetCommand:
+      type: object
+      description: Replaces the caller's settings for notifications.
+      properties:
+        op:
+          type: string
+          const: notifications.set
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        quiet_hours:
+          $ref: "#/components/schemas/QuietHours"
+        hide_text:
+          type: boolean
+          default: false
+          description: Notifications leave out the text of messages.
+      required:
+        - op
     Notify:
       type: object
       description: The level is `level` before `until`, and `then` afterwards.
@@ -7535,6 +7791,29 @@ components:
           maxLength: 2048
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: "For `fcm` and `apns`: the service's token. That of `apns` has at most 128 hexadecimal digits."
+        clears:
+          type: boolean
+          default: false
+          description: Also sends the device a silent push of the type `clear` when a notification's messages have been read.
+    PushTestCommand:
+      type: object
+      description: Sends a test to the caller's devices.
+      properties:
+        op:
+          type: string
+          const: push.test
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        device:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: Only to this device, which must exist.
+      required:
+        - op
     PushUnregisterCommand:
       type: object
       description: Ends a device's pushes.
@@ -7660,6 +7939,32 @@ components:
           description: Without it, the events of all are sent.
         check:
           $ref: "#/components/schemas/CheckOptions"
+    QuietHours:
+      type: object
+      description: A time of each day in which notifications wait.
+      required:
+        - from
+        - to
+        - time_zone
+      properties:
+        from:
+          type: integer
+          minimum: 0
+          maximum: 1439
+          description: In minutes after midnight.
+          format: int64
+        to:
+          type: integer
+          minimum: 0
+          maximum: 1439
+          description: If less than `from`, on the next day.
+          format: int64
+        time_zone:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: An IANA name, such as `Europe/Berlin`.
     Reaction:
       type: string
       minLength: 1
@@ -7793,6 +8098,19 @@ components:
           type: boolean
           default: false
           description: Also deletes the message if it has an open report.
+    ReportCountCommand:
+      type: object
+      description: Counts the open reports, for a badge.
+      properties:
+        op:
+          type: string
+          const: report.count
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+      required:
+        - op
     ReportListCommand:
       type: object
       description: Reads a page of open reports.
@@ -7902,6 +8220,7 @@ components:
         - custom
         - stream
         - cancel
+        - mention_all
       description: A named right. See rights.md.
     RightsChangedEvent:
       type: object
@@ -7976,11 +8295,17 @@ components:
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
         from:
           $ref: "#/components/schemas/Author"
         reply_to:
           $ref: "#/components/schemas/Seq"
           description: The message that this one answers.
+        thread_only:
+          type: boolean
+          default: false
+          description: The reply stays in its thread. Only those who take part have it as unread.
         files:
           type: array
           maxItems: 10
@@ -8315,6 +8640,10 @@ components:
           format: int64
         muted_until:
           $ref: "#/components/schemas/Time"
+        folder:
+          $ref: "#/components/schemas/Folder"
+        draft:
+          $ref: "#/components/schemas/Draft"
         notify:
           $ref: "#/components/schemas/Notify"
         unread_from:
@@ -8324,7 +8653,12 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Mention"
-          description: The newest unread mention by each of the last four authors.
+          description: The newest unread mention by each of the last few authors.
+        unread_replies:
+          type: array
+          items:
+            $ref: "#/components/schemas/UnreadReply"
+          description: The oldest first. `unread` does not count them.
         members:
           type: integer
           minimum: 0
@@ -8491,6 +8825,26 @@ components:
           $ref: "#/components/schemas/UserId"
         "on":
           type: boolean
+    UnreadReply:
+      type: object
+      description: An unread reply in a thread in which the caller takes part.
+      required:
+        - thread
+        - seq
+        - from
+      properties:
+        thread:
+          $ref: "#/components/schemas/Seq"
+        seq:
+          $ref: "#/components/schemas/Seq"
+        from:
+          $ref: "#/components/schemas/UserId"
+        target:
+          $ref: "#/components/schemas/Seq"
+          description: The reply, if `seq` is an edit that has added the mention.
+        mention:
+          type: boolean
+          description: It mentions the caller.
     UploadedFile:
       type: object
       description: A file of a message.
@@ -8535,6 +8889,9 @@ components:
           maxLength: 64
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: A ThumbHash in base64.
+        thumbnail:
+          $ref: "#/components/schemas/FileId"
+          description: "Another upload: a small picture of this file."
     User:
       type: object
       description: A user, as services and admins see it.

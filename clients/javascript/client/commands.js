@@ -14,23 +14,37 @@ export class Commands {
       checkedOptions(options, "after", "cursor"));
   }
 
+  async notifications() {
+    return this._read("notifications.get", {});
+  }
+
+  async setNotifications(options = {}) {
+    return this._write("notifications.set", {},
+      checkedOptions(options, "quiet_hours", "hide_text"));
+  }
+
   async registerPush(options = {}) {
     return this._write("push.register", {},
-      checkedOptions(options, "device", "kind", "url", "secret", "p256dh", "auth", "token"));
+      checkedOptions(options, "device", "kind", "url", "secret", "p256dh", "auth", "token", "clears"));
   }
 
   async unregisterPush(device) {
     return this._write("push.unregister", { device });
   }
 
+  async testPush(options = {}) {
+    return this._write("push.test", {},
+      checkedOptions(options, "device"));
+  }
+
   async send(conv, body, options = {}) {
     return this._write("msg.send", { conv, body },
-      withCid(checkedOptions(options, "cid", "mentions", "from", "reply_to", "files", "stream")));
+      withCid(checkedOptions(options, "cid", "mentions", "mentions_all", "from", "reply_to", "thread_only", "files", "stream")));
   }
 
   async edit(conv, seq, body, options = {}) {
     return this._write("msg.edit", { conv, seq, body },
-      withCid(checkedOptions(options, "cid")));
+      withCid(checkedOptions(options, "cid", "mentions", "mentions_all")));
   }
 
   async deleteMessage(conv, seq) {
@@ -119,7 +133,7 @@ export class Commands {
 
   async listConversations(options = {}) {
     return this._read("conv.list", {},
-      checkedOptions(options, "after", "limit", "order"));
+      checkedOptions(options, "after", "limit", "order", "important"));
   }
 
   async members(conv, options = {}) {
@@ -171,8 +185,21 @@ export class Commands {
       checkedOptions(options, "until"));
   }
 
+  async moveConversation(conv, folder) {
+    return this._write("conv.move", { conv, folder });
+  }
+
+  async setDraft(conv, draft) {
+    return this._write("conv.draft", { conv, draft });
+  }
+
   async markUnread(conv, seq) {
     return this._write("mark.unread", { conv, seq });
+  }
+
+  async markThread(conv, seq, options = {}) {
+    return this._write("mark.thread", { conv, seq },
+      checkedOptions(options, "thread"));
   }
 
   async setProfile(options = {}) {
@@ -197,6 +224,11 @@ export class Commands {
   async searchMessages(options = {}) {
     return this._read("msg.search", {},
       checkedOptions(options, "text", "conv", "from", "since", "until", "has_files", "before", "limit"));
+  }
+
+  async listMentions(options = {}) {
+    return this._read("mention.list", {},
+      checkedOptions(options, "before", "limit"));
   }
 
   async beginUpload(options = {}) {
@@ -258,6 +290,10 @@ export class Commands {
   async reports(options = {}) {
     return this._read("report.list", {},
       checkedOptions(options, "after", "limit"));
+  }
+
+  async countReports() {
+    return this._read("report.count", {});
   }
 
   async closeReport(conv, seq, options = {}) {

@@ -39,6 +39,30 @@ class Commands(Sender):
             **given(cursor=cursor),
         }))
 
+    async def notifications(
+        self,
+    ) -> types.NotificationSettings:
+        """Returns the caller's settings for notifications."""
+        return cast(types.NotificationSettings, await self._persist("notifications.get", **{
+        }))
+
+    async def set_notifications(
+        self,
+        *,
+        quiet_hours: types.QuietHours | None = None,
+        hide_text: bool | None = None,
+    ) -> types.Empty:
+        """Replaces the caller's settings for notifications.
+
+        They hold on all devices. A field that is left out is turned off.
+
+        `quiet_hours`: A time of each day in which notifications wait.
+        `hide_text`: Notifications leave out the text of messages."""
+        return cast(types.Empty, await self._persist("notifications.set", **{
+            **given(quiet_hours=quiet_hours),
+            **given(hide_text=hide_text),
+        }))
+
     async def register_push(
         self,
         *,
@@ -49,6 +73,7 @@ class Commands(Sender):
         p256dh: str | None = None,
         auth: str | None = None,
         token: str | None = None,
+        clears: bool | None = None,
     ) -> types.Empty:
         """Registers a device for pushes.
 
@@ -63,7 +88,9 @@ class Commands(Sender):
         `p256dh`: For `webpush`: from the browser's PushSubscription.
         `auth`: For `webpush`: from the browser's PushSubscription.
         `token`: For `fcm` and `apns`: the service's token. That of `apns` has at most 128
-        hexadecimal digits."""
+        hexadecimal digits.
+        `clears`: Also sends the device a silent push of the type `clear` when a
+        notification's messages have been read."""
         return cast(types.Empty, await self._persist("push.register", **{
             "device": device,
             "kind": kind,
@@ -72,6 +99,7 @@ class Commands(Sender):
             **given(p256dh=p256dh),
             **given(auth=auth),
             **given(token=token),
+            **given(clears=clears),
         }))
 
     async def unregister_push(
@@ -83,6 +111,21 @@ class Commands(Sender):
             "device": device,
         }))
 
+    async def test_push(
+        self,
+        *,
+        device: str | None = None,
+    ) -> types.Empty:
+        """Sends a test to the caller's devices.
+
+        It goes out at once, even in quiet hours, and is tried once. The answer does not
+        wait for the push service.
+
+        `device`: Only to this device, which must exist."""
+        return cast(types.Empty, await self._persist("push.test", **{
+            **given(device=device),
+        }))
+
     async def send(
         self,
         conv: str,
@@ -90,8 +133,10 @@ class Commands(Sender):
         *,
         cid: str | None = None,
         mentions: Iterable[str] | None = None,
+        mentions_all: types.Audience | None = None,
         author: str | None = None,
         reply_to: int | None = None,
+        thread_only: bool | None = None,
         files: Iterable[types.FileRef] | None = None,
         stream: bool | None = None,
     ) -> types.Ack:
@@ -110,9 +155,12 @@ class Commands(Sender):
         `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
         node keeps it byte for byte.
         `cid`: The client's own id of a message.
+        `mentions_all`: The message mentions all members. `here` causes no push.
         `author`: In whose name a service writes. The user need not be a member. Others may
         not use it.
         `reply_to`: The message that this one answers.
+        `thread_only`: The reply stays in its thread. Only those who take part have it as
+        unread.
         `files`: Finished uploads for this conversation.
         `stream`: The message stays open for `msg.append`."""
         return cast(types.Ack, await self._persist("msg.send", **{
@@ -120,8 +168,10 @@ class Commands(Sender):
             "body": body,
             **given(cid=cid_or_new(cid)),
             **given(mentions=None if mentions is None else checked_list(mentions, "mentions")),
+            **given(mentions_all=mentions_all),
             **author_field(author),
             **given(reply_to=reply_to),
+            **given(thread_only=thread_only),
             **given(files=None if files is None else checked_list(files, "files")),
             **given(stream=stream),
         }))
@@ -133,6 +183,8 @@ class Commands(Sender):
         body: types.Body,
         *,
         cid: str | None = None,
+        mentions: Iterable[str] | None = None,
+        mentions_all: types.Audience | None = None,
     ) -> types.Entered:
         """Replaces a message's body.
 
@@ -147,12 +199,16 @@ class Commands(Sender):
         `seq`: An entry's position in its conversation's log.
         `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
         node keeps it byte for byte.
-        `cid`: An idempotency key: a retry with the same one gets the first answer."""
+        `cid`: An idempotency key: a retry with the same one gets the first answer.
+        `mentions`: Absent: `mentions` and `mentions_all` stay as they are.
+        `mentions_all`: The message mentions all members. `here` causes no push."""
         return cast(types.Entered, await self._persist("msg.edit", **{
             "conv": conv,
             "seq": seq,
             "body": body,
             **given(cid=cid_or_new(cid)),
+            **given(mentions=None if mentions is None else checked_list(mentions, "mentions")),
+            **given(mentions_all=mentions_all),
         }))
 
     async def delete_message(
@@ -550,15 +606,19 @@ class Commands(Sender):
         self,
         *,
         order: types.ListOrder | None = None,
+        important: bool | None = None,
     ) -> AsyncIterator[types.ConversationRow]:
         """Reads a page of the caller's conversations.
 
         Yields the rows of all pages.
 
         `order`: `id` is the default. `recent` begins with the newest message, and its first
-        page has a `cursor`."""
+        page has a `cursor`.
+        `important`: Only favourites, and those with a draft or with unread messages that
+        are meant for the caller."""
         return self._rows("conv.list", "conversations", **{
             **given(order=order),
+            **given(important=important),
         })
 
     def members(
@@ -716,6 +776,34 @@ class Commands(Sender):
             **given(until=until),
         }))
 
+    async def move_conversation(
+        self,
+        conv: str,
+        folder: types.Folder,
+    ) -> types.Empty:
+        """Moves a conversation to the caller's favourites or archive, or back.
+
+        `conv`: A conversation's id, opaque to clients.
+        `folder`: Where the user keeps a conversation. The default is `main`."""
+        return cast(types.Empty, await self._persist("conv.move", **{
+            "conv": conv,
+            "folder": folder,
+        }))
+
+    async def set_draft(
+        self,
+        conv: str,
+        draft: types.Draft | None = None,
+    ) -> types.Empty:
+        """Stores the caller's draft for all devices. Without `draft`, deletes it.
+
+        `conv`: A conversation's id, opaque to clients.
+        `draft`: What the user has begun to write: any object of at most 8 KiB."""
+        return cast(types.Empty, await self._persist("conv.draft", **{
+            "conv": conv,
+            **given(draft=draft),
+        }))
+
     async def mark_unread(
         self,
         conv: str,
@@ -730,6 +818,24 @@ class Commands(Sender):
         return cast(types.Empty, await self._persist("mark.unread", **{
             "conv": conv,
             "seq": seq,
+        }))
+
+    async def mark_thread(
+        self,
+        conv: str,
+        seq: int,
+        *,
+        thread: int | None = None,
+    ) -> types.Empty:
+        """Marks the caller's `unread_replies` as read, up to `seq`.
+
+        `conv`: A conversation's id, opaque to clients.
+        `seq`: A seq, or 0 for none.
+        `thread`: The thread's first message. Absent: all threads."""
+        return cast(types.Empty, await self._persist("mark.thread", **{
+            "conv": conv,
+            "seq": seq,
+            **given(thread=thread),
         }))
 
     async def set_profile(
@@ -828,6 +934,21 @@ class Commands(Sender):
             **given(since=since),
             **given(until=until),
             **given(has_files=has_files),
+            **given(before=before),
+            **given(limit=limit),
+        }))
+
+    async def list_mentions(
+        self,
+        *,
+        before: str | None = None,
+        limit: int | None = None,
+    ) -> types.MentionPage:
+        """Lists the messages that mention the caller or reply to them.
+
+        `before`: The `next` of the previous page.
+        `limit`: Rows of the page; 20 by default."""
+        return cast(types.MentionPage, await self._persist("mention.list", **{
             **given(before=before),
             **given(limit=limit),
         }))
@@ -1036,6 +1157,13 @@ class Commands(Sender):
         Yields the rows of all pages."""
         return self._rows("report.list", "reports", **{
         })
+
+    async def count_reports(
+        self,
+    ) -> types.ReportCount:
+        """Counts the open reports, for a badge."""
+        return cast(types.ReportCount, await self._persist("report.count", **{
+        }))
 
     async def close_report(
         self,

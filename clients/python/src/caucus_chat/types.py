@@ -7,6 +7,9 @@ Body = dict[str, Any]
 """Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node
 keeps it byte for byte."""
 
+Audience = Literal["here", "everyone"]
+"""The message mentions all members. `here` causes no push."""
+
 UploadedFile = TypedDict("UploadedFile", {
     "id": str,
     "name": str,
@@ -16,6 +19,7 @@ UploadedFile = TypedDict("UploadedFile", {
     "width": NotRequired[int],
     "height": NotRequired[int],
     "preview": NotRequired[str],
+    "thumbnail": NotRequired[str],
 })
 """A file of a message.
 
@@ -24,7 +28,8 @@ UploadedFile = TypedDict("UploadedFile", {
 `size`: In bytes.
 `width`: In pixels.
 `height`: In pixels.
-`preview`: A ThumbHash in base64."""
+`preview`: A ThumbHash in base64.
+`thumbnail`: Another upload: a small picture of this file."""
 
 StreamStatus = Literal["open", "done", "cancelled", "failed"]
 """Only streamed messages have it."""
@@ -40,6 +45,7 @@ MessageEvent = TypedDict("MessageEvent", {
     "cid": str,
     "body": NotRequired[Body],
     "mentions": NotRequired[list[str]],
+    "mentions_all": NotRequired[Audience],
     "files": NotRequired[list[UploadedFile]],
     "hook": NotRequired[str],
     "hook_creator": NotRequired[str],
@@ -50,8 +56,11 @@ MessageEvent = TypedDict("MessageEvent", {
     "reactions": NotRequired[dict[str, list[str]]],
     "pinned": NotRequired[Literal[True]],
     "reply_to": NotRequired[int],
+    "reply_to_user": NotRequired[str],
     "thread": NotRequired[int],
     "reply_number": NotRequired[int],
+    "thread_only": NotRequired[Literal[True]],
+    "participants": NotRequired[list[str]],
     "replies": NotRequired[int],
 })
 """A message.
@@ -66,6 +75,7 @@ do not.
 `cid`: The client's own id of a message.
 `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
 node keeps it byte for byte.
+`mentions_all`: The message mentions all members. `here` causes no push.
 `hook`: An incoming hook has posted the message, under this name. Show it as a
 program.
 `hook_creator`: A user's id. Case matters. `.` and `..` are not allowed.
@@ -75,7 +85,11 @@ program.
 `deleted`: A deleted message has no body, mentions, reactions or pin.
 `reactions`: Who put each reaction on the message. At most 20 different ones.
 `reply_to`: An entry's position in its conversation's log.
-`thread`: The thread's first message."""
+`reply_to_user`: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
+`thread`: The thread's first message.
+`thread_only`: Show the reply only in its thread.
+`participants`: With `thread_only`: who took part in the thread when this reply
+came."""
 
 MessageEditedEvent = TypedDict("MessageEditedEvent", {
     "ev": Literal["message.edited"],
@@ -87,6 +101,8 @@ MessageEditedEvent = TypedDict("MessageEditedEvent", {
     "from": str,
     "target": int,
     "body": NotRequired[Body],
+    "mentions": NotRequired[list[str]],
+    "mentions_all": NotRequired[Audience],
 })
 """A message was edited.
 
@@ -98,7 +114,9 @@ do not.
 `ts`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
 `from`: A user's id. Case matters. `.` and `..` are not allowed.
 `target`: An entry's position in its conversation's log.
-`body`: The message's body now. Absent if it was deleted since."""
+`body`: The message's body now. Absent if it was deleted since.
+`mentions`: Present if the edit has replaced this and `mentions_all`.
+`mentions_all`: The message mentions all members. `here` causes no push."""
 
 MessageDeletedEvent = TypedDict("MessageDeletedEvent", {
     "ev": Literal["message.deleted"],
@@ -212,7 +230,7 @@ do not.
 MemberRole = Literal["owner", "admin", "member"]
 """What a member may do in a group."""
 
-Right = Literal["start", "find", "profile", "account", "send", "invite", "leave", "edit", "delete", "react", "pin", "upload", "custom", "stream", "cancel"]
+Right = Literal["start", "find", "profile", "account", "send", "invite", "leave", "edit", "delete", "react", "pin", "upload", "custom", "stream", "cancel", "mention_all"]
 """A named right. See rights.md."""
 
 RightsOverrides = dict[Right, bool]
@@ -583,6 +601,12 @@ origin or none.
 `data`: The product's own object, of at most 4 KiB.
 `removal`: The user was removed."""
 
+Folder = Literal["main", "favourites", "archive"]
+"""Where the user keeps a conversation. The default is `main`."""
+
+Draft = dict[str, Any]
+"""What the user has begun to write: any object of at most 8 KiB."""
+
 NotifyLevel = Literal["all", "mentions", "nothing"]
 """Which messages notify the user."""
 
@@ -597,20 +621,40 @@ Notify = TypedDict("Notify", {
 `until`: Milliseconds since 1970-01-01 UTC.
 `then`: Which messages notify the user."""
 
+UnreadReply = TypedDict("UnreadReply", {
+    "thread": int,
+    "seq": int,
+    "from": str,
+    "target": NotRequired[int],
+    "mention": NotRequired[Literal[True]],
+})
+"""An unread reply in a thread in which the caller takes part.
+
+`thread`: An entry's position in its conversation's log.
+`seq`: An entry's position in its conversation's log.
+`from`: A user's id. Case matters. `.` and `..` are not allowed.
+`target`: The reply, if `seq` is an edit that has added the mention.
+`mention`: It mentions the caller."""
+
 ConvPreferencesEvent = TypedDict("ConvPreferencesEvent", {
     "ev": Literal["conv.preferences"],
     "cursor": NotRequired[str],
     "conv": str,
+    "folder": NotRequired[Folder],
+    "draft": NotRequired[Draft],
     "notify": NotRequired[Notify],
     "unread_from": NotRequired[int],
     "unread": int,
+    "unread_replies": NotRequired[list[UnreadReply]],
     "head": int,
 })
-"""The user's own level or unread mark has changed.
+"""The user's own level, folder, draft or unread mark has changed.
 
 `cursor`: A position in the event feed. Events that come from there have it, others
 do not.
 `conv`: A conversation's id, opaque to clients.
+`folder`: Where the user keeps a conversation. The default is `main`.
+`draft`: What the user has begun to write: any object of at most 8 KiB.
 `notify`: The level is `level` before `until`, and `then` afterwards.
 `unread_from`: An entry's position in its conversation's log.
 `head`: A seq, or 0 for none."""
@@ -698,6 +742,17 @@ Event = Union[MessageEvent, MessageEditedEvent, MessageDeletedEvent, MessageReac
 OwnStatus = Literal["online", "away", "busy", "invisible"]
 """The status that a user chooses. Others see `invisible` as `offline`."""
 
+QuietHours = TypedDict("QuietHours", {
+    "from": int,
+    "to": int,
+    "time_zone": str,
+})
+"""A time of each day in which notifications wait.
+
+`from`: In minutes after midnight.
+`to`: If less than `from`, on the next day.
+`time_zone`: An IANA name, such as `Europe/Berlin`."""
+
 PushKind = Literal["webhook", "webpush", "fcm", "apns"]
 """The service that reaches a device."""
 
@@ -706,13 +761,15 @@ FileRef = TypedDict("FileRef", {
     "width": NotRequired[int],
     "height": NotRequired[int],
     "preview": NotRequired[str],
+    "thumbnail": NotRequired[str],
 })
 """What the sender says about a file.
 
 `id`: The last segment of an upload's address.
 `width`: In pixels.
 `height`: In pixels.
-`preview`: A ThumbHash in base64."""
+`preview`: A ThumbHash in base64.
+`thumbnail`: Another upload: a small picture of this file."""
 
 ListOrder = Literal["id", "recent"]
 """`id` is the default. `recent` begins with the newest message, and its first page has
@@ -734,8 +791,10 @@ ImportedMessage = TypedDict("ImportedMessage", {
     "cid": str,
     "body": Body,
     "mentions": NotRequired[list[str]],
+    "mentions_all": NotRequired[Audience],
     "ts": int,
     "reply_to": NotRequired[int],
+    "thread_only": NotRequired[bool],
     "reactions": NotRequired[list[ImportedReaction]],
     "pinned": NotRequired[bool],
     "edited": NotRequired[int],
@@ -751,8 +810,10 @@ ImportedMessage = TypedDict("ImportedMessage", {
 `cid`: The client's own id of a message.
 `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
 node keeps it byte for byte.
+`mentions_all`: The message mentions all members. `here` causes no push.
 `ts`: When it was written, in ms since 1970.
 `reply_to`: An entry's position in its conversation's log.
+`thread_only`: Ignored without `reply_to`.
 `edited`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
 `deleted`: The body must then be `{}`.
 `hook`: The name of the incoming hook that has posted it.
@@ -805,12 +866,15 @@ UploadTerms = TypedDict("UploadTerms", {
     "off": NotRequired[str],
     "max_file": NotRequired[int],
     "quota": NotRequired[int],
+    "thumbnails": NotRequired[bool],
 })
 """Either `off`, or the limits of uploads.
 
 `off`: Why there are no uploads.
 `max_file`: In bytes.
-`quota`: In bytes. 0 is no limit."""
+`quota`: In bytes. 0 is no limit.
+`thumbnails`: A file may have a `thumbnail`. Absent until an upgrade from 1.0.0-rc.1
+is finished."""
 
 PasswordReset = TypedDict("PasswordReset", {
     "by": NotRequired[str],
@@ -867,6 +931,10 @@ the group's own limit.
 it to the user.
 `commands`: The commands that this server knows. Absent: all of them."""
 
+Empty = TypedDict("Empty", {
+})
+"""Done. There is nothing to report."""
+
 TokenRenewed = TypedDict("TokenRenewed", {
     "token_s": int,
 })
@@ -877,11 +945,13 @@ TokenRenewed = TypedDict("TokenRenewed", {
 Mention = TypedDict("Mention", {
     "seq": int,
     "from": str,
+    "target": NotRequired[int],
 })
 """An unread message that mentions the caller.
 
 `seq`: An entry's position in its conversation's log.
-`from`: A user's id. Case matters. `.` and `..` are not allowed."""
+`from`: A user's id. Case matters. `.` and `..` are not allowed.
+`target`: The message, if `seq` is an edit that has added the mention."""
 
 Message = TypedDict("Message", {
     "conv": str,
@@ -892,6 +962,7 @@ Message = TypedDict("Message", {
     "cid": str,
     "body": NotRequired[Body],
     "mentions": NotRequired[list[str]],
+    "mentions_all": NotRequired[Audience],
     "files": NotRequired[list[UploadedFile]],
     "hook": NotRequired[str],
     "hook_creator": NotRequired[str],
@@ -902,8 +973,11 @@ Message = TypedDict("Message", {
     "reactions": NotRequired[dict[str, list[str]]],
     "pinned": NotRequired[Literal[True]],
     "reply_to": NotRequired[int],
+    "reply_to_user": NotRequired[str],
     "thread": NotRequired[int],
     "reply_number": NotRequired[int],
+    "thread_only": NotRequired[Literal[True]],
+    "participants": NotRequired[list[str]],
     "replies": NotRequired[int],
 })
 """A message as it is now.
@@ -916,6 +990,7 @@ Message = TypedDict("Message", {
 `cid`: The client's own id of a message.
 `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
 node keeps it byte for byte.
+`mentions_all`: The message mentions all members. `here` causes no push.
 `hook`: An incoming hook has posted the message, under this name. Show it as a
 program.
 `hook_creator`: A user's id. Case matters. `.` and `..` are not allowed.
@@ -925,7 +1000,11 @@ program.
 `deleted`: A deleted message has no body, mentions, reactions or pin.
 `reactions`: Who put each reaction on the message. At most 20 different ones.
 `reply_to`: An entry's position in its conversation's log.
-`thread`: The thread's first message."""
+`reply_to_user`: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
+`thread`: The thread's first message.
+`thread_only`: Show the reply only in its thread.
+`participants`: With `thread_only`: who took part in the thread when this reply
+came."""
 
 Entry = Union[Message, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageClosedEvent]
 """A row of `messages`. Without `ev`, it is a message as it is now. With `ev`, it is
@@ -946,9 +1025,12 @@ SyncRow = TypedDict("SyncRow", {
     "read": int,
     "unread": int,
     "muted_until": NotRequired[int],
+    "folder": NotRequired[Folder],
+    "draft": NotRequired[Draft],
     "notify": NotRequired[Notify],
     "unread_from": NotRequired[int],
     "mentioned": NotRequired[list[Mention]],
+    "unread_replies": NotRequired[list[UnreadReply]],
     "members": int,
     "created": int,
     "keep_messages_s": NotRequired[int],
@@ -985,9 +1067,12 @@ removes the topic.
 `delivered`: A seq, or 0 for none.
 `read`: A seq, or 0 for none.
 `muted_until`: Milliseconds since 1970-01-01 UTC.
+`folder`: Where the user keeps a conversation. The default is `main`.
+`draft`: What the user has begun to write: any object of at most 8 KiB.
 `notify`: The level is `level` before `until`, and `then` afterwards.
 `unread_from`: From `mark.unread`.
-`mentioned`: The newest unread mention by each of the last four authors.
+`mentioned`: The newest unread mention by each of the last few authors.
+`unread_replies`: The oldest first. `unread` does not count them.
 `created`: Milliseconds since 1970-01-01 UTC.
 `keep_messages_s`: Older messages are removed, in seconds. 0 in `conv.update` ends
 the group's own limit.
@@ -1028,9 +1113,16 @@ cursor, or among those in `since`.
 `sync`.
 `partial`: A shard did not answer. Call `sync` again soon."""
 
-Empty = TypedDict("Empty", {
+NotificationSettings = TypedDict("NotificationSettings", {
+    "quiet_hours": NotRequired[QuietHours],
+    "hide_text": NotRequired[Literal[True]],
+    "paused": NotRequired[Literal[True]],
 })
-"""Done. There is nothing to report."""
+"""The answer to `notifications.get`.
+
+`quiet_hours`: A time of each day in which notifications wait.
+`hide_text`: Notifications leave out the text of messages.
+`paused`: Notifications wait now, for quiet hours or the status `busy`."""
 
 Ack = TypedDict("Ack", {
     "conv": str,
@@ -1134,9 +1226,12 @@ ConversationRow = TypedDict("ConversationRow", {
     "read": int,
     "unread": int,
     "muted_until": NotRequired[int],
+    "folder": NotRequired[Folder],
+    "draft": NotRequired[Draft],
     "notify": NotRequired[Notify],
     "unread_from": NotRequired[int],
     "mentioned": NotRequired[list[Mention]],
+    "unread_replies": NotRequired[list[UnreadReply]],
     "members": int,
     "created": int,
     "keep_messages_s": NotRequired[int],
@@ -1165,9 +1260,12 @@ removes the topic.
 `delivered`: A seq, or 0 for none.
 `read`: A seq, or 0 for none.
 `muted_until`: Milliseconds since 1970-01-01 UTC.
+`folder`: Where the user keeps a conversation. The default is `main`.
+`draft`: What the user has begun to write: any object of at most 8 KiB.
 `notify`: The level is `level` before `until`, and `then` afterwards.
 `unread_from`: From `mark.unread`.
-`mentioned`: The newest unread mention by each of the last four authors.
+`mentioned`: The newest unread mention by each of the last few authors.
+`unread_replies`: The oldest first. `unread` does not count them.
 `created`: Milliseconds since 1970-01-01 UTC.
 `keep_messages_s`: Older messages are removed, in seconds. 0 in `conv.update` ends
 the group's own limit.
@@ -1319,6 +1417,7 @@ MatchedMessage = TypedDict("MatchedMessage", {
     "cid": str,
     "body": NotRequired[Body],
     "mentions": NotRequired[list[str]],
+    "mentions_all": NotRequired[Audience],
     "files": NotRequired[list[UploadedFile]],
     "hook": NotRequired[str],
     "hook_creator": NotRequired[str],
@@ -1329,8 +1428,11 @@ MatchedMessage = TypedDict("MatchedMessage", {
     "reactions": NotRequired[dict[str, list[str]]],
     "pinned": NotRequired[Literal[True]],
     "reply_to": NotRequired[int],
+    "reply_to_user": NotRequired[str],
     "thread": NotRequired[int],
     "reply_number": NotRequired[int],
+    "thread_only": NotRequired[Literal[True]],
+    "participants": NotRequired[list[str]],
     "replies": NotRequired[int],
     "matches": list[Match],
 })
@@ -1344,6 +1446,7 @@ MatchedMessage = TypedDict("MatchedMessage", {
 `cid`: The client's own id of a message.
 `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
 node keeps it byte for byte.
+`mentions_all`: The message mentions all members. `here` causes no push.
 `hook`: An incoming hook has posted the message, under this name. Show it as a
 program.
 `hook_creator`: A user's id. Case matters. `.` and `..` are not allowed.
@@ -1353,7 +1456,11 @@ program.
 `deleted`: A deleted message has no body, mentions, reactions or pin.
 `reactions`: Who put each reaction on the message. At most 20 different ones.
 `reply_to`: An entry's position in its conversation's log.
+`reply_to_user`: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
 `thread`: The thread's first message.
+`thread_only`: Show the reply only in its thread.
+`participants`: With `thread_only`: who took part in the thread when this reply
+came.
 `matches`: At most 32. None without `text`."""
 
 MatchPage = TypedDict("MatchPage", {
@@ -1366,6 +1473,68 @@ MatchPage = TypedDict("MatchPage", {
 `messages`: The newest first.
 `next`: Present if more rows follow. Pass it as `before`.
 `incomplete`: Messages may be missing from this page."""
+
+ListedMessage = TypedDict("ListedMessage", {
+    "conv": str,
+    "seq": int,
+    "id": str,
+    "ts": int,
+    "from": str,
+    "cid": str,
+    "body": NotRequired[Body],
+    "mentions": NotRequired[list[str]],
+    "mentions_all": NotRequired[Audience],
+    "files": NotRequired[list[UploadedFile]],
+    "hook": NotRequired[str],
+    "hook_creator": NotRequired[str],
+    "imported": NotRequired[Literal[True]],
+    "stream": NotRequired[StreamStatus],
+    "edited": NotRequired[int],
+    "deleted": NotRequired[int],
+    "reactions": NotRequired[dict[str, list[str]]],
+    "pinned": NotRequired[Literal[True]],
+    "reply_to": NotRequired[int],
+    "reply_to_user": NotRequired[str],
+    "thread": NotRequired[int],
+    "reply_number": NotRequired[int],
+    "thread_only": NotRequired[Literal[True]],
+    "participants": NotRequired[list[str]],
+    "replies": NotRequired[int],
+})
+"""A message of any conversation.
+
+`conv`: A conversation's id, opaque to clients.
+`seq`: An entry's position in its conversation's log.
+`id`: A 64-bit number as a decimal string. That of a message rises with `seq`.
+`ts`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
+`from`: A user's id. Case matters. `.` and `..` are not allowed.
+`cid`: The client's own id of a message.
+`body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
+node keeps it byte for byte.
+`mentions_all`: The message mentions all members. `here` causes no push.
+`hook`: An incoming hook has posted the message, under this name. Show it as a
+program.
+`hook_creator`: A user's id. Case matters. `.` and `..` are not allowed.
+`imported`: From `msg.import`. Such a message is never unread.
+`stream`: Only streamed messages have it.
+`edited`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
+`deleted`: A deleted message has no body, mentions, reactions or pin.
+`reactions`: Who put each reaction on the message. At most 20 different ones.
+`reply_to`: An entry's position in its conversation's log.
+`reply_to_user`: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
+`thread`: The thread's first message.
+`thread_only`: Show the reply only in its thread.
+`participants`: With `thread_only`: who took part in the thread when this reply
+came."""
+
+MentionPage = TypedDict("MentionPage", {
+    "messages": list[ListedMessage],
+    "next": NotRequired[str],
+})
+"""The answer to `mention.list`.
+
+`messages`: The newest first.
+`next`: Present if more rows follow. Pass it as `before`."""
 
 UploadState = TypedDict("UploadState", {
     "id": str,
@@ -1499,6 +1668,14 @@ ReportPage = TypedDict("ReportPage", {
 """The answer to `report.list`.
 
 `next`: Present if more rows follow. Pass it as `after`."""
+
+ReportCount = TypedDict("ReportCount", {
+    "count": int,
+    "more": NotRequired[Literal[True]],
+})
+"""The answer to `report.count`.
+
+`more`: The node has stopped counting early."""
 
 UserInfo = TypedDict("UserInfo", {
     "user": str,
@@ -1956,7 +2133,10 @@ MemberDelivery = TypedDict("MemberDelivery", {
     "hidden": bool,
     "notify": NotifyLevel,
     "muted": bool,
-    "push": Literal["unknown", "no_device", "waits", "given_up", "none_waits"],
+    "attention": Literal["none", "message", "thread", "mention"],
+    "push": Literal["unknown", "no_device", "waits", "given_up", "none_waits", "sent"],
+    "active": NotRequired[Literal[True]],
+    "paused": NotRequired[Literal[True]],
     "joined_later": NotRequired[bool],
     "blocks_author": NotRequired[bool],
     "connected": NotRequired[bool],
@@ -1970,6 +2150,10 @@ are missing.
 `hidden`: The message is in the member's hidden history.
 `notify`: Which messages notify the user.
 `muted`: The member cannot write.
+`attention`: Why the message is meant for the member.
+`push`: `sent`: it is unread, and a push has named it or a later message.
+`active`: Pushes wait until the member leaves.
+`paused`: Pushes wait for the end of `busy` or of quiet hours.
 `joined_later`: Marks then say nothing, so `delivered` and `read` are false."""
 
 Delivery = TypedDict("Delivery", {
