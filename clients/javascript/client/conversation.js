@@ -240,11 +240,12 @@ export class Conversation {
     }
   }
 
-  /** Without the deleted message, only the node knows whether it has counted. */
+  /** A deleted message that is not loaded has probably counted. The next row corrects
+   * that, and is needed at once if the count would end. */
   #uncount(message, seq) {
-    if (message?.seq !== seq)
-      this.#unsure ||= this.#counted.unread > 0;
-    else if (this.#counts(message))
+    const isKnown = message?.seq === seq;
+    this.#unsure ||= !isKnown && this.#counted.unread === 1;
+    if (!isKnown || this.#counts(message))
       this.#counted.unread = Math.max(0, this.#counted.unread - 1);
   }
 

@@ -139,6 +139,9 @@ withClub("files", ["--max-file", "2MB"], club => {
     const { seq } = await ben.send(conv, {}, { files: [await upload(330)] });
     await page.locator(LOADED).nth(3).waitFor();
     await button(page, "Picture: 20.jpg").click();
+    await page.goBack();
+    await page.locator(".viewer").waitFor({ state: "detached" });
+    await button(page, "Picture: 20.jpg").click();
     await button(page, "Next picture").click();
     await page.keyboard.press("ArrowRight");
     const viewer = page.getByRole("dialog", { name: "330.jpg" });
