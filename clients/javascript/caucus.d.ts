@@ -14,6 +14,7 @@ export interface Unsent<B = Body> {
   cid: string;
   body: B;
   mentions: string[];
+  mentions_all?: "here" | "everyone";
   reply_to?: number;
   thread_only?: boolean;
   files?: FileRef[];
@@ -116,7 +117,7 @@ export interface Conversation<B = Body> {
                             mention?: boolean }[];
   readonly unreadFrom: number | null;
   readonly firstUnread: number;
-  readonly mentioned: { seq: number; from: string }[];
+  readonly mentioned: { seq: number; from: string; target?: number }[];
   readonly notify: Notify | null;
   /** Returns which messages notify at a time of the node, such as `client.nodeTime()`. */
   levelAt(ms: number): NotifyLevel;
@@ -144,6 +145,8 @@ export interface ClientEvents<B = Body> extends Pick<Events,
   entries: { conversation: Conversation<B>; entries: (Message<B> | Change<B>)[];
              changed: Message<B>[] };
   stream: { conversation: Conversation<B>; message: Message<B> };
+  mentioned: { conversation: Conversation<B>;
+               mention: { seq: number; from: string; target: number } };
   older: Conversation<B>;
   /** Without `conv`: the user's own. */
   rights: { conv?: string; rights: readonly Right[] };
@@ -207,7 +210,7 @@ export class CaucusClient<B extends object = Body> {
    * which you may add `width`, `height` and `preview`. */
   send(conv: string, body: B, mentions?: string[],
        options?: { cid?: string; reply_to?: number; thread_only?: boolean;
-                   files?: FileRef[] }): Promise<Ack>;
+                   mentions_all?: "here" | "everyone"; files?: FileRef[] }): Promise<Ack>;
   /** Sends one message that grows with each piece of an async iterable: strings
    * or UTF-8 bytes. Resolves with {seq, status, length} once it is closed. If a
    * reader stops it, `status` is "cancelled". If the iterator throws or the node

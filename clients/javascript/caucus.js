@@ -20,6 +20,7 @@
 //                 pins that the client missed do not come one by one: `changed`
 //                 then has the older messages as they are now
 //   older         `loadOlder` has extended the log of a Conversation
+//   mentioned     {conversation, mention}: an edit has added a mention of the user
 //   stream        {conversation, message}: an open message has grown or ended
 //   restarted     a Conversation has dropped its entries: load them again
 //   expired       a Conversation has lost the entries before `log.firstSeq`
@@ -288,7 +289,7 @@ export class CaucusClient extends Commands {
   }
 
   async send(conv, body, mentions = [], options = {}) {
-    checkedOptions(options, "cid", "reply_to", "thread_only", "files");
+    checkedOptions(options, "cid", "mentions_all", "reply_to", "thread_only", "files");
     const reply_to = options.reply_to ?? undefined;
     const files = [...options.files ?? []];
     checkedFields({ conv });
@@ -299,6 +300,7 @@ export class CaucusClient extends Commands {
     // harm.
     const entry = JSON.parse(toJson({ conv, cid, body, mentions, reply_to,
                                       thread_only: options.thread_only || undefined,
+                                      mentions_all: options.mentions_all,
                                       ...(files.length > 0 && { files }) }));
     const { promise } = this.outbox.add({ ...entry, at: this.#timers.now() });
     this.emit("outbox", { conv, cid });
@@ -306,7 +308,7 @@ export class CaucusClient extends Commands {
   }
 
   async stream(conv, pieces, options = {}) {
-    checkedOptions(options, "cid", "body", "mentions", "reply_to", "thread_only");
+    checkedOptions(options, "cid", "body", "mentions", "mentions_all", "reply_to", "thread_only");
     const persist = (op, fields) => this.persist(op, fields);
     return writeStream({ persist, timers: this.#timers }, conv, pieces, options);
   }

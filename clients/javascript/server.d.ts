@@ -40,6 +40,7 @@ export interface CheckRequest<B = Body> {
   seq?: number;
   body: B;
   mentions?: string[];
+  mentions_all?: "here" | "everyone";
   /** A file that the sender cannot attach has only its `id`. */
   files?: { id: string; name?: string; type?: string; size?: number }[];
   reply_to?: number;

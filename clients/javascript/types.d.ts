@@ -42,6 +42,7 @@ export interface StreamOptions<B = Body> {
   /** The other fields of the body. */
   body?: B extends unknown ? Omit<B, "text"> : never;
   mentions?: string[];
+  mentions_all?: "here" | "everyone";
   reply_to?: number;
   thread_only?: boolean;
   cid?: string;

@@ -38,6 +38,12 @@ struct message_mentions : state_machine {
     } else if (user == all_members) {
       mention.is_here
         = message.as<message_entry>()->mentions_all == audience::here;
+      // Otherwise a few `@here` would displace every `@everyone`.
+      if (auto& all = conv.mentioned_by;
+          all.size() >= limits::listed_authors_max)
+        if (const auto here = std::ranges::find_if(all, &authored_seq::is_here);
+            here != all.end())
+          all.erase(here);
       note_author(conv.mentioned_by, mention);
     } else if (auto* member = view_.member(keys_, conv.conv, user);
                member != nullptr && member->row.read < mention.seq) {
@@ -97,9 +103,9 @@ struct message_mentions : state_machine {
       = std::ranges::find(mentions, message.seq, &authored_seq::message);
     if (gone == mentions.end())
       return false;
-    const auto begin = keys_.mention(conv.conv, user);
+    const auto end = end_of(keys_.mention(conv.conv, user));
     for (const auto& key :
-         view_.keys_in(begin, end_of(begin), limits::earlier_mentions_max))
+         view_.keys_in(key_of(user), end, limits::earlier_mentions_max))
       if (mention_row row; view_.read(row_key<mention_row>{key}, row)
                            && row.mention.seq < gone->seq
                            && gone->replaces(row.mention)) {

@@ -1,5 +1,6 @@
 // Treats any bytes as a message in Slack's format, and as a post to a hook. The
 // text must be UTF-8.
+#include "model/mentions.hpp"
 #include "net/http/hook_payload.hpp"
 #include "net/slack/slack_text.hpp"
 #include "support/encoding/utf8.hpp"
@@ -19,6 +20,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   const auto payload = read_hook_payload(json);
   for (const auto& body : payload.bodies)
     if (!valid_utf8(body) || body.size() > caucus::limits::body_bytes_max)
+      std::abort();
+  for (const auto& user : find_mentions(json).users)
+    if (!valid_user_id(user.value()))
       std::abort();
   return 0;
 }

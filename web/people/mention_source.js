@@ -1,8 +1,20 @@
 // Suggests people after an @. A source for views/suggestion_box.js.
 
+import { h, icon } from "../ui/dom.js";
 import { begunAt } from "../ui/mentions.js";
 import { personLabel } from "./label.js";
 import { PeopleSearch } from "./search.js";
+
+const AUDIENCE_HINTS = { everyone: "Notifies all members", here: "Notifies those who are online" };
+
+/** Only after two letters, so that Enter does not tell everybody by accident. */
+function audienceOptions(begun) {
+  return Object.entries(AUDIENCE_HINTS)
+    .filter(([word]) => begun.length > 1 && word.startsWith(begun))
+    .map(([word, hint]) => ({ text: `@${word}`, label: [
+      icon("people"), h("bdi", { class: "person-name" }, `@${word}`),
+      h("span", { class: "person-id" }, hint)] }));
+}
 
 /** `findConv()`: the conversation whose members can be mentioned, or null.
  * `onChange()`: the node has found more people. */
@@ -15,6 +27,8 @@ export function mentionSource(store, findConv, onChange) {
       return null;
     const options = search.find(mention.begun, { conv }).map(
       user => ({ text: `@${user}`, label: personLabel(user, store) }));
+    if (store.mentions.mayMentionAll(conv))
+      options.push(...audienceOptions(mention.begun));
     const people = options.length === 1 ? "person" : "people";
     return { start: mention.start, options, title: "People to mention",
              summary: `${options.length} ${people} to mention` };

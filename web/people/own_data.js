@@ -73,7 +73,7 @@ class OwnData {
     for (let page = { more: true, to_seq: 0 }; page.more;) {
       page = await this.#ask("msg.history", { conv, after: page.to_seq, limit: PAGE_MAX });
       for (const message of page.messages.filter(({ ev }) => !ev)) {
-        const { seq, cid, from, ts, body, stream, mentions, edited, deleted } = message;
+        const { seq, cid, from, ts, body, stream, mentions, mentions_all, edited, deleted } = message;
         numbers.set(seq, numbers.size + 1);
         if (from !== this.#options.user)
           continue;
@@ -82,7 +82,7 @@ class OwnData {
           files.push(yield* this.#file(file));
         rows.push({ number: numbers.size, cid, from, ts, body, stream, mentions, edited, deleted,
                     reply_to: numbers.get(message.reply_to), thread_only: message.thread_only,
-                    files: message.files && files.filter(Boolean) });
+                    mentions_all, files: message.files && files.filter(Boolean) });
       }
     }
     return rows;

@@ -75,7 +75,7 @@ export class JumpButtons {
   }
 
   #noteMentions(one, isSeen) {
-    for (const { seq } of this.#store.mentionsOf(one))
+    for (const seq of this.#store.mentionsOf(one).map(({ seq, target }) => target ?? seq))
       if (!this.#mentions.has(seq) && this.#mentions.size < MENTIONS_MAX)
         this.#mentions.set(seq, false);
     for (const [seq, wasSeen] of this.#mentions)

@@ -17,7 +17,8 @@ function timeOf(ms, now) {
     : date.toLocaleDateString([], { dateStyle: "medium" });
 }
 
-function resultOf(message, store) {
+/** A message as a row that leads to it: {version, build}. */
+export function resultOf(message, store) {
   const { conv, seq, from, ts, mentions = [] } = message;
   const nameOf = user => store.profiles.nameOf(user);
   const conversation = store.client.conversations.get(conv);
@@ -31,7 +32,7 @@ function resultOf(message, store) {
         h("time", { class: "row-time", title: fullTimeOf(ts) },
           timeOf(ts, store.client.nodeTime()))),
       h("span", { class: "result-text" }, h("bdi", {}, author), ": ",
-        h("bdi", {}, contextOf(message, nameOf).map(
+        h("bdi", {}, !message.matches ? store.summaryOf(message) : contextOf(message, nameOf).map(
           (part, i) => i % 2 ? h("mark", {}, part) : part))))));
   const status = store.presenceOf(conversation.peer)?.status;
   const version = [title, author, status, hasCodes(), ...mentions.map(nameOf)].join("\n");

@@ -128,13 +128,6 @@ export class People extends Emitter {
     return this.#members.get(conv)?.rows;
   }
 
-  /** Whether a message can mention a user. If not all members of a large group
-   * are loaded, it can mention anybody. */
-  canName(conv, user) {
-    return user !== this.me && (this.hasMoreMembers(conv)
-      || (this.membersOf(conv)?.has(user) ?? false));
-  }
-
   /** Whether the node has members that are not loaded yet. */
   hasMoreMembers(conv) {
     return this.#members.get(conv)?.next !== undefined;

@@ -87,6 +87,11 @@ export class Profiles {
     return removed ? FORMER_MEMBER : name || user;
   }
 
+  /** "" if the profile is not here. It does not load one. */
+  loadedNameOf(user) {
+    return this.#profiles.get(user)?.name ?? "";
+  }
+
   /** False if the profile is not here. It does not load one. */
   isRemoved(user) {
     return this.#profiles.get(user)?.removed === true;

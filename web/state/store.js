@@ -6,7 +6,7 @@ import { WaitingFiles } from "../files/waiting_files.js";
 import { Reading } from "../reading/reading.js";
 import { People } from "./people.js";
 import { Pins } from "./pins.js";
-import { mentionsIn } from "../ui/markdown.js";
+import { MentionResolver } from "../mentions/resolver.js";
 
 const PAGE = 50;
 const RETRY_MS = 1000;
@@ -41,6 +41,7 @@ export class Store extends People {
   constructor(client, waitingFiles = new WaitingFiles()) {
     super(client);
     this.waitingFiles = waitingFiles;
+    this.mentions = new MentionResolver(this);
     this.pins = new Pins(client, () => this.changed());
     this.on("change", () => this.groupWatch.follow(this.current));
     client.on("conversation", () => {
@@ -159,10 +160,12 @@ export class Store extends People {
   /** Call this when the user has seen the messages up to `seq`, by default all. */
   markSeen(seq = this.current?.log.last?.seq) {
     const one = this.current;
-    if (!seq || this.#staysUnread(one) || !(one.unread || one.unreadFrom))
+    // An edit that mentions the user may follow the newest message.
+    const edit = seq >= one?.last?.seq && one.mentioned.at(-1)?.seq || 0;
+    if (!seq || this.#staysUnread(one) || !(one.unread || one.unreadFrom || edit))
       return;
     this.#markAtOpen = null;
-    this.client.markRead(one.conv, seq);
+    this.client.markRead(one.conv, Math.max(seq, edit));
   }
 
   /** "Mark as unread", also on another device, lasts until the user opens the
@@ -179,15 +182,15 @@ export class Store extends People {
   }
 
   /** `reply_to`: the seq of the message that it answers, if any. */
-  send(text, reply_to, { conv = this.openConv, files, cid, thread_only } = {}) {
+  send(typed, reply_to, { conv = this.openConv, files, cid, thread_only } = {}) {
     const one = this.client.conversations.get(conv);
     if (!thread_only)
       one?.clearUnreadMark(); // the node does the same
     if (!one?.unread && !thread_only)
       this.#dividers.set(conv, null);
-    const mentions = mentionsIn(text, name => this.canName(conv, name));
     // The list shows an error at the message itself.
-    this.client.send(conv, text ? { text } : {}, mentions, { reply_to, files, cid, thread_only })
+    this.mentions.resolve(conv, typed, ({ text, mentions, mentions_all }) => this.client.send(
+      conv, text ? { text } : {}, mentions, { mentions_all, reply_to, files, cid, thread_only }))
       .catch(() => {});
   }
 
@@ -230,8 +233,14 @@ export class Store extends People {
   }
 
   /** Replaces the text of a message and keeps all other fields of its body. */
-  edit({ conv, seq, body }, text) {
-    return this.attempt(() => this.client.edit(conv, seq, { ...body, text }));
+  edit({ conv, seq, body, mentions = [], mentions_all }, typed) {
+    return this.attempt(() => this.mentions.resolve(conv, typed, ({ text, ...named }) => {
+      const edit = options => this.client.edit(conv, seq, { ...body, text }, options);
+      if (named.mentions.join() === mentions.join() && named.mentions_all === mentions_all)
+        return edit();
+      return edit(named).catch(
+        error => error.code === "upgrade_pending" ? edit() : Promise.reject(error));
+    }));
   }
 
   deleteMessage({ conv, seq }) {

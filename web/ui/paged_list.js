@@ -31,6 +31,10 @@ export class PagedList {
       this.#problem.element, list, this.#status, this.#more);
   }
 
+  get items() {
+    return this.#list.items;
+  }
+
   reload() {
     return this.#load();
   }

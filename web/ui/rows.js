@@ -23,7 +23,8 @@ export function rowsOf({ lines, pending, me, readUpTo, base, nameOf, thread,
     ...lines,
     ...pending.map(entry => (
       { from: me, ts: nodeTime(entry.at), body: entry.body, cid: entry.cid,
-        mentions: entry.mentions, reply_to: entry.reply_to, thread_only: entry.thread_only,
+        mentions: entry.mentions, mentions_all: entry.mentions_all,
+        reply_to: entry.reply_to, thread_only: entry.thread_only,
         ...(entry.files && { files: entry.files }), entry })),
   ];
   const rows = [];

@@ -1,5 +1,6 @@
 // Tells screen readers about new messages.
 
+import { mentionsUser } from "../client/mentions.js";
 import { h } from "../ui/dom.js";
 
 /** Returns an element that screen readers read aloud: new messages in the open
@@ -9,8 +10,7 @@ export function announcer(store) {
   store.on("messages", async ({ conversation, messages }) => {
     const isOpen = conversation.conv === store.openConv;
     const message = isOpen ? messages.at(-1)
-      : messages.findLast(({ seq, mentions }) =>
-        seq > conversation.read && mentions?.includes(store.me));
+      : messages.findLast(line => line.seq > conversation.read && mentionsUser(line, store.me));
     if (!message || message.from === store.me || store.blocks.hasAuthorOf(message))
       return;
     await store.profiles.load([message.from]);

@@ -103,10 +103,8 @@ export class Composer {
 
   #buildSuggestions() {
     const update = () => this.#suggestions.update({ mayReplace: true });
-    // An edit does not mention anybody.
-    const findConv = () => this.#edited ? null : this.#conv;
     this.#suggestions = new SuggestionBox(this.input, {
-      sources: [mentionSource(this.#store, findConv, update), emojiSource(update)],
+      sources: [mentionSource(this.#store, () => this.#conv, update), emojiSource(update)],
       onPick: () => this.#onInput() });
   }
 

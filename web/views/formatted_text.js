@@ -3,6 +3,7 @@
 import { copyText } from "../ui/clipboard.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { parseMessage } from "../ui/markdown.js";
+import { AUDIENCES } from "../ui/mentions.js";
 
 const COPIED_MS = 2000;
 
@@ -41,7 +42,8 @@ function codeBlock(children) {
 function build(node, buildMention) {
   const { text, user, tag, href } = node;
   if (!tag)
-    return user ? buildMention(user, text) : pieces(text);
+    return AUDIENCES.has(user) ? h("bdi", { class: "mention mine all" }, text)
+      : user ? buildMention(user, text) : pieces(text);
   const children = node.children.flatMap(child => build(child, buildMention));
   switch (tag) {
     case "a": // the title shows where it leads, whatever its text claims

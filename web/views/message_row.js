@@ -1,6 +1,7 @@
 // Builds a row of a conversation: a day, the line above new messages,
 // a notice about the group, or a bubble.
 
+import { mentionsUser } from "../client/mentions.js";
 import { isOpen } from "../client/entries.js";
 import { hasCodes } from "../emoji/table.js";
 import { filesOf } from "../files/message_files.js";
@@ -153,7 +154,7 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow }) {
   const onClick = !message.hook && (() => store.showPerson(message.from));
   const classes = ["message", own ? "own" : "other", first && "first",
                    last && "last", failed && "failed",
-                   message.mentions?.includes(me) && !store.blocks.folds(message)
+                   mentionsUser(message, me) && !store.blocks.folds(message)
                      && "names-me",
                    inGroup && "has-side"].filter(Boolean);
   return h("li", { class: classes.join(" "), tabindex: message.seq ? -1 : null,

@@ -9,6 +9,7 @@ import { showKeys } from "../keyboard/shortcuts.js";
 import { showBlocked } from "../people/blocking.js";
 import { editProfile } from "../people/card.js";
 import { showExport } from "../people/export.js";
+import { mentionsButton } from "../mentions/list.js";
 import { foundPeople } from "../people/found_people.js";
 import { searchResults } from "../search/results.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
@@ -211,7 +212,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
   const older = olderRows(store);
   const element = h("section", { class: "sidebar", "aria-label": "Caucus" },
     h("header", { class: "sidebar-head" }, account.button, account.menu,
-      contacts, start),
+      mentionsButton(store), contacts, start),
     h("div", { class: "filter-box" }, icon("search"), filter),
     h("nav", { class: "list", "aria-label": "Conversations" }, list, older.element,
       people.element, empty, results.element, steps.element));

@@ -1,6 +1,7 @@
 // What the client knows about one conversation.
 
 import { changed, isMessage, isOpen, textChangeOf } from "./entries.js";
+import { mentionsUser } from "./mentions.js";
 import { MessageLog } from "./message_log.js";
 import { dropReplies, followReplies, takeListedReplies } from "./threads.js";
 
@@ -101,7 +102,7 @@ export class Conversation {
   }
 
   /** The known messages after `read` that mention the client's user: [{seq,
-   * from}], the oldest first. */
+   * from, target?}], the oldest first. */
   get mentioned() {
     return this.#mentionsOf(this.#user);
   }
@@ -115,16 +116,17 @@ export class Conversation {
     const { lines } = this.log;
     const loaded = lines.slice(
       lines.findLastIndex(({ seq }) => seq <= this.read) + 1);
-    const found = [...user === this.#user ? this.#listedMentions : [],
-                   ...[...loaded, this.#listed].filter(line =>
-                     line?.mentions?.includes(user) && !line.imported)];
-    const toPair = ({ seq, from, hook_creator }) => [seq, { seq, from: hook_creator ?? from }];
-    return [...new Map(found.map(toPair)).values()]
+    const found = [...loaded, this.#listed]
+      .filter(line => line && isMessage(line) && mentionsUser(line, user)
+                      && !line.imported && !line.thread_only)
+      .map(({ seq, from, hook_creator }) => ({ seq, from: hook_creator ?? from }))
+      .concat(user === this.#user ? this.#listedMentions : []);
+    return [...new Map(found.map(one => [one.target ?? one.seq, one])).values()]
       .filter(({ seq }) => seq > this.read).sort((a, b) => a.seq - b.seq);
   }
 
   #forgetMention(seq) {
-    this.#listedMentions = this.#listedMentions.filter(one => one.seq !== seq);
+    this.#listedMentions = this.#listedMentions.filter(one => (one.target ?? one.seq) !== seq);
   }
 
   /** The newest known message, or null. */
@@ -283,7 +285,7 @@ export class Conversation {
     this.log.dropBefore(firstSeq);
     dropReplies(this, ({ seq, target = seq }) => target < firstSeq);
     this.unfinished = new Map([...this.unfinished].filter(([seq]) => seq >= firstSeq));
-    this.#listedMentions = this.#listedMentions.filter(({ seq }) => seq >= firstSeq);
+    this.#listedMentions = this.#listedMentions.filter(one => (one.target ?? one.seq) >= firstSeq);
     if (this.#listed?.seq < firstSeq)
       this.#listed = null;
     this.#unsure = true;

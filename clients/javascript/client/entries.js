@@ -3,6 +3,8 @@
 // group. An entry has the form of docs/reference/protocol.md. It is never
 // modified, only replaced.
 
+import { withMentions } from "./mentions.js";
+
 /** Whether an entry is a message. All others have the event's name in `ev`. */
 export function isMessage(entry) {
   return entry.ev === undefined || entry.ev === "message";
@@ -93,9 +95,10 @@ export function changed(message, change) {
       // No body: the message was deleted later, and that entry comes too.
       if (change.body === undefined || change.ts < (message.edited ?? 0))
         return message;
-      return { ...message, body: change.body, edited: change.ts };
+      return { ...withMentions(message, change), body: change.body, edited: change.ts };
     case "message.deleted": {
-      const { body, files, mentions, reactions, edited, pinned, stream, ...rest } = message;
+      const { body, files, mentions, mentions_all, reply_to_user, reactions, edited, pinned,
+              stream, ...rest } = message;
       return { ...rest, deleted: change.ts };
     }
     case "message.reaction":

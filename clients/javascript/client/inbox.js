@@ -6,6 +6,7 @@ import { Conversation, isLargeGroup } from "./conversation.js";
 import { isMessage } from "./entries.js";
 import { Holes } from "./holes.js";
 import { Marks } from "./marks.js";
+import { mayChangeMentions, unreadMentions } from "./mentions.js";
 import { StreamReader } from "./streams/stream_reader.js";
 
 const ROW_RETRY_MS = 1500;
@@ -144,6 +145,7 @@ export class Inbox {
       isFirst = true;
     }
     this.#takeFirstSeq(one, row);
+    const known = unreadMentions(one).map(({ seq }) => seq);
     one.absorb(row);
     one.log.noteHead(head);
     // The newest page does not say what happened to older messages, so it cannot
@@ -153,6 +155,9 @@ export class Inbox {
     else
       this.#announce(one, []);
     this.#streams.takeRow(one, row);
+    for (const mention of unreadMentions(one))
+      if (mention.target && !isFirst && !known.includes(mention.seq))
+        this.#emit("mentioned", { conversation: one, mention });
     this.#emit("conversation", one);
   }
 
@@ -259,12 +264,13 @@ export class Inbox {
   }
 
   /** Adds a sent message at the seq of its ack. Its event may never come. */
-  takeAck({ conv, cid, body, mentions, reply_to, files }, ack) {
+  takeAck({ conv, cid, body, mentions, mentions_all, reply_to, files }, ack) {
     const one = this.ensure(conv, ack.seq - 1);
     const message = { ...ack, conv, from: this.me, cid, body, mentions };
-    if (reply_to === undefined && !files && !ack.checked)
+    if (reply_to === undefined && !files
+        && !mentions?.length && !mentions_all && !ack.checked)
       this.deliver(one, [message]);
-    else // only the node knows its thread, the files' hashes, or its body
+    else // only the node knows its thread, whom it mentions, the files' hashes, or its body
       this.noteSeq(message);
     if (ack.seq <= one.log.seen)
       this.#settle([message]);
@@ -307,6 +313,9 @@ export class Inbox {
     const messages = joined.filter(isMessage)
       .map(({ seq }) => one.log.at(seq)).filter(Boolean);
     this.#settle(messages);
+    if ([...changed, ...joined.filter(({ target }) => target)]
+      .some(entry => mayChangeMentions(one, entry, this.me)))
+      this.#reloadRow(one.conv);
     for (const entry of joined)
       one.follow(entry, this.me);
     // The node does the same, and sends no mark for it.

@@ -109,8 +109,10 @@ export class Outbox {
 
   #save() {
     this.#store?.save([...this.#entries.values()].map(
-      ({ conv, cid, body, mentions, reply_to, thread_only, files, at, user, state, outcome }) =>
+      ({ conv, cid, body, mentions, mentions_all, reply_to, thread_only, files,
+         at, user, state, outcome }) =>
         ({ conv, cid, body, mentions, at, ...(user && { user }),
+           ...(mentions_all && { mentions_all }),
            ...(reply_to !== undefined && { reply_to }), ...(files && { files }),
            ...(thread_only && { thread_only }),
            ...(state === "failed" && { refusal: {

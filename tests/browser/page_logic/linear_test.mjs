@@ -7,6 +7,7 @@ import { describe, it } from "node:test";
 import { toJson } from "../../../clients/javascript/client/json.js";
 import { beginningOf, hueOf, initialsOf, linkParts, textOf }
   from "../../../web/ui/format.js";
+import { withIds } from "../../../web/mentions/resolver.js";
 import { begunAt, mentionParts, suggestions }
   from "../../../web/ui/mentions.js";
 import { codeAt } from "../../../web/emoji/search.js";
@@ -35,6 +36,7 @@ const FORMATTERS = {
     { files: [{ name: text }], matches: [{ file: 0, start: 0, end: text.length / 2 }] }),
   codeAt: text => codeAt(text, text.length),
   textOf: text => textOf({ body: { text } }),
+  withIds: text => withIds(text, new Map([["ann", "Ann Lee"]])),
   mentionParts: text => mentionParts(text, isUser),
   begunAt: text => begunAt(text, text.length),
   suggestions: text => suggestions(text, USERS),

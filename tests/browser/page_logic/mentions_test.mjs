@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
+import { withIds } from "../../../web/mentions/resolver.js";
 import { Store } from "../../../web/state/store.js";
 import { mentionsIn } from "../../../web/ui/markdown.js";
 import { begunAt, mentionParts, suggestions }
@@ -28,6 +29,8 @@ describe("a mention", () => {
       ["@ben @ben @clara", "ben", "clara"], ["@ben-", "ben"], ["@benx"],
       ["mail ben@ann.org"], ["a@ben"], ["@@ben"], ["https://x.org/@ben"],
       ["ü@ben"], ["@nobody and @"],
+      ["请@ben看一下", "ben"], ["＠benさん、@ann님", "ben", "ann"], ["@bené"],
+      ["wait...@ben", "ben"], ["❤️@ben", "ben"], ["@ben's", "ben"],
     ])
       assert.deepEqual(mentionsIn(text, isUser), users, text);
   });
@@ -45,6 +48,17 @@ describe("a mention", () => {
       assert.deepEqual(mentionsIn(text, id => ids.includes(id)), users, text);
     assert.deepEqual(begunAt("@ann@ex", 7), { start: 0, begun: "ann@ex" });
     assert.deepEqual(suggestions("kj", ids), ["kJ8sF"]);
+  });
+
+  it("may be a name that was typed through, if only one member has it", () => {
+    const people = new Map(Object.entries({
+      u1: "Anna Lee", u2: "Jörg Ott", u3: "Jörg Uhl", u4: "山田 太郎", ben: "", u5: "ben look" }));
+    for (const [typed, text = typed, ambiguous] of [
+      ["@Anna, hi", "@u1, hi"], ["**@anna lee** and @Jorg Ott.", "**@u1** and @u2."],
+      ["请@山田太郎看", "请@u4看"], ["@Ben!", "@ben!"], ["@ben look"], ["@Annabel"],
+      ["`@Anna` x.org/@Anna @Anna", "`@Anna` x.org/@Anna @u1"], ["@Jörg?", undefined, "Jörg"],
+    ])
+      assert.deepEqual(withIds(typed, people), { text, ambiguous });
   });
 
   it("is sent for at most as many users as the node allows", () => {

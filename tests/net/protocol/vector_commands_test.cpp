@@ -106,6 +106,17 @@ struct meaning {
     auto result = common(request);
     put(result, "body", request.body);
     put(result, "cid", request.cid);
+    if (request.mentions)
+      result["mentions"] = names(*request.mentions);
+    if (request.mentions_all)
+      result["mentions_all"] = to_string(*request.mentions_all);
+    return result;
+  }
+
+  json operator()(const frame::mention_list& request) const {
+    json result{{"op", "mention.list"}};
+    put(result, "before", request.before);
+    put(result, "limit", request.limit);
     return result;
   }
 

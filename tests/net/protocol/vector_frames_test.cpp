@@ -451,6 +451,8 @@ std::optional<frame::reply> directory_reply(const std::string& op,
     return frame::search_page{profiles, from.at("more") == true ? "x" : ""};
   if (op == "msg.search")
     return match_page(from);
+  if (op == "mention.list")
+    return frame::mention_page{{}, text(from, "next")};
   if (op != "group.list")
     return file_reply(op, from);
   frame::group_page page{{}, text(from, "next")};

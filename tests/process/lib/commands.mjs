@@ -120,6 +120,7 @@ const cases = {
   "profile.get": { fields: (s) => ({ users: s.crowd?.slice(0, 100) ?? s.members }) },
   "msg.search": { fields: (s) => ({ text: s.crowd ? "x" : "h", limit: 100,
     conv: s.crowd ? undefined : s.conv }) },
+  "mention.list": { fields: () => ({ limit: 100 }) },
   "user.search": { fields: (s) => ({ text: "u", limit: 100, conv: s.crowd && s.conv }) },
   "group.list": { fields: (s) => ({ text: s.crowd ? "" : "no such title" }) },
   "user.info": { fields: ({ user }) => ({ user }) },

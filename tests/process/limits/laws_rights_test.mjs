@@ -35,6 +35,7 @@ async function newScene(right, op) {
   const { seq } = await (op === "msg.close" ? shop : client)
     .send(conv, "", { stream: ["msg.append", "msg.close"].includes(op) });
   const body = right === "custom" ? { text: "hi", price: 1 } : { text: "hi" };
+  const all = right === "mention_all" && { mentions: [], mentions_all: "here" };
   const fields = await {
     "conv.create": () => ({ kind: "group", members: ["guest"],
       ...{ invite: { open: true }, custom: { data: { price: 1 } } }[right] }),
@@ -54,11 +55,11 @@ async function newScene(right, op) {
     "profile.set": () => ({ name: "Support" }),
     "account.remove": () => ({ messages: "keep" }),
     "file.begin": () => ({ size: 1, type: "image/png", ...(right === "upload" && { conv }) }),
-    "msg.send": async () => ({ conv, cid: "c", body, stream: right === "stream",
+    "msg.send": async () => ({ conv, cid: "c", body, ...all, stream: right === "stream",
       ...(right === "upload" && { files: [{ id: await upload(node, token, "x", { conv }) }] }) }),
     "msg.append": () => ({ conv, seq, offset: 0, text: "hi" }),
     "msg.close": () => ({ conv, seq }),
-    "msg.edit": () => ({ conv, seq, body }),
+    "msg.edit": () => ({ conv, seq, body, ...all }),
     "msg.delete": () => ({ conv, seq }),
     "msg.react": () => ({ conv, seq, reaction: "ok" }),
     "msg.pin": () => ({ conv, seq }),

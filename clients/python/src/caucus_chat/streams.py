@@ -4,7 +4,7 @@ import asyncio
 import codecs
 import contextlib
 from collections.abc import AsyncGenerator, AsyncIterable, Iterable
-from typing import Any
+from typing import Any, Literal
 
 from .checks import checked_id
 from .commands import Commands
@@ -82,6 +82,7 @@ class StreamCommands(Commands):
 
     async def stream(self, conv: str, source: Source, *,
                      body: dict[str, Any] | None = None, mentions: Iterable[str] = (),
+                     mentions_all: Literal["here", "everyone"] | None = None,
                      cid: str | None = None, reply_to: int | None = None,
                      thread_only: bool = False, author: str | None = None) -> StreamResult:
         """Sends one message whose text comes from an async iterator of str, or of
@@ -101,7 +102,7 @@ class StreamCommands(Commands):
         body = {"text": "", **(body or {})}
         seq = (await self.send(conv, body, cid=cid, stream=True, author=author,
                                mentions=mentions, reply_to=reply_to,
-                               thread_only=thread_only))["seq"]
+                               mentions_all=mentions_all, thread_only=thread_only))["seq"]
         try:
             await self._append_all(conv, seq, len(body["text"].encode()), source, author)
         except (Exception, asyncio.CancelledError) as error:

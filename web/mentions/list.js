@@ -1,0 +1,57 @@
+// The one list of mentions and replies to the user, and the button that opens it.
+
+import { unreadMentions } from "../client/mentions.js";
+import { resultOf } from "../search/results.js";
+import { showDialog } from "../ui/dialog.js";
+import { h, iconButton } from "../ui/dom.js";
+import { PagedList } from "../ui/paged_list.js";
+
+const TITLE = "Mentions and replies";
+
+function isUnread({ conv, seq, thread_only }, store) {
+  const one = store.client.conversations.get(conv);
+  return (!thread_only && seq >= one.firstUnread)
+    || unreadMentions(one).some(mention => (mention.target ?? mention.seq) === seq);
+}
+
+function showMentions(store) {
+  const { client } = store;
+  const isReadable = ({ conv, seq }) => client.conversations.get(conv)?.log.firstSeq <= seq;
+  const list = new PagedList({
+    label: TITLE, empty: "Messages that mention you or reply to you appear here.",
+    rowOf: message => {
+      const row = resultOf(message, store).build();
+      if (isUnread(message, store))
+        row.querySelector("time").before(h("span", { class: "badge" }, "New"));
+      row.querySelector("a").addEventListener("click", () => dialog.close());
+      return row;
+    },
+    load: async before => {
+      const { messages, next } = await client.listMentions({ before });
+      await Promise.allSettled(messages.map(({ conv }) => client.known(conv)));
+      await store.profiles.load(messages.flatMap(({ from, mentions = [] }) => [from, ...mentions]));
+      return { items: messages.filter(message => isReadable(message) && !store.blocks.folds(message)),
+               next };
+    },
+  });
+  const dialog = showDialog(TITLE, list.element);
+  dialog.classList.add("mentions");
+  // Text that was deleted or replaced must leave the screen.
+  const follow = ({ conversation, entries, changed }) => {
+    const seqs = [...changed.map(({ seq }) => seq), ...entries.flatMap(
+      ({ ev, target }) => ["message.edited", "message.deleted"].includes(ev) ? target : [])];
+    if (list.items.some(({ conv, seq }) => conv === conversation.conv && seqs.includes(seq)))
+      list.reloadSoon();
+  };
+  const dropGone = () => list.update(items => items.filter(isReadable));
+  for (const stop of [client.on("entries", follow), client.on("removed", dropGone),
+                      client.on("expired", dropGone)])
+    dialog.addEventListener("close", stop);
+  list.reload();
+}
+
+export function mentionsButton(store) {
+  const button = iconButton("mention", TITLE, () => showMentions(store));
+  store.on("change", () => { button.hidden = !store.client.knows("mention.list"); });
+  return button;
+}

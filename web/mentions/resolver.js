@@ -1,0 +1,122 @@
+// Decides whom a text mentions, when the user sends or edits it (decision 0113).
+
+import { isLargeGroup } from "../client/conversation.js";
+import { mentionsIn } from "../ui/markdown.js";
+import { AUDIENCES, nameFinder, nameStarts, searchTexts } from "../ui/mentions.js";
+import { isUserId } from "../ui/names.js";
+
+/** A message waits this long for names. Then it goes with those that are known. */
+const LOOKUP_MS = 2000;
+const SEARCHES_MAX = 10;
+
+/** `names`: [{start, length}], in order. Replaces each with `write(name, index)`. */
+function replaceNames(text, names, write) {
+  return names.reduceRight((result, name, i) =>
+    result.slice(0, name.start) + write(name, i) + result.slice(name.start + name.length), text);
+}
+
+/** Leaves out the names in code and in links, which only the parser knows. */
+function inProse(text, names) {
+  const probe = i => `probe${i}x`;
+  const found = mentionsIn(replaceNames(text, names, (_, i) => probe(i)),
+                           id => /^probe\d+x$/.test(id));
+  return names.filter((_, i) => found.includes(probe(i)));
+}
+
+/** Turns "@Anna Lee" into "@alee". `people`: Map id -> name. Returns {text, ambiguous}:
+ * `ambiguous` is a typed name that several people have. */
+export function withIds(text, people) {
+  const find = nameFinder(people);
+  const found = nameStarts(text).map(({ start, rest }) => ({ start, ...find(rest) }));
+  const typed = ({ start, length }) => text.slice(start, start + length);
+  const names = inProse(text, found.filter((name, i) => name.users
+    && name.start + name.length < (found[i + 1]?.start ?? Infinity)));
+  return { text: replaceNames(text, names.filter(({ users }) => users.length === 1),
+                              ({ users }) => users[0]),
+           ambiguous: names.filter(({ users }) => users.length > 1).map(typed)[0] };
+}
+
+export class MentionResolver {
+  #store;
+  /** The last text that waits for names. Later ones must not overtake it. */
+  #waiting = null;
+
+  constructor(store) {
+    this.#store = store;
+  }
+
+  mayMentionAll(conv) {
+    const one = this.#store.client.conversations.get(conv);
+    return one?.kind === "group" && (one.rights?.includes("mention_all")
+      ?? (this.#store.may("mention_all") && !(isLargeGroup(one) && one.role === "member")));
+  }
+
+  /** Returns `use({text, mentions, mentions_all})`. It runs at once, unless the node must
+   * be asked for names. */
+  resolve(conv, text, use) {
+    const lookup = this.#lookUp(conv, text);
+    if (!lookup && !this.#waiting)
+      return use(this.#read(conv, text));
+    const turn = this.#waiting = Promise.all([lookup, this.#waiting]);
+    return turn.then(([found]) => {
+      if (this.#waiting === turn)
+        this.#waiting = null;
+      return use(this.#read(conv, text, found));
+    });
+  }
+
+  #knowsAllMembers(conv) {
+    return this.#store.membersOf(conv) !== undefined && !this.#store.hasMoreMembers(conv);
+  }
+
+  /** Returns a promise of members' profiles, or nothing if the text needs none. */
+  #lookUp(conv, text) {
+    const { client, profiles } = this.#store;
+    const members = this.#store.membersOf(conv) ?? new Map();
+    const unknown = nameStarts(text).filter(({ rest }) => {
+      const id = /^[!-~]*\w/.exec(rest)?.[0];
+      return !members.has(id) && !AUDIENCES.has(id);
+    });
+    if (unknown.length === 0 || client.state !== "online")
+      return undefined;
+    const search = wanted => client.searchUsers({ text: wanted, conv })
+      .then(answer => answer.profiles, () => []);
+    const lookup = this.#knowsAllMembers(conv) ? profiles.load([...members.keys()])
+      : Promise.all([...new Set(unknown.flatMap(({ rest }) => searchTexts(rest)))]
+        .slice(0, SEARCHES_MAX).map(search)).then(pages => pages.flat());
+    return new Promise(resolve => {
+      const timer = setTimeout(resolve, LOOKUP_MS);
+      globalThis.addEventListener?.("pagehide", resolve); // only the outbox survives a reload
+      lookup.then(resolve).then(() => {
+        clearTimeout(timer);
+        globalThis.removeEventListener?.("pagehide", resolve);
+      });
+    });
+  }
+
+  #read(conv, typed, found = []) {
+    if (!/[@＠]/.test(typed))
+      return { text: typed, mentions: [] };
+    const store = this.#store;
+    const people = new Map([
+      ...[...store.membersOf(conv)?.keys() ?? []]
+        .map(user => [user, store.profiles.loadedNameOf(user)]),
+      ...found.map(({ user, name = "" }) => [user, name])]);
+    people.delete(store.me);
+    const { text, ambiguous } = withIds(typed, people);
+    // The node drops those who are not members.
+    const mayBeMember = id => people.has(id)
+      || (!this.#knowsAllMembers(conv) && isUserId(id) && /[a-z\d]$/i.test(id));
+    const named = mentionsIn(text, id => AUDIENCES.has(id) || mayBeMember(id));
+    const all = ["everyone", "here"].find(
+      audience => named.some(id => AUDIENCES.get(id) === audience));
+    const isAllowed = this.mayMentionAll(conv);
+    if (ambiguous)
+      store.emit("problem", { text: `Several people are called ${ambiguous}. `
+        + "Edit your message, and choose one from the list." });
+    else if (all && !isAllowed && !conv.startsWith("d:"))
+      store.emit("problem", { text: "You cannot mention all members of this group." });
+    return { text, mentions: named.filter(id => people.has(id) || !AUDIENCES.has(id)),
+             mentions_all: isAllowed ? all : undefined };
+  }
+}
