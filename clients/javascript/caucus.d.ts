@@ -207,7 +207,7 @@ export class CaucusClient<B extends object = Body> {
    * however often the connection is lost. Rejects if the node refuses the
    * message or fails at it again and again. The option `reply_to` is the seq of
    * the message that it answers. `files` has up to 10 results of `upload`, to
-   * which you may add `width`, `height` and `preview`. */
+   * which you may add `width`, `height`, `preview` and `thumbnail`. */
   send(conv: string, body: B, mentions?: string[],
        options?: { cid?: string; reply_to?: number; thread_only?: boolean;
                    mentions_all?: "here" | "everyone"; files?: FileRef[] }): Promise<Ack>;

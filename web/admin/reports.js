@@ -32,7 +32,9 @@ async function deleteMessage(report, client, list) {
 /** An admin can judge a picture without saving it, and sees none unasked. */
 function reportedFile(file, store) {
   return [fileCard(file, store), kindOf(file) === "picture" && h("details", {},
-    h("summary", {}, "Show the picture"), linkedImage(file.id, store, "Reported picture"))];
+    h("summary", {}, "Show the picture"), linkedImage(file.id, store, "Reported picture"),
+    // The sender has made it, so it may show something else.
+    file.thumbnail && linkedImage(file.thumbnail, store, "Its thumbnail"))];
 }
 
 function describeAuthor(message, profiles) {

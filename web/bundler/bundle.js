@@ -90,7 +90,7 @@ function makeWorker(files) {
 }
 
 function readLicence(folder) {
-  const file = readdirSync(join(WEB, folder)).find(name => /^licen[cs]e/i.test(name));
+  const file = readdirSync(join(WEB, folder)).find(name => /licen[cs]e/i.test(name));
   if (file)
     return read(join(folder, file));
   const notice = MIT_NOTICES[basename(folder)];

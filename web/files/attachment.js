@@ -15,7 +15,7 @@ export class Attachment {
   progress = 0;
   /** A request has failed, and the progress has not changed since. */
   isStalled = false;
-  thumbnail = null;
+  miniature = null;
   error = null;
   /** The entry for `files`, once the node has the file. */
   uploaded = null;
@@ -47,8 +47,7 @@ export class Attachment {
 
   cancel() {
     this.#attempt?.abort();
-    if (this.uploaded) // otherwise the node deletes it after a day
-      this.#options.client.cancelUpload(this.uploaded.id).catch(() => {});
+    this.#discard(this.uploaded ?? {});
     Object.assign(this, { uploaded: null, error: null, progress: 0, isStalled: false });
   }
 
@@ -74,14 +73,14 @@ export class Attachment {
       return prepareFile(this.source, { isOriginal });
     });
     lastPreparation = preparation.then(() => {}, () => {});
-    const { file, thumbnail = null, ...measured } = await preparation;
-    this.thumbnail = thumbnail;
+    const { file, thumbnail, miniature = null, ...measured } = await preparation;
+    this.miniature = miniature;
     onChange();
     await this.#waitForConnection(signal);
-    const { max_file } = client.hello.uploads;
+    const { max_file, thumbnails } = client.hello.uploads;
     if (file.size > max_file)
       throw new Error(`Too large. The limit is ${sizeText(max_file)}.`);
-    return { ...measured, ...await client.upload(conv, file, {
+    const uploaded = { ...measured, ...await client.upload(conv, file, {
       signal,
       onProgress: (sent, size) => {
         const progress = sent / (size || 1);
@@ -93,5 +92,18 @@ export class Attachment {
         this.isStalled = true;
         onChange();
       } }) };
+    if (thumbnail && thumbnails) // if it fails, the picture goes without it
+      uploaded.thumbnail = await client.upload(conv, thumbnail, {
+        signal, name: `thumbnail-${file.name}` }).then(({ id }) => id, () => undefined);
+    if (signal.aborted)
+      this.#discard(uploaded);
+    signal.throwIfAborted();
+    return uploaded;
+  }
+
+  /** If this fails, the node deletes them after a day. */
+  #discard({ id, thumbnail }) {
+    for (const upload of [id, thumbnail].filter(Boolean))
+      this.#options.client.cancelUpload(upload).catch(() => {});
   }
 }

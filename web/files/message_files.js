@@ -19,7 +19,7 @@ function picture(file, message, store) {
   return reserveBox(h("button", {
     type: "button", class: "picture", "aria-label": `Picture: ${name}`,
     disabled: !message.seq, onClick: () => showViewer(store, message, file.id),
-  }, message.seq && linkedImage(file.id, store), icon("warning")), file);
+  }, message.seq && linkedImage(file.thumbnail ?? file.id, store), icon("warning")), file);
 }
 
 function cardParts(file) {

@@ -1,9 +1,9 @@
-// Prepares a file for its upload: measures it, makes its preview, and removes
-// place and camera data. A picture is drawn anew for that, which keeps nothing
+// Prepares a file for its upload: measures it, makes its preview and thumbnail, and
+// removes place and camera data. A picture is drawn anew for that, which keeps nothing
 // but its pixels.
 
 import { h } from "../ui/dom.js";
-import { kindOf } from "./kinds.js";
+import { boxOf, kindOf } from "./kinds.js";
 import { removeMp4Metadata } from "./mp4.js";
 import { encodePreview } from "./preview.js";
 
@@ -18,7 +18,14 @@ const QUALITY = 0.86;
 const PHOTO_PIXELS_MAX = 6_000_000;
 /** Screenshots must stay sharp. This is the largest canvas of an iPhone. */
 const PNG_PIXELS_MAX = 16_000_000;
-const THUMBNAIL_SIDE = 100;
+const MINIATURE_SIDE = 100;
+/** A smaller picture needs no thumbnail. */
+const SMALL_BYTES_MAX = 48 * 1024;
+/** Pixels of a thumbnail for each CSS pixel of its tile. */
+const THUMBNAIL_DENSITY = 2;
+const THUMBNAIL_QUALITY = 0.6;
+/** The node's limit. */
+const THUMBNAIL_BYTES_MAX = 1024 * 1024;
 const AVATAR_SIDE = 256;
 /** Then a video goes without its size and preview. */
 const VIDEO_PATIENCE_MS = 3000;
@@ -56,9 +63,21 @@ async function encode(canvas, file) {
 }
 
 function measure(source, { width, height } = source) {
-  const thumbnail = drawScaled(source, { width, height },
-                               THUMBNAIL_SIDE / Math.max(width, height));
-  return { thumbnail, width, height, preview: encodePreview(thumbnail) };
+  const miniature = drawScaled(source, { width, height },
+                               MINIATURE_SIDE / Math.max(width, height));
+  return { miniature, width, height, preview: encodePreview(miniature) };
+}
+
+/** Undefined if it would save little. A GIF must still move. */
+async function makeThumbnail(source, file) {
+  if (file.size <= SMALL_BYTES_MAX || file.type === "image/gif" || kindOf(file) !== "picture")
+    return undefined;
+  const { width, height } = boxOf(source);
+  const canvas = drawScaled(
+    source, source, THUMBNAIL_DENSITY * Math.max(width / source.width, height / source.height));
+  const blob = await new Promise(resolve => canvas.toBlob(
+    resolve, file.type in OUTPUT_TYPES ? "image/webp" : "image/jpeg", THUMBNAIL_QUALITY));
+  return blob?.size <= Math.min(file.size / 2, THUMBNAIL_BYTES_MAX) ? blob : undefined;
 }
 
 async function preparePicture(file, mustClean) {
@@ -67,11 +86,12 @@ async function preparePicture(file, mustClean) {
     return mustClean ? refuseToClean() : { file };
   try {
     if (!mustClean)
-      return { file, ...measure(bitmap) };
+      return { file, ...measure(bitmap), thumbnail: await makeThumbnail(bitmap, file) };
     const pixels = file.type === "image/png" ? PNG_PIXELS_MAX : PHOTO_PIXELS_MAX;
     const canvas = drawScaled(bitmap, bitmap,
                               Math.sqrt(pixels / bitmap.width / bitmap.height));
-    return { file: await encode(canvas, file), ...measure(canvas) };
+    const cleaned = await encode(canvas, file);
+    return { file: cleaned, ...measure(canvas), thumbnail: await makeThumbnail(canvas, cleaned) };
   } finally {
     bitmap.close();
   }
@@ -91,7 +111,7 @@ async function measureVideo(file) {
   return measured;
 }
 
-/** Returns {file, width?, height?, preview?, thumbnail?}; the last is a canvas.
+/** Returns {file, width?, height?, preview?, thumbnail?: Blob, miniature?: canvas}.
  * Throws instead of sending camera data that the user has not agreed to. */
 export async function prepareFile(file, { isOriginal }) {
   const mustClean = !isOriginal && mayHaveCameraData(file);

@@ -165,14 +165,14 @@ export class Tray {
   }
 
   #rowOf(attachment, batch) {
-    const { key, source, thumbnail, error, uploaded, isStalled } = attachment;
+    const { key, source, miniature, error, uploaded, isStalled } = attachment;
     const name = fileNameOf(source);
     const remove = () => {
       attachment.cancel();
       batch.attachments = batch.attachments.filter(other => other !== attachment);
       this.#onEdit(batch);
     };
-    const build = () => h("li", { class: "attachment" }, thumbnail ?? icon("file"),
+    const build = () => h("li", { class: "attachment" }, miniature ?? icon("file"),
       h("span", { class: "file-text" }, h("strong", { title: name }, name),
         error ? h("span", { class: "problem", role: "alert" }, error.message)
           : uploaded ? h("span", {}, factsOf(uploaded))
@@ -180,7 +180,7 @@ export class Tray {
           : h("progress", { "aria-label": `Upload of ${name}` })),
       error?.code && textButton("Try again", () => this.#restart(batch, [attachment])),
       iconButton("close", `Remove ${name}`, remove));
-    return { key, build, version: [!thumbnail, !uploaded, isStalled, error?.message].join() };
+    return { key, build, version: [!miniature, !uploaded, isStalled, error?.message].join() };
   }
 
   #footOf(batch) {

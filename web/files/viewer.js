@@ -7,6 +7,7 @@ import { shortTimeOf } from "../ui/format.js";
 import { closeOnBack } from "../ui/history.js";
 import { fileNameOf, kindOf } from "./kinds.js";
 import { downloadLink, linkedImage } from "./linked.js";
+import { Zoom } from "./zoom.js";
 
 const SWIPE_PIXELS = 50;
 const KEY_STEPS = { ArrowLeft: -1, ArrowRight: 1 };
@@ -31,6 +32,7 @@ class Viewer {
   #drawnId;
   #pictures = [];
   #dialog;
+  #zoom;
   #title = h("span");
   #caption = h("p", { role: "status" });
   #download = h("span");
@@ -45,11 +47,13 @@ class Viewer {
   }
 
   open() {
-    this.#dialog = showDialog(this.#title, this.#stage,
+    this.#dialog = showDialog(this.#title, h("div", { class: "viewer-frame" }, this.#stage),
       h("div", { class: "viewer-bar" }, this.#previous, this.#caption, this.#next));
     this.#dialog.classList.add("viewer");
-    this.#title.parentElement.after(this.#download);
-    this.#dialog.addEventListener("keydown", ({ key }) => this.#walk(KEY_STEPS[key]));
+    this.#zoom = new Zoom(this.#stage, this.#dialog);
+    this.#title.parentElement.after(...this.#zoom.buttons, this.#download);
+    this.#dialog.addEventListener("keydown", ({ key }) =>
+      this.#zoom.isZoomed || this.#walk(KEY_STEPS[key]));
     this.#followSwipes();
     closeOnBack(this.#dialog);
     drawWhileOpen(this.#dialog, this.#store, () => this.#draw());
@@ -57,7 +61,10 @@ class Viewer {
 
   #followSwipes() {
     let startX;
-    this.#stage.addEventListener("pointerdown", ({ clientX }) => { startX = clientX; });
+    this.#stage.addEventListener("pointerdown", ({ clientX, isPrimary }) => {
+      // A second finger zooms, and a drag moves a zoomed picture.
+      startX = isPrimary && !this.#zoom.isZoomed ? clientX : NaN;
+    });
     this.#stage.addEventListener("pointerup", ({ clientX }) => {
       if (Math.abs(startX - clientX) > SWIPE_PIXELS)
         this.#walk(Math.sign(startX - clientX));
@@ -98,6 +105,7 @@ class Viewer {
   #drawFile(file) {
     const hadFocus = this.#download.contains(document.activeElement);
     this.#drawnId = file.id;
+    this.#zoom.reset();
     this.#title.textContent = fileNameOf(file);
     this.#stage.replaceChildren(linkedImage(file.id, this.#store, fileNameOf(file)),
                                 h("p", {}, "This picture cannot be loaded."));

@@ -23,7 +23,7 @@ export class Timeline {
   #hasScrolled = false;
   /** The reader has come here from the first unread message, and not by a jump. */
   #readsOn = false;
-  #wasLooking = true;
+  #wasAtEnd = false;
   /** Conversation -> the seq at which the reader has left it. */
   #places = new WeakMap();
 
@@ -52,6 +52,7 @@ export class Timeline {
   }
 
   goToNewest() {
+    this.#readsOn = this.#wasAtEnd = false;
     this.#store.reading.goToNewest();
     this.#list.position.toEnd();
   }
@@ -61,7 +62,7 @@ export class Timeline {
     const { current: one, reading } = store;
     if (reading !== this.#reading) {
       this.#reading = reading;
-      this.#hasScrolled = this.#readsOn = false;
+      this.#hasScrolled = this.#readsOn = this.#wasAtEnd = false;
       this.#list.clear();
       this.#buttons.clear();
     }
@@ -75,7 +76,6 @@ export class Timeline {
       pending: store.client.outbox.of(one.conv),
       start: hasOlder ? "" : startText(lines[0], store),
     });
-    this.#returnToUnseen(one);
     this.#scrollToTarget();
     this.#scrollOnce(one);
     this.#afterMove();
@@ -88,15 +88,6 @@ export class Timeline {
         h("span", { class: "typing-bubble", role: "status",
                     "aria-label": typingText(users, "group") },
           h("i"), h("i"), h("i")));
-  }
-
-  /** The list also follows its end while nobody looks, past messages that stay unread. */
-  #returnToUnseen(one) {
-    const hasReturned = this.#store.isLooking && !this.#wasLooking;
-    this.#wasLooking = this.#store.isLooking;
-    if (hasReturned && one.unread > 0 && this.#list.position.follows
-        && this.#list.findFrom(one.firstUnread) < this.#list.inView[0]?.seq)
-      this.#hasScrolled = this.#readsOn = false;
   }
 
   #scrollToTarget() {
@@ -125,8 +116,11 @@ export class Timeline {
     if (this.#list.dividerSeq)
       return this.#list.scrollTo(this.#list.dividerSeq);
     const seq = this.#findOlderUnread(one) ?? this.#places.get(one);
-    if (this.#reading.target || !Number.isFinite(seq))
-      return;
+    if (!this.#reading.target && Number.isFinite(seq))
+      this.#goBackTo(seq);
+  }
+
+  #goBackTo(seq) {
     // If the load fails, a list at its end would mark everything as read.
     this.#list.position.toStart();
     this.#reading.goTo(seq, { isExact: false, isQuiet: true });
@@ -146,10 +140,16 @@ export class Timeline {
     const { hasOlder, base } = this.#reading.excerpt ?? one.log;
     const firstNew = list.findFrom(one.firstUnread) ?? Infinity;
     this.#readsOn ||= (!hasOlder || base < one.firstUnread) && list.inView[0]?.seq <= firstNew;
-    if (list.position.follows)
+    if (!list.position.follows) {
+      if (this.#readsOn && list.lastSeen > one.read)
+        this.#store.markSeen(list.lastSeen);
+    } else if (this.#wasAtEnd && one.unreadFrom === null && one.unread > list.inView.length) {
+      // They have passed unseen: while nobody looked, or all at once after a reconnect.
+      this.#store.lookAway();
+      this.#goBackTo(one.firstUnread);
+    } else {
       this.#store.markSeen();
-    else if (this.#readsOn && list.lastSeen > one.read)
-      this.#store.markSeen(list.lastSeen);
+    }
   }
 
   #afterMove() {
@@ -162,8 +162,11 @@ export class Timeline {
     const { position } = this.#list;
     this.#buttons.draw();
     this.#places.set(one, this.#list.place);
-    if (store.isPrepared(one.conv) && store.isLooking && this.#wasLooking)
+    if (store.isPrepared(one.conv) && store.isLooking)
       this.#markSeen(one);
+    this.#wasAtEnd = position.follows && !reading.target;
+    if (reading.target)
+      return;
     if (reading.excerpt)
       this.#list.extend(reading.excerpt);
     else if (one.log.hasOlder && position.isNearStart

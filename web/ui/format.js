@@ -5,6 +5,17 @@ export { linkParts } from "./links.js";
 
 const DAY_MS = 86_400_000;
 
+/** To make a formatter takes much longer than to use it. */
+const formatters = new Map();
+
+function formatTime(ms, options) {
+  const date = new Date(ms);
+  const key = JSON.stringify([options, date.getTimezoneOffset()]); // people travel
+  if (!formatters.has(key))
+    formatters.set(key, new Intl.DateTimeFormat([], options));
+  return isNaN(date) ? "" : formatters.get(key).format(date);
+}
+
 function midnight(ms) {
   return new Date(ms).setHours(0, 0, 0, 0);
 }
@@ -19,25 +30,20 @@ export function sameDay(a, b) {
 }
 
 export function clockOf(ms) {
-  return new Date(ms).toLocaleTimeString(
-    [], { hour: "numeric", minute: "2-digit" });
+  return formatTime(ms, { hour: "numeric", minute: "2-digit" });
 }
 
 export function fullTimeOf(ms) {
-  return new Date(ms).toLocaleString(
-    [], { dateStyle: "full", timeStyle: "medium" });
+  return formatTime(ms, { dateStyle: "full", timeStyle: "medium" });
 }
 
 export function shortTimeOf(ms) {
-  return new Date(ms).toLocaleString(
-    [], { dateStyle: "medium", timeStyle: "short" });
+  return formatTime(ms, { dateStyle: "medium", timeStyle: "short" });
 }
 
 function dateOf(ms, now) {
   const year = new Date(ms).getFullYear() !== new Date(now).getFullYear();
-  return new Date(ms).toLocaleDateString(
-    [], { day: "numeric", month: "long",
-          ...(year ? { year: "numeric" } : {}) });
+  return formatTime(ms, { day: "numeric", month: "long", ...(year ? { year: "numeric" } : {}) });
 }
 
 export function dayLabel(ms, now) {
@@ -47,7 +53,7 @@ export function dayLabel(ms, now) {
   if (days === 1)
     return "Yesterday";
   if (days > 1 && days < 7)
-    return new Date(ms).toLocaleDateString([], { weekday: "long" });
+    return formatTime(ms, { weekday: "long" });
   return dateOf(ms, now);
 }
 
@@ -58,8 +64,7 @@ export function listTime(ms, now) {
     return clockOf(ms);
   if (days === 1)
     return "Yesterday";
-  return new Date(ms).toLocaleDateString(
-    [], days < 7 ? { weekday: "short" } : { day: "numeric", month: "short" });
+  return formatTime(ms, days < 7 ? { weekday: "short" } : { day: "numeric", month: "short" });
 }
 
 const STATUS_TEXT = { online: "Online", away: "Away", busy: "Do not disturb" };

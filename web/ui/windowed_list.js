@@ -69,7 +69,7 @@ export class WindowedList {
   drawAround(key, items = this.#items) {
     const count = this.#measure()?.count ?? 1;
     this.#items = items;
-    this.#drawRange(this.#indexOf(key, items) - count, 2 * count);
+    this.#drawRange(this.#indexOf(key, items) - (count >> 1), count);
     return this.nodeOf(key);
   }
 
@@ -82,8 +82,10 @@ export class WindowedList {
       return;
     const spare = Math.max(1, (this.#end - this.#start - view.count) >> 2);
     if (Math.max(0, view.first - spare) < this.#start
-        || Math.min(this.#items.length, view.first + view.count + spare) > this.#end)
+        || Math.min(this.#items.length, view.first + view.count + spare) > this.#end) {
+      this.#size = Math.min(ROWS_MAX, 2 * this.#size);
       this.draw(this.#items);
+    }
   };
 
   #indexOf(key, items) {
@@ -102,10 +104,12 @@ export class WindowedList {
     const rows = this.#items.slice(this.#start, this.#end).flatMap((item, i) => {
       const key = this.#options.keyOf(item);
       const { top, bottom } = this.nodeOf(key).getBoundingClientRect();
-      return bottom > view.top && top < view.bottom ? { key, top, index: this.#start + i } : [];
+      return bottom > view.top && top < view.bottom
+        ? { key, top, bottom, index: this.#start + i } : [];
     });
+    const emptyHeight = Math.max(0, view.height - (rows.at(-1)?.bottom - rows[0]?.top || 0));
     return { rows, first: rows[0]?.index ?? this.#guessIndexAt(view.top),
-             count: Math.max(rows.length, Math.ceil(view.height / this.#rowHeight)),
+             count: rows.length + Math.ceil(emptyHeight / this.#rowHeight),
              isAtEnd: scroller.scrollTop > Math.max(
                0, scroller.scrollHeight - scroller.clientHeight - 1) };
   }
@@ -135,12 +139,13 @@ export class WindowedList {
 
   #drawRange(first, count, anchor) {
     const { activeElement: focused } = this.#list.getRootNode();
-    const [focusedKey] = [...this.#list.knownRows ?? []]
+    const [focusedKey, focusedRow] = [...this.#list.knownRows ?? []]
       .find(([, { node }]) => node.contains(focused)) ?? [];
-    if (this.#countElements() < ELEMENTS_MAX / 2)
+    if (this.#items.length === 0)
       this.#size = ROWS_MAX;
     this.#drawRows(first, count);
-    while (this.#size > count + SPARE_ROWS_MIN && this.#countElements() > ELEMENTS_MAX) {
+    while (this.#size > count + SPARE_ROWS_MIN
+           && this.#list.getElementsByTagName("*").length > ELEMENTS_MAX) {
       this.#size = Math.floor(this.#size * 0.75);
       this.#drawRows(first, count);
     }
@@ -149,13 +154,9 @@ export class WindowedList {
       this.#guessRowHeight();
     if (anchor && this.nodeOf(anchor.key))
       this.#restore(anchor);
-    if (focusedKey !== undefined && !focused.matches(":focus"))
-      this.#refocus(focused, focusedKey);
+    if (focusedRow && !focused.matches(":focus"))
+      this.#refocus(focused, focusedRow.node, this.nodeOf(focusedKey));
     this.#options.onDraw?.();
-  }
-
-  #countElements() {
-    return this.#list.getElementsByTagName("*").length;
   }
 
   #drawRows(first, count) {
@@ -196,12 +197,14 @@ export class WindowedList {
       this.#scroller.scrollTop += findDrift();
   }
 
-  #refocus(focused, key) {
-    const row = this.nodeOf(key) ?? this.nodeOf(this.#measure()?.rows[0]?.key);
-    if (!row)
-      return;
-    row.tabIndex = -1;
-    (focused.isConnected ? focused : row.querySelector(":scope > a") ?? row)
-      .focus({ preventScroll: true });
+  /** The same control of a rebuilt row takes the focus, or else a row itself. */
+  #refocus(focused, oldRow, newRow) {
+    const [before, after] = [oldRow, newRow].map(
+      row => [...row?.querySelectorAll(focused.localName) ?? []]);
+    const control = before.length === after.length && after[before.indexOf(focused)];
+    const row = newRow ?? this.nodeOf(this.#measure()?.rows[0]?.key);
+    if (row && !control)
+      row.tabIndex = -1;
+    (control || row)?.focus({ preventScroll: true });
   }
 }

@@ -147,5 +147,6 @@ export class Upload {
 
 /** The `files` of `msg.send`. The node knows their names, types and sizes. */
 export function fileRefsOf(files) {
-  return files?.map(({ id, width, height, preview }) => ({ id, width, height, preview }));
+  return files?.map(({ id, width, height, preview, thumbnail }) =>
+    ({ id, width, height, preview, thumbnail }));
 }

@@ -89,6 +89,26 @@ withClub("files", ["--max-file", "2MB"], club => {
     assert.deepEqual((await receive(conv)).bytes, photo.buffer);
   });
 
+  it("a tile loads only the thumbnail, and the viewer zooms into the photo", async () => {
+    const { conv, ann, page } = await openGroup();
+    const widthIn = part => page.locator(`${part} ${LOADED}`).evaluate(img => img.naturalWidth);
+    await chooseFiles(page, [await makePhoto(page, "wide.jpg", { size: [3000, 2000] })]);
+    await ann.write("");
+    assert.equal(await widthIn(".picture"), 801);
+    assert.deepEqual(club.sent.flatMap(({ ids = [] }) => ids), [(await receive(conv)).thumbnail]);
+    await page.locator(".picture").click();
+    assert.equal(await widthIn(".viewer"), 3000);
+    const stage = page.locator(".viewer-frame");
+    for (const zoom of [() => button(page, "Zoom in").click(), () => page.keyboard.press("+"),
+                        () => page.mouse.wheel(0, -100), () => stage.dblclick()]) {
+      await zoom();
+      await stage.locator(".zoomed").waitFor();
+      assert((await stage.locator("img").boundingBox()).width > page.viewportSize().width);
+      await stage.dblclick();
+      await stage.locator(".zoomed").waitFor({ state: "detached" });
+    }
+  });
+
   it("an upload shows its progress, can be cancelled, and holds up no message", async () => {
     const { ann, page } = await openGroup();
     const release = await hold(page, "**/api/v1/uploads/*",

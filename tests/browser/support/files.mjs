@@ -17,10 +17,11 @@ function paint([width, height, hue]) {
   return canvas.toDataURL("image/jpeg").split(",")[1];
 }
 
-/** A JPEG of 900 by 600 pixels whose Exif block contains SECRET. The orientation 6
+/** A JPEG whose Exif block contains SECRET. The orientation 6
  * turns it upright. */
-export async function makePhoto(page, name = "hills.jpg", { hue = 200, orientation = 1 } = {}) {
-  const jpeg = Buffer.from(await page.evaluate(paint, [900, 600, hue]), "base64");
+export async function makePhoto(page, name = "hills.jpg",
+                                { hue = 200, orientation = 1, size = [900, 600] } = {}) {
+  const jpeg = Buffer.from(await page.evaluate(paint, [...size, hue]), "base64");
   const exif = Buffer.concat([
     Buffer.from("Exif\0\0MM\0*"),
     Buffer.from(`0000000800010112000300000001000${orientation}000000000000`, "hex"),

@@ -61,6 +61,23 @@ test("a message describes its file, and only those who may read it get a link", 
   assert(!isStored(file.id));
 });
 
+test("a thumbnail is a small picture of its own, and goes with its file", async () => {
+  for (const end of [({ conv, seq }) => ann.ask("msg.delete", { conv, seq }),
+                     ({ conv, id }) => ann.ask("conv.leave", { conv }).then(() => ann.ask("file.cancel", { id }))]) {
+    const { conv } = await bob.ask("conv.create", { kind: "group", members: ["ann"] });
+    const [id, thumbnail] = [await uploadCat({ conv }), await uploadCat({ conv })];
+    const page = await uploadCat({ conv, filetype: "text/html" });
+    const large = await uploadCat({ conv }, Buffer.alloc((1 << 20) + 1));
+    for (const [wrong, code] of [[id, "conflict"], [page, "bad_request"], [large, "too_large"]])
+      await assert.rejects(send(conv, { id, thumbnail: wrong }), { code });
+    await ann.ask("file.cancel", { id: large });
+    const { seq } = await send(conv, { id, thumbnail });
+    assert.equal(await readersOf(thumbnail), "ann bob root shop");
+    await end({ conv, seq, id });
+    await until("both are gone", () => !isStored(id) && !isStored(thumbnail));
+  }
+});
+
 test("an admin reads a file of a direct conversation only while it is reported", async () => {
   const conv = await create("direct");
   const id = await uploadCat({ conv });
@@ -125,7 +142,7 @@ test("people list their own files in pages, also those in groups that they have 
 test("the quota comes back when a file goes, and services have none", async () => {
   const size = 2 << 20;
   const { conv } = await eve.ask("conv.create", { kind: "group", members: ["eve"] });
-  assert.deepEqual(eve.session.uploads, { max_file: size, quota: 3 << 20 });
+  assert.deepEqual(eve.session.uploads, { max_file: size, quota: 3 << 20, thumbnails: true });
   assert.equal(await eve.refusal("file.begin", { conv, size: size + 1 }), "too_large");
   const { id } = await eve.ask("file.begin", { conv, size, cid: "c" });
   assert.equal((await eve.ask("file.begin", { conv, size, cid: "c" })).id, id);

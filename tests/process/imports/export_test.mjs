@@ -55,7 +55,8 @@ async function fillGroup() {
   await ask("ann", "conv.update", { conv, keep_messages_s: 86400, avatar: await uploadOfAnn("pot", { conv }) });
   const root = await send("dan", conv, "regret");
   const { seq } = await send("ann", conv, "look", { reply_to: root.seq, mentions: ["bob"], files: [
-    { id: await uploadOfAnn(film, { conv, filename: "Füße.png" }), width: 4, height: 3, preview: "AAAA" },
+    { id: await uploadOfAnn(film, { conv, filename: "Füße.png" }), width: 4, height: 3, preview: "AAAA",
+      thumbnail: await uploadOfAnn("", { conv }) },
     { id: await uploadOfAnn("", { conv, filename: "empty" }) }] });
   await ask("dan", "msg.delete", { conv, seq: root.seq });
   await ask("ann", "msg.edit", { conv, seq, body: { text: "look!" } });
@@ -93,7 +94,7 @@ before(async () => {
   await old.service.ask("user.put", { user: "cyd", disabled: true });
   await old.service.ask("user.remove", { user: "dan", messages: "keep" });
   await until("Dan to leave", async () => (await old.service.ask("conv.info", { conv: tea })).members === 4);
-  await expectRun(exportOf(old, "first", "--all"), 0, /5 users, 117 messages and 4 files, in 4 conv/);
+  await expectRun(exportOf(old, "first", "--all"), 0, /5 users, 117 messages and 5 files, in 4 conv/);
 });
 after(async () => {
   await Promise.all([old?.remove(), fresh?.remove()]);

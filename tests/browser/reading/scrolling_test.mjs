@@ -1,0 +1,119 @@
+// Long lists stay light, and the read mark follows the reader. With a fake node.
+
+import assert from "node:assert/strict";
+import { after, afterEach, before, describe, it } from "node:test";
+
+import { FakeNode } from "../support/fake_node.mjs";
+import { arriveAt } from "../support/fake_page.mjs";
+import { chromiumIsHere, launchBrowser } from "../support/person.mjs";
+
+/** Beyond 1,000 messages, the page holds no more of them. */
+const MESSAGES = Number(process.env.CAUCUS_SCROLLED_MESSAGES ?? 1300);
+
+let browser, node, group, anna, page;
+
+async function openGroup(count, { read = count, others = 0, textOf = seq => `text ${seq}` } = {}) {
+  node = new FakeNode();
+  group = node.addLunchGroup();
+  for (let seq = 3; seq <= count; ++seq)
+    group.say("ben", textOf(seq));
+  group.row.read = read;
+  for (let i = 0; i < others; ++i)
+    node.addConversation(`other${i}`, 0);
+  anna = await arriveAt(node, browser, { hash: "#/c/g" });
+  ({ page } = anna);
+  await sees(Math.min(count, read + 1));
+}
+
+const sees = seq => page.waitForFunction(seq => {
+  const row = document.querySelector(`[data-seq="${seq}"]`)?.getBoundingClientRect();
+  const view = document.querySelector(".scroller")?.getBoundingClientRect();
+  return row?.bottom > view?.top && row.top < view.bottom;
+}, seq);
+const unread = () => page.locator(".jump .badge").textContent().then(Number);
+const countElements = () => page.locator("*").count();
+
+/** Scrolls in steps until the message `seq` is in the middle or has passed it. Returns
+ * the most elements on the way, and the most pixels that a row has moved by itself. */
+const scrollTo = (seq, step) => page.locator(".scroller").evaluate(async (scroller, [seq, step]) => {
+  const middle = scroller.getBoundingClientRect().top + scroller.clientHeight / 2;
+  const topOf = row => row.getBoundingClientRect().top;
+  const most = { elements: 0, jump: 0 };
+  for (;;) {
+    scroller.scrollTop += step;
+    const row = [...scroller.querySelectorAll("[data-seq]")].find(row => topOf(row) > middle);
+    const top = topOf(row);
+    await new Promise(requestAnimationFrame);
+    most.jump = Math.max(most.jump, Math.abs(topOf(row) - top));
+    most.elements = Math.max(most.elements, document.querySelectorAll("*").length);
+    if ((row.dataset.seq - seq) * step >= 0)
+      return most;
+  }
+}, [seq, step]);
+
+async function leaveAndReturn() {
+  await page.evaluate(() => { location.hash = "#/"; });
+  await page.locator(".chat").waitFor({ state: "hidden" });
+  await anna.row("Lunch").click();
+}
+
+describe("scrolling", { skip: !chromiumIsHere() && "needs Chromium", timeout: 600_000 }, () => {
+  before(async () => { browser = await launchBrowser(); });
+  after(() => browser?.close());
+  afterEach(() => anna.leave());
+
+  it("a long history needs few elements, never jumps, and keeps the place", async t => {
+    await openGroup(MESSAGES, { others: 3000, textOf: seq => seq % 7 ? "short" : "three\nshort\nlines" });
+    await page.keyboard.press("Control+k"); // loads all conversations
+    await page.keyboard.press("Escape");
+    const { elements, jump } = await scrollTo(100, -1000);
+    t.diagnostic(`${elements} elements, ${jump} pixels`);
+    assert(elements < 4000 && jump < 1);
+    await scrollTo(130, 100);
+    node.tellEntry(group.say("anna", "from her phone"));
+    await leaveAndReturn();
+    await sees(130);
+    await page.locator(".scroller").press("End");
+    await sees(MESSAGES + 1);
+  });
+
+  it("draws fewer rows of many elements, and the arrow keys lead beyond them", async () => {
+    await openGroup(60, { textOf: () => "**a** `b` ".repeat(50) });
+    assert(await countElements() < 3000);
+    await page.locator(".scroller").focus();
+    for (let i = 0; i < 25; ++i)
+      await page.keyboard.press("ArrowUp");
+    assert.equal(await page.locator(":focus").getAttribute("data-seq"), "36");
+    await sees(36);
+  });
+
+  it("the mark follows the reader, but not a jump", async () => {
+    await openGroup(303, { read: 2 });
+    await scrollTo(170, 400);
+    await leaveAndReturn();
+    const read = Number(await page.locator(".divider + li").getAttribute("data-seq"));
+    assert(read > 170 && read < 195, `${read}`);
+    await sees(read);
+    await page.evaluate(() => { location.hash = "#/c/g/260"; });
+    await sees(260);
+    await scrollTo(270, 100);
+    await leaveAndReturn();
+    assert(await page.locator(".divider + li").getAttribute("data-seq") < 210);
+  });
+
+  it("reading needs the focus, and goes on at the first message that has passed", async () => {
+    const setFocus = hasFocus => page.evaluate(hasFocus => {
+      document.hasFocus = () => hasFocus; // Playwright gives every page the focus
+      dispatchEvent(new Event(hasFocus ? "focus" : "blur"));
+    }, hasFocus);
+    await openGroup(10);
+    await setFocus(false);
+    for (let i = 0; i < 40; ++i)
+      node.tellEntry(group.say("ben", "news"));
+    await sees(50);
+    assert.equal(await unread(), 40);
+    await setFocus(true);
+    await sees(11);
+    assert(await unread() > 20 && await unread() < 40);
+  });
+});
