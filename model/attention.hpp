@@ -1,6 +1,6 @@
 // The rule that says which messages are meant for a person (decision 0111).
 // Badges, pushes and `admin explain` follow it. Clients apply it to live
-// events, and tests/vectors/attention.json keeps both in step.
+// events, and a model test keeps both in step.
 #pragma once
 
 #include "model/entry.hpp"

@@ -121,6 +121,8 @@ export interface Conversation<B = Body> {
   readonly notify: Notify | null;
   /** Returns which messages notify at a time of the node, such as `client.nodeTime()`. */
   levelAt(ms: number): NotifyLevel;
+  /** Why a message is meant for the user, or null. Knows nothing of blocks. */
+  attentionOf(message: Message<B>, ms: number): "message" | "thread" | "mention" | null;
   readonly last: Message<B> | null;
   /** The streamed messages that are still open, by their seq. */
   readonly unfinished: ReadonlyMap<number, Message<B>>;

@@ -1,5 +1,6 @@
 // What the client knows about one conversation.
 
+import { attentionOf } from "./attention.js";
 import { changed, isMessage, isOpen, textChangeOf } from "./entries.js";
 import { mentionsUser } from "./mentions.js";
 import { MessageLog } from "./message_log.js";
@@ -86,6 +87,11 @@ export class Conversation {
   levelAt(ms) {
     const { level = "all", until = Infinity, then } = this.notify ?? {};
     return ms < until ? level : then;
+  }
+
+  /** Why a message is meant for the user, or null. Knows nothing of blocks. */
+  attentionOf(message, ms) {
+    return attentionOf(message, this.#user, this.levelAt(ms));
   }
 
   /** How many messages there are from `firstUnread` on. Deleted messages and

@@ -57,7 +57,7 @@ after(async () => {
 
 test("explain says how far a message has come to each member, without its text", async () => {
   const text = await untilSays(["explain", conv, seq], 0,
-    /^late +no +no .*joined later[^]*^refused +no +no +given up .*"403"\nwaiting +no +no +waits /m);
+    /^late +no +no .*joined later[^]*^refused +no +no +message +given up .*"403"\nwaiting +no +no +message +waits /m);
   assert.match(text, RegExp(`stored, from ann at .*\nin shard ${shardOf(conv)}: .*node \\d leads`));
   assert.match(text, /^blocker +no +no +no device +offline; has blocked the author$/m);
   assert.match(text, /^phone\|\+1 +yes +no /m);

@@ -1,6 +1,6 @@
 // Push notifications for users who are away: by webhook and Web Push, once for
-// many messages, and even if the service fails or the node crashes. Users who
-// are online or have read the message get none.
+// many messages, and even if the service fails or the node crashes.
+// attention_test.mjs tests who gets one.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { call } from "../lib/back_end.mjs";
@@ -56,7 +56,7 @@ test("many messages are one notification, and later ones are another",
     await ann.sendMany(conv, 20, (i) => `text ${i}`);
     const notification = await receiver.hears("20 unread", (one) => one.unread === 20,
       "many");
-    assert.deepEqual(notification, { user, conv, kind: "direct", seq: 20, from: "ann",
+    assert.deepEqual(notification, { type: "message", reason: "message", user, conv, kind: "direct", seq: 20, from: "ann",
       unread: 20 });
     // There is at most one in a second (limits::push_delay).
     const seconds = (performance.now() - begin) / 1000;
@@ -71,7 +71,7 @@ test("the close of a streamed message is pushed", async () => {
   const { seq } = await ann.send(conv, "Tea", { stream: true });
   await ann.ask("msg.close", { conv, seq });
   assert.deepEqual(await receiver.hears("the message", () => true, "stream"),
-    { user, conv, kind: "direct", seq, from: "ann", unread: 1 });
+    { type: "message", reason: "message", user, conv, kind: "direct", seq, from: "ann", unread: 1 });
 });
 
 test("the close is pushed to a reader of the beginning, but not to its author", async () => {
@@ -150,18 +150,23 @@ test("a device that its service no longer knows is removed", async () => {
   assert.equal(asked(), 1);
 });
 
-test("users who are online or have read the message get no notification", async () => {
-  const reader = await away(receiver.webhook("reader"));
-  const quiet = await open(reader.user, { agent: "test" });
-  await ann.send(reader.conv, "hi");
-  await quiet.hears(reader.conv, 1);
-  await quiet.ask("mark.delivered", { conv: reader.conv, seq: 1 });
-  await quiet.close();
-  const other = await away(receiver.webhook("witness"));
-  await ann.send(other.conv, "hi");
-  await receiver.hears("somebody else's", () => true, "witness");
-  await rest(2500); // two rounds in which the node looks for notifications to send
-  assert.deepEqual(receiver.taken("reader"), []);
+test("a push has the beginning of the text, unless its user hides that", async () => {
+  const { user, conv } = await away(receiver.browser("text"));
+  await ann.send(conv, `a${"茶".repeat(2000)}`);
+  assert.equal((await receiver.hears("the text", () => true, "text")).text, `a${"茶".repeat(99)}…`);
+  await (await open(user)).ask("notifications.set", { hide_text: true });
+  await ann.send(conv, "private");
+  assert.equal((await receiver.hears("no text", ({ seq }) => seq === 2, "text")).text, undefined);
+});
+
+test("a test reaches the device of a user who is active and busy", async () => {
+  await node.register("tester");
+  const tester = await open("tester", { active: true });
+  await tester.ask("presence.set", { status: "busy" });
+  await assert.rejects(tester.ask("push.test", { device: "test" }), { code: "bad_request" });
+  await tester.ask("push.register", receiver.browser("test"));
+  await tester.ask("push.test", { device: "test" });
+  assert.deepEqual(await receiver.hears("the test", () => true, "test"), { type: "test", user: "tester" });
 });
 
 test("a notification is sent after a restart if the node is killed first",

@@ -35,7 +35,7 @@ struct pusher_fixture : replica_node {
     for (const auto shard : {home, shard_of(ann), shard_of(bob)})
       if (!replicas->contains(shard))
         add(shard);
-    services->now = [] { return unix_ms{5'000'000}; };
+    services->now = [this] { return wall_ms; };
     services->actors.relays.push_back(spawn<fake_relay_impl>(frames));
     outbox_worker = keep(spawn_outbox_worker(system(), services, 1U));
     start();
@@ -186,6 +186,7 @@ struct pusher_fixture : replica_node {
   std::shared_ptr<push_stats> stats = std::make_shared<push_stats>();
   outbox_worker_actor outbox_worker;
   pusher_actor pusher;
+  unix_ms wall_ms = 5'000'000; // 01:23 UTC
   std::uint64_t said = 0;
 };
 

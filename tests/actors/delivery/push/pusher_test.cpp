@@ -24,31 +24,52 @@ TEST_CASE_FIXTURE(pusher_fixture,
 }
 
 TEST_CASE_FIXTURE(pusher_fixture,
-                  "a message that was received in the meantime is not pushed") {
+                  "a message that was read in the meantime is not pushed") {
   say();
-  run_at(home, advance_mark{tea, bob, message_seq{1}, {}});
+  run_at(home, advance_mark{tea, bob, {}, message_seq{1}});
   settle();
   CHECK(sender->requests.empty());
   CHECK(waiting() == 0);
 }
 
-TEST_CASE_FIXTURE(pusher_fixture, "a user who is online gets a push only if "
-                                  "the connection turns out to be dead") {
-  run_at(shard_of(bob), set_last_seen{bob, 7, presence_status::online});
+TEST_CASE_FIXTURE(
+  pusher_fixture,
+  "an active user costs no command, and gets the push once after leaving") {
+  const auto set_active = [this](bool is_active) {
+    run_at(shard_of(bob),
+           set_last_seen{bob, 7, presence_status::online, is_active});
+    settle();
+  };
+  set_active(true);
+  present->push_back({.user = bob, .is_active = true});
+  const auto applied = disk.db->state().applied(shard_of(bob));
   say();
   settle();
+  CHECK(disk.db->state().applied(shard_of(bob)) == applied);
+  CHECK(waiting() == 0);
+  set_active(false);
+  CHECK(sender->requests.size() == 1);
+  answer(200);
+  set_active(true);
+  set_active(false);
   CHECK(sender->requests.empty());
-  CHECK(waiting() == 1);
-  SUBCASE("the connection was dead") {
-    run_at(shard_of(bob), set_last_seen{bob, 8, presence_status::offline});
-    advance(limits::push_recheck);
-    CHECK(sender->requests.size() == 1);
-  }
-  SUBCASE("the client does not respond") {
-    advance(limits::push_patience + limits::push_recheck);
-    CHECK(sender->requests.empty());
-    CHECK(waiting() == 0);
-  }
+  CHECK(waiting() == 0);
+}
+
+TEST_CASE_FIXTURE(
+  pusher_fixture,
+  "a push waits for the end of quiet hours, also under a new leader") {
+  run_at(shard_of(bob), set_notifications{bob, {quiet_hours{60, 120, "UTC"}}});
+  say();
+  settle();
+  kill(pusher);
+  start();
+  settle();
+  CHECK(sender->requests.empty());
+  wall_ms += in_ms(std::chrono::hours{1});
+  advance(limits::push_pause_recheck);
+  settle();
+  CHECK(sender->requests.size() == 1);
 }
 
 TEST_CASE_FIXTURE(
@@ -143,31 +164,6 @@ TEST_CASE_FIXTURE(pusher_fixture, "a shard that is led elsewhere is ignored") {
   settle();
   CHECK(sender->requests.empty());
   CHECK(waiting() == 1);
-}
-
-TEST_CASE_FIXTURE(pusher_fixture, "in a large group, the push for a member who "
-                                  "is online waits outside the log") {
-  const auto hub = make_hub(limits::small_group_members_max, 1);
-  for (const auto& member : disk.db->state().members(hub, "", 1000))
-    present->push_back(
-      {.user = member.user, .status = presence_status::online});
-  say(hub);
-  settle();
-  CHECK(waiting() == 0);
-  std::size_t expected = 0;
-  SUBCASE("the connection was dead") {
-    expected = 1;
-  }
-  SUBCASE("the member reads it, and leaves") {
-    run_at(home, advance_mark{hub, present->back().user, {}, message_seq{1}});
-  }
-  SUBCASE("the member leaves much later") {
-    advance(limits::push_patience + limits::held_push_recheck);
-  }
-  present->pop_back();
-  advance(limits::held_push_recheck);
-  settle();
-  CHECK(sender->requests.size() == expected);
 }
 
 } // namespace pusher_test
