@@ -33,6 +33,8 @@ std::string to_json(const notice& notice, bool is_encrypted = false) {
               {"from", notice.from.value()},
               {"unread", notice.unread},
               {"reason", to_string(notice.reason)}});
+  if (notice.cause > notice.seq)
+    out["cause"] = notice.cause.value();
   if (notice.thread != message_seq{})
     out["thread"] = notice.thread.value();
   if (is_encrypted && !notice.text.empty())

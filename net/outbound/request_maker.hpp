@@ -32,6 +32,7 @@ struct notice {
   std::string from_name{}; // empty: unknown, or the same as `from`
   notice_type type = notice_type::message;
   attention reason = attention::message;
+  message_seq cause{};  // as in `alert`
   message_seq thread{}; // 0: the message is in the room
   std::string text{};   // only Web Push has it, because that is encrypted
 };

@@ -35,6 +35,7 @@ outbound::notice make_notice(const user_id& user,
   if (message == nullptr)
     return notice;
   notice.seq = row.last->seq;
+  notice.cause = row.news->cause;
   notice.from = row.last->from;
   if (!message->hook.empty())
     notice.from_name = "(program) " + message->hook;

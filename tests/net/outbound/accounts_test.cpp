@@ -145,6 +145,17 @@ TEST_CASE("APNs requests share one token for a while") {
   CHECK(maker.make(phone, message, 2'000'000).headers[0] != later.headers[0]);
 }
 
+TEST_CASE("Google and Apple get no text, and show nothing for a clear") {
+  apns_maker apple{{*signing_key::read(curve()), "K", "TEAM", "org.app"}};
+  auto push = message;
+  push.text = "private";
+  CHECK(to_fcm(google(), {}, push).body.find(push.text) == std::string::npos);
+  CHECK(apple.make({}, push, 0).body.find(push.text) == std::string::npos);
+  push.type = notice_type::clear;
+  CHECK(to_fcm(google(), {}, push).body.find("title") == std::string::npos);
+  CHECK(apple.make({}, push, 0).body.find("title") == std::string::npos);
+}
+
 TEST_CASE("phones cannot be reached without an account") {
   const request_maker maker{accounts{"secret", "", {}, {}}};
   CHECK_FALSE(maker.make({"d", push_kind::fcm, "x"}, message, 0));

@@ -66,6 +66,6 @@ export class Model {
   untold(user, pushes) {
     const causeOf = (message) => message.news.get(user).cause;
     return this.messages.filter((message) => message.news.get(user).isDue && !message.isDeleted
-      && !pushes.some(({ conv, seq }) => conv === message.conv && causeOf(this.find(conv, seq)) >= causeOf(message)));
+      && !pushes.some(({ conv, seq, cause = seq }) => conv === message.conv && cause >= causeOf(message)));
   }
 }

@@ -71,7 +71,7 @@ test("the close of a streamed message is pushed", async () => {
   const { seq } = await ann.send(conv, "Tea", { stream: true });
   await ann.ask("msg.close", { conv, seq });
   assert.deepEqual(await receiver.hears("the message", () => true, "stream"),
-    { type: "message", reason: "message", user, conv, kind: "direct", seq, from: "ann", unread: 1 });
+    { type: "message", reason: "message", user, conv, kind: "direct", seq, cause: seq + 1, from: "ann", unread: 1 });
 });
 
 test("the close is pushed to a reader of the beginning, but not to its author", async () => {
