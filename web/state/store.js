@@ -63,6 +63,8 @@ export class Store extends People {
       client.on(name, () => this.#prepareCurrent());
     client.on("state", state => {
       this.connection = state;
+      if (state.state === "waiting")
+        this.#prepareCurrent();
       this.changed();
     });
   }
@@ -299,18 +301,32 @@ export class Store extends People {
     }, GROWTH_DRAW_MS);
   }
 
-  #prepareCurrent() {
-    const one = this.current;
-    if (this.openConv === null || this.client.state !== "online")
-      return;
-    if (!one)
-      return this.loadAllConversations(); // it may be an older one
-    this.groupWatch.follow(one); // first, so that no change falls before it
+  #placeDivider(one) {
     const isNew = !this.#dividers.has(one.conv);
     if (isNew)
       this.#markAtOpen = one.unreadFrom;
     if (isNew || this.#staysUnread(one))
       this.#dividers.set(one.conv, one.unread > 0 ? one.firstUnread - 1 : null);
+  }
+
+  /** Without a connection, the lines that are here must do. */
+  #prepareOffline(one) {
+    this.#placeDivider(one);
+    if (one.firstUnread > one.log.base || !one.log.hasOlder)
+      this.#prepared.add(one.conv);
+    this.reading.loadTarget();
+  }
+
+  #prepareCurrent() {
+    const one = this.current;
+    if (one && this.client.state === "waiting")
+      return this.#prepareOffline(one);
+    if (this.openConv === null || this.client.state !== "online")
+      return;
+    if (!one)
+      return this.loadAllConversations(); // it may be an older one
+    this.groupWatch.follow(one); // first, so that no change falls before it
+    this.#placeDivider(one);
     if (one.log.hasOlder && one.log.lines.length < PAGE)
       this.loadNewest(one.conv);
     else

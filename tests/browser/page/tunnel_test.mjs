@@ -19,6 +19,21 @@ async function waitUntilStored(page, text, isWanted = true) {
 }
 
 withClub("the page in a tunnel", [], club => {
+  it("what has come in the meantime stays unread until it is seen", async () => {
+    const conv = await club.group("ben", "News", ["olga"]);
+    const { page } = await club.visit("olga", `#/c/${encodeURIComponent(conv)}`);
+    await waitUntilStored(page, "News");
+    let isCut = true;
+    await page.routeWebSocket(/ws/, socket => isCut ? socket.close() : socket.connectToServer());
+    await page.reload();
+    await page.getByText("No connection.").waitFor();
+    for (let i = 0; i < 12; ++i)
+      await club.say("ben", conv, `Item ${i}${"\nand more".repeat(9)}`);
+    isCut = false;
+    await page.evaluate(() => dispatchEvent(new Event("online")));
+    await page.waitForFunction(() => /^\((9|10|11)\)/.test(document.title));
+  });
+
   it("starts, takes a text and a photo, sends each once from two tabs, and forgets", async () => {
     const conv = await club.group("ben", "Hiking", ["ann", "zola"]);
     await club.ask("ann", "block.add", { user: "zola" });
@@ -33,7 +48,7 @@ withClub("the page in a tunnel", [], club => {
     await club.node.kill();
 
     await page.reload();
-    await ann.message("The code is 4711").getByText("Ben Ott").waitFor();
+    await ann.message("The code is 4711").getByText("Ben Ott").first().waitFor();
     assert.equal(await page.getByText("Rude words").count(), 0);
     await ann.write("On my way, @ben");
     await chooseFiles(page, [await makePhoto(page)]);
