@@ -74,7 +74,8 @@ export class Timeline {
       lines, hasNewer, isLoading: isLoading && hasOlder,
       base: hasOlder ? base : 0, readUpTo: store.dividerOf(one.conv),
       pending: store.client.outbox.of(one.conv),
-      start: hasOlder ? "" : startText(lines[0], store),
+      start: !hasOlder ? startText(lines[0], store)
+        : store.client.state === "waiting" ? "Older messages need a connection" : "",
     });
     this.#scrollToTarget();
     this.#scrollOnce(one);

@@ -16,14 +16,18 @@ const CHARS_MAX = 3_000_000;
 /** Beyond this, further conversations keep only their last message. */
 const CHARS_WITH_LINES_MAX = 2_000_000;
 const LINES_MAX = 50;
-/** A save waits for more changes, and longer if the copy is large. */
+/** A save waits for more changes, and longer if the copy is large and nothing was removed. */
 const WAIT_MS = 100;
-const CHARS_PER_WAIT_MS = 1000;
+const CHARS_PER_WAIT_MS = 500;
 /** Then the client starts without its copy. */
 const LOAD_TIMEOUT_MS = 3000;
 /** The events of the client that may change the copy. */
-const CHANGES = ["ready", "rights", "conversation", "entries", "older", "restarted",
-                 "expired", "removed"];
+const CHANGES = ["ready", "rights", "conversation", "entries", "older"];
+const REMOVALS = ["restarted", "expired", "removed"];
+
+function isDeletion({ ev, deleted }) {
+  return ev === "message.deleted" || deleted !== undefined;
+}
 
 function headOf(records) {
   try {
@@ -46,6 +50,7 @@ export class Cache {
   #hasNews = false;
   #chars = 0;
   #timer = null;
+  #dueAt = Infinity;
 
   /** `options`: {storage, inbox, catchUp, keeper, timers, onHello}. */
   constructor(client, options) {
@@ -55,6 +60,9 @@ export class Cache {
     if (!this.#storage)
       return;
     CHANGES.forEach(name => client.on(name, () => this.saveSoon()));
+    REMOVALS.forEach(name => client.on(name, () => this.#saveWithin(WAIT_MS)));
+    client.on("entries", ({ entries, changed }) =>
+      [...entries, ...changed].some(isDeletion) && this.#saveWithin(WAIT_MS));
     this.loaded = this.#load().catch(() => { this.#empty(); });
   }
 
@@ -63,17 +71,23 @@ export class Cache {
   }
 
   saveSoon() {
-    if (!this.#storage)
-      return;
+    this.#saveWithin(WAIT_MS + this.#chars / CHARS_PER_WAIT_MS);
+  }
+
+  #saveWithin(delayMs) {
+    const { timers } = this.#options;
     this.#hasNews ||= this.#client.state === "online";
-    this.#timer ??= this.#options.timers.set(
-      () => this.flush(), WAIT_MS + this.#chars / CHARS_PER_WAIT_MS);
+    if (!this.#storage || this.#dueAt <= timers.now() + delayMs)
+      return;
+    timers.clear(this.#timer);
+    this.#dueAt = timers.now() + delayMs;
+    this.#timer = timers.set(() => this.flush(), delayMs);
   }
 
   async flush() {
-    const [hasNews, isDue] = [this.#hasNews, this.#timer !== null];
+    const [hasNews, isDue] = [this.#hasNews, this.#dueAt !== Infinity];
     this.#options.timers.clear(this.#timer);
-    this.#timer = null;
+    this.#dueAt = Infinity;
     this.#hasNews = false;
     if (!isDue || !this.#storage)
       return;
@@ -154,15 +168,15 @@ export class Cache {
   #restore({ revision, hello, clockOffsetMs, position, marks, parts }, records) {
     const { inbox, catchUp, keeper, onHello } = this.#options;
     keeper.clockOffsetMs = clockOffsetMs;
-    // First, so that a damaged record restores nothing.
+    // First, so that a damaged record leaves the inbox empty.
     const conversations = records.map(([, text]) =>
       Conversation.restore(this.#withoutExpired(JSON.parse(text), hello), hello.user));
+    parts.forEach(([name, saved]) => this.#parts.get(name)?.restore(saved));
     this.#revision = revision;
     conversations.forEach(restored => inbox.conversations.set(restored.conv, restored));
     catchUp.restore(position);
     inbox.marks.restore(marks, inbox.conversations);
     onHello(hello);
-    parts.forEach(([name, saved]) => this.#parts.get(name)?.restore(saved));
     conversations.forEach(restored => this.#client.emit("conversation", restored));
   }
 }
