@@ -59,7 +59,7 @@ test("explain says how far a message has come to each member, without its text",
   const text = await untilSays(["explain", conv, seq], 0,
     /^late +no +no .*joined later[^]*^refused +no +no +message +given up .*"403"\nwaiting +no +no +message +waits /m);
   assert.match(text, RegExp(`stored, from ann at .*\nin shard ${shardOf(conv)}: .*node \\d leads`));
-  assert.match(text, /^blocker +no +no +no device +offline; has blocked the author$/m);
+  assert.match(text, /^blocker +no +no +none +no device +offline; has blocked the author$/m);
   assert.match(text, /^phone\|\+1 +yes +no /m);
   assert.match(text, /^quiet +no +no .*muted by an admin.*has silenced the conversation$/m);
   assert.match(text, /^reader +yes +yes /m);
