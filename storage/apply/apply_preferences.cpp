@@ -22,7 +22,10 @@ struct preference_commands : state_machine {
     if (std::exchange(row.notifications, command.settings) == command.settings)
       return {};
     view_.put(keys_.user(command.user), row);
-    return {.fresh = true, .outbox_rows = release_pushes(command.user)};
+    const auto checks = release_pushes(command.user);
+    return {.fresh = true,
+            .outbox_rows = checks,
+            .units = checks * row.conversations.all};
   }
 
   apply_result on(const set_block& command) {

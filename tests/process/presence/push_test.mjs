@@ -4,9 +4,10 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { call } from "../lib/back_end.mjs";
+import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
-import { Node } from "../lib/node.mjs";
+import { Node, binary } from "../lib/node.mjs";
 import { Receiver } from "../lib/receiver.mjs";
 import { mint } from "../lib/token.mjs";
 import { rest, until } from "../lib/wait.mjs";
@@ -150,13 +151,18 @@ test("a device that its service no longer knows is removed", async () => {
   assert.equal(asked(), 1);
 });
 
-test("a push has the beginning of the text, unless its user hides that", async () => {
+test("a push has the beginning of the text, unless its user or the operator hides that", async () => {
   const { user, conv } = await away(receiver.browser("text"));
   await ann.send(conv, `a${"茶".repeat(2000)}`);
   assert.equal((await receiver.hears("the text", () => true, "text")).text, `a${"茶".repeat(99)}…`);
-  await (await open(user)).ask("notifications.set", { hide_text: true });
+  const client = await open(user);
+  await client.ask("notifications.set", { hide_text: true });
   await ann.send(conv, "private");
   assert.equal((await receiver.hears("no text", ({ seq }) => seq === 2, "text")).text, undefined);
+  await client.ask("notifications.set", {});
+  assert.equal((await adminAt(node, "settings", "push-text", "off")).code, 0);
+  await ann.send(conv, "private");
+  assert.equal((await receiver.hears("no text", ({ seq }) => seq === 3, "text")).text, undefined);
 });
 
 test("a test reaches the device of a user who is active and busy", async () => {
@@ -187,6 +193,24 @@ test("a notification is sent after a restart if the node is killed first",
     assert(!wasSent, "each notification came before the kill");
     await receiver.hears("the push", (one) => one.unread === unread, "crash");
   });
+
+test("pushes work before an upgrade from rc.1 is finished", async (t) => {
+  const older = await Node.start({ args, program: `${binary}-older` });
+  t.after(() => older.remove());
+  const [bob, cat] = await Promise.all(["bob", "cat"].map(async (user) => {
+    await older.register(user);
+    return Client.open(older, mint(older, user), { active: true });
+  }));
+  await cat.ask("push.register", { ...receiver.browser("older"), clears: true });
+  const { conv } = await bob.ask("conv.create", { kind: "direct", members: ["cat"] });
+  await bob.send(conv, "hi");
+  const waiting = async () => (await older.counters("pushes_waiting"))[0];
+  await until("the push to wait", waiting);
+  assert.deepEqual(receiver.taken("older"), []);
+  await cat.close();
+  await receiver.hears("the push", ({ from, text }) => from === "bob" && text === "hi", "older");
+  await until("its end", async () => await waiting() === 0);
+});
 
 test("phones are refused if the operator has not configured their service", async () => {
   for (const kind of ["fcm", "apns"])
