@@ -2,6 +2,7 @@
 
 import { followAddress } from "./address.js";
 import { adminPage, isAtAdminPage } from "./admin/admin_page.js";
+import { operatorRequest } from "./admin/operator_request.js";
 import { Alerts } from "./alerts/alerts.js";
 import { levelButton } from "./alerts/level_menu.js";
 import { followSession, rememberedSession } from "./api.js";
@@ -14,6 +15,7 @@ import { entryLinkIn } from "./entry/links.js";
 import { showResetNotice } from "./entry/reset_notice.js";
 import { WaitingFiles } from "./files/waiting_files.js";
 import { hideUseless } from "./hidden.js";
+import { welcomeNewcomer } from "./invites/first_steps.js";
 import { followKeys } from "./keyboard/shortcuts.js";
 import { findNodes, nodes, socketUrls } from "./nodes.js";
 import { Notifications } from "./notifications.js";
@@ -26,6 +28,7 @@ import { cacheStorage, emptyStorage, fileStorageOf } from "./state/storage.js";
 import { Store } from "./state/store.js";
 import { ask } from "./ui/ask.js";
 import { h } from "./ui/dom.js";
+import { serverName } from "./ui/logo.js";
 import { hashOf } from "./ui/names.js";
 import { announcer } from "./views/announcer.js";
 import { bannerView } from "./views/banner.js";
@@ -71,8 +74,8 @@ function makeClient(session, written) {
 
 function setTitle(store) {
   const unread = store.totalUnread;
-  const name = store.current ? `${store.titleOf(store.current)} · Caucus`
-    : "Caucus";
+  const server = serverName(store.client.hello);
+  const name = store.current ? `${store.titleOf(store.current)} · ${server}` : server;
   document.title = unread > 0 ? `(${unread}) ${name}` : name;
 }
 
@@ -156,7 +159,9 @@ function showConversations(remembered) {
   const goTo = ({ conv }) => {
     location.hash = hashOf(conv);
   };
-  const dialog = new NewConversation(store, { onCreated: goTo });
+  const dialog = new NewConversation(store, {
+    onCreated: goTo, operate: (...request) => operatorRequest(session.token, ...request) });
+  welcomeNewcomer(store, goTo);
   const contacts = new ContactsDialog(store, { onTalk: goTo });
   const onNew = options => dialog.open(options);
   store.on("person", user => showCard(store, user, goTo));

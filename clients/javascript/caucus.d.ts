@@ -92,6 +92,7 @@ export interface Conversation<B = Body> {
   readonly conv: string;
   readonly kind: "direct" | "group";
   readonly title: string;
+  readonly topic: string;
   readonly avatar: string | null;
   readonly peer: string | null;
   readonly creator: string | null;

@@ -1,13 +1,19 @@
 // The tab with all groups of the server, also the closed ones.
 
+import { BASE } from "../base_url.js";
+import { showCard } from "../people/card.js";
 import { ask } from "../ui/ask.js";
 import { avatarOf } from "../ui/avatar.js";
-import { field, textButton } from "../ui/dialog.js";
+import { drawWhileOpen, field, problemLine, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { membersText, nameOf, shortTimeOf } from "../ui/format.js";
+import { linkOf } from "../ui/names.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
+import { GroupMembers } from "../views/group_members.js";
+import { defaultGroupRow, isDefaultGroup, setDefaultGroup } from "./default_groups.js";
 
-async function deleteGroup(group, client, list) {
+async function deleteGroup(group, tab, list) {
+  const { client } = tab;
   if (!await ask({
     title: `Delete “${nameOf(group)}”?`, button: "Delete",
     text: "All its messages will be deleted for everyone. This cannot be undone.",
@@ -15,23 +21,63 @@ async function deleteGroup(group, client, list) {
     return;
   await client.deleteConversation(group.conv);
   list.update(groups => groups.filter(({ conv }) => conv !== group.conv));
+  if (client.hello.operator && isDefaultGroup(group.conv, client))
+    await setDefaultGroup(tab, group.conv, false);
 }
 
-function rowOf(group, store, list) {
-  const { client } = store;
-  return h("li", {}, avatarOf(group, store),
+function defaultSwitch({ conv }, tab, attempt) {
+  const box = h("input", {
+    type: "checkbox", checked: isDefaultGroup(conv, tab.client),
+    onChange: async () => {
+      await attempt(() => setDefaultGroup(tab, conv, box.checked));
+      box.checked = isDefaultGroup(conv, tab.client);
+    } });
+  return defaultGroupRow(box);
+}
+
+/** An admin need not join a group to give it another owner. */
+function manageGroup(group, tab, list) {
+  const { client, store } = tab;
+  const { conv } = group;
+  const { element: problem, attempt } = problemLine();
+  async function reload() {
+    group.members = (await client.request("conv.info", { conv })).members;
+    await store.reloadMembers(conv);
+  }
+  const members = new GroupMembers(store, reload);
+  const enter = () => attempt(async () => {
+    await client.addMembers(conv, [store.me]);
+    location.assign(linkOf(conv, BASE));
+  });
+  const dialog = showDialog(nameOf(group), members.element,
+    client.hello.operator && defaultSwitch(group, tab, attempt), problem,
+    textButton(client.conversations.has(conv) ? "Open the group" : "Join the group", enter));
+  dialog.classList.add("group-dialog");
+  dialog.addEventListener("close", store.on("person", user => showCard(store, user)));
+  dialog.addEventListener("close", () =>
+    list.update(groups => groups.map(row => row === group ? { ...row } : row)));
+  drawWhileOpen(dialog, store, () => members.draw(group));
+  attempt(reload);
+}
+
+function rowOf(group, tab, list) {
+  return h("li", {}, avatarOf(group, tab.store),
     recordText(nameOf(group), group.open ? "Open" : "Closed",
                membersText(group.members), `since ${shortTimeOf(group.created)}`),
-    textButton("Delete", () => list.attempt(() => deleteGroup(group, client, list)),
-               "quiet danger"));
+    isDefaultGroup(group.conv, tab.client) && h("span", { class: "role" }, "Default"),
+    h("span", { class: "record-actions" },
+      textButton("Manage", () => manageGroup(group, tab, list)),
+      textButton("Delete", () => list.attempt(() => deleteGroup(group, tab, list)),
+                 "quiet danger")));
 }
 
-export function groupsTab({ client, store }) {
+export function groupsTab(tab) {
+  const { client } = tab;
   const search = h("input", { type: "search", maxlength: 64, autocomplete: "off",
                               onInput: () => list.reloadSoon() });
   const list = new PagedList({
     label: "Groups", empty: "No groups found.",
-    rowOf: group => rowOf(group, store, list),
+    rowOf: group => rowOf(group, tab, list),
     load: async after => {
       const { groups, next } = await client.groups(
         { all: true, text: search.value.trim() || undefined, after });

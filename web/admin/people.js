@@ -4,6 +4,7 @@ import { linkBox } from "../invites/link_box.js";
 import { nodes } from "../nodes.js";
 import { showRemoval } from "../people/removal.js";
 import { FORMER_MEMBER } from "../state/profiles.js";
+import { disabledBadge } from "../people/label.js";
 import { ask } from "../ui/ask.js";
 import { personAvatar } from "../ui/avatar.js";
 import { field, showDialog } from "../ui/dialog.js";
@@ -137,7 +138,7 @@ function rowOf(person, tab) {
   return h("li", { "data-user": user }, personAvatar(user, tab.store),
     recordText(name, `@${user}`,
                isMe ? "you" : last_seen > 0 && `seen ${shortTimeOf(last_seen)}`),
-    disabled && h("span", { class: "role disabled" }, "Disabled"),
+    disabled && disabledBadge(),
     !disabled && !person.claimed && h("span", { class: "role" }, "Unclaimed"),
     role !== "member" && h("span", { class: "role" }, roleOf(person)),
     mayManage && iconButton("more", label, ({ currentTarget }) =>

@@ -2,14 +2,19 @@
 
 import { actionForm, field } from "../ui/dialog.js";
 import { h, icon } from "../ui/dom.js";
-import { logo } from "../ui/logo.js";
+import { logo, serverName } from "../ui/logo.js";
 
 export function card(...children) {
+  return serverCard(null, ...children);
+}
+
+/** A card under the name of `server`. */
+export function serverCard(server, ...children) {
   return h("main", { class: "login" },
            h("section", { class: "login-card" },
              h("div", { class: "brand" },
                logo(44),
-               h("span", {}, "Caucus")),
+               h("bdi", {}, serverName(server))),
              ...children),
            h("p", { class: "login-foot" },
              "A message marked as sent is safely on disk."));

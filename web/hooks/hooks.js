@@ -2,6 +2,7 @@
 
 import { BASE } from "../base_url.js";
 import { copyButton } from "../invites/link_box.js";
+import { actingRole } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";
 import { actionForm, field, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -10,7 +11,8 @@ import { PagedList, recordText } from "../ui/paged_list.js";
 
 /** A product decides by itself which programs write in its frames. */
 export function mayManageHooks(group, client) {
-  return group.role !== "member" && parent === window && client.knows("hook.list");
+  return actingRole(group, client) !== "member" && parent === window
+    && client.knows("hook.list");
 }
 
 function showAddress({ name, path }) {

@@ -1,5 +1,7 @@
 // Leads somebody who is still alone here: first to a group, then to its link.
+// Leads a newcomer into a default group.
 
+import { isDefaultGroup } from "../admin/default_groups.js";
 import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { mayInviteTo, showInvites } from "./invites.js";
@@ -10,7 +12,7 @@ export function firstSteps(store, onNew) {
   const element = h("div", { class: "first-steps", hidden: true },
     h("h2", {}, "Bring your people"),
     h("p", {}, "Create a group, then invite everyone with one link."),
-    textButton("Create a group", () => onNew({ asGroup: true }), "primary"));
+    textButton("Create a group", () => onNew({ asGroup: true, asDefault: true }), "primary"));
   let isLoaded = false;
   function draw() {
     isLoaded ||= client.state === "online";
@@ -30,4 +32,18 @@ export function aloneBar(store) {
       || !mayInviteTo(store.current, store.client);
   }
   return { element, draw };
+}
+
+/** Calls `open(conversation)` for somebody who has only default groups, and no address
+ * yet. The groups may arrive a moment after the login. */
+export function welcomeNewcomer(store, open) {
+  const { client } = store;
+  const off = store.on("change", () => {
+    if (client.state !== "online" || client.conversations.size === 0)
+      return;
+    off();
+    const all = store.sorted();
+    if (!location.hash && all.every(({ conv }) => isDefaultGroup(conv, client)))
+      open(all[0]);
+  });
 }

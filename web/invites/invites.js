@@ -1,6 +1,7 @@
 // Invite links, for the server or for one group: make, show, list and revoke.
 
 import { nodes } from "../nodes.js";
+import { actingRole } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";
 import { actionForm, field, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -24,8 +25,8 @@ export function isJoinable(group) {
 /** Whether the user can make links to this group. A product decides by itself
  * who is in the groups that it names or shows in a frame. */
 export function mayInviteTo(group, client) {
-  const { kind, role, open } = group;
-  return kind === "group" && (role !== "member" || open) && parent === window
+  const { kind, open } = group;
+  return kind === "group" && (actingRole(group, client) !== "member" || open) && parent === window
     && isJoinable(group) && client.knows("invite.create")
     && (group.rights ?? client.rights).includes("invite");
 }

@@ -2,6 +2,7 @@
 
 import { field } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
+import { actingRole } from "./remove_member.js";
 
 /** Returns {element, draw(conversation)}. `change(fields)` updates the group. */
 export function groupPolicy(client, change) {
@@ -18,7 +19,7 @@ export function groupPolicy(client, change) {
     field("Who can write", writers), field("Newcomers see", history));
 
   function draw(group) {
-    element.hidden = group.role === "member" || group.mutedUntil > 0
+    element.hidden = actingRole(group, client) === "member" || group.mutedUntil > 0
       || !client.knows("conv.mute");
     // Setting the same value would move the selection of an open list.
     for (const [select, value] of [[writers, group.readOnly], [history, group.history]])

@@ -2,10 +2,16 @@
 
 import { ask } from "../ui/ask.js";
 
+/** The server's admins may do in every group what its owner may do. */
+export function actingRole({ role }, client) {
+  return client.hello.role === "admin" ? "owner" : role;
+}
+
 /** Whether the user may mute or remove somebody with this role. The rules are
  * in docs/reference/protocol.md. */
-export function outranks({ role: mine, mutedUntil }, role = "member") {
-  return !mutedUntil && (mine === "owner" || (mine === "admin" && role === "member"));
+export function outranks(group, client, role = "member") {
+  const mine = actingRole(group, client);
+  return !group.mutedUntil && (mine === "owner" || (mine === "admin" && role === "member"));
 }
 
 /** Asks first. Returns whether the user has agreed. */
@@ -41,6 +47,6 @@ export function removeAuthorItem({ conv, from, hook }, store) {
       store.emit("problem", { text: "Removed from this group." });
   });
   return !hook && from !== store.me && group?.kind === "group"
-    && outranks(group, store.membersOf(conv)?.get(from)?.role)
+    && outranks(group, store.client, store.membersOf(conv)?.get(from)?.role)
     && { icon: "close", label: "Remove the author", run };
 }

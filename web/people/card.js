@@ -69,7 +69,7 @@ export function showCard(store, user, onTalk) {
   let drawn;
   profiles.reload(user);
   drawWhileOpen(dialog, store, () => {
-    const status = blocks.has(user) ? "Blocked"
+    const status = blocks.has(user) ? "Blocked" : profiles.get(user).disabled ? "Account disabled"
       : presenceText(store.presenceOf(user, { withLastSeen: true }), client.nodeTime());
     const version = JSON.stringify([profiles.get(user), status]);
     if (version === drawn)

@@ -3,10 +3,15 @@
 import { personAvatar } from "../ui/avatar.js";
 import { h } from "../ui/dom.js";
 
+export function disabledBadge() {
+  return h("span", { class: "role disabled" }, "Disabled");
+}
+
 export function personLabel(user, store) {
   const name = store.profiles.bareNameOf(user);
   const status = store.presenceOf(user)?.status;
   return [personAvatar(user, store, { size: "small", status }),
           h("bdi", { class: "person-name" }, name),
-          ...name === user ? [] : [h("span", { class: "person-id" }, `@${user}`)]];
+          ...name === user ? [] : [h("span", { class: "person-id" }, `@${user}`)],
+          ...store.profiles.get(user).disabled ? [disabledBadge()] : []];
 }

@@ -79,7 +79,7 @@ export class OpenGroups {
                h("button", { type: "submit", class: "quiet" }, "Join"));
     const isMember = this.#client.conversations.has(group.conv);
     return h("li", {}, avatarOf(group, this.#store),
-      recordText(nameOf(group), membersText(group.members)),
+      recordText(nameOf(group), membersText(group.members), group.topic),
       textButton(isMember ? "Open" : "Join",
                  () => this.#join(() => this.#client.join(group.conv))));
   }

@@ -23,8 +23,9 @@ export class PeoplePicker {
   #problem = h("p", { class: "problem", role: "alert" });
   #list;
 
-  /** `options`: {id, label, button?, skip(id)?, suggestsAtOnce()?, onChange()?}.
-   * `suggestsAtOnce`: whether an empty field has suggestions too. */
+  /** `options`: {id, label, button?, skip(id)?, suggestsAtOnce()?, onChange()?, authorIn()?}.
+   * `suggestsAtOnce`: whether an empty field has suggestions too. `authorIn`: the field
+   * takes one member of this conversation, who may be the user. */
   constructor(store, options) {
     const { id, label, button } = options;
     this.#store = store;
@@ -60,13 +61,13 @@ export class PeoplePicker {
       return this.#pointedAt;
     const text = this.#text;
     const [first] = this.#suggested;
-    const isSafe = first === text || !isUserId(text)
+    const isSafe = first === text || !isUserId(text) || this.#options.authorIn
       || (this.#search.isComplete && !this.#isTaken(text));
     return text && isSafe ? first : undefined;
   }
 
   #isTaken(user) {
-    return user === this.#store.me || this.users.includes(user)
+    return (user === this.#store.me && !this.#options.authorIn) || this.users.includes(user)
       || this.#options.skip?.(user);
   }
 
@@ -88,8 +89,9 @@ export class PeoplePicker {
   }
 
   #add(users) {
-    this.users = [...new Set([...this.users, ...users])]
-      .filter(user => user !== this.#store.me);
+    this.users = [...new Set([...this.users, ...users])];
+    this.users = this.#options.authorIn ? this.users.slice(-1)
+      : this.users.filter(user => user !== this.#store.me);
     this.input.value = "";
     this.#onInput();
   }
@@ -144,8 +146,9 @@ export class PeoplePicker {
     const { input } = this;
     const { client, profiles, blocks } = this.#store;
     const skip = user => this.#isTaken(user) || blocks.has(user);
+    const conv = this.#options.authorIn?.();
     this.#suggested = this.#text || this.#options.suggestsAtOnce?.()
-      ? this.#search.find(this.#text, { skip, limit: SUGGESTIONS_MAX }) : [];
+      ? this.#search.find(this.#text, { conv, withMe: Boolean(conv), skip, limit: SUGGESTIONS_MAX }) : [];
     const rowsOf = (users, build) => users.map(user => (
       { key: user, version: profiles.nameOf(user), build: () => build(user) }));
     reconcile(this.#chips, rowsOf(this.users, user => this.#chipOf(user)));

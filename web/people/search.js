@@ -31,13 +31,13 @@ export class PeopleSearch {
 
   /** Returns the ids that are known now, the best first. With `conv`, only its
    * members. `skip(id)` leaves people out. */
-  find(typed, { conv, skip = () => false, limit = 6 } = {}) {
+  find(typed, { conv, withMe = false, skip = () => false, limit = 6 } = {}) {
     const store = this.#store;
     const text = typed.trim().replace(/^@/, "");
     this.#askSoon(text, conv);
     const known = conv ? store.membersOf(conv)?.keys() ?? []
       : store.knownPeople();
-    const isWanted = user => user !== store.me && !skip(user);
+    const isWanted = user => (withMe || user !== store.me) && !skip(user);
     const matching = users => suggestions(
       text, [...users].filter(isWanted), user => store.profiles.get(user).name);
     const found = this.#query.answer ? this.#found.filter(isWanted)

@@ -1,7 +1,7 @@
 // Cuts the words around a match out of a message.
 
 import { beginningOf, textOf } from "../ui/format.js";
-import { parseMessage, plainText } from "../ui/markdown.js";
+import { parseMessage, plainText, summaryOf } from "../ui/markdown.js";
 
 const BEFORE_MAX = 30;
 const MATCH_MAX = 200;
@@ -36,6 +36,8 @@ function patternOf(match, before) {
  * that matches. `nameOf(id)` names the people whom it mentions. */
 export function contextOf(message, nameOf) {
   const { files, matches } = message;
+  if (!matches?.length)
+    return [summaryOf(message, PART_MAX, nameOf)];
   const { file } = matches[0];
   const source = file === undefined ? textOf(message) : files[file].name;
   const text = file === undefined ? plainText(parseMessage(message), nameOf) : source;

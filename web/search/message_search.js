@@ -1,12 +1,13 @@
-// The state of a search in all messages, while the user types.
+// The state of a search of messages, while the user types.
 
 const TYPING_PAUSE_MS = 200;
 /** A page may be empty and still have a next one. One load reads this many. */
 const EMPTY_PAGES_MAX = 10;
 
 export class MessageSearch {
-  text = "";
-  /** Those of the text before, until the first page has come. */
+  /** The fields of `msg.search`, or null. */
+  query = null;
+  /** Those of the query before, until the first page has come. */
   messages = [];
   next;
   isLoading = false;
@@ -24,16 +25,16 @@ export class MessageSearch {
     this.#onChange = onChange;
     client.on("entries", event => this.#follow(event));
     for (const name of ["ready", "restarted"]) // changes may have been missed
-      client.on(name, () => this.find(this.text));
+      client.on(name, () => this.find(this.query));
   }
 
   /** Starts again, once the user pauses typing. */
-  find(text) {
+  find(query) {
     clearTimeout(this.#timer);
     ++this.#turn;
-    Object.assign(this, { text, next: undefined, isLoading: text !== "",
+    Object.assign(this, { query, next: undefined, isLoading: query !== null,
                           isIncomplete: false, problem: "" });
-    if (text)
+    if (query)
       this.#timer = setTimeout(() => this.loadMore(), TYPING_PAUSE_MS);
     else
       this.messages = [];
@@ -47,7 +48,7 @@ export class MessageSearch {
     let page = { messages: [], next: this.next };
     for (let i = 0; i < EMPTY_PAGES_MAX; ++i) {
       const before = page.next;
-      page = await this.#client.searchMessages({ text: this.text, before }).catch(
+      page = await this.#client.searchMessages({ ...this.query, before }).catch(
         error => ({ messages: [], next: before, problem: error.message }));
       if (turn !== this.#turn)
         return;
@@ -71,7 +72,7 @@ export class MessageSearch {
     if (kept.length === this.messages.length)
       return;
     this.messages = kept;
-    this.find(this.text);
+    this.find(this.query);
     this.#onChange();
   }
 }

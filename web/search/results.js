@@ -1,4 +1,4 @@
-// The messages that match the search, below the list of conversations.
+// The messages that match a search.
 
 import { hasCodes } from "../emoji/table.js";
 import { avatarOf } from "../ui/avatar.js";
@@ -11,10 +11,15 @@ import { contextOf } from "./context.js";
 import { MessageSearch } from "./message_search.js";
 
 /** Unlike conversations, results are often years old. */
-function timeOf(ms, now) {
+export function timeOf(ms, now) {
   const date = new Date(ms);
   return date.getFullYear() === new Date(now).getFullYear() ? listTime(ms, now)
     : date.toLocaleDateString([], { dateStyle: "medium" });
+}
+
+export function markedText(message, nameOf) {
+  return h("bdi", {}, contextOf(message, nameOf).map(
+    (part, i) => i % 2 ? h("mark", {}, part) : part));
 }
 
 /** A message as a row that leads to it: {version, build}. */
@@ -32,8 +37,7 @@ export function resultOf(message, store) {
         h("time", { class: "row-time", title: fullTimeOf(ts) },
           timeOf(ts, store.client.nodeTime()))),
       h("span", { class: "result-text" }, h("bdi", {}, author), ": ",
-        h("bdi", {}, !message.matches ? store.summaryOf(message) : contextOf(message, nameOf).map(
-          (part, i) => i % 2 ? h("mark", {}, part) : part))))));
+        markedText(message, nameOf)))));
   const status = store.presenceOf(conversation.peer)?.status;
   const version = [title, author, status, hasCodes(), ...mentions.map(nameOf)].join("\n");
   return { version, build };
@@ -46,39 +50,48 @@ function statusOf(search, count) {
     return `Could not search: ${search.problem}`;
   if (search.isIncomplete)
     return "Some messages may be missing. Try again in a moment.";
-  return count > 0 || search.next ? "" : "No messages found.";
+  if (count > 0 || search.next)
+    return "";
+  return search.query.has_files ? "No files found." : "No messages found.";
 }
 
-/** Returns {element, draw(text)}. The element is hidden without a text, and if
- * the server has no search. */
-export function searchResults(store) {
+/** Returns {element, draw(query)}. `query`: the fields of `msg.search`, or null to hide
+ * the element. `rowOf(message)` returns {version, build}. */
+export function resultList(store, rowOf, heading) {
   const { client } = store;
   const search = new MessageSearch(client, () => store.changed());
   const list = h("ul", { class: "rows" });
-  const rows = new WindowedList(list, { rowOf: message => resultOf(message, store) });
+  const rows = new WindowedList(list, { rowOf });
   const status = h("p", { class: "list-empty", role: "status" });
   const more = textButton("Show more", () => search.loadMore());
   const again = textButton("Try again", () => {
-    search.find(search.text);
+    search.find(search.query);
     store.changed();
   });
   const element = h("section", { class: "results", "aria-label": "Search results" },
-                    h("h2", {}, "Messages"), list, status, again, more);
+                    heading, list, status, again, more);
 
-  function draw(typed) {
-    const text = client.hello.search ? typed.trim() : "";
-    if (text !== search.text)
-      search.find(text);
+  function draw(query) {
+    if (JSON.stringify(query) !== JSON.stringify(search.query))
+      search.find(query);
     const shown = search.messages.filter(message =>
       client.conversations.get(message.conv)?.log.firstSeq <= message.seq
       && !store.blocks.folds(message));
     rows.draw(shown);
-    const statusText = text && statusOf(search, shown.length);
+    const statusText = query ? statusOf(search, shown.length) : "";
     if (status.textContent !== statusText) // screen readers would repeat it
       status.textContent = statusText;
-    element.hidden = !text;
+    element.hidden = !query;
     more.hidden = !search.next;
     again.hidden = !search.problem && !search.isIncomplete;
   }
   return { element, draw };
+}
+
+/** The results in all conversations, below their list. Returns {element, draw(text)}. */
+export function searchResults(store) {
+  const { element, draw } = resultList(
+    store, message => resultOf(message, store), h("h2", {}, "Messages"));
+  return { element, draw: typed =>
+    draw(store.client.hello.search && typed.trim() ? { text: typed.trim() } : null) };
 }

@@ -174,22 +174,44 @@ export class People extends Emitter {
       await this.loadMembers(conv);
   }
 
-  async loadMoreMembers(conv) {
+  /** For a group that the user is not in, because no entry tells of its changes. */
+  reloadMembers(conv) {
+    this.#stale.add(conv);
+    return this.loadMembers(conv);
+  }
+
+  loadMoreMembers(conv) {
+    return this.#addPage(conv, { after: this.#members.get(conv).next });
+  }
+
+  /** Loads the members whose names match. Returns {users, more}. */
+  async findMembers(conv, text) {
+    const takeRows = this.profiles.expectRows();
+    const { profiles, more } = await this.#client.searchUsers({ conv, text, with_disabled: true });
+    takeRows(profiles);
+    const users = profiles.map(({ user }) => user);
+    if (users.length > 0)
+      await this.#addPage(conv, { users });
+    return { users, more };
+  }
+
+  async #addPage(conv, wanted) {
     const known = this.#members.get(conv);
     const overtaking = [];
     const stopListening = this.#client.on("entries", ({ conversation, entries }) =>
       conversation.conv === conv && overtaking.push(...entries));
-    const page = await this.#loadPage(conv, known.next).finally(stopListening);
+    const page = await this.#loadPage(conv, wanted).finally(stopListening);
     if (known !== this.#members.get(conv))
       return; // the list has begun again, or the user has left
-    known.next = page.next;
+    if (!wanted.users)
+      known.next = page.next;
     this.#takePage(conv, page, known.rows);
     overtaking.forEach(entry => this.#onPeople(conv, entry));
   }
 
-  async #loadPage(conv, after) {
+  async #loadPage(conv, wanted) {
     const takeRows = this.#presence.expectRows();
-    const page = await this.#client.members(conv, { limit: MEMBERS_PAGE, after });
+    const page = await this.#client.members(conv, { limit: MEMBERS_PAGE, ...wanted });
     takeRows(page.members);
     return page;
   }

@@ -57,15 +57,21 @@ export class Profiles {
     this.#onChange();
   }
 
-  /** Returns {name, about, avatar?}. A text is "" if it is not set or not loaded yet. */
+  /** Returns {name, about, avatar?, disabled?}. A text is "" if it is not set or not loaded yet. */
   get(user) {
     this.#want(user);
     return this.#profiles.get(user) ?? { name: "", about: "" };
   }
 
+  /** Nobody should wait for an answer from somebody who cannot log in. */
+  nameOf(user) {
+    const name = this.#uniqueNameOf(user);
+    return this.get(user).disabled ? `${name} (disabled)` : name;
+  }
+
   /** "Ann Lee", or "Ann Lee (@ann2)" if somebody else whom the page knows has
    * this name or id. */
-  nameOf(user) {
+  #uniqueNameOf(user) {
     const { name, folded, removed } = this.get(user);
     if (removed)
       return FORMER_MEMBER;
@@ -119,10 +125,10 @@ export class Profiles {
 
   #store(profiles, changed) {
     this.#trim();
-    for (const { user, name, about, avatar, removed } of profiles) {
+    for (const { user, name, about, avatar, removed, disabled } of profiles) {
       const folded = foldName(name || user);
       this.#forget(user);
-      this.#profiles.set(user, { name, about, avatar, folded, removed, changed });
+      this.#profiles.set(user, { name, about, avatar, folded, removed, disabled, changed });
       this.#askedAt.set(user, this.#timers.now());
       for (const key of [folded, foldName(user)])
         this.#holders.set(key, (this.#holders.get(key) ?? new Set()).add(user));

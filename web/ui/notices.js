@@ -27,7 +27,7 @@ function peopleText({ ev, from, members }, who, me, nameOf) {
 /** Whether an entry changes only what a back end sets for its own use: rights, the check or
  * `data`. A customer learns nothing from a line about that. */
 export function isSilent(entry, earlier) {
-  return earlier !== null && entry.avatar === undefined
+  return earlier !== null && entry.avatar === undefined && entry.topic === undefined
     && ["title", "open", "keep_messages_s", "read_only", "history"]
       .every(name => entry[name] === earlier[name]);
 }
@@ -74,6 +74,8 @@ export function noticeText(entry, me, earlier, nameOf = id => id) {
     return peopleText(entry, who, me, nameOf);
   if (entry.avatar !== undefined)
     return `${who} ${entry.avatar ? "changed" : "removed"} the group's picture`;
+  if (entry.topic !== undefined)
+    return entry.topic ? `${who} set the topic: ${entry.topic}` : `${who} removed the topic`;
   if (entry.role === undefined)
     return policyText(entry, who, earlier) ?? groupText(entry, who, earlier);
   const { role, members } = entry;

@@ -6,6 +6,7 @@ import { blockedBar } from "../moderation/blocked_bar.js";
 import { newRepliesBar } from "../reading/new_replies.js";
 import { ThreadPanel } from "../reading/thread_panel.js";
 import { Timeline } from "../reading/timeline.js";
+import { ConversationSearch } from "../search/conversation_search.js";
 import { avatarOf } from "../ui/avatar.js";
 import { textButton } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
@@ -23,11 +24,13 @@ function subtitleOf(one, store) {
     return { text: presenceText(store.presenceOf(one.peer, { withLastSeen: true }),
                                 store.client.nodeTime()),
              live: store.presenceOf(one.peer)?.status === "online" };
+  const topic = one.topic && store.summaryOf({ body: { text: one.topic } }, 250);
   const members = [...store.membersOf(one.conv)?.keys() ?? []];
   const online = members.filter(
     user => store.presenceOf(user)?.status === "online").length;
   const count = membersText(one.members);
-  return { text: online > 0 ? `${count}, ${online} online` : count };
+  return { text: topic ? `${count} · ${topic}`
+    : online > 0 ? `${count}, ${online} online` : count };
 }
 
 function emptyView(startButton) {
@@ -56,6 +59,8 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
                              title: "Details" });
   const title = h("h2", { class: "chat-title" });
   const subtitle = h("p", { class: "chat-subtitle", role: "status" });
+  const search = new ConversationSearch(store);
+  const find = iconButton("search", "Find messages and files", () => search.open());
   const people = iconButton("people", "Group and members", onMembers);
   const contact = iconButton("star", "Keep as a contact", () => store.attempt(
     () => store.toggleContact(store.current.peer)));
@@ -63,7 +68,8 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     h("header", { class: "chat-head" },
       iconButton("back", "Back to the list", onBack,
                  { class: "icon-button back" }),
-      face, h("div", { class: "chat-names", onClick }, title, subtitle), bell, contact,
+      face, h("div", { class: "chat-names", onClick }, title, subtitle), find,
+      bell, contact,
       people),
     alone.element, pins.element, replies.element, list.element,
     composer.element, blocked.element);
@@ -86,6 +92,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     if (subtitle.textContent !== text)
       subtitle.textContent = text;
     subtitle.classList.toggle("live", live === true);
+    find.hidden = !store.client.hello.search;
     people.hidden = one.kind === "direct";
     contact.hidden = one.kind !== "direct" || !store.contacts.loaded
       || !store.may("find");

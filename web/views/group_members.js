@@ -1,66 +1,157 @@
-// The members of a group as rows: their presence, their roles, and
-// what the user may change.
+// The members of a group: a search among them, their rows with what the user may
+// change, and the form that adds people.
 
 import { muteButton } from "../moderation/mute_button.js";
-import { outranks, removeMember } from "../moderation/remove_member.js";
+import { actingRole, outranks, removeMember } from "../moderation/remove_member.js";
+import { PeoplePicker } from "../people/picker.js";
 import { personAvatar } from "../ui/avatar.js";
-import { h, iconButton, reconcile } from "../ui/dom.js";
-import { presenceText, shortTimeOf } from "../ui/format.js";
+import { problemLine, textButton } from "../ui/dialog.js";
+import { h, iconButton } from "../ui/dom.js";
+import { membersText, presenceText, shortTimeOf } from "../ui/format.js";
+import { foldName, withNames } from "../ui/names.js";
+import { WindowedList } from "../ui/windowed_list.js";
 
 const ROLES = { owner: "Owner", admin: "Admin", member: "Member" };
+const TYPING_PAUSE_MS = 150;
 
-function rolePicker(person, role, onRole) {
-  return h("select", {
-    class: "role-picker", "aria-label": `Role of ${person}`,
-    onChange: event => onRole(event.target.value, event.target),
-  }, Object.entries(ROLES).map(([value, name]) =>
-    h("option", { value, selected: value === role }, name)));
+/** Says in the page's words why the last owner cannot go. */
+export function explainConflict(error) {
+  throw error.code === "conflict"
+    ? new Error("A group needs an owner. First make somebody else an owner.") : error;
 }
 
-/** Returns {element, draw}. `attempt(action)` runs an action and shows its error. */
-export function groupMembers(store, attempt) {
-  const element = h("ul", { class: "people", "aria-label": "Members" });
+export class GroupMembers {
+  #store;
+  #onChanged;
+  #group;
+  #picker;
+  #addForm;
+  #rows;
+  #timer = null;
+  /** The newest search at the node: {text, members, users?, more?}. */
+  #query = {};
+  #problem = problemLine();
+  #count = h("h3", { class: "people-count" });
+  #status = h("p", { class: "hint", role: "status" });
+  #filter = h("input", { type: "search", maxlength: 64, autocomplete: "off", dir: "auto",
+                         placeholder: "Search members", "aria-label": "Search members",
+                         onInput: () => this.draw() });
+  #more = textButton("Show more",
+    () => this.#problem.attempt(() => this.#store.loadMoreMembers(this.#group.conv)));
 
-  async function give(conv, user, role, picker, before) {
-    const done = await attempt(() => store.client.setRole(conv, [user], role));
-    if (!done)
-      picker.value = before;
+  /** `onChanged()`: the user has changed the members. */
+  constructor(store, onChanged = () => {}) {
+    this.#store = store;
+    this.#onChanged = onChanged;
+    this.#picker = new PeoplePicker(store, {
+      id: "add-people", label: "Add people",
+      button: h("button", { type: "submit", class: "quiet" }, "Add"),
+      skip: user => store.membersOf(this.#group.conv)?.has(user),
+    });
+    this.#addForm = h("form", { onSubmit: event => {
+      event.preventDefault();
+      this.#add();
+    } }, this.#picker.element);
+    const list = h("ul", { class: "people", "aria-label": "Members" });
+    this.#rows = new WindowedList(list, { keyOf: ([user]) => user,
+                                          rowOf: ([user, member]) => this.#rowOf(user, member) });
+    this.element = h("div", { class: "group-members" },
+      h("div", { class: "field members-head" }, this.#count, this.#filter),
+      h("div", { class: "members-scroller" }, list, this.#status, this.#more),
+      this.#addForm, this.#problem.element);
   }
 
-  function rowOf(group, user, { role, mutedUntil }) {
-    const { conv, role: mine } = group;
-    const name = store.profiles.nameOf(user);
+  /** `group`: a conversation, or for an admin a row of `group.list`. */
+  draw(group = this.#group) {
+    this.#group = group;
+    const store = this.#store;
+    const text = this.#filter.value.trim().replace(/^@/, "");
+    const wanted = foldName(text);
+    const members = store.membersOf(group.conv);
+    const isPartial = store.hasMoreMembers(group.conv);
+    // Only members may search at the node.
+    const asksNode = text !== "" && isPartial && store.client.conversations.has(group.conv);
+    const { users, more } = asksNode ? this.#searchSoon(text, members) : { users: [] };
+    const shown = [...members ?? []].filter(([user]) => !text || users?.includes(user)
+      || foldName(`${store.profiles.bareNameOf(user)} ${user}`).includes(wanted));
+    this.#rows.draw(shown);
+    this.#count.textContent = membersText(group.members);
+    this.#more.hidden = !isPartial || asksNode;
+    const status = more ? "Type more letters to find the others."
+      : text && users && shown.length === 0 && this.#more.hidden ? "No members found." : "";
+    if (this.#status.textContent !== status) // a screen reader would repeat it
+      this.#status.textContent = status;
+    this.#addForm.hidden = (actingRole(group, store.client) === "member" && !group.open)
+      || !store.mayHere("invite");
+    this.#picker.draw();
+  }
+
+  /** Also asks again if the list of `members` has begun anew. */
+  #searchSoon(text, members) {
+    if (text === this.#query.text && members === this.#query.members)
+      return this.#query;
+    const query = this.#query = { text, members };
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#problem.attempt(async () => {
+      Object.assign(query, await this.#store.findMembers(this.#group.conv, text));
+      this.draw();
+    }), TYPING_PAUSE_MS);
+    return query;
+  }
+
+  #change(action) {
+    return this.#problem.attempt(() => action().then(this.#onChanged, explainConflict));
+  }
+
+  #add() {
+    if (!this.#picker.takeTyped() || this.#picker.isEmpty)
+      return;
+    this.#change(async () => {
+      await withNames(this.#picker.users,
+                      names => this.#store.client.addMembers(this.#group.conv, names));
+      this.#picker.clear();
+    });
+  }
+
+  #rolePicker(user, role) {
+    const { client, profiles } = this.#store;
+    const give = () => client.setRole(this.#group.conv, [user], select.value).catch(error => {
+      select.value = role;
+      throw error;
+    });
+    const select = h("select", {
+      class: "role-picker", "aria-label": `Role of ${profiles.nameOf(user)}`,
+      onChange: () => this.#change(give),
+    }, Object.entries(ROLES).map(([value, name]) =>
+      h("option", { value, selected: value === role }, name)));
+    return select;
+  }
+
+  #rowOf(user, { role, mutedUntil }) {
+    const store = this.#store;
+    const { client, profiles } = store;
+    const { conv } = this.#group;
+    const name = profiles.nameOf(user);
     const own = user === store.me;
     const presence = store.presenceOf(user, { withLastSeen: true });
-    const isMuted = mutedUntil > store.client.nodeTime();
+    const status = presence?.status;
+    const isMuted = mutedUntil > client.nodeTime();
     const text = isMuted ? `Muted until ${shortTimeOf(mutedUntil)}`
-      : presenceText(presence, store.client.nodeTime());
-    const governs = !own && outranks(group, role);
-    const mute = until => attempt(() => store.client.mute(conv, user, until));
+      : presenceText(presence, client.nodeTime());
+    const governs = !own && outranks(this.#group, client, role);
+    const givesRoles = outranks(this.#group, client, "owner");
+    const mute = until => this.#change(() => client.mute(conv, user, until));
     const build = () => h("li", { "data-user": user },
-      h("button", { type: "button", class: "talk",
-                    onClick: () => store.showPerson(user) },
-        personAvatar(user, store, { status: presence?.status }),
+      h("button", { type: "button", class: "talk", onClick: () => store.showPerson(user) },
+        personAvatar(user, store, { status }),
         h("span", { class: "person-text" },
-          h("strong", {}, own ? `${store.profiles.bareNameOf(user)} (you)` : name),
+          h("strong", {}, own ? `${profiles.bareNameOf(user)} (you)` : name),
           h("span", {}, text))),
-      outranks(group, "owner")
-        ? rolePicker(name, role, (wanted, picker) =>
-          give(conv, user, wanted, picker, role))
+      givesRoles ? this.#rolePicker(user, role)
         : role !== "member" && h("span", { class: "role" }, ROLES[role]),
-      governs && store.client.knows("conv.mute")
-        && muteButton(store.client, { name, isMuted, mute }),
+      governs && client.knows("conv.mute") && muteButton(client, { name, isMuted, mute }),
       governs && iconButton("close", `Remove ${name}`,
-        () => attempt(() => removeMember(store, conv, user))));
-    return { key: user, build,
-             version: [name, role, mine, group.mutedUntil, presence?.status, text].join("\n") };
+        () => this.#change(() => removeMember(store, conv, user))));
+    return { build, version: [name, role, governs, givesRoles, status, text].join("\n") };
   }
-
-  function draw(one) {
-    const members = [...store.membersOf(one.conv) ?? []];
-    reconcile(element, members.map(
-      ([user, member]) => rowOf(one, user, member)));
-  }
-
-  return { element, draw };
 }

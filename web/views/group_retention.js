@@ -1,5 +1,6 @@
 // How long a group keeps its messages. Members see it, and admins choose it.
 
+import { actingRole } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";
 import { field } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -27,7 +28,7 @@ export function groupRetention(client, change) {
     const serverS = client.hello.keep_messages_s;
     const isAllowed = seconds => seconds < (serverS ?? Infinity);
     const ownS = isAllowed(keepMessagesS) ? keepMessagesS : 0;
-    select.disabled = role === "member" || mutedUntil > 0
+    select.disabled = actingRole({ role }, client) === "member" || mutedUntil > 0
       || !(rights ?? client.rights).includes("delete");
     element.hidden = select.disabled && !ownS && !serverS;
     if (ownS === shownS)

@@ -1,7 +1,7 @@
 // The page to log in or to create an account.
 
 import { loginForm, registerForm } from "../entry/account_forms.js";
-import { card, heading } from "../entry/card.js";
+import { heading, serverCard } from "../entry/card.js";
 import { inviteHeading } from "../entry/link_cards.js";
 import { goToProvider } from "../entry/sign_on.js";
 import { actionForm } from "../ui/dialog.js";
@@ -72,8 +72,8 @@ export function loginView(options) {
   }
 
   select(tabs.at(invite || activation ? -1 : 0));
-  return card(
-    head, server.oidc && signOnButton(server.oidc, signOnProblem),
+  return serverCard(
+    server, head, server.oidc && signOnButton(server.oidc, signOnProblem),
     tabs.length > 1 && h("div", { class: "segments", role: "tablist" }, buttons),
     panel, server.setup && !server.oidc && !invite && !activation
       && h("p", { class: "hint setup-hint" }, SETUP_HINT));

@@ -1,6 +1,7 @@
 // The dialog that starts a conversation with one or more people, or
 // joins an open group.
 
+import { defaultGroupRow, setDefaultGroup } from "../admin/default_groups.js";
 import { OpenGroups, openText } from "../people/open_groups.js";
 import { PeoplePicker } from "../people/picker.js";
 import { showDialog } from "../ui/dialog.js";
@@ -11,11 +12,14 @@ export class NewConversation {
   #store;
   #dialog = null;
   #onCreated;
+  #operate;
   #picker;
   #groups;
   #isCreating = false;
 
-  constructor(store, { onCreated }) {
+  /** `operate`: sends an operator's request. */
+  constructor(store, { onCreated, operate }) {
+    this.#operate = operate;
     this.#store = store;
     this.#onCreated = onCreated;
     this.#picker = new PeoplePicker(store, {
@@ -43,20 +47,24 @@ export class NewConversation {
     this.openBox = h("input", { type: "checkbox", id: "new-open" });
     this.openRow = h("label", { class: "check-row", for: "new-open" },
                      this.openBox, h("span"));
+    this.defaultBox = h("input", { type: "checkbox" });
+    this.defaultRow = defaultGroupRow(this.defaultBox);
     this.problem = h("p", { class: "problem", role: "alert" });
     this.submit = h("button", { type: "submit", class: "primary" });
     this.form = h("form", { class: "card-form", onSubmit: event => {
       event.preventDefault();
       this.#create();
     } }, this.#picker.element, this.groupRow, this.titleRow,
-         this.openRow, this.problem, this.submit);
+         this.openRow, this.defaultRow, this.problem, this.submit);
   }
 
-  /** `asGroup`: the user has already said that they want a new group. */
-  open({ asGroup = false } = {}) {
+  /** `asGroup`: the user has already said that they want a new group.
+   * `asDefault`: it is meant for everybody. */
+  open({ asGroup = false, asDefault = false } = {}) {
     this.title.value = "";
     this.asGroup.checked = asGroup;
     this.openBox.checked = false;
+    this.defaultBox.checked = asDefault;
     this.openRow.lastChild.textContent = openText(this.#store.client);
     this.problem.textContent = "";
     this.#picker.clear();
@@ -78,6 +86,7 @@ export class NewConversation {
     this.groupRow.hidden = this.#people.length > 1;
     this.titleRow.hidden = !this.#isGroup;
     this.openRow.hidden = !this.#isGroup || !this.#store.may("invite");
+    this.defaultRow.hidden = !this.#isGroup || !this.#store.client.hello.operator;
     this.#groups.element.hidden = this.#isGroup;
     this.submit.textContent = this.#isGroup ? "Create group"
       : "Start conversation";
@@ -106,6 +115,9 @@ export class NewConversation {
         members, title: this.#isGroup ? this.title.value.trim() : "",
         open: this.#isGroup && this.openBox.checked,
       }));
+      if (this.defaultBox.checked && !this.defaultRow.hidden)
+        await this.#store.attempt(
+          () => setDefaultGroup({ client, operate: this.#operate }, one.conv, true));
       this.#finish(one);
     } catch (error) {
       this.problem.textContent = this.#problemOf(error);

@@ -210,7 +210,9 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
   const steps = firstSteps(store, onNew);
   const empty = h("div", { class: "list-empty" });
   const older = olderRows(store);
+  const server = h("h2", { class: "server-name", dir: "auto" });
   const element = h("section", { class: "sidebar", "aria-label": "Caucus" },
+    server,
     h("header", { class: "sidebar-head" }, account.button, account.menu,
       mentionsButton(store), contacts, start),
     h("div", { class: "filter-box" }, icon("search"), filter),
@@ -218,6 +220,8 @@ export function sidebarView(store, { onNew, onContacts, onTalk, ...accountDoes }
       people.element, empty, results.element, steps.element));
 
   function draw() {
+    server.textContent = store.client.hello.server_name ?? "";
+    server.hidden = !server.textContent;
     account.draw();
     contacts.hidden = !store.may("find");
     start.hidden = !store.may("start");

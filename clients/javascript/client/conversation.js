@@ -20,6 +20,7 @@ export class Conversation {
   log;
   kind = "group";
   title = "";
+  topic = "";
   peer = null;
   creator = null;
   /** For groups: whether everyone may join, and the user's own role. */
@@ -159,6 +160,7 @@ export class Conversation {
           this[field] = row[field];
       this.keepMessagesS = row.keep_messages_s ?? 0;
       this.avatar = row.avatar || null;
+      this.topic = row.topic ?? "";
       this.#asOf = row.head;
     }
     const last = row.last ?? row.messages?.findLast(isMessage);
@@ -236,6 +238,7 @@ export class Conversation {
         break;
       case "conv.updated":
         this.avatar = (entry.avatar ?? this.avatar) || null;
+        this.topic = entry.topic ?? this.topic;
         if (entry.role === undefined)
           Object.assign(this, { title: entry.title, open: entry.open,
                                 keepMessagesS: entry.keep_messages_s ?? 0,

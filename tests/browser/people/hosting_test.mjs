@@ -4,13 +4,14 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { button, withClub } from "../support/club.mjs";
+import { Person } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
 function openTab({ page }, name) {
   return page.getByRole("link", { name, exact: true }).click();
 }
 
-withClub("an operator", [], club => {
+withClub("an operator", ["--server-name", "St Mary’s"], club => {
   it("is led from an empty server to a group and a link to it", async () => {
     const olga = await club.visit("olga");
     const { page } = olga;
@@ -34,6 +35,13 @@ withClub("an operator", [], club => {
     assert.equal(Math.round((invite.expires - invite.created) / 3600_000), 24);
     await page.keyboard.press("Escape");
     await checkScreen(page, "invite_form");
+
+    const nina = await Person.arrive(club.browser, club.node.url, "Nina");
+    await nina.page.locator(".brand", { hasText: "St Mary’s" }).waitFor();
+    await nina.register();
+    await nina.page.locator(".chat-title", { hasText: "Choir" }).waitFor();
+    assert.equal(await nina.page.title(), "Choir · St Mary’s");
+    await nina.leave();
 
     const ann = await club.visit("ann");
     await ann.page.locator("#new-conversation").click();

@@ -10,6 +10,7 @@ import { caucus } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Node, password, tempDir } from "../lib/node.mjs";
 import { claims, sign } from "../lib/token.mjs";
+import { until } from "../lib/wait.mjs";
 
 const secret = randomBytes(32).toString("hex");
 const dir = tempDir();
@@ -17,7 +18,7 @@ let node, key, shop;
 
 before(async () => {
   writeFileSync(join(dir, "secret"), secret, { mode: 0o600 });
-  node = await Node.start({ args: ["--registration", "open",
+  node = await Node.start({ args: ["--registration", "open", "--default-groups", "a:gone,a:hall",
     "--jwt-issuer", `issuer=idp,secret=${join(dir, "secret")}`] });
   key = await addKey(node, "shop");
   shop = backEnd(node, key);
@@ -62,6 +63,33 @@ for (const [first, claim] of Object.entries(ways))
       assert.equal(await ways[other](user),
         other === first && first !== "activation", other);
   });
+
+test("every way to an account leads into the default groups, once", async () => {
+  const conv = "a:hall";
+  const bot = await Client.open(node, { user: "shop", token: key });
+  await bot.ask("conv.put", { conv });
+  const claimants = Object.keys(ways).map((way) => `new-${way}`);
+  for (const user of [...claimants, "new-absent"])
+    await shop("PUT", path(user), { restricted: false });
+  await shop("PUT", path("new-customer"), { password_hash });
+  await addKey(node, "new-key", "admin");
+  for (const [way, claim] of Object.entries(ways))
+    assert(await claim(`new-${way}`));
+  await register("new-self");
+  await ways.provider("new-unknown");
+  await shop("PUT", path("new-imported"), { password_hash, origin: "slack" });
+  const wanted = [...claimants, "new-self", "new-unknown", "new-imported"].sort();
+  const joined = async () => (await bot.ask("conv.members", { conv })).members
+    .map(({ user }) => user).filter((user) => user.startsWith("new-"));
+  await until("the joins", async () => (await joined()).length >= wanted.length);
+  assert.deepEqual(await joined(), wanted);
+  await bot.ask("conv.remove", { conv, members: ["new-token"] });
+  await ways.token("new-token");
+  await register("new-last");
+  await until("a later join", async () => (await joined()).includes("new-last"));
+  assert(!(await joined()).includes("new-token"));
+  bot.terminate();
+});
 
 test("of claimants who come at once, exactly one wins", async () => {
   for (const user of ["r1", "r2", "r3", "r4"]) {

@@ -128,6 +128,15 @@ test("a member who leaves gets no more events of the group", async () => {
   assert.deepEqual(bob.events.filter((e) => e.ev !== "conv.removed"), []);
 });
 
+test("a search finds members beyond the first 5,000, and nobody else", async () => {
+  const [ann] = clients;
+  await crowd.create(node, ["zed", "zoe", "zola"]);
+  await ann.ask("conv.add", { conv, members: ["zed", "zola"] });
+  const { profiles } = await ann.ask("user.search", { conv, text: "zo" });
+  const { members } = await ann.ask("conv.members", { conv, users: ["zola", "zoe"] });
+  assert.deepEqual([...profiles, ...members].map(({ user }) => user), ["zola", "zola"]);
+});
+
 test("the group uses little memory", () => {
   const more = node.rss() - was;
   console.log(`${(more / 1048576).toFixed(0)} MiB more than with ${ONLINE

@@ -1,0 +1,20 @@
+// The groups that new people join, for operators.
+
+import { h } from "../ui/dom.js";
+
+export function defaultGroupRow(box) {
+  return h("label", { class: "check-row" }, box, "New people join this group automatically");
+}
+
+/** Reads the setting first, because `hello` may be old. */
+export async function setDefaultGroup({ client, operate }, conv, isDefault) {
+  const { settings } = await operate("GET", "admin/settings");
+  const groups = settings.find(({ name }) => name === "default-groups").value.split(",")
+    .filter(id => id !== "none" && id !== conv).concat(isDefault ? conv : []);
+  await operate("PUT", "admin/settings/default-groups", { value: groups.join() || "none" });
+  client.hello.default_groups = groups;
+}
+
+export function isDefaultGroup(conv, client) {
+  return client.hello.default_groups?.includes(conv) ?? false;
+}

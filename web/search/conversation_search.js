@@ -1,0 +1,102 @@
+// The dialog that searches one conversation by words, person and date, and lists its
+// files. It keeps its results, so that the user can go through them one by one.
+
+import { hasCodes } from "../emoji/table.js";
+import { fileCard } from "../files/message_files.js";
+import { PeoplePicker } from "../people/picker.js";
+import { authorAvatar } from "../ui/avatar.js";
+import { drawWhileOpen, field, showDialog, textButton, uniqueId } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+import { fullTimeOf } from "../ui/format.js";
+import { markedText, resultList, timeOf } from "./results.js";
+
+/** The local midnight `days` after the input's date. Undefined without a valid date. */
+function midnightOf(input, days = 0) {
+  const date = new Date(`${input.value}T00:00`);
+  return input.value && input.validity.valid ? date.setDate(date.getDate() + days) : undefined;
+}
+
+const dateInput = () => h("input", { type: "date", min: "1971-01-01", max: "2099-01-01" });
+
+export class ConversationSearch {
+  #store;
+  #dialog = null;
+  #conv = null;
+  /** The conversation's head when the dialog was last opened. */
+  #head = 0;
+  #showsFiles = false;
+  #text = h("input", { type: "search", maxlength: 80, autocomplete: "off", dir: "auto",
+                       autofocus: true });
+  #since = dateInput();
+  #until = dateInput();
+  #messagesButton = textButton("Messages", () => this.#showFiles(false));
+  #filesButton = textButton("Files", () => this.#showFiles(true));
+  #author;
+  #results;
+  #form;
+
+  constructor(store) {
+    this.#store = store;
+    this.#results = resultList(store, message => this.#rowOf(message));
+    this.#author = new PeoplePicker(store, {
+      id: uniqueId(), label: "From", authorIn: () => this.#conv, onChange: () => this.#draw() });
+    this.#form = h("div", { class: "search-filters", onInput: () => this.#draw() },
+      this.#messagesButton, this.#filesButton, field("Words", this.#text), this.#author.element,
+      field("First day", this.#since), field("Last day", this.#until));
+  }
+
+  open() {
+    const one = this.#store.current;
+    if (one.conv !== this.#conv || one.log.seen !== this.#head)
+      this.#results.draw(null);
+    this.#head = one.log.seen;
+    if (one.conv !== this.#conv) {
+      this.#conv = one.conv;
+      this.#text.value = this.#since.value = this.#until.value = "";
+      this.#author.clear();
+    }
+    this.#dialog = showDialog(`Find in ${this.#store.titleOf(one)}`, this.#form,
+                              this.#results.element);
+    this.#dialog.classList.add("search-dialog");
+    drawWhileOpen(this.#dialog, this.#store, () =>
+      this.#store.current?.conv === this.#conv ? this.#author.draw() : this.#dialog.close());
+  }
+
+  #showFiles(showsFiles) {
+    this.#showsFiles = showsFiles;
+    this.#results.draw(null);
+    this.#draw();
+  }
+
+  #draw() {
+    this.#messagesButton.ariaPressed = String(!this.#showsFiles);
+    this.#filesButton.ariaPressed = String(this.#showsFiles);
+    const filter = { text: this.#text.value.trim(), from: this.#author.users[0],
+                     since: midnightOf(this.#since), until: midnightOf(this.#until, 1),
+                     has_files: this.#showsFiles };
+    this.#results.draw(
+      Object.values(filter).some(Boolean) ? { conv: this.#conv, ...filter } : null);
+  }
+
+  #rowOf(message) {
+    const store = this.#store;
+    const { seq, ts, files, mentions = [] } = message;
+    const nameOf = user => store.profiles.nameOf(user);
+    const author = store.profiles.authorOf(message);
+    const onClick = () => {
+      this.#dialog.close();
+      store.reading.goTo(seq);
+    };
+    const build = () => h("li", {},
+      h("button", { type: "button", class: "row result", onClick },
+        authorAvatar(message, store),
+        h("span", { class: "row-main" },
+          h("span", { class: "row-top" },
+            h("bdi", { class: "row-name" }, author),
+            h("time", { class: "row-time", title: fullTimeOf(ts) },
+              timeOf(ts, store.client.nodeTime()))),
+          h("span", { class: "result-text" }, markedText(message, nameOf)))),
+      this.#showsFiles && files.map(file => fileCard(file, store)));
+    return { build, version: [author, hasCodes(), ...mentions.map(nameOf)].join("\n") };
+  }
+}
