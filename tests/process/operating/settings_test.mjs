@@ -151,6 +151,7 @@ describe("a cluster whose third node has other options", () => {
     const options = (await run(["--help"])).stdout.match(/(?<=^ {2}(-h,)?--)[a-z-]+/gm);
     assert.deepEqual(settings.map(({ name }) => name), options.filter((name) => !machineOptions.test(name)));
     const samples = { deny: "pin", "allow-origin": "https://a.example",
+      "server-name": "Chess club", "default-groups": "a:hall,a:news",
       "keep-messages": "9d", "push-contact": "mailto:a@b.example" };
     for (const { name, value: old, choices } of settings.filter((one) => !one.takes_files)) {
       const value = samples[name] ?? choices.find((choice) => choice !== old)
