@@ -50,7 +50,7 @@ withClub("the page in a tunnel", [], club => {
     await page.reload();
     await ann.message("The code is 4711").getByText("Ben Ott").first().waitFor();
     assert.equal(await page.getByText("Rude words").count(), 0);
-    await ann.write("On my way, @ben");
+    await ann.write("On my way, @ben, wait");
     await chooseFiles(page, [await makePhoto(page)]);
     await ann.write("The view");
     const second = await context.newPage();
