@@ -127,7 +127,7 @@ function showConversations(remembered) {
   client.on("ready", () => hideUseless(client.commands));
   client.on("ready", () => { nodes.current = baseOf(client.url); });
   const fileStorage = fileStorageOf(remembered.user);
-  const store = new Store(client, new WaitingFiles(fileStorage));
+  const store = new Store(client, { written, waitingFiles: new WaitingFiles(fileStorage) });
   const ended = new AbortController();
   const notifications = new Notifications(client);
   const alerts = new Alerts(store, notifications, ended.signal);
@@ -169,7 +169,7 @@ function showConversations(remembered) {
     onLeft: () => { location.hash = "#/"; } });
   const sidebar = sidebarView(store, {
     user: remembered.user, alerts, onNew, onContacts: () => contacts.open(),
-    onTalk: goTo,
+    onTalk: goTo, signal: ended.signal,
     ...accountActions(store, session, notifications, written) });
   const chat = chatView(store, {
     written, bell: levelButton(store, alerts),
@@ -189,7 +189,7 @@ function showConversations(remembered) {
       view.draw();
     setTitle(store);
   });
-  followKeys(store, { shell, onOpen: goTo }, ended.signal);
+  followKeys(store, { list: sidebar.list, onOpen: goTo }, ended.signal);
   written.follow({
     onGone: cid => client.outbox.get(cid) && client.discard(cid),
     onDraft: conv => chat.redrawDraft(conv) }, ended.signal);

@@ -25,6 +25,7 @@ export function followDevice(store, client, written, signal) {
     if (!store.isLooking) {
       client.flushMarks();
       client.cache.flush();
+      store.drafts.upload();
       store.lookAway();
     }
     store.changed();

@@ -175,7 +175,7 @@ function showConversation(token) {
   const ended = new AbortController();
   const { signal } = ended;
   const client = makeClient(token, written, signal);
-  const store = new FrameStore(client);
+  const store = new FrameStore(client, { written });
   store.on("person", person => showCard(store, person));
   const group = new GroupDialog(store, { onLeft: () => {} });
   const chat = chatView(store, { written, onMembers: () => group.open() });

@@ -4,6 +4,7 @@
  * `token.renew` cannot end tokens or change passwords either. */
 const NEEDED = {
   "conv.notify": ".chat-head .level",
+  "conv.move": ".row-options, .list-filter[value=archive]",
   "msg.react": ".message-actions",
   "conv.join": "label:has(#new-open), form:has(#join-link)",
   "conv.leave": ".group-dialog .leave",

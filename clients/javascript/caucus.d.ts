@@ -2,7 +2,7 @@
 
 import type { Account, Ack, Answer, Body, CaucusError, Change, Data, Empty, ErrorCode, Events, Fields,
               FieldsArgument, FileRef, FileUrl, Hello, HistoryMode, InvitePreview, Line, MemberRole,
-              Message, Methods, Notify, NotifyLevel, Op, OwnStatus, PresenceList, ReadOnly,
+              Message, Methods, Draft, Folder, Notify, NotifyLevel, Op, OwnStatus, PresenceList, ReadOnly,
               Registration, Right, StreamOptions, StreamResult, TextSource, Login, UploadOptions,
               UploadResult } from "./types.js";
 
@@ -120,6 +120,10 @@ export interface Conversation<B = Body> {
   readonly firstUnread: number;
   readonly mentioned: { seq: number; from: string; target?: number }[];
   readonly notify: Notify | null;
+  readonly folder: Folder;
+  readonly draft: Draft | null;
+  /** Whether a message, a reply in a thread or a mention is unread, at any level. */
+  readonly hasUnread: boolean;
   /** Returns which messages notify at a time of the node, such as `client.nodeTime()`. */
   levelAt(ms: number): NotifyLevel;
   /** Why a message is meant for the user, or null. Knows nothing of blocks. */
@@ -258,6 +262,13 @@ export class CaucusClient<B extends object = Body> {
   /** Adds all of the user's conversations to `conversations`. Goes on after errors and lost
    * connections, and rejects only if the client stops. */
   loadAllConversations(): Promise<void>;
+  /** From now on, `conversations` also gets the older favourites, and those with a draft or with
+   * unread messages that are meant for the user. */
+  loadImportantConversations(): void;
+  /** Marks everything in a conversation as read, also in its threads. */
+  markConversationRead(conv: string): void;
+  /** Loads all conversations, and marks each as read. The marks leave afterwards. */
+  markAllRead(): Promise<void>;
   /** Returns the Conversation, and loads its row first if necessary. */
   known(conv: string): Promise<Conversation<B>>;
   /** Returns what the user may do in a conversation now. From then on, the client

@@ -206,6 +206,10 @@ export class CaucusClient extends Commands {
     return this.#catchUp.loadAll();
   }
 
+  loadImportantConversations() {
+    this.#catchUp.loadImportant();
+  }
+
   nodeTime(localMs = this.#timers.now()) {
     return localMs + this.#keeper.clockOffsetMs;
   }
@@ -413,6 +417,26 @@ export class CaucusClient extends Commands {
   markUnread(conv, seq) {
     this.#inbox.marks.flush(conv); // a later read mark would undo it
     return super.markUnread(conv, seq);
+  }
+
+  markConversationRead(conv) {
+    const one = this.conversations.get(conv);
+    if (!one?.hasUnread)
+      return;
+    this.markRead(conv, one.log.head);
+    this.markThreadRead(conv, null);
+  }
+
+  async markAllRead() {
+    await this.loadAllConversations();
+    for (const conv of this.conversations.keys())
+      this.markConversationRead(conv);
+  }
+
+  async setDraft(conv, draft) {
+    const answer = await super.setDraft(conv, draft);
+    await this.#inbox.loadRow(conv); // the event comes later, or not at all
+    return answer;
   }
 
   flushMarks() {

@@ -8,7 +8,7 @@ export type ConnectionSnapshot = Pick<CaucusClient, "state" | "me" | "rights">;
 export type ConversationSummary<B = Body> = Pick<Conversation<B>,
   | "conv" | "kind" | "title" | "avatar" | "peer" | "open" | "role" | "members" | "created"
   | "data" | "read" | "unread" | "firstUnread" | "mentioned" | "notify" | "last" | "activeAt"
-  | "unreadReplies">;
+  | "unreadReplies" | "folder" | "draft">;
 
 /** After a failure, call the client's `retry(cid)` or `discard(cid)`. */
 export type UnsentSnapshot<B = Body> = Readonly<Omit<Unsent<B>, "user" | "refusal">

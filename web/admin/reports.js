@@ -51,7 +51,8 @@ function rowOf(report, store, list) {
   const { conv, message, reporter, reason, ts } = report;
   const isDirect = conv.startsWith("d:");
   const place = isDirect ? "a direct conversation" : `“${nameOf(report)}”`;
-  const run = action => () => list.attempt(() => action(report, client, list));
+  const run = action => () => list.attempt(() => action(report, client, list))
+    .then(() => store.emit("reports"));
   return h("li", { class: "report" },
     recordText(reason || "No reason given",
       `Reported by ${profiles.nameOf(reporter)} in ${place}`, shortTimeOf(ts)),

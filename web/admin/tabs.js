@@ -8,6 +8,7 @@ import { invitesTab } from "./invites.js";
 import { keysTab } from "./keys.js";
 import { operatorRequest } from "./operator_request.js";
 import { peopleTab } from "./people.js";
+import { reportBadge } from "./report_badge.js";
 import { reportsTab } from "./reports.js";
 import { settingsTab } from "./settings.js";
 import { webhooksTab } from "./webhooks.js";
@@ -17,7 +18,7 @@ import { webhooksTab } from "./webhooks.js";
 const TABS = [
   { hash: "#people", label: "People", build: peopleTab },
   { hash: "#invites", label: "Invite links", build: invitesTab },
-  { hash: "#reports", label: "Reports", build: reportsTab },
+  { hash: "#reports", label: "Reports", build: reportsTab, badge: reportBadge },
   { hash: "#groups", label: "Groups", build: groupsTab },
   { hash: "#settings", label: "Settings", build: settingsTab, forOperators: true },
   { hash: "#keys", label: "Keys", build: keysTab, forOperators: true },
@@ -30,7 +31,8 @@ export function tabsView(store, session, signal) {
   const { client } = store;
   const operate = (...request) => operatorRequest(session.token, ...request);
   const tabs = TABS.filter(tab => !tab.forOperators || client.hello.operator);
-  const links = tabs.map(({ hash, label }) => h("a", { href: hash }, label));
+  const links = tabs.map(
+    ({ hash, label, badge }) => h("a", { href: hash }, label, badge?.(store, signal)));
   const panel = h("section", { class: "admin-panel" });
   let shown;
   function draw() {

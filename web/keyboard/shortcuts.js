@@ -12,6 +12,8 @@ const KEYS = [
   ["Go to a conversation or a person", CTRL, "K"],
   ["Previous conversation", ALT, "↑"],
   ["Next conversation", ALT, "↓"],
+  ["Previous unread conversation", ALT, "Shift", "↑"],
+  ["Next unread conversation", ALT, "Shift", "↓"],
   ["Edit your last message", "↑"],
   ["Start a new line", "Shift", "Enter"],
   ["Cancel, close, or leave the message box", "Esc"],
@@ -27,24 +29,16 @@ export function showKeys() {
       h("dt", {}, text), h("dd", {}, keys.map(key => h("kbd", {}, key)))])));
 }
 
-/** Opens the row above or below in the list, which a search may have filtered. */
-function walkList(shell, step) {
-  const rows = [...shell.querySelectorAll("a.row:not(.result)")];
-  const index = rows.findIndex(row => row.hash === location.hash);
-  const next = rows[index < 0 ? 0 : index + step];
-  next?.scrollIntoView({ block: "nearest" });
-  next?.click();
-}
-
-/** Listens until `signal` aborts. `shell`: the element around both panes.
+/** Listens until `signal` aborts. `list`: the ConversationList.
  * `onOpen(conversation)`: the user has chosen one. */
-export function followKeys(store, { shell, onOpen }, signal) {
+export function followKeys(store, { list, onOpen }, signal) {
   const actionOf = ({ key, ctrlKey, metaKey, altKey, shiftKey, target }) => {
     const hasCtrl = (ctrlKey || metaKey) && !altKey;
     if (hasCtrl && !shiftKey && key.toLowerCase() === "k")
       return () => new Switcher(store, onOpen).open();
-    if (altKey && !shiftKey && (key === "ArrowUp" || key === "ArrowDown"))
-      return () => walkList(shell, key === "ArrowUp" ? -1 : 1);
+    const step = { ArrowUp: -1, ArrowDown: 1 }[key];
+    if (altKey && step)
+      return () => shiftKey ? list.openNextUnread(step) : list.openNext(step);
     // In a box, "?" is text: it can be a whole message.
     const asksForKeys = hasCtrl ? key === "/"
       : key === "?" && !target.matches("input, textarea");

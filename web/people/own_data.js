@@ -28,11 +28,12 @@ class OwnData {
     const { user, onProgress } = this.#options;
     const all = await this.#rows("conv.list", "conversations");
     const rows = [];
-    for (const { conv, title, role } of all) {
+    for (const { conv, title, role, folder, draft } of all) {
       onProgress(rows.length, all.length);
       const messages = `messages/${rows.length + 1}.jsonl`;
       yield linesFile(messages, yield* this.#messages(conv));
-      rows.push({ conv, title: title || undefined, members: role && [{ user, role }], messages });
+      rows.push({ conv, title: title || undefined, members: role && [{ user, role }], messages,
+                  folder, draft });
     }
     yield linesFile("conversations.jsonl", rows);
     yield linesFile("users.jsonl", [yield* this.#account()]);

@@ -4,6 +4,7 @@
 import { isOpen, textChangeOf, usersOf } from "../client/entries.js";
 import { WaitingFiles } from "../files/waiting_files.js";
 import { Reading } from "../reading/reading.js";
+import { Drafts } from "./drafts.js";
 import { People } from "./people.js";
 import { Pins } from "./pins.js";
 import { MentionResolver } from "../mentions/resolver.js";
@@ -15,7 +16,8 @@ const GROWTH_DRAW_MS = 80;
 
 /** Events: `change`, once for all changes of a moment; `messages`, new ones with
  * their whole text; `problem` {text}, a short text to show; `reached`, after a
- * jump to a message; `thread`, when one opens or closes. */
+ * jump to a message; `thread`, when one opens or closes; `draft`, the key of one that
+ * another device has changed. */
 export class Store extends People {
   /** The id of the open conversation, or null. */
   openConv = null;
@@ -38,10 +40,12 @@ export class Store extends People {
   /** The `unreadFrom` that the open conversation had when it was opened. */
   #markAtOpen = null;
 
-  constructor(client, waitingFiles = new WaitingFiles()) {
+  /** Without `written`, there are no drafts. */
+  constructor(client, { written, waitingFiles = new WaitingFiles() } = {}) {
     super(client);
     this.waitingFiles = waitingFiles;
     this.mentions = new MentionResolver(this);
+    this.drafts = written && new Drafts(client, written, key => this.emit("draft", key));
     this.pins = new Pins(client, () => this.changed());
     this.on("change", () => this.groupWatch.follow(this.current));
     client.on("conversation", () => {
@@ -95,9 +99,14 @@ export class Store extends People {
 
   /** The unread messages that notify. */
   get totalUnread() {
-    return this.sorted().reduce((sum, one) => sum + ({
-      all: one.unread, mentions: this.mentionsOf(one).length, nothing: 0,
-    })[this.levelOf(one)], 0);
+    return this.sorted().reduce((sum, one) => sum + this.badgeOf(one), 0);
+  }
+
+  /** How many unread messages are meant for the user. An edit can mention them in a read one. */
+  badgeOf(one) {
+    const mentions = this.countMentions(one);
+    return { all: Math.max(mentions, one.unread + this.unreadRepliesOf(one).length),
+             mentions, nothing: 0 }[this.levelOf(one)];
   }
 
   levelOf(one) {
@@ -112,6 +121,11 @@ export class Store extends People {
   /** The user's unread replies in threads, without those by blocked people. */
   unreadRepliesOf(one) {
     return one.unreadReplies.filter(({ from }) => !this.blocks.has(from));
+  }
+
+  /** The unread mentions in the room and in its threads. */
+  countMentions(one) {
+    return this.mentionsOf(one).length + this.unreadRepliesOf(one).filter(reply => reply.mention).length;
   }
 
   /** The loaded conversations, the most recently active one first. */
@@ -141,6 +155,7 @@ export class Store extends People {
    * show, if any. */
   open(conv, seq) {
     if (this.openConv !== conv) {
+      this.drafts?.upload();
       this.openConv = conv;
       this.#dividers.delete(conv);
       this.pins.open(conv);

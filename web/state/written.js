@@ -93,15 +93,21 @@ export class Written {
     return { text: "", ...this.#read(this.#drafts + conv) };
   }
 
-  keepDraft(conv, { text, edited, replyTo }) {
+  draftKeys(prefix = "") {
+    return this.#keys(this.#drafts + prefix).map(key => key.slice(this.#drafts.length));
+  }
+
+  /** `mayBeStored`: the node may have a text, so an empty one counts too. `sentOver`: what
+   * the node had when this text was sent to it. */
+  keepDraft(conv, { text, edited, replyTo, mayBeStored, sentOver }) {
     const key = this.#drafts + conv;
-    if (!text && !edited && !replyTo)
+    if (!text && !edited && !replyTo && !mayBeStored)
       return this.#storage.removeItem(key);
     if (this.#storage.getItem(key) === null)
       this.#dropDrafts(DRAFTS_MAX - 1);
     const cut = whole => whole.slice(0, DRAFT_MAX);
     this.#write(key, {
-      text: cut(text), replyTo, at: Date.now(),
+      text: cut(text), replyTo, mayBeStored, sentOver, at: Date.now(),
       ...(edited && { edited: { ...edited, text: cut(edited.text) } }) });
   }
 

@@ -62,7 +62,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const search = new ConversationSearch(store);
   const find = iconButton("search", "Find messages and files", () => search.open());
   const people = iconButton("people", "Group and members", onMembers);
-  const contact = iconButton("star", "Keep as a contact", () => store.attempt(
+  const contact = iconButton("contacts", "Keep as a contact", () => store.attempt(
     () => store.toggleContact(store.current.peer)));
   const chat = h("section", { class: "chat", "aria-label": "Conversation" },
     h("header", { class: "chat-head" },

@@ -1,6 +1,6 @@
 // The box to write and edit messages. Enter sends, and Shift+Enter
 // makes a new line; on touch screens a button sends. Every change is saved as a
-// draft, see state/written.js.
+// draft, see state/drafts.js.
 
 import { isMessage } from "../client/entries.js";
 import { emojiSource } from "../emoji/emoji_source.js";
@@ -39,7 +39,7 @@ export class Composer {
   #suggestions;
   #tray;
 
-  /** `written`: stores the drafts. `onSent()`: a new message was sent.
+  /** `written`: has the unsent messages. `onSent()`: a new message was sent.
    * `onLeave()`: the user has pressed Escape, with nothing to cancel. */
   constructor(store, { written, onSent, onLeave, ...names }) {
     this.#store = store;
@@ -49,6 +49,7 @@ export class Composer {
     this.#buildReplyBar();
     this.#buildFiles(names);
     this.#build(names);
+    store.on("draft", key => key === this.#draftKey && this.#load());
   }
 
   #buildReplyBar() {
@@ -142,8 +143,8 @@ export class Composer {
   }
 
   #returnToDraft(draftKey, text) {
-    const draft = this.#written.draft(draftKey);
-    this.#written.keepDraft(
+    const draft = this.#store.drafts.get(draftKey);
+    this.#store.drafts.keep(
       draftKey, { ...draft, text: [text, draft.text].filter(Boolean).join("\n") });
     if (draftKey === this.#draftKey)
       this.#load();
@@ -180,7 +181,7 @@ export class Composer {
   }
 
   #load() {
-    const { text, edited, replyTo } = this.#written.draft(this.#draftKey);
+    const { text, edited, replyTo } = this.#store.drafts.get(this.#draftKey);
     this.#replyTo = replyTo;
     this.#suggestions.close();
     this.#show(text, edited);
@@ -217,7 +218,7 @@ export class Composer {
     const draft = this.#edited
       ? { text: this.#below, edited: { message: this.#edited, text: value } }
       : { text: value };
-    this.#written.keepDraft(this.#draftKey, { ...draft, replyTo: this.#replyTo });
+    this.#store.drafts.keep(this.#draftKey, { ...draft, replyTo: this.#replyTo });
   }
 
   /** Makes the draft a reply to `message`; null makes it a plain message. */
@@ -354,13 +355,13 @@ export class Composer {
     if (text === textOf(message))
       return;
     // Keep the edit until the node has it: no reload and no error may lose it.
-    this.#written.keepDraft(key, { text: this.input.value, edited,
+    this.#store.drafts.keep(key, { text: this.input.value, edited,
                                    replyTo: this.#replyTo });
     const done = await this.#store.edit(message, text);
-    const { edited: kept, ...draft } = this.#written.draft(key);
+    const { edited: kept, ...draft } = this.#store.drafts.get(key);
     if (kept && kept.message.seq !== message.seq)
       return; // another edit has begun
-    this.#written.keepDraft(key, { ...draft, ...(!done && { edited }) });
+    this.#store.drafts.keep(key, { ...draft, ...(!done && { edited }) });
     if (key === this.#draftKey && (!done || this.#edited))
       this.#load();
   }

@@ -10,7 +10,7 @@ import { randomId } from "./timers.js";
 const FORMAT = `1 ${Object.keys(new Conversation())}`;
 /** The keys of all other records are the ids of conversations. */
 const HEAD = "";
-/** Beyond these limits, the least recently active conversations are left out. */
+/** Beyond these limits, older conversations are left out, the important ones last. */
 const CONVERSATIONS_MAX = 500;
 const CHARS_MAX = 3_000_000;
 /** Beyond this, further conversations keep only their last message. */
@@ -28,6 +28,8 @@ const REMOVALS = ["restarted", "expired", "removed"];
 function isDeletion({ ev, deleted }) {
   return ev === "message.deleted" || deleted !== undefined;
 }
+
+const mayBeImportant = one => one.hasUnread || one.folder === "favourites" || one.draft !== null;
 
 function headOf(records) {
   try {
@@ -121,6 +123,8 @@ export class Cache {
       return new Map();
     const records = this.#saveConversations();
     position.hasAll &&= records.size === inbox.conversations.size;
+    if ([...inbox.conversations.values()].some(one => !records.has(one.conv) && mayBeImportant(one)))
+      position.importantAfter = ""; // the next start lists all of these again
     return records.set(HEAD, JSON.stringify({
       format: FORMAT, revision: this.#revision, subject: claimsOf(keeper.token).sub,
       hello: { ...this.#client.hello, rights: this.#client.rights, status: this.#client.status },
@@ -130,10 +134,12 @@ export class Cache {
 
   #saveConversations() {
     const newest = [...this.#client.conversations.values()].filter(({ unknown }) => !unknown)
-      .sort((a, b) => b.activeAt - a.activeAt).slice(0, CONVERSATIONS_MAX);
+      .sort((a, b) => b.activeAt - a.activeAt);
+    const kept = new Set(
+      [...newest.slice(0, CONVERSATIONS_MAX / 2), ...newest.filter(mayBeImportant), ...newest]);
     const records = new Map();
     this.#chars = 0;
-    for (const conversation of newest) {
+    for (const conversation of [...kept].slice(0, CONVERSATIONS_MAX)) {
       const lineCount = this.#chars < CHARS_WITH_LINES_MAX ? LINES_MAX : 0;
       const text = JSON.stringify(this.#withoutExpired(conversation.save(lineCount)));
       if (this.#chars + text.length > CHARS_MAX)

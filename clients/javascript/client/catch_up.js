@@ -42,6 +42,9 @@ export class CatchUp {
   #after;
   /** {promise, resolve, reject}, while somebody waits for all conversations. */
   #wantsAll = null;
+  #wantsImportant = false;
+  /** The `next` of the newest conversations, until the important ones after it are listed. */
+  #importantAfter;
   #isRunning = false;
   /** Another round is needed, even if one is running. */
   #isBehind = false;
@@ -94,6 +97,17 @@ export class CatchUp {
       this.runWithin(0);
     }
     return this.#wantsAll?.promise;
+  }
+
+  /** See `CaucusClient.loadImportantConversations`. */
+  loadImportant() {
+    this.#wantsImportant = true;
+    if (this.#lacksImportant)
+      this.runWithin(0);
+  }
+
+  get #lacksImportant() {
+    return this.#wantsImportant && !this.hasAll && this.#importantAfter !== undefined;
   }
 
   /** Runs a round after a random wait. */
@@ -178,6 +192,8 @@ export class CatchUp {
       while (!this.hasAll && !round.problem
              && (this.#wantsAll || this.#unconfirmed.size > 0 || this.#cursor === null))
         await this.#listNextPage(round);
+      if (this.#lacksImportant && !round.problem)
+        await this.#listImportant(round);
       return resumed;
     } catch (error) {
       throw round.problem = error;
@@ -278,6 +294,7 @@ export class CatchUp {
     this.#hadAll = !page.cursor && (this.#hadAll || this.hasAll);
     this.hasAll = false;
     this.#after = undefined;
+    this.#importantAfter = page.next;
     this.#touched.clear();
     this.#deferred.clear();
     if (page.partial) // its cursor would bring old messages as new ones
@@ -285,6 +302,19 @@ export class CatchUp {
     else
       this.#cursor = page.cursor ?? null;
     this.#takeList(page);
+  }
+
+  /** The node looks at all conversations for such a page, so a second one is not worth it. */
+  async #listImportant(round) {
+    const { conversations, next, partial } = await round.connection.request("conv.list",
+      { order: "recent", important: true, limit: PAGE, after: this.#importantAfter || undefined });
+    this.#takeList({ conversations, partial: true });
+    if (partial)
+      round.problem = new CaucusError("unavailable");
+    else if (next)
+      this.loadAll().catch(() => {}); // only if the client stops
+    else
+      this.#importantAfter = undefined;
   }
 
   /** Goes by id, because that order does not change between two pages. */
@@ -316,10 +346,12 @@ export class CatchUp {
   /** Returns null while no cursor covers the inbox. */
   save() {
     return this.#cursor === null || this.#unconfirmed.size > 0 ? null
-      : { cursor: this.#cursor, touched: [...this.#touched], hasAll: this.hasAll };
+      : { cursor: this.#cursor, touched: [...this.#touched], hasAll: this.hasAll,
+          importantAfter: this.hasAll ? undefined : this.#importantAfter };
   }
 
-  restore({ cursor, touched, hasAll }) {
+  restore({ cursor, touched, hasAll, importantAfter }) {
+    this.#importantAfter = importantAfter;
     this.#cursor = cursor;
     this.#touched = new Set(touched);
     this.hasAll = hasAll;

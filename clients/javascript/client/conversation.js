@@ -48,6 +48,10 @@ export class Conversation {
   lostRead = null;
   /** {level, until?, then?}, or null if all messages notify. See `levelAt`. */
   notify = null;
+  /** "main", "favourites" or "archive". */
+  folder = "main";
+  /** The object of `setDraft`, or null. */
+  draft = null;
   /** The seq from which the user has marked messages as unread, or null. */
   unreadFrom = null;
   /** threads.js keeps these three. `threadMarks`: thread -> seq, until the node has it. */
@@ -101,6 +105,11 @@ export class Conversation {
     if (this.#readIsHeld)
       return this.#messagesAbove(this.firstUnread - 1);
     return this.#counted.unread + this.#messagesAbove(this.#counted.head);
+  }
+
+  /** Whether a message, a reply in a thread or a mention is unread, at any level. */
+  get hasUnread() {
+    return this.unread > 0 || this.unreadReplies.length > 0 || this.mentioned.length > 0;
   }
 
   /** Whether `unread` may be wrong until the node sends a new row. */
@@ -182,6 +191,8 @@ export class Conversation {
   /** Takes a row, or the event `conv.preferences`. */
   takePreferences(row) {
     this.notify = row.notify ?? null;
+    this.folder = row.folder ?? "main";
+    this.draft = row.draft ?? null;
     this.unreadFrom = row.unread_from ?? null;
     this.#count(row);
     takeListedReplies(this, row);

@@ -4,7 +4,8 @@ import { isMessage } from "../client/entries.js";
 
 const SUMMARY_FIELDS = [
   "conv", "kind", "title", "avatar", "peer", "open", "role", "members", "created", "data",
-  "read", "unread", "unreadReplies", "firstUnread", "mentioned", "notify", "last", "activeAt"];
+  "read", "unread", "unreadReplies", "firstUnread", "mentioned", "notify", "last", "activeAt",
+  "folder", "draft"];
 
 function isPlain(value) {
   return Array.isArray(value) || (typeof value === "object" && value !== null

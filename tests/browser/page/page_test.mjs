@@ -42,10 +42,11 @@ describe("the page", {
     for (let i = 0; i < 104; ++i)
       node.addConversation(`old${i}`, 0);
     const anna = await annaInGroup();
-    const rows = anna.page.locator("a.row");
-    assert.deepEqual([await rows.count(), node.count("conv.list")], [100, 1]);
+    const hasRows = count => anna.page.locator(`.rows > [aria-setsize="${count}"]`).first().waitFor();
+    await hasRows(100);
+    assert.equal(node.count("conv.list"), 2, "the newest, and the important ones");
     await anna.page.getByText("Loading older conversations").evaluate(end => end.scrollIntoView());
-    await rows.nth(104).waitFor();
+    await hasRows(105);
     await anna.leave();
   });
 

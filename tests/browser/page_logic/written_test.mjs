@@ -4,6 +4,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
+import { Emitter } from "../../../clients/javascript/client/emitter.js";
+import { Drafts } from "../../../web/state/drafts.js";
 import { Written } from "../../../web/state/written.js";
 import { connected, oneConversation, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
@@ -156,5 +158,52 @@ describe("drafts", () => {
     written.save([{ ...entry("a"), body: { text: "z".repeat(15_000) } }]);
     assert.deepEqual(cids(new Written("anna", storage).load()), ["a"]);
     written.keepDraft("huge", { text: "y".repeat(100_000) }); // no error
+  });
+});
+
+describe("drafts on the node", () => {
+  /** The node has `draft`. `answer()` lets it store the oldest one under way. */
+  function openTab(draft, storage = new Storage()) {
+    const one = { conv: "c", unknown: false, draft };
+    const waiting = [];
+    const client = Object.assign(new Emitter(), {
+      state: "online", knows: () => true, conversations: new Map([["c", one]]),
+      setDraft: (_, sent) => new Promise(resolve => waiting.push(() => resolve(one.draft = sent))) });
+    const drafts = new Drafts(client, new Written("anna", storage), () => {});
+    client.emit("ready");
+    const write = (key, text) => {
+      drafts.keep(key, { text });
+      drafts.upload();
+    };
+    const answer = async () => {
+      waiting.shift()();
+      await settled();
+      drafts.upload();
+    };
+    return { one, drafts, storage, write, answer };
+  }
+
+  it("do not come back if the message was sent while the draft was under way", async () => {
+    const { one, drafts, storage, write, answer } = openTab(null);
+    write("c", "hello");
+    write("c", "");
+    await answer();
+    assert.equal(drafts.get("c").text, "");
+    await answer();
+    assert.deepEqual([one.draft, storage.length], [undefined, 0]);
+  });
+
+  it("of a thread leave that of the room alone", async () => {
+    const { drafts, write, answer } = openTab({ text: "room", threads: { 3: null } });
+    write("c/7", "thread");
+    await answer();
+    assert.deepEqual(["c", "c/7", "c/3"].map(key => drafts.get(key).text), ["room", "thread", ""]);
+  });
+
+  it("of a closed tab stay, unless another device has gone on with them", () => {
+    const { storage, write } = openTab(null);
+    write("c", "On");
+    assert.equal(openTab(null, storage).drafts.get("c").text, "On");
+    assert.equal(openTab({ text: "On Sunday" }, storage).drafts.get("c").text, "On Sunday");
   });
 });

@@ -134,6 +134,9 @@ export class FakeNode {
                  status: this.status, limits: {} };
       case "conv.list":
         return this.#list(command);
+      case "conv.draft":
+        one.draft = command.draft;
+        return {};
       case "conv.info":
         return this.#rowOf(one);
       case "conv.members":
@@ -222,7 +225,7 @@ export class FakeNode {
   }
 
   #rowOf(one) {
-    return { ...one.rowFor(this.user), ...one.last() };
+    return { ...one.rowFor(this.user), ...one.last(), ...(one.draft && { draft: one.draft }) };
   }
 
   /** The rows behind `after`, in the order of their ids. */
@@ -236,8 +239,8 @@ export class FakeNode {
     return this.cursors?.set(cursor, new Map(this.#rows().map(row => [row.conv, row]))) && cursor;
   }
 
-  #list({ order, after, limit = 50 }) {
-    const rows = this.#rows(after);
+  #list({ order, after, important, limit = 50 }) {
+    const rows = this.#rows(after).filter(row => !important || row.unread > 0);
     if (order)
       rows.sort((a, b) => (b.last?.ts ?? 0) - (a.last?.ts ?? 0));
     return { conversations: rows.slice(0, limit), cursor: order && this.#makeCursor(),

@@ -34,9 +34,30 @@ async function changes(op, fields, expected) {
   await ann.ask(op, fields);
   for (const row of [await ann.event("the event", ({ ev }) => ev === "conv.preferences"),
     await ann.ask("conv.info", { conv: fields.conv })])
-    for (const name of ["notify", "unread_from", "unread"])
+    for (const name of ["notify", "unread_from", "unread", "folder", "draft"])
       assert.deepEqual(row[name], expected[name], `${name} after ${op}`);
 }
+
+test("a folder and a draft are private, make a conversation important, and end with a leave", async () => {
+  const { conv } = await bob.ask("conv.create", { kind: "group", members: ["ann"] });
+  const find = async (op, fields) =>
+    (await ann.ask(op, fields)).conversations.find((row) => row.conv === conv);
+  const findImportant = () => find("conv.list", { order: "recent", important: true });
+  await waitUntil("Ann's list", () => find("conv.list", {}));
+  const [folder, draft] = ["archive", { text: "On Sunday" }];
+  await changes("conv.move", { conv, folder }, { folder, unread: 0 });
+  assert.equal(await findImportant(), undefined);
+  const { cursor } = await ann.ask("sync");
+  await changes("conv.draft", { conv, draft }, { folder, draft, unread: 0 });
+  for (const row of [await find("sync", { cursor }), await findImportant()])
+    assert.deepEqual(row.draft, draft);
+  await assert.rejects(ann.ask("conv.draft", { conv, draft: { text: "x".repeat(8192) } }), /too_large/);
+  await ann.ask("conv.leave", { conv });
+  await bob.ask("conv.add", { conv, members: ["ann"] });
+  assert.doesNotMatch(JSON.stringify([bob.events, await ann.ask("conv.info", { conv })]), /Sunday|archive/);
+  await changes("conv.draft", { conv, draft }, { draft, unread: 0 });
+  await changes("conv.draft", { conv }, { unread: 0 });
+});
 
 test("a level with an end returns to the last one without", async () => {
   const conv = await newGroup();

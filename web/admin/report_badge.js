@@ -1,0 +1,36 @@
+// Shows an admin how many reports are open.
+
+import { h, icon } from "../ui/dom.js";
+import { ADMIN_URL } from "./admin_page.js";
+
+/** No event announces a report, because no shard knows all admins. */
+const POLL_MS = 15_000;
+
+/** Returns the badge, which is hidden while no report is open. The store's event `reports`
+ * makes it count again. */
+export function reportBadge(store, signal) {
+  const { client } = store;
+  const badge = h("span", { class: "badge report-count", hidden: true });
+  async function load() {
+    const mayCount = client.hello.role === "admin" && client.knows("report.count");
+    const answer = !mayCount ? { count: 0 }
+      : !document.hidden && await client.countReports().catch(() => null);
+    if (!answer)
+      return;
+    badge.hidden = answer.count === 0;
+    badge.textContent = answer.more ? `${answer.count}+` : answer.count;
+  }
+  const timer = setInterval(load, POLL_MS);
+  signal.addEventListener("abort", () => clearInterval(timer));
+  document.addEventListener("visibilitychange", load, { signal });
+  client.on("ready", load);
+  store.on("reports", load);
+  load();
+  return badge;
+}
+
+/** Its style sheet hides it together with its badge. */
+export function reportsLink(store, signal) {
+  return h("a", { class: "reports-link", href: `${ADMIN_URL}#reports` },
+           icon("warning"), "Reported messages", reportBadge(store, signal));
+}

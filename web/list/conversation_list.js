@@ -1,0 +1,102 @@
+// The list of conversations, with the buttons that filter it.
+
+import { ask } from "../ui/ask.js";
+import { h, iconButton } from "../ui/dom.js";
+import { foldName } from "../ui/names.js";
+import { WindowedList } from "../ui/windowed_list.js";
+import { rowOf } from "./row.js";
+import { Sections } from "./sections.js";
+
+const FILTERS = {
+  all: { label: "All", empty: "All your conversations are in the archive." },
+  unread: { label: "Unread", empty: "You have read everything." },
+  archive: { label: "Archive", empty: "The archive is empty." },
+};
+
+const headingRow = text =>
+  ({ version: text, build: () => h("li", { class: "list-heading" }, h("h2", {}, text)) });
+
+export class ConversationList {
+  /** The conversations that pass the filter or the search, in their order. */
+  shown = [];
+  #store;
+  #onOpen;
+  #sections;
+  #rows;
+  #filter = "all";
+  #buttons = Object.entries(FILTERS).map(([value, { label }]) => h("button", {
+    type: "button", class: "list-filter", value, onClick: () => this.#choose(value) }, label));
+  #readAll = iconButton("checks", "Mark all as read", () => this.#markAllRead());
+  #older = h("p", { class: "list-older", hidden: true }, "Loading older conversations…");
+  #empty = h("p", { class: "list-empty", hidden: true });
+  toolbar = h("div", { class: "list-filters" }, this.#buttons, this.#readAll);
+
+  /** `onOpen(conversation)`: a key has chosen one. */
+  constructor(store, { onOpen }) {
+    this.#store = store;
+    this.#onOpen = onOpen;
+    this.#sections = new Sections(store);
+    const list = h("ul", { class: "rows" });
+    this.#rows = new WindowedList(list, {
+      keyOf: item => item.heading ?? item.conv,
+      rowOf: item => item.heading ? headingRow(item.heading) : rowOf(item, store) });
+    this.element = h("div", {}, list, this.#older, this.#empty);
+    new IntersectionObserver(
+      entries => entries.at(-1).isIntersecting && store.loadAllConversations()).observe(this.#older);
+    store.client.loadImportantConversations();
+  }
+
+  get isBlank() {
+    return this.shown.length === 0 && this.#older.hidden && this.#empty.hidden;
+  }
+
+  /** `wanted`: the folded text of a search, which also looks into the archive. */
+  draw(wanted) {
+    const store = this.#store;
+    const { client } = store;
+    if (wanted)
+      store.loadAllConversations();
+    const isFound = one => foldName(`${store.titleOf(one)} ${one.peer ?? ""}`).includes(wanted);
+    const items = wanted ? store.sorted().filter(isFound) : this.#sections.arrange(this.#filter);
+    this.shown = items.filter(item => !item.heading);
+    this.toolbar.hidden = wanted !== "" || client.conversations.size === 0;
+    for (const button of this.#buttons)
+      button.ariaPressed = String(button.value === this.#filter);
+    this.#readAll.disabled = client.state !== "online";
+    this.#older.hidden = client.hasAllConversations || client.state !== "online";
+    this.#empty.hidden = items.length > 0 || this.toolbar.hidden || !this.#older.hidden;
+    this.#empty.textContent = FILTERS[this.#filter].empty;
+    this.#rows.draw(items);
+  }
+
+  /** Opens the row below (1) or above (-1). */
+  openNext(step) {
+    const index = this.shown.indexOf(this.#store.current);
+    this.#open(this.shown[index < 0 ? 0 : index + step]);
+  }
+
+  openNextUnread(step) {
+    this.#open(this.#sections.findUnread(step));
+  }
+
+  #open(one) {
+    if (!one)
+      return;
+    if (this.shown.includes(one))
+      this.#rows.drawAround(one.conv)?.scrollIntoView({ block: "nearest" });
+    this.#store.open(one.conv); // at once, because the key may repeat before the address has changed
+    this.#onOpen(one);
+  }
+
+  #choose(filter) {
+    this.#filter = filter;
+    this.element.parentElement.scrollTop = 0;
+    this.#store.changed();
+  }
+
+  async #markAllRead() {
+    if (await ask({ title: "Mark all as read?", button: "Mark as read",
+                    text: "This covers all your conversations, with their mentions and threads." }))
+      await this.#store.attempt(() => this.#store.client.markAllRead());
+  }
+}

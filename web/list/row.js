@@ -1,0 +1,97 @@
+// A row of the list of conversations, with its menu.
+
+import { levelText } from "../alerts/level_menu.js";
+import { avatarOf } from "../ui/avatar.js";
+import { h, icon, iconButton } from "../ui/dom.js";
+import { listTime, typingText } from "../ui/format.js";
+import { openMenu } from "../ui/menu.js";
+import { hashOf } from "../ui/names.js";
+
+const DRAFT_PREVIEW_MAX = 100;
+
+/** The second line of a row: who is typing, or the last message. */
+function previewOf(one, store) {
+  const typing = typingText(store.typingIn(one.conv), one.kind);
+  if (typing)
+    return { text: `${typing}…`, live: true };
+  const waiting = store.client.outbox.of(one.conv).at(-1);
+  if (waiting)
+    return { text: (waiting.state === "failed" ? "Not sent: " : "You: ")
+                   + store.summaryOf(waiting) };
+  if (!one.last)
+    return { text: one.log.firstSeq > 1 ? "No recent messages" : "No messages yet",
+             faint: true };
+  const who = one.last.from === store.me ? "You: "
+    : one.kind === "group" ? `${store.profiles.authorOf(one.last)}: ` : "";
+  return { text: who + store.summaryOf(one.last) };
+}
+
+function menuItems(one, store) {
+  const { client } = store;
+  const move = folder => store.attempt(() => client.moveConversation(one.conv, folder));
+  const markRead = () => client.markConversationRead(one.conv);
+  // Unread messages would keep it in the main list.
+  const archive = async () => {
+    if (!await move("archive"))
+      return;
+    markRead();
+    if (one === store.current)
+      location.hash = "#/";
+  };
+  return [
+    one.folder === "favourites"
+      ? { icon: "star", label: "Remove from favourites", run: () => move("main") }
+      : { icon: "star", label: "Add to favourites", run: () => move("favourites") },
+    one.hasUnread && { icon: "checks", label: "Mark as read", run: markRead },
+    one.folder === "archive"
+      ? { icon: "archive", label: "Take out of the archive", run: () => move("main") }
+      : { icon: "archive", label: one.hasUnread ? "Mark as read and archive" : "Archive",
+          run: archive }];
+}
+
+function withMenu(link, one, store) {
+  const show = () => openMenu(button, "Options", menuItems(one, store));
+  const button = iconButton("more", "Options", show,
+                            { class: "icon-button row-options", "aria-haspopup": "menu" });
+  return h("li", { class: "conversation" }, link, button);
+}
+
+function stateOf(one, store) {
+  const now = store.client.nodeTime();
+  const isOpen = one === store.current;
+  const draft = !isOpen && store.drafts.textIn(one.conv)?.slice(0, DRAFT_PREVIEW_MAX);
+  return {
+    name: store.titleOf(one), isOpen, hasDraft: Boolean(draft),
+    preview: draft && !one.hasUnread ? { text: draft } : previewOf(one, store),
+    when: one.activeAt ? listTime(one.activeAt, now) : "",
+    unread: one.unread + store.unreadRepliesOf(one).length,
+    isMentioned: store.countMentions(one) > 0,
+    silenced: store.levelOf(one) !== "all" && levelText(one, now),
+    status: store.presenceOf(one.peer)?.status,
+  };
+}
+
+/** Returns {version, build}. */
+export function rowOf(one, store) {
+  const state = stateOf(one, store);
+  const { name, preview, unread, silenced } = state;
+  const buildLink = () => h("a", {
+    class: `row${unread ? " unread" : ""}${silenced ? " silenced" : ""}`,
+    href: hashOf(one.conv), "aria-current": state.isOpen && "true", "data-conv": one.conv,
+  }, avatarOf(one, store),
+     h("span", { class: "row-main" },
+       h("span", { class: "row-top" },
+         h("span", { class: "row-name" }, name),
+         silenced && h("span", { class: "row-level", role: "img", title: silenced,
+                                 "aria-label": silenced }, icon("muted")),
+         h("time", { class: "row-time" }, state.when)),
+       h("span", { class: "row-bottom" },
+         state.hasDraft && h("span", { class: "row-draft" }, "Draft"),
+         h("span", { class: `row-preview${preview.live ? " live" : ""}`
+                     + (preview.faint ? " faint" : "") }, preview.text),
+         state.isMentioned && h("span", { class: "badge at", role: "img",
+                                          "aria-label": "You are mentioned" }, "@"),
+         unread > 0 && h("span", { class: "badge", "aria-label": `${unread} unread` },
+                         unread > 99 ? "99+" : unread))));
+  return { version: JSON.stringify(state), build: () => withMenu(buildLink(), one, store) };
+}

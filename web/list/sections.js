@@ -1,0 +1,55 @@
+// Decides which conversations the list shows, and in which order.
+
+const HEADINGS = { mentions: "Mentions", favourites: "Favourites", main: "Conversations" };
+
+export class Sections {
+  #store;
+  /** The section "mentions" as it was drawn. The open conversation keeps its place while
+   * the user reads it. */
+  #mentioned = [];
+
+  constructor(store) {
+    this.#store = store;
+  }
+
+  /** `filter`: "all", "unread" or "archive". Returns Conversations, and {heading} before
+   * each section. */
+  arrange(filter) {
+    const store = this.#store;
+    const { current } = store;
+    if (filter === "archive")
+      return store.sorted().filter(one => one.folder === "archive");
+    const sections = { mentions: [], favourites: [], main: [] };
+    for (const one of store.sorted())
+      if (filter === "all" || one.hasUnread || one === current)
+        sections[this.#sectionOf(one)]?.push(one);
+    this.#mentioned = sections.mentions;
+    if (sections.mentions.length + sections.favourites.length === 0)
+      return sections.main;
+    return Object.entries(sections).flatMap(
+      ([name, rows]) => rows.length > 0 ? [{ heading: HEADINGS[name] }, ...rows] : []);
+  }
+
+  /** The next conversation with unread messages in this direction, 1 or -1. Those that are
+   * meant for the user come first. */
+  findUnread(step) {
+    const rows = this.arrange("all").filter(item => !item.heading);
+    if (step < 0)
+      rows.reverse();
+    const index = rows.indexOf(this.#store.current);
+    const others = [...rows.slice(index + 1), ...rows.slice(0, Math.max(0, index))];
+    return others.find(one => this.#store.badgeOf(one) > 0) ?? others.find(one => one.hasUnread);
+  }
+
+  #hasMention(one) {
+    return this.#store.countMentions(one) > 0 && this.#store.badgeOf(one) > 0;
+  }
+
+  #sectionOf(one) {
+    if (one === this.#store.current ? this.#mentioned.includes(one) : this.#hasMention(one))
+      return "mentions";
+    const leavesArchive = one.folder === "archive"
+      && (one === this.#store.current || this.#store.badgeOf(one) > 0);
+    return leavesArchive ? "main" : one.folder;
+  }
+}
