@@ -9,19 +9,22 @@ void add_unread_reply(std::vector<unread_reply>& replies, unread_reply reply) {
   replies.push_back(std::move(reply));
   if (replies.size() <= limits::unread_replies_max)
     return;
-  // A later reply can stand in for this one, best one of the same author,
-  // because the member may block the others.
-  const auto worth = [&](auto i) {
-    int least = i->is_mention ? 4 : 3;
-    for (auto later = i + 1; later != replies.end() && least > 0; ++later)
-      if (later->thread == i->thread && (later->is_mention || !i->is_mention))
-        least = later->message.from == i->message.from ? 0 : 1 + i->is_mention;
-    return least;
-  };
-  auto least = std::pair{worth(replies.begin()), replies.begin()};
-  for (auto i = replies.begin(); i + 1 != replies.end() && least.first > 0; ++i)
-    least = std::min(least, std::pair{worth(i), i});
-  replies.erase(least.second);
+  // The oldest goes for which a later one can stand in. Best one of the same
+  // author, because the member may block the others.
+  for (const bool is_any_author : {false, true})
+    for (auto old = replies.begin(); old != replies.end(); ++old) {
+      const auto stands_in = [&](const unread_reply& later) {
+        return later.thread == old->thread
+               && (later.is_mention || !old->is_mention)
+               && (is_any_author || later.message.from == old->message.from);
+      };
+      if (std::any_of(old + 1, replies.end(), stands_in)) {
+        replies.erase(old);
+        return;
+      }
+    }
+  replies.erase(
+    std::ranges::min_element(replies, {}, &unread_reply::is_mention));
 }
 
 void add_participant(std::vector<user_id>& participants, const user_id& user) {

@@ -64,6 +64,14 @@ struct message_mentions : state_machine {
     });
     add_unread_reply(replies, {message.thread()->root, edit, true});
     view_.changed(*member);
+    const auto key = keys_.message(conv.conv, message.thread()->root);
+    conv_entry root;
+    if (auto* first
+        = view_.read(key, root) ? root.as<message_entry>() : nullptr;
+        first != nullptr && first->thread) {
+      add_participant(first->thread->participants, user);
+      view_.put(key, root);
+    }
   }
 
   /// The reply stays unread for a participant.

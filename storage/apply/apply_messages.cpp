@@ -334,12 +334,12 @@ struct message_commands : state_machine {
     thread_of(entry) = std::move(place);
   }
 
-  /// A new thread has no list yet, nor has one of rc.1.
+  /// The people of the first message always take part.
   std::vector<user_id> find_participants(const conversation_row& conv,
                                          const conv_entry& root) {
-    if (root.thread() != nullptr && !root.thread()->participants.empty())
-      return root.thread()->participants;
     std::vector<user_id> participants;
+    if (root.thread() != nullptr)
+      participants = root.thread()->participants;
     for (const auto& user : people_in(conv.conv))
       add_participant(participants, user);
     add_people_of(participants, root);

@@ -61,7 +61,9 @@ test("a reply is unread for those who take part, until they read its thread", as
   assert.equal(await repliesOf(cat, conv), "@4 5 @6");
   for (const seq of [3, 5]) await bob.ask("msg.delete", { conv, seq });
   assert.equal(await repliesOf(cat, conv), "@4");
-  await cat.ask("mark.thread", { conv, seq: 8 });
+  await reply(bob, conv, 1);
+  assert.equal(await repliesOf(cat, conv), "@4 9");
+  await cat.ask("mark.thread", { conv, seq: 9 });
   assert.equal(await repliesOf(cat, conv), "");
 });
 
