@@ -5,6 +5,7 @@ import { adminPage, isAtAdminPage } from "./admin/admin_page.js";
 import { operatorRequest } from "./admin/operator_request.js";
 import { Alerts } from "./alerts/alerts.js";
 import { levelButton } from "./alerts/level_menu.js";
+import { notificationOffer } from "./alerts/offer.js";
 import { followSession, rememberedSession } from "./api.js";
 import { CaucusClient } from "./caucus.js";
 import { baseOf } from "./client/account.js";
@@ -24,6 +25,7 @@ import { BASE } from "./base_url.js";
 import { showCard } from "./people/card.js";
 import { showOwnRemoval } from "./people/removal.js";
 import { Session } from "./session.js";
+import { settingsPage } from "./settings/settings_page.js";
 import { cacheStorage, emptyStorage, fileStorageOf } from "./state/storage.js";
 import { Store } from "./state/store.js";
 import { ask } from "./ui/ask.js";
@@ -44,6 +46,7 @@ import { Written } from "./state/written.js";
 /** If more entries than this are missing, the client skips them. They are
  * loaded when the user scrolls up. */
 const LONGEST_HOLE = 500;
+const SETTINGS = "#/settings";
 const UNSENT = "Your drafts and unsent messages will be deleted.";
 
 function show(...elements) {
@@ -87,7 +90,7 @@ function renewDevice(client, notifications) {
   });
 }
 
-/** The actions of the account menu. */
+/** The actions of the account menu and the settings. */
 function accountActions(store, session, notifications, written) {
   const isAllSent = async () => written.isEmpty && store.waitingFiles.isEmpty();
   const logOut = async () => {
@@ -167,10 +170,13 @@ function showConversations(remembered) {
   store.on("person", user => showCard(store, user, goTo));
   const group = new GroupDialog(store, {
     onLeft: () => { location.hash = "#/"; } });
+  const { onLogout, ...account } = accountActions(store, session, notifications, written);
+  const settings = settingsPage(store, { alerts, ...account,
+    isOpen: () => location.hash === SETTINGS, onBack: () => { location.hash = "#/"; } });
   const sidebar = sidebarView(store, {
-    user: remembered.user, alerts, onNew, onContacts: () => contacts.open(),
+    user: remembered.user, onNew, onContacts: () => contacts.open(),
     onTalk: goTo, signal: ended.signal,
-    ...accountActions(store, session, notifications, written) });
+    onLogout, onSettings: () => { location.hash = SETTINGS; } });
   const chat = chatView(store, {
     written, bell: levelButton(store, alerts),
     onNew, onMembers: () => group.open(),
@@ -179,13 +185,13 @@ function showConversations(remembered) {
   const banner = bannerView(store);
   const shell = h("main", { class: "shell" },
     h("h1", { class: "visually-hidden" }, "Caucus"),
-    sidebar.element, chat.element);
+    sidebar.element, settings.element, chat.element);
   store.on("change", () => {
     if (ended.signal.aborted)
       return;
-    shell.classList.toggle("in-chat", store.openConv !== null);
+    shell.classList.toggle("in-chat", store.openConv !== null || location.hash === SETTINGS);
     shell.classList.toggle("offline", store.connection.state !== "online");
-    for (const view of [banner, sidebar, chat])
+    for (const view of [banner, sidebar, chat, settings])
       view.draw();
     setTitle(store);
   });
@@ -193,7 +199,8 @@ function showConversations(remembered) {
   written.follow({
     onGone: cid => client.outbox.get(cid) && client.discard(cid),
     onDraft: conv => chat.redrawDraft(conv) }, ended.signal);
-  show(banner.element, shell, toastView(store), announcer(store));
+  show(banner.element, notificationOffer(store, alerts, ended.signal), shell,
+       toastView(store), announcer(store));
   followAddress(store, ended.signal);
   client.connect();
 }

@@ -1,7 +1,6 @@
 // Hides what the server cannot do, such as the simple one on Redis.
 
-/** command -> the elements that are of no use without it. A server without
- * `token.renew` cannot end tokens or change passwords either. */
+/** command -> the elements that are of no use without it. */
 const NEEDED = {
   "conv.notify": ".chat-head .level",
   "conv.move": ".row-options, .list-filter[value=archive]",
@@ -9,11 +8,6 @@ const NEEDED = {
   "conv.join": "label:has(#new-open), form:has(#join-link)",
   "conv.leave": ".group-dialog .leave",
   "contact.add": ".sidebar-head button:has(.icon-contacts)",
-  "profile.set": "#account-menu button:has(.icon-person)",
-  "block.add": "#account-menu button:has(.icon-block)",
-  "push.register": "#account-menu button:has(.icon-bell)",
-  "token.renew":
-    "#account-menu button:has(.icon-key), #account-menu button:has(.icon-devices)",
 };
 
 /** `commands`: those that the server knows; undefined: all of them. */

@@ -1,4 +1,4 @@
-// Notifications while the page is closed, by Web Push. The browser's
+// Notifications while the person is away, by Web Push. The browser's
 // push service wakes `push_worker.js`.
 
 import { fetchJson } from "./client/http.js";
@@ -47,6 +47,17 @@ export class Notifications {
     return await worker?.pushManager?.getSubscription() ?? null;
   }
 
+  /** Resolves to those that the worker shows now. */
+  async listShown() {
+    const worker = await this.#workers?.getRegistration(WORKER);
+    return await worker?.getNotifications?.() ?? [];
+  }
+
+  async sendTest() {
+    await this.keepOn();
+    await this.#client.request("push.test", { device: deviceName(this.#storage) });
+  }
+
   async isOn() {
     return await this.#subscription() !== null;
   }
@@ -83,9 +94,12 @@ export class Notifications {
 
   async #register(subscription) {
     const { endpoint, keys: { p256dh, auth } } = subscription.toJSON();
-    await this.#client.request("push.register", {
+    const register = extra => this.#client.request("push.register", {
       device: deviceName(this.#storage), kind: "webpush", url: endpoint,
-      p256dh, auth });
+      p256dh, auth, ...extra });
+    // Only Chromium keeps a subscription after pushes that show nothing.
+    await register(globalThis.navigator?.userAgentData && { clears: true })
+      .catch(error => error.code === "upgrade_pending" ? register() : Promise.reject(error));
   }
 
   /** Registers this device again, if notifications are on. A new password makes

@@ -1,22 +1,33 @@
-// The service worker. While no page is open it shows the node's pushes
+// The service worker. It shows the node's pushes
 // as notifications, and a click opens the conversation. It is a classic script,
 // because not every browser allows modules here. Addresses are relative to it.
 
-function wordsOf({ kind, title, from: id, from_name: from = id, unread }) {
-  const count = unread === 1 ? "1 new message" : `${unread} new messages`;
-  return kind === "group"
-    ? { title: title || "Group",
-        body: from ? `${count}, the last one from ${from}` : count }
-    : { title: from, body: count };
+function wordsOf({ type, kind, title, from: id, from_name: from = id, unread, text }) {
+  if (type === "test")
+    return { title: "Caucus", body: "Notifications work on this device." };
+  const count = unread > 1 ? `${unread} new messages` : "1 new message";
+  if (kind !== "group")
+    return { title: from, body: text || count };
+  return { title: title || "Group",
+           body: !from ? text || count
+             : text ? `${from}: ${text}` : `${count}, the last one from ${from}` };
 }
 
-self.addEventListener("push", event => {
-  const push = event.data.json();
+/** A conversation has one notification: a new one replaces the old one. */
+async function takePush(push) {
+  const { conv, seq, thread, type } = push;
+  const tag = conv ?? type;
+  const shown = await self.registration.getNotifications({ tag });
+  if (type === "clear")
+    return shown.forEach(notification => notification.close());
   const { title, body } = wordsOf(push);
-  // One notification per conversation: a new one replaces the old one.
-  event.waitUntil(self.registration.showNotification(title, {
-    body, tag: push.conv, icon: "icon-192.png", data: { conv: push.conv } }));
-});
+  // An open page may have announced this message already.
+  const renotify = !seq || !shown.some(({ data }) => data?.seq === seq);
+  return self.registration.showNotification(title, {
+    body, tag, renotify, icon: "icon-192.png", data: { conv, seq, thread } });
+}
+
+self.addEventListener("push", event => event.waitUntil(takePush(event.data.json())));
 
 /** Pages that were open before the worker belong to it only after this. It can
  * focus other pages, but not lead them to a conversation, and after `focus` the
@@ -25,10 +36,11 @@ self.addEventListener("activate", event => {
   event.waitUntil(self.clients.claim());
 });
 
-async function show(conv) {
-  const address = `./#/c/${encodeURIComponent(conv)}`;
-  const [page] = await self.clients.matchAll({ type: "window",
-                                               includeUncontrolled: true });
+/** A conversation opens at its first unread message, and a reply in its thread. */
+async function show({ conv, seq, thread }) {
+  const address = `./#/c/${encodeURIComponent(conv)}${thread ? `/${seq}` : ""}`;
+  const pages = await self.clients.matchAll({ type: "window", includeUncontrolled: true });
+  const page = pages.find(({ frameType }) => frameType !== "nested");
   if (!page)
     return self.clients.openWindow(address);
   await page.focus();
@@ -53,5 +65,6 @@ self.addEventListener("pushsubscriptionchange", event => {
 
 self.addEventListener("notificationclick", event => {
   event.notification.close();
-  event.waitUntil(show(event.notification.data.conv));
+  if (event.notification.data?.conv)
+    event.waitUntil(show(event.notification.data));
 });

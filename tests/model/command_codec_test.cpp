@@ -107,6 +107,7 @@ std::vector<command> one_of_each() {
     finish_push{ann, conv, message_seq{4}},
     note_notification{conv, ann},
     count_bytes{ann, 20'000, ~0ULL, 5},
+    set_notifications{ann, {quiet_hours{1320, 420, "UTC"}, true}},
     choose_status{ann, presence_status::invisible, 5},
     pin_message{conv, ann, message_seq{1}, false, message_id{2}},
     put_user{ann, "Ann", "{}", user_role::admin, true, 5, "$argon2id$v=19$"},

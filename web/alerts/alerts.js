@@ -1,5 +1,5 @@
-// Notifies the user of new messages while the tab is hidden. The node sends no
-// push then, because the page has received them.
+// Announces the messages that are meant for the user, unless the user is looking at their
+// conversation. Closes notifications, also those of pushes, when their message is read.
 
 import { BASE, keyOf } from "../base_url.js";
 import { hashOf } from "../ui/names.js";
@@ -10,6 +10,8 @@ const MODE_KEY = keyOf("notifications");
 const SOUND_KEY = keyOf("sound");
 /** In this time, a tab or device that shows the message has marked it as read. */
 const WAIT_MS = 500;
+/** Quiet hours, and changes on other devices, take effect after at most this time. */
+const SETTINGS_LIFE_MS = 60_000;
 
 const chime = new Chime();
 const isAllowed = () => globalThis.Notification?.permission === "granted";
@@ -18,8 +20,10 @@ export class Alerts {
   #store;
   #pushes;
   #signal;
-  #waiting = new Map(); // conv -> the seq to notify of
-  #shown = new Map(); // conv -> {seq, notification}
+  #waiting = new Map(); // conv -> the message to announce
+  #shown = new Map(); // tag -> a notification that the worker does not know
+  #settings = null; // {answer, until, status}
+  #closeTimer = null;
 
   /** `pushes`: the page's `Notifications`. Works until `signal` aborts. */
   constructor(store, pushes, signal) {
@@ -27,7 +31,10 @@ export class Alerts {
     this.#pushes = pushes;
     this.#signal = signal;
     store.on("messages", event => this.#onMessages(event));
-    store.on("change", () => this.#closeOutdated());
+    store.client.on("mentioned", event => this.#onMentioned(event).catch(() => {}));
+    store.on("change", () => {
+      this.#closeTimer ??= setTimeout(() => this.#closeOutdated(), WAIT_MS);
+    });
     signal.addEventListener("abort", () => this.#closeOutdated());
     for (const name of ["click", "keydown"])
       addEventListener(name, () => this.hasSound && chime.unlock(), { signal });
@@ -62,6 +69,28 @@ export class Alerts {
     return this.#isOnWithoutPushes || this.#pushes.isOn().catch(() => false);
   }
 
+  /** Whether they are off, although the person has not refused them. */
+  async mayOffer() {
+    return this.#store.client.knows("push.register") && localStorage.getItem(MODE_KEY) !== "off"
+      && (globalThis.Notification?.permission ?? "denied") !== "denied"
+      && !await this.isSwitchedOn();
+  }
+
+  /** Takes the whole way of a push, if this device gets pushes. */
+  sendTest() {
+    return this.#store.attempt(async () => {
+      await (this.#isOnWithoutPushes
+        ? this.#show("Caucus", { tag: "test", body: "Notifications work on this device." })
+        : this.#pushes.sendTest());
+      this.#store.emit("problem", {
+        text: "The test is on its way. If nothing appears, check your system's settings." });
+    });
+  }
+
+  forgetSettings() {
+    this.#settings = null;
+  }
+
   get #isOnWithoutPushes() {
     return this.isOn && localStorage.getItem(MODE_KEY) === "no pushes";
   }
@@ -78,20 +107,35 @@ export class Alerts {
     }
   }
 
-  #notifies(one, message) {
-    const { blocks, client, me } = this.#store;
-    const level = this.#store.levelOf(one);
-    return document.hidden && client.status !== "busy"
-      && this.#isUnread(one.conv, message.seq)
-      && !message.imported && !blocks.hasAuthorOf(message)
-      && (level === "all"
-          || (level === "mentions" && message.mentions?.includes(me)));
+  #loadSettings() {
+    const { status } = this.#store.client;
+    if (this.#settings?.status !== status || this.#settings.until <= Date.now())
+      this.#settings = {
+        status, until: Date.now() + SETTINGS_LIFE_MS,
+        // After a lasting error, the server has no such settings.
+        answer: this.#store.client.persist("notifications.get", {})
+          .catch(error => ({ hide_text: error.retry })),
+      };
+    return this.#settings.answer;
   }
 
-  #isUnread(conv, seq) {
-    const one = this.#store.client.conversations.get(conv);
-    return !this.#signal.aborted && one?.read < seq
-      && one.log.at(seq)?.deleted === undefined;
+  #notifies(one, message) {
+    const { blocks, client, isLooking, openConv } = this.#store;
+    const isInView = isLooking && openConv === one.conv && !message.thread_only;
+    return !isInView && client.status !== "busy" && !blocks.hasAuthorOf(message)
+      && one.attentionOf(message, client.nodeTime()) && this.#isUnread(placeOf(one, message));
+  }
+
+  #isUnread({ conv, seq, thread }) {
+    const { conversations, hasAllConversations } = this.#store.client;
+    const one = conversations.get(conv);
+    if (!one)
+      return !hasAllConversations;
+    const message = one.log.at(seq);
+    const isListed = [...one.mentioned, ...one.unreadReplies]
+      .some(unread => (unread.target ?? unread.seq) === seq);
+    return message?.deleted === undefined && seq >= one.log.firstSeq
+      && (isListed || (thread ? one.log.head : one.read) < seq);
   }
 
   #onMessages({ conversation: one, messages }) {
@@ -99,55 +143,75 @@ export class Alerts {
     if (!newest)
       return;
     this.#store.profiles.load([newest.from]); // without waiting for it
-    if (!this.#waiting.has(one.conv))
-      setTimeout(() => this.#notify(one), WAIT_MS);
-    this.#waiting.set(one.conv, newest.seq);
+    if (!this.#waiting.has(one.conv)) // after an error, the title still has a count
+      setTimeout(() => this.#notify(one).catch(() => {}), WAIT_MS);
+    this.#waiting.set(one.conv, newest);
   }
 
-  #notify(one) {
-    const message = one.log.at(this.#waiting.get(one.conv));
+  /** An edit has added the user to a message, which may be old. */
+  async #onMentioned({ conversation, mention }) {
+    const { messages } = await this.#store.client.getMessages(conversation.conv, [mention.target]);
+    this.#onMessages({ conversation, messages });
+  }
+
+  async #notify(one) {
+    const store = this.#store;
+    const { paused, hide_text } = await this.#loadSettings();
+    const waiting = this.#waiting.get(one.conv);
+    const message = one.log.at(waiting.seq) ?? waiting;
     this.#waiting.delete(one.conv);
-    if (!message || !this.#notifies(one, message))
+    if (paused || this.#signal.aborted || !this.#notifies(one, message))
       return;
     if (this.hasSound)
       chime.play();
+    const text = hide_text ? "New message" : store.summaryOf(message);
     if (this.isOn)
-      this.#show(one, message).catch(() => {}); // the title still has a count
+      await this.#show(store.titleOf(one), {
+        body: one.kind === "group" ? `${store.profiles.authorOf(message)}: ${text}` : text,
+        tag: one.conv, data: placeOf(one, message), silent: !this.hasSound || chime.isUnlocked,
+      });
   }
 
-  async #show(one, message) {
-    const { conv } = one;
-    const author = this.#store.profiles.authorOf(message);
-    const isGroup = one.kind === "group";
-    const notification = await showNotification(this.#store.titleOf(one), {
-      body: (isGroup ? `${author}: ` : "") + this.#store.summaryOf(message),
-      // As with pushes, a new one replaces the conversation's old one.
-      tag: conv, renotify: true, data: { conv }, icon: `${BASE}/icon-192.png`,
-      silent: !this.hasSound || chime.isUnlocked,
-    });
-    notification.onclick = () => {
-      focus();
-      location.hash = hashOf(conv);
-    };
-    this.#shown.set(conv, { seq: message.seq, notification });
+  /** Replaces the notification with the same tag. */
+  async #show(title, content) {
+    const options = { ...content, renotify: true, icon: `${BASE}/icon-192.png` };
+    // The worker must see it, or the push for the same message would sound again.
+    const own = !await this.#pushes.isOn().catch(() => false) && showInPage(title, options);
+    if (own)
+      this.#shown.set(options.tag, own);
+    else
+      await (await navigator.serviceWorker.getRegistration()).showNotification(title, options);
   }
 
-  #closeOutdated() {
-    for (const [conv, { seq, notification }] of this.#shown)
-      if (!this.#isUnread(conv, seq)) {
+  async #closeOutdated() {
+    this.#closeTimer = null;
+    const pushed = isAllowed() ? await this.#pushes.listShown().catch(() => []) : [];
+    for (const notification of [...this.#shown.values(), ...pushed]) {
+      const { tag, data } = notification;
+      if (this.#signal.aborted
+          || (this.#store.client.state === "online" && data?.conv && !this.#isUnread(data))) {
         notification.close();
-        this.#shown.delete(conv);
+        this.#shown.delete(tag);
       }
+    }
   }
 }
 
-/** On phones, only the service worker may show one. It also gets the click. */
-async function showNotification(title, options) {
+/** The `data` of a notification, as in push_worker.js. */
+function placeOf({ conv }, { seq, thread, thread_only }) {
+  return { conv, seq, thread: thread_only && thread };
+}
+
+/** Returns null on phones, where only the service worker may show one. */
+function showInPage(title, options) {
+  const { conv, seq, thread } = options.data ?? {};
   try {
-    return new Notification(title, options);
+    return Object.assign(new Notification(title, options), { onclick() {
+      focus();
+      if (conv)
+        location.hash = hashOf(conv, thread && seq);
+    } });
   } catch {
-    const worker = await navigator.serviceWorker.getRegistration();
-    await worker.showNotification(title, options);
-    return (await worker.getNotifications({ tag: options.tag }))[0];
+    return null;
   }
 }

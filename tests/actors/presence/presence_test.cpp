@@ -43,6 +43,18 @@ struct with_friends : fake_node {
     run();
   }
 
+  /// A session of Ann begins, or says whether it is active.
+  void set_active(std::uint64_t session, bool is_active) {
+    tell(shard,
+         session_up{
+           user_id{"ann"}, session_id{session}, {}, true, false, is_active});
+    run();
+  }
+
+  bool is_stored_active() {
+    return disk->logged<set_last_seen>().back().is_active;
+  }
+
   void choose(const std::string& user, presence_status status) {
     REQUIRE(error_of(ask_user(user, frame::presence_set{status}))
             == errc::none);
@@ -123,6 +135,57 @@ TEST_CASE_FIXTURE(with_friends,
   up("ann", 2); // the new device learns it
   CHECK(heard_by("ann", "ann") == list{"away"});
   CHECK(heard_by("bob", "ann").empty());
+}
+
+TEST_CASE_FIXTURE(with_friends,
+                  "a user is away soon after the last active session") {
+  set_active(1, false);
+  set_active(2, true);
+  set_active(2, false); // a glance at another window
+  advance(limits::away_delay - 1s);
+  set_active(2, true);
+  advance(limits::away_delay);
+  CHECK(heard_by("bob", "ann") == list{"away", "online"});
+  CHECK(is_stored_active());
+  down("ann", 2);
+  advance(limits::away_delay);
+  CHECK(heard_by("bob", "ann") == list{"away", "online", "away"});
+  CHECK(heard_by("ann", "ann") == list{"online"});
+  CHECK_FALSE(is_stored_active());
+}
+
+TEST_CASE_FIXTURE(with_friends,
+                  "a session that does not say is online, but not active") {
+  up("ann", 1);
+  set_active(2, true);
+  set_active(2, false);
+  advance(limits::away_delay);
+  CHECK(heard_by("bob", "ann") == list{"online"});
+  CHECK_FALSE(is_stored_active());
+}
+
+TEST_CASE_FIXTURE(with_friends,
+                  "the activity of an invisible user is stored, and not told") {
+  choose("ann", presence_status::invisible);
+  set_active(1, true);
+  CHECK(is_stored_active());
+  set_active(1, false);
+  advance(limits::away_delay);
+  CHECK_FALSE(is_stored_active());
+  CHECK(heard_by("bob", "ann").empty());
+}
+
+TEST_CASE_FIXTURE(with_friends,
+                  "a new leader follows a change of activity that it missed") {
+  set_active(1, true);
+  for (const bool is_active : {false, true}) {
+    lead(false);
+    lead(true);
+    set_active(1, is_active);
+    advance(limits::away_delay);
+    CHECK(is_stored_active() == is_active);
+    CHECK(heard_by("bob", "ann").back() == (is_active ? "online" : "away"));
+  }
 }
 
 TEST_CASE_FIXTURE(with_friends, "nobody can choose to be offline") {

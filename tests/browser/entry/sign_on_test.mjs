@@ -89,7 +89,9 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     await ann.connected();
     assert.equal(ann.page.url(), proxy.url);
     assert.equal((await ask("user.info", { user: "ann" })).name, "Ann Lée");
-    assert.equal(await ann.page.locator("#account-menu .icon-key").count(), 0);
+    await ann.choose("Settings");
+    await ann.page.getByText("Log out everywhere").waitFor();
+    assert.equal(await ann.page.getByText("Change password").count(), 0);
     await ann.leave();
   });
 

@@ -49,11 +49,11 @@ withClub("files", ["--max-file", "2MB"], club => {
     await page.locator(".tick.sent").waitFor();
     const { id } = await receive(conv);
     const row = page.getByRole("dialog").locator("li", { hasText: "route.pdf" });
-    await ann.choose("Your files");
+    await ann.chooseSetting("Your files");
     await button(row, "Show").click();
     await club.ask("ann", "conv.leave", { conv });
     await ann.row("Hiking").waitFor({ state: "detached" });
-    await ann.choose("Your files");
+    await ann.chooseSetting("Your files");
     await row.waitFor();
     await checkScreen(page, "own_files");
     await button(row, "Delete").click();
@@ -223,7 +223,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     assert.equal(await faces[0].evaluate(image => image.naturalWidth), 256);
     await checkScreen(page, "files-avatar");
     await ann.closeGroup();
-    await ann.choose("Your profile");
+    await ann.chooseSetting("Your profile");
     await chooseFiles(page, [await makePhoto(page)], "Choose a picture");
     await faces[1].waitFor();
     await ben.page.reload();

@@ -327,6 +327,17 @@ describe("a user with several devices", () => {
     assert.equal(node.count("presence.set"), 0, "only people choose it");
   });
 
+  it("says a change of activity once, and again in each hello", async () => {
+    const node = oneConversation();
+    const { client, timers } = await connected(node);
+    client.setActive(false);
+    client.setActive(false);
+    await timers.advance(0);
+    await reconnect(node, timers);
+    assert.deepEqual(node.heard.filter(command => "active" in command)
+      .map(({ op, active }) => [op, active]), [["session.set", false], ["hello", false]]);
+  });
+
   it("sends a status that was chosen offline with the hello, before others see the user",
      async () => {
     const node = oneConversation();

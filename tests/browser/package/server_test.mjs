@@ -138,7 +138,8 @@ describe("a wrong argument of the back end's client", () => {
     const names = [CaucusServer, Object.getPrototypeOf(CaucusServer)]
       .flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype))
       .filter(name => !name.startsWith("_"))
-      .filter(name => !["users", "events", "command", "setProfile", "groups",
+      .filter(name => !["notifications", "setNotifications",
+                        "users", "events", "command", "setProfile", "groups",
                         "blocks", "reports", "beginUpload", "listUploads", "create", "listConversations",
                         "sync", "setStatus", "presence", "contacts", "registerPush",
                         "unregisterPush", "removeAccount", "webhooks"].includes(name));

@@ -1,23 +1,24 @@
-// Notification levels, a hidden tab's notifications, and "Mark as unread", with
+// Notification levels, the page's notifications, and "Mark as unread", with
 // a page in Chromium and a real node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { Client } from "../../process/lib/client.mjs";
+import { until } from "../../process/lib/wait.mjs";
 import { login, register } from "../../../clients/javascript/caucus.js";
 import { PASSWORD } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-/** Runs in the page. A headless browser hides no tab and shows no notification. */
-function hideTab() {
+/** Runs in the page. A headless browser shows no notification. */
+function recordAlerts() {
   window.shown = [];
   window.notes = 0;
   window.Notification = class {
     static permission = "granted";
-    constructor(title, { body }) {
-      shown.push(Object.assign(this, { text: `${title}: ${body}` }));
+    constructor(title, { body, tag, data }) {
+      shown.push(Object.assign(this, { tag, data, text: `${title}: ${body}` }));
     }
     close() { this.isClosed = true; }
   };
@@ -26,7 +27,6 @@ function hideTab() {
     ++notes;
     start.call(this, at);
   };
-  Object.defineProperty(document, "hidden", { value: true });
 }
 
 /** Anna has a page and a phone. Ben and Tom share the groups with her. */
@@ -46,17 +46,14 @@ async function meet(scene, ...titles) {
 }
 
 withNode("notifications", scene => {
-  it("of a hidden tab follow levels, blocks and the sound's switch",
+  it("of a window without the focus follow levels, blocks and the sound's switch",
      { timeout: LIMIT_MS }, async () => {
     const { anna, phone, ben, tom, convs: [lunch, board, hikes] }
       = await meet(scene, "Lunch", "Board", "Hikes");
     const { page } = anna;
     const bell = page.getByRole("button", { name: /^Notifications:/ });
     const mentions = [anna.name];
-    const switchSound = async () => {
-      await page.getByTitle("Account and status").click();
-      await page.getByRole("menuitemcheckbox", { name: "Sound" }).click();
-    };
+    const switchSound = () => anna.chooseSetting("Sound");
     await phone.ask("block.add", { user: tom.user });
     await phone.ask("conv.notify", { conv: board, level: "mentions" });
     await anna.row("Board").getByRole("img", { name: "Only mentions" }).waitFor();
@@ -68,7 +65,8 @@ withNode("notifications", scene => {
     assert.equal(Math.round((notify.until - Date.now()) / 600_000), 6);
 
     await switchSound();
-    await page.evaluate(hideTab);
+    await page.evaluate(recordAlerts);
+    await page.evaluate(() => { document.hasFocus = () => false; });
     await ben.send(lunch, "Soup today");
     await tom.send(hikes, "Look at me", { mentions });
     await ben.send(board, "Please **sign**", { mentions });
@@ -89,13 +87,54 @@ withNode("notifications", scene => {
     await page.waitForFunction(() => shown[0].isClosed);
     await page.evaluate(() => shown[1].onclick());
     await anna.sees("Sunday?");
+    await scene.leave(anna);
+  });
 
-    for (const [checked, answer] of [[false, "are on"], [true, "are off"]]) {
-      await page.getByTitle("Account and status").click();
-      await page.getByRole("menuitemcheckbox", { name: "Notifications", checked })
-        .click();
-      await page.locator(".toast", { hasText: answer }).waitFor();
-    }
+  it("are offered once, follow the settings, and an idle person is away and reads nothing",
+     { timeout: LIMIT_MS }, async () => {
+    const { anna, phone, ben, convs: [conv] } = await meet(scene, "Lunch");
+    const { page } = anna;
+    await page.evaluate(recordAlerts);
+    await anna.open("Lunch");
+    await anna.write("Anybody?");
+    await page.getByRole("button", { name: "Turn on" }).waitFor();
+    await checkScreen(page, "offer");
+    await page.getByRole("button", { name: "Turn on" }).click();
+    await page.locator(".toast", { hasText: "are on" }).waitFor();
+    await anna.choose("Settings");
+    await page.getByRole("button", { name: "Send a test" }).click();
+    await page.waitForFunction(() => shown.pop());
+
+    await page.getByLabel("Show the text").uncheck();
+    await page.getByLabel("Quiet hours").check();
+    await page.getByLabel("Time zone").selectOption("Asia/Tokyo");
+    const inTokyo = hours => new Date(Date.now() + (9 + hours) * 3_600_000).toJSON().slice(11, 16);
+    await page.getByLabel("From", { exact: true }).fill(inTokyo(-1));
+    await page.getByLabel("Until").fill(inTokyo(1));
+    await until("the quiet hours", async () => (await phone.ask("notifications.get")).paused);
+    await ben.send(conv, "Asleep?");
+    await checkScreen(page, "settings");
+    await page.getByLabel("Quiet hours").uncheck();
+    await until("their end", async () => !(await phone.ask("notifications.get")).paused);
+    assert.equal(await page.evaluate(() => shown.length), 0);
+
+    await anna.open("Lunch");
+    await phone.event("the mark", ({ read }) => read === 2);
+    await phone.close();
+    await ben.ask("presence.watch", { users: [anna.name] });
+    await page.evaluate(() => {
+      const { now } = Date;
+      Date.now = () => now() + 180_000;
+    });
+    await ben.send(conv, "A secret");
+    await ben.event("away", ({ status }) => status === "away");
+    assert.deepEqual(await page.evaluate(() => shown.map(({ text }) => text)),
+                     [`Lunch: ${ben.user}: New message`]);
+    assert.match(await page.title(), /^\(1\)/);
+    await page.keyboard.press("Shift");
+    await page.waitForFunction(() => shown[0].isClosed);
+    await anna.chooseSetting("Notifications");
+    await page.locator(".toast", { hasText: "are off" }).waitFor();
     await scene.leave(anna);
   });
 

@@ -80,8 +80,8 @@ withNode("the page as an app", scene => {
     const { page } = anna;
     for (const [name, open] of Object.entries({
       account_menu: () => page.getByTitle("Account and status").click(),
-      password: () => anna.choose("Change password"),
-      question: () => anna.choose("Log out everywhere"),
+      password: () => anna.chooseSetting("Change password"),
+      question: () => anna.chooseSetting("Log out everywhere"),
       contacts: () => page.getByRole("button", { name: "Contacts" }).click(),
     })) {
       await open();

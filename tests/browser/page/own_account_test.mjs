@@ -26,7 +26,7 @@ withNode("the user's own account", scene => {
     const tab = await anna.context.newPage();
     await tab.goto(anna.page.url());
     await tab.locator("#composer").waitFor();
-    await anna.choose("Change password");
+    await anna.chooseSetting("Change password");
     const current = anna.page.getByLabel("Current password");
     await current.fill("not this one");
     await anna.page.getByLabel("New password").fill(NEW_PASSWORD);
@@ -78,10 +78,10 @@ withNode("the user's own account", scene => {
      { timeout: LIMIT_MS }, async () => {
     const [anna] = await scene.people("anna");
     const phone = await anotherDevice(scene, anna);
-    await anna.choose("Log out everywhere");
+    await anna.chooseSetting("Log out everywhere");
     await anna.confirm("Cancel");
     await anna.connected();
-    await anna.choose("Log out everywhere");
+    await anna.chooseSetting("Log out everywhere");
     await anna.confirm("Log out");
     await anna.page.getByText("Welcome back").waitFor();
     await phone.page.getByText(ENDED).waitFor();

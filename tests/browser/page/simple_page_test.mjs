@@ -23,10 +23,10 @@ test("the page works on caucus-redis, and shows only what it can do", {
   await ann.sees("Hello Ann!");
   await bob.page.reload();
   await bob.sees("Hello Ann!");
-  const shown = await bob.page.locator(
-    "#account-menu button:has(.icon-key), #account-menu button:has(.icon-bell)")
-    .evaluateAll(all => all.map(one => getComputedStyle(one).display));
-  assert.deepEqual(shown, ["none", "none"]);
+  await bob.choose("Settings");
+  await bob.page.getByLabel("Sound").waitFor();
+  assert.deepEqual(await bob.page.locator(".settings-body button").allTextContents(),
+                   ["Keyboard shortcuts"]);
   await ann.leave();
   await bob.leave();
 });

@@ -122,22 +122,25 @@ test("the worker takes over pages that were open before it", async () => {
   assert.equal(claimed, true);
 });
 
-test("the worker shows one notification for each conversation", async () => {
-  const shown = [];
-  const handlers = workerHandlers({
-    showNotification: async (...what) => shown.push(what) });
-  const push = async notification => {
-    let done;
-    handlers.push({ data: { json: () => notification },
-                    waitUntil: promise => { done = promise; } });
-    await done;
-    return shown.at(-1);
-  };
-  const [title, { body, tag }] = await push(
-    { conv: "d:ann:bob", kind: "direct", from: "ann", unread: 1 });
-  assert.deepEqual([title, body, tag], ["ann", "1 new message", "d:ann:bob"]);
-  const [group, words] = await push(
-    { conv: "g:1", kind: "group", title: "Tea", from: "ann", unread: 3 });
-  assert.equal(group, "Tea");
-  assert.equal(words.body, "3 new messages, the last one from ann");
-});
+test("the worker keeps one notification for each conversation, and each message sounds once",
+  async () => {
+    const shown = new Map();
+    const handlers = workerHandlers({
+      showNotification: async (title, options) => shown.set(options.tag,
+        { title, ...options, close: () => shown.delete(options.tag) }),
+      getNotifications: async ({ tag }) => shown.has(tag) ? [shown.get(tag)] : [],
+    });
+    const push = async payload => {
+      await new Promise(waitUntil => handlers.push({ data: { json: () => payload }, waitUntil }));
+      const { title, body, renotify } = shown.get(payload.conv) ?? {};
+      return [title, body, renotify];
+    };
+    const direct = { conv: "d:ann:bob", kind: "direct", from: "ann", seq: 1, unread: 1 };
+    const group = { ...direct, conv: "g:1", kind: "group", title: "Tea", unread: 3 };
+    assert.deepEqual(await push(direct), ["ann", "1 new message", true]);
+    assert.deepEqual(await push(direct), ["ann", "1 new message", false]);
+    assert.deepEqual(await push(group), ["Tea", "3 new messages, the last one from ann", true]);
+    assert.deepEqual(await push({ ...group, seq: 2, text: "Hi" }), ["Tea", "ann: Hi", true]);
+    await push({ type: "clear", conv: "g:1" });
+    assert.deepEqual([...shown.keys()], [direct.conv]);
+  });

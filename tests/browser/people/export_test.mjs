@@ -20,7 +20,7 @@ withNode("a person's own data", scene => {
       { name: "notes.txt", mimeType: "text/plain", buffer: Buffer.from("tea") });
     await ann.write("Mine");
     await bob.page.locator(".file-card").waitFor();
-    await ann.choose("Download my data");
+    await ann.chooseSetting("Download my data");
     const [download] = await Promise.all([ann.page.waitForEvent("download"),
       ann.page.getByRole("button", { name: "Download", exact: true }).click()]);
     const files = JSON.parse(execFileSync("python3", ["-c", UNZIP, await download.path()]));

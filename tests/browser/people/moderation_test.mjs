@@ -103,8 +103,11 @@ withNode("moderation", scene => {
     assert.deepEqual(await buttonsIn(page.locator(".message-actions")), ["Reply", "More"]);
     await page.getByTitle("Account and status").click();
     assert.doesNotMatch(String(await buttonsIn(page)),
-                        /New conversation|contact|Your profile|Invite|Delete account/i);
-    await page.keyboard.press("Escape");
+                        /New conversation|contact|Invite/i);
+    await page.getByRole("menuitem", { name: "Settings" }).click();
+    await page.getByLabel("Sound").waitFor();
+    assert.doesNotMatch(String(await buttonsIn(page)), /Your profile|Delete account/);
+    await page.goBack();
     await anna.openGroup();
     assert.doesNotMatch(String(await buttonsIn(page)), /Leave|Add|Invite|picture/);
     await anna.closeGroup();

@@ -34,7 +34,7 @@ withClub("people on the page", [], club => {
     await button(page, "Message").click();
     await page.locator(".chat-title", { hasText: "Émile Zola" }).waitFor();
 
-    await ann.choose("Your profile");
+    await ann.chooseSetting("Your profile");
     await page.getByLabel("Your name").fill("Ann Li");
     await page.getByLabel("About you").fill("Alto");
     await checkScreen(page, "own_profile");
@@ -70,7 +70,7 @@ withClub("people on the page", [], club => {
     await checkScreen(page, "blocked_group");
     await button(page, "Show").last().click();
     await ann.sees("rude two");
-    await ann.choose("Blocked people");
+    await ann.chooseSetting("Blocked people");
     await checkScreen(page, "blocked_list");
     await button(page, "Unblock").click();
     await ann.seesExactly(["rude one", "Calm down", "rude two"]);

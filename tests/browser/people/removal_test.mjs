@@ -27,7 +27,7 @@ withNode("removing a person", scene => {
     await ben.startConversation(["olga"]);
     await ben.write("Goodbye");
     await olga.open("ben");
-    await ben.choose("Delete account");
+    await ben.chooseSetting("Delete account");
     await ben.page.getByLabel("Your password").fill("a wrong guess");
     await confirmRemoval(ben, "Keep the messages", "olga");
     await ben.page.getByRole("alert").getByText("Type ben").waitFor();

@@ -163,6 +163,9 @@ export class FakeNode {
       case "presence.set":
         this.status = status;
         return {};
+      case "session.set":
+      case "notifications.get":
+        return {};
       case "profile.get":
         return { profiles: [] };
       case "block.list":

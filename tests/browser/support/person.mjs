@@ -231,6 +231,13 @@ export class Person {
     await this.page.getByRole("menuitem", { name: text, exact: true }).click();
   }
 
+  /** Clicks an entry of the settings, and goes back to the page before them. */
+  async chooseSetting(text) {
+    await this.choose("Settings");
+    await this.page.locator(".settings-page").getByText(text, { exact: true }).click();
+    await this.page.goBack();
+  }
+
   async connected() {
     await this.page.locator('.banner[data-state="online"]')
       .waitFor({ state: "attached" });

@@ -246,6 +246,21 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::session_set& request) const {
+    return {{"op", "session.set"}, {"active", request.is_active}};
+  }
+
+  json operator()(const frame::notifications_get&) const {
+    return {{"op", "notifications.get"}};
+  }
+
+  json operator()(const frame::notifications_set& request) const {
+    const auto [from, to, zone] = request.settings.quiet.value();
+    return {{"op", "notifications.set"},
+            {"quiet_hours", {{"from", from}, {"to", to}, {"time_zone", zone}}},
+            {"hide_text", request.settings.hides_text}};
+  }
+
   json operator()(const frame::presence_set& request) const {
     return {{"op", "presence.set"}, {"status", to_string(request.status)}};
   }

@@ -515,6 +515,10 @@ frame::reply reply_of(const std::string& op, const json& from) {
     return presence(from);
   if (op == "block.list")
     return frame::block_page{users(from.at("users")), text(from, "next")};
+  if (op == "notifications.get")
+    return frame::notification_state{
+      {.hides_text = from.value("hide_text", false)},
+      from.value("paused", false)};
   if (op == "contact.list")
     return frame::contact_page{presences(from.at("contacts")),
                                text(from, "next")};

@@ -79,6 +79,10 @@ const cases = {
   "presence.set": { fields: ({ status }) => ({ status: status ?? "away" }) },
   "presence.get": { fields: (s) => ({ users: s.crowd?.slice(0, 100) ?? s.members }) },
   "presence.watch": { fields: ({ conv }) => ({ conv }) },
+  "session.set": { fields: () => ({ active: true }) },
+  "notifications.get": { fields: () => ({}) },
+  "notifications.set": { fields: () => (
+    { quiet_hours: { from: 1320, to: 420, time_zone: "Europe/Berlin" } }) },
   "presence.unwatch": { fields: () => ({}) },
   "contact.add": { fields: (s) => ({ user: s.strangers[0] }), undo: "contact.remove" },
   "contact.remove": { fields: (s) => ({ user: s.strangers[0] }), undo: "contact.add" },

@@ -296,4 +296,23 @@ TEST_CASE(
   CHECK(rows_of(nullptr, remarks, unsent, {4, 60}, 0).rows.empty());
 }
 
+TEST_CASE(
+  "a terminal that nobody touches becomes inactive, and reads nothing") {
+  chat_rig rig;
+  rig.begin(json::array({chat_rig::row("a", 0)}));
+  rig.user.take_line("/open a");
+  rig.user.client().note_input();
+  CHECK(rig.sent.back()["active"] == true);
+  for (const auto& command : std::exchange(rig.sent, {}))
+    rig.answer(command, json::object());
+  for (const auto& command : std::exchange(rig.watches, {}))
+    rig.answer(command, json::object());
+  rig.wait(std::chrono::minutes{3});
+  CHECK(rig.next("session.set")["active"] == false);
+  rig.hear(chat_rig::message("a", 1, "bob", "there?"));
+  rig.wait(std::chrono::seconds{2});
+  rig.next("mark.delivered");
+  CHECK(rig.sent.empty());
+}
+
 } // namespace presenter_test

@@ -1,0 +1,66 @@
+// The button with the user's name, and its menu.
+
+import { ADMIN_URL } from "../admin/admin_page.js";
+import { showInvites } from "../invites/invites.js";
+import { arrowKeys } from "../ui/arrow_keys.js";
+import { personAvatar } from "../ui/avatar.js";
+import { h, icon } from "../ui/dom.js";
+
+const STATUSES = [["online", "Online"], ["away", "Away"],
+                  ["busy", "Do not disturb"], ["invisible", "Invisible"]];
+
+/** Returns {button, menu, draw}. */
+export function accountMenu(store, { user, onSettings, onLogout }) {
+  const select = status => {
+    store.client.setStatus(status);
+    menu.hidePopover();
+    draw();
+  };
+  const item = (name, label, onClick) => h("button", {
+    type: "button", class: "menu-item", role: "menuitem", onClick: () => {
+      menu.hidePopover();
+      onClick();
+    },
+  }, icon(name), label);
+  const options = STATUSES.map(([status, label]) => h("button", {
+    type: "button", class: "menu-item", role: "menuitemradio",
+    "data-status": status, onClick: () => select(status),
+  }, h("span", { class: `dot still ${status}` }), label, icon("check")));
+  const admin = item("people", "Administration", () => location.assign(ADMIN_URL));
+  const invite = item("link", "Invite people", () => showInvites(store));
+  const menu = arrowKeys(h("div", {
+    class: "menu", id: "account-menu", popover: "auto", role: "menu",
+    "aria-label": "Account",
+    onToggle: ({ newState }) => newState === "open" && options.find(
+      option => option.ariaChecked === "true")?.focus(),
+  }, options, h("hr"),
+  item("settings", "Settings", onSettings), invite, admin, item("logout", "Log out", onLogout)));
+  const face = h("span");
+  const statusText = h("span", { class: "me-status" });
+  const name = h("span", { class: "me-name" });
+  const button = h("button", { type: "button", class: "me",
+                               popovertarget: menu.id,
+                               title: "Account and status" },
+                   face, h("span", { class: "me-text" }, name, statusText),
+                   icon("expand"));
+  let drawn = "";
+  function draw() {
+    const { status } = store.client;
+    admin.hidden = store.client.hello.role !== "admin";
+    invite.hidden = !store.client.hello.may_invite || !store.may("invite");
+    const online = store.connection.state === "online";
+    const shown = online ? status : "offline";
+    const ownName = store.profiles.bareNameOf(user);
+    if (drawn === `${shown} ${ownName}`)
+      return;
+    drawn = `${shown} ${ownName}`;
+    name.textContent = ownName;
+    statusText.textContent = online
+      ? STATUSES.find(([known]) => known === status)[1] : "Not connected";
+    face.replaceChildren(personAvatar(user, store, { status: shown }));
+    for (const option of options)
+      option.setAttribute("aria-checked",
+                          String(option.dataset.status === status));
+  }
+  return { button, menu, draw };
+}

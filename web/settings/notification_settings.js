@@ -1,0 +1,67 @@
+// The settings for notifications: those of this browser, and those that the node keeps.
+
+import { field, problemLine, textButton } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+
+const MINUTE_MS = 60_000;
+const NIGHT = { from: 22 * 60, to: 7 * 60 };
+
+const checkbox = attributes => h("input", { type: "checkbox", ...attributes });
+const checkRow = (input, label) => h("label", { class: "check-row" }, input, label);
+
+export function deviceSettings(store, alerts) {
+  const isOn = checkbox({ onChange: () => alerts.toggle().then(draw) });
+  const sound = checkbox({ ".checked": alerts.hasSound, onChange: () => alerts.toggleSound() });
+  const test = textButton("Send a test", () => alerts.sendTest());
+  async function draw() {
+    isOn.checked = await alerts.isSwitchedOn();
+    test.disabled = !isOn.checked;
+  }
+  draw();
+  return h("div", { class: "settings-fields" },
+    store.client.knows("push.register")
+      && h("div", { class: "settings-line" }, checkRow(isOn, "Notifications"), test),
+    checkRow(sound, "Sound"));
+}
+
+/** Returns {element, read}. */
+function quietHoursFields(hours) {
+  const ownZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const chosen = hours.time_zone ?? ownZone;
+  const [from, to] = [hours.from, hours.to].map(minute =>
+    h("input", { type: "time", ".valueAsNumber": minute * MINUTE_MS }));
+  const zone = h("select", {}, [...new Set([chosen, ownZone, ...Intl.supportedValuesOf("timeZone")])]
+    .map(value => h("option", { value }, value.replaceAll("_", " "))));
+  function read() {
+    if (!from.value || !to.value || from.value === to.value)
+      throw new Error("Quiet hours need two different times.");
+    return { from: from.valueAsNumber / MINUTE_MS, to: to.valueAsNumber / MINUTE_MS,
+             time_zone: zone.value };
+  }
+  return { read, element: h("div", { class: "field-row" },
+    field("From", from), field("Until", to), field("Time zone", zone)) };
+}
+
+export function sharedSettings({ client }, alerts) {
+  const problem = problemLine();
+  const element = h("div", { class: "settings-fields" }, problem.element);
+  problem.attempt(async () => {
+    if (client.state !== "online")
+      throw new Error("These settings need a connection.");
+    const { quiet_hours, hide_text } = await client.notifications();
+    const showsText = checkbox({ ".checked": !hide_text });
+    const isQuiet = checkbox({ ".checked": Boolean(quiet_hours) });
+    const hours = quietHoursFields(quiet_hours ?? NIGHT);
+    hours.element.hidden = !isQuiet.checked;
+    element.prepend(checkRow(showsText, "Show the text of messages"),
+      checkRow(isQuiet, "Quiet hours"), hours.element,
+      h("p", { class: "hint" }, "Notifications wait during quiet hours and “Do not disturb”."));
+    element.addEventListener("change", () => problem.attempt(async () => {
+      hours.element.hidden = !isQuiet.checked;
+      await client.request("notifications.set", {
+        hide_text: !showsText.checked, ...(isQuiet.checked && { quiet_hours: hours.read() }) });
+      alerts.forgetSettings();
+    }));
+  });
+  return element;
+}
