@@ -48,6 +48,14 @@ enum class audience : std::uint8_t { here = 0, everyone = 1, last = everyone };
   return name_in({"here", "everyone"}, value);
 }
 
+/// Which mentions apply takes from `body.text`. Numbers are on disk.
+enum class text_mentions : std::uint8_t {
+  none = 0,
+  users = 1,
+  all = 2,
+  last = all
+};
+
 /// A message as it is now. Later entries about it change this row too.
 struct message_entry {
   static constexpr unsigned wire_id = 0;

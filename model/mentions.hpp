@@ -22,7 +22,8 @@ struct typed_mentions {
 };
 
 /// Finds the words after an @, except in code and in addresses. The page has
-/// the same rules in web/ui/mentions.js.
+/// the same rules in web/ui/mentions.js. Apply calls this, so another rule
+/// needs a cluster version.
 [[nodiscard]] typed_mentions find_mentions(std::string_view text);
 
 } // namespace caucus

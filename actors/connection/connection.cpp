@@ -15,6 +15,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
+#include "model/mentions.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "net/session/frame_sink.hpp"
 
@@ -250,6 +251,10 @@ private:
     if (session_.hold_behind_hello(command))
       return true;
     const auto cost = frame::cost_of(command.op);
+    // An empty list was always allowed. Before this version it is the default.
+    if (auto* send = std::get_if<frame::msg_send>(&command.op))
+      send->mentions_nobody
+        &= client_.node().settings.cluster_version() >= mentions_version;
     if (auto why = refusal_of(command, cost); why.code != errc::none) {
       commands_.fail(commands_.make_ref(command), std::move(why));
       return false;

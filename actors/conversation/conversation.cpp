@@ -144,6 +144,15 @@ private:
                    && own_rights(call.rights).has(right::start)));
   }
 
+  [[nodiscard]] right_set held_rights(const conv_call& call) const {
+    const auto& row = context_.cached->row();
+    const auto held = rights_in(row, call.rights, call.privileged);
+    const auto* member = context_.cached->member(call.user);
+    return call.privileged || member == nullptr
+             ? held
+             : held - rights_beyond_size(row, member->role, call.rights);
+  }
+
   /// Outsiders get errc::conv_not_found, so they do not learn that it exists.
   void run_command(const conv_call& call, const reply_promise& promise) {
     if (!std::holds_alternative<frame::conv_create>(call.op)
@@ -151,10 +160,9 @@ private:
       context_.unpaid_units = 0; // no member must pay for an outsider
       return context_.refuse(promise, errc::conv_not_found);
     }
-    if (const auto missing
-        = context_.cached ? find_missing_rights(
-            context_.cached->row(), call, context_.cached->member(call.user))
-                          : no_rights;
+    if (const auto missing = context_.cached
+                               ? find_missing_rights(held_rights(call), call)
+                               : no_rights;
         !missing.empty())
       return entries_.refuse_unless_stored(call, missing, promise);
     std::visit([&](const auto& request) { on(call, request, promise); },
@@ -167,7 +175,7 @@ private:
           const reply_promise& promise) {
     if constexpr (adds_entry<Request>) {
       auto command = make_command(call, request);
-      note_rights(command, call, context_.cached->row(),
+      note_rights(command, call, held_rights(call),
                   context_.services->settings.cluster_version());
       checks_.check_and_add(call, std::move(command), promise);
     } else if constexpr (requires { members_.on(call, request, promise); }) {

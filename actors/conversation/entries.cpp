@@ -3,6 +3,7 @@
 // the rows exactly as the earlier entries left them.
 #include "actors/conversation/entries.hpp"
 
+#include "model/mentions.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
 
@@ -75,15 +76,22 @@ command make_command(const conv_call& call, const frame::conv_add& request) {
                     .privileged = call.privileged};
 }
 
-void note_rights(command& made, const conv_call& call,
-                 const conversation_row& conv, version_number version) {
+void note_rights(command& made, const conv_call& call, right_set held,
+                 version_number version) {
   if (auto* adds = std::get_if<add_people>(&made);
       adds != nullptr && version >= sanctions_version)
     adds->rights = call.rights;
-  if (auto* message = std::get_if<append_message>(&made);
-      message != nullptr && !message->hook.empty()
-      && !rights_in(conv, call.rights, false).has(right::mention_all))
-    message->mentions_all.reset();
+  if (version < mentions_version)
+    return;
+  const auto allowed
+    = held.has(right::mention_all) ? text_mentions::all : text_mentions::users;
+  if (auto* edit = std::get_if<edit_message>(&made);
+      edit != nullptr && !edit->mentions)
+    edit->from_text = allowed;
+  if (const auto* send = std::get_if<frame::msg_send>(&call.op);
+      send != nullptr && !send->mentions_nobody
+      && (send->mentions.empty() || !send->hook.empty()))
+    std::get<append_message>(made).from_text = allowed;
 }
 
 command make_command(const conv_call& call, const frame::conv_remove& request) {

@@ -35,9 +35,8 @@ concept adds_entry = requires(const conv_call& call, const Request& request) {
 [[nodiscard]] std::vector<user_id> authors_of(const import_messages& command);
 
 /// Passes the sender's rights on to a command whose apply needs them.
-/// A hook's message loses `mentions_all` without that right, because most tools
-/// never retry.
-void note_rights(command& made, const conv_call& call,
-                 const conversation_row& conv, version_number version);
+/// `held` are those in the conversation.
+void note_rights(command& made, const conv_call& call, right_set held,
+                 version_number version);
 
 } // namespace caucus

@@ -18,15 +18,10 @@ namespace caucus {
 }
 
 /// Empty: the command may run, if the caller's role allows it.
-[[nodiscard]] inline right_set find_missing_rights(const conversation_row& conv,
-                                                   const conv_call& call,
-                                                   const member_row* caller) {
-  const auto beyond = caller == nullptr || call.privileged
-                        ? no_rights
-                        : rights_beyond_size(conv, caller->role, call.rights);
-  if (!conv.policy && !call.rights && beyond.empty())
+[[nodiscard]] inline right_set find_missing_rights(right_set held,
+                                                   const conv_call& call) {
+  if (held == all_rights)
     return {};
-  const auto held = rights_in(conv, call.rights, call.privileged) - beyond;
   const auto needed = rights_needed_by(call.op, call.user);
   const bool lacks_custom = !held.has(right::custom) && !needed.body.empty()
                             && is_custom_body(needed.body);

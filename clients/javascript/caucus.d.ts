@@ -13,7 +13,7 @@ export interface Unsent<B = Body> {
   conv: string;
   cid: string;
   body: B;
-  mentions: string[];
+  mentions?: string[];
   mentions_all?: "here" | "everyone";
   reply_to?: number;
   thread_only?: boolean;

@@ -292,7 +292,7 @@ export class CaucusClient extends Commands {
     return super.getMessages(conv, seqs, { seen, ...options });
   }
 
-  async send(conv, body, mentions = [], options = {}) {
+  async send(conv, body, mentions, options = {}) {
     checkedOptions(options, "cid", "mentions_all", "reply_to", "thread_only", "files");
     const reply_to = options.reply_to ?? undefined;
     const files = [...options.files ?? []];

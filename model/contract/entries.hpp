@@ -76,13 +76,12 @@ void describe_entry(auto& d, entry_header header, const edit_entry& edit) {
   d.required("target", edit.target);
   d.optional("body", edit.body, api::body,
              "The message's body now. Absent if it was deleted since.");
-  if (edit.stream) {
+  if (edit.stream)
     d.required("stream", edit.stream->status, api::closed_status);
-  } else {
-    d.optional("mentions", edit.mentions, api::mentions,
-               "Present if the edit has replaced this and `mentions_all`.");
-    d.optional("mentions_all", edit.mentions_all, api::mentions_all);
-  }
+  d.optional(
+    "mentions", edit.mentions, api::mentions,
+    "If present, this and `mentions_all` replace those of the message.");
+  d.optional("mentions_all", edit.mentions_all, api::mentions_all);
 }
 
 void describe_entry(auto& d, entry_header header,

@@ -30,8 +30,10 @@ struct msg_send {
   std::optional<stream_start> stream{};
   bool is_thread_only = false;
   std::optional<audience> mentions_all{};
+  bool mentions_nobody = false; // `mentions` is empty, and not absent
 
   static constexpr std::tuple added_fields{
+    added_field{&msg_send::mentions_nobody, 3},
     added_field{&msg_send::mentions_all, 3},
     added_field{&msg_send::is_thread_only, 3}};
 
@@ -55,7 +57,9 @@ struct msg_send {
     d.required("conv", conv);
     d.required("cid", cid, api::cid);
     d.required("body", body, api::body);
-    d.optional("mentions", mentions, api::mentions);
+    d.optional("mentions", mentions, api::mentions,
+               "Absent: the node finds them in `body.text`.");
+    mentions_nobody = mentions.empty() && d.has("mentions");
     d.optional("mentions_all", mentions_all, api::mentions_all);
     d.optional("from", from, api::author);
     d.optional("reply_to", reply_to, "The message that this one answers.");
@@ -116,7 +120,7 @@ struct msg_edit {
   message_seq seq;
   std::string body;
   std::string cid{};                              // empty: none
-  std::optional<std::vector<user_id>> mentions{}; // empty: both stay
+  std::optional<std::vector<user_id>> mentions{}; // present: replaces both
   std::optional<audience> mentions_all{};
 
   static constexpr std::tuple added_fields{
@@ -141,7 +145,7 @@ struct msg_edit {
     d.required("body", body, api::body);
     d.optional("cid", cid, api::retry_cid);
     d.optional("mentions", mentions, api::mentions,
-               "Absent: `mentions` and `mentions_all` stay as they are.");
+               "Absent: the node follows what has changed in `body.text`.");
     d.optional("mentions_all", mentions_all, api::mentions_all);
     d.check(mentions || !mentions_all, "`mentions_all` needs `mentions`");
     d.error(errc::message_not_found, "There is no such message.");

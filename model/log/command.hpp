@@ -166,8 +166,10 @@ struct append_message {
   std::optional<stream_start> stream{};
   bool is_thread_only = false; // only with `reply_to`
   std::optional<audience> mentions_all{};
+  text_mentions from_text = text_mentions::none;
 
   static constexpr std::tuple added_fields{
+    added_field{&append_message::from_text, 3},
     added_field{&append_message::mentions_all, 3},
     added_field{&append_message::is_thread_only, 3}};
 };
@@ -224,10 +226,12 @@ struct edit_message {
   unix_ms ts = 0;
   bool privileged = false;
   std::optional<check_mark> checked{};
-  std::optional<std::vector<user_id>> mentions{}; // empty: both stay
+  std::optional<std::vector<user_id>> mentions{}; // present: replaces both
   std::optional<audience> mentions_all{};
+  text_mentions from_text = text_mentions::none;
 
   static constexpr std::tuple added_fields{
+    added_field{&edit_message::from_text, 3},
     added_field{&edit_message::mentions, 3},
     added_field{&edit_message::mentions_all, 3}};
 };

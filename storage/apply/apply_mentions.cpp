@@ -1,8 +1,11 @@
 // Keeps the unread mentions in `mentioned_by`, and all of them in the table
 // `mention`. A mention of all members writes no member's row (decision 0113).
+#include "model/frames/cost.hpp"
+#include "model/limits/commands.hpp"
 #include "model/mentions.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/mention_position.hpp"
+#include "support/encoding/json_view.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -24,6 +27,12 @@ std::set<user_id> find_mentioned(const conv_entry& entry) {
     users.insert(all_members);
   users.erase(entry.from);
   return users;
+}
+
+typed_mentions find_in_body(std::string_view body) {
+  if (body.find('@') == body.npos) // most messages need no parsing
+    return {};
+  return find_mentions(json_view::parse(body)["text"].text());
 }
 
 struct message_mentions : state_machine {
@@ -148,6 +157,31 @@ state_machine::resolve_mentions(const conv_id& conv,
   return members;
 }
 
+std::uint32_t state_machine::take_text_mentions(const conv_id& conv,
+                                                message_entry& message,
+                                                text_mentions which,
+                                                std::string_view old_body) {
+  if (which == text_mentions::none)
+    return 0;
+  const auto before = find_in_body(old_body);
+  const auto after = find_in_body(message.body);
+  if (before.all != after.all && (which == text_mentions::all || !after.all))
+    message.mentions_all = after.all;
+  auto lost = resolve_mentions(conv, before.users);
+  auto gained = resolve_mentions(conv, after.users);
+  std::erase_if(gained,
+                [&](const auto& user) { return std::erase(lost, user) > 0; });
+  auto& users = message.mentions;
+  for (const auto& user : lost)
+    std::erase(users, user);
+  for (const auto& user : gained)
+    if (users.size() < limits::mentions_max
+        && std::ranges::count(users, user) == 0)
+      users.push_back(user);
+  return reading{.rows = 2 * (before.users.size() + after.users.size())}
+    .units();
+}
+
 void state_machine::note_mentions(conversation_row& conv,
                                   const conv_entry& message) {
   for (const auto& user : find_mentioned(message))
@@ -156,10 +190,15 @@ void state_machine::note_mentions(conversation_row& conv,
 
 bool state_machine::change_mentions(conversation_row& conv,
                                     const conv_entry& before,
-                                    const conv_entry& after) {
+                                    const conv_entry& after, edit_entry& edit) {
+  const auto& old = *before.as<message_entry>();
+  const auto& now = *after.as<message_entry>();
+  const bool has_other_audience = old.mentions_all != now.mentions_all;
+  if (!has_other_audience && old.mentions == now.mentions)
+    return false;
+  edit.mentions = now.mentions;
+  edit.mentions_all = now.mentions_all;
   message_mentions rows{*this, conv, after};
-  const bool has_other_audience = before.as<message_entry>()->mentions_all
-                                  != after.as<message_entry>()->mentions_all;
   auto added = find_mentioned(after);
   for (const auto& user : find_mentioned(before))
     if ((user == all_members && has_other_audience) || added.erase(user) == 0) {

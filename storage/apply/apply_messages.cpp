@@ -161,6 +161,30 @@ struct message_commands : state_machine {
       store_message(command, *conv, sender, std::move(original), now));
   }
 
+  conv_entry make_message(const append_message& command,
+                          const conversation_row& conv,
+                          std::optional<conv_entry> original) {
+    message_entry message{
+      .cid = command.cid,
+      .body = command.body,
+      .mentions = resolve_mentions(command.conv, command.mentions),
+      .files = attach_files(command.files, next_seq(conv.head)),
+      .hook = command.hook,
+      .mentions_all = command.mentions_all};
+    target_bytes
+      += bytes_per_unit
+         * take_text_mentions(command.conv, message, command.from_text);
+    if (!command.hook.empty() && has_sanctions())
+      message.hook_creator = find_hook_creator(command);
+    if (command.stream)
+      message.stream.emplace();
+    const bool is_thread_only = command.is_thread_only && !message.mentions_all;
+    auto entry = entry_of(command, std::move(message));
+    if (original)
+      join_thread(conv, entry, std::move(*original), is_thread_only);
+    return entry;
+  }
+
   /// `sender` is null if the author is not a member, or not yet.
   apply_result store_message(const append_message& command,
                              apply_view::cached_conversation& conv,
@@ -173,22 +197,7 @@ struct message_commands : state_machine {
       outbox_rows = announce(conv, changes);
       sender = view_.member(keys_, command.conv, command.from);
     }
-    auto entry = entry_of(
-      command, message_entry{
-                 .cid = command.cid,
-                 .body = command.body,
-                 .mentions = resolve_mentions(command.conv, command.mentions),
-                 .files = attach_files(command.files, next_seq(conv.row.head)),
-                 .hook = command.hook,
-                 .mentions_all = command.mentions_all});
-    if (original)
-      join_thread(conv.row, entry, std::move(*original),
-                  command.is_thread_only && !command.mentions_all);
-    if (!command.hook.empty() && has_sanctions())
-      std::get<message_entry>(entry.content).hook_creator
-        = find_hook_creator(command);
-    if (command.stream)
-      std::get<message_entry>(entry.content).stream.emplace();
+    auto entry = make_message(command, conv.row, std::move(original));
     append_entry(conv, entry);
     if (command.stream)
       open_stream(command, conv.row, entry);
@@ -551,17 +560,18 @@ struct message_commands : state_machine {
     if (command.mentions) {
       message.mentions = resolve_mentions(command.conv, *command.mentions);
       message.mentions_all = command.mentions_all;
-      change.mentions = message.mentions;
-      change.mentions_all = message.mentions_all;
     }
-    message.body = command.body;
+    const auto old_body = std::exchange(message.body, command.body);
+    target_bytes += bytes_per_unit
+                    * take_text_mentions(command.conv, message,
+                                         command.from_text, old_body);
     if (target == before)
       return {};
+    auto& conv = at.conv->row;
+    const bool adds_mentions = change_mentions(conv, before, target, change);
     auto entry = entry_of(command, change);
     message.edited_ms = date_after_edits(entry, message);
     view_.put(keys_.message(command.conv, target.seq), target);
-    auto& conv = at.conv->row;
-    const bool adds_mentions = change_mentions(conv, before, target);
     auto result = put_entry(at, std::move(entry));
     if (adds_mentions && conv.reachable > 0) {
       result.outbox_rows

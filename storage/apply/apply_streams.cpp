@@ -134,21 +134,23 @@ struct stream_commands : state_machine {
     auto& message = *target.as<message_entry>();
     const auto length = fill_open_message(command.conv, target);
     message.stream = stream_state{status, length};
+    edit_entry change{.target = target.seq, .stream = message.stream};
+    const auto mention_units
+      = note_streamed_mentions(at.conv->row, target, change);
     erase_stream(at.conv->row, target.seq);
     view_.put(keys_.message(command.conv, target.seq), target);
-    auto result
-      = put_entry(at, entry_of(command, edit_entry{.target = target.seq,
-                                                   .stream = message.stream}));
-    result.units = static_cast<std::uint32_t>(
-      2 * chunk_units(length) + message.body.size() / bytes_per_unit);
+    auto result = put_entry(at, entry_of(command, change));
+    result.units
+      = static_cast<std::uint32_t>(mention_units + 2 * chunk_units(length)
+                                   + message.body.size() / bytes_per_unit);
     if (at.conv->row.reachable > 0) {
       note_close(*at.conv);
       result.outbox_rows = put_unpushed(
         *at.conv, target, previous_seq(target.seq), at.conv->row.head);
       result.units += result.outbox_rows * at.conv->row.reachable;
     }
-    std::get<entry_result>(result.content).entry.content
-      = edit_entry{target.seq, std::move(message.body), message.stream};
+    change.body = std::move(message.body);
+    std::get<entry_result>(result.content).entry.content = std::move(change);
     return result;
   }
 
@@ -158,6 +160,21 @@ struct stream_commands : state_machine {
     if (closes.size() > limits::listed_closes_max.in(version_))
       closes.erase(closes.begin());
     view_.changed(conv);
+  }
+
+  /// Never all members: anybody can make an assistant write `@everyone`.
+  /// Returns the units.
+  std::uint32_t note_streamed_mentions(conversation_row& conv,
+                                       conv_entry& target, edit_entry& change) {
+    stream_row stream;
+    if (!view_.read(keys_.stream(conv.conv, target.seq), stream)
+        || !stream.finds_mentions)
+      return 0;
+    const auto before = target;
+    const auto units = take_text_mentions(
+      conv.conv, *target.as<message_entry>(), text_mentions::users);
+    change_mentions(conv, before, target, change);
+    return units;
   }
 
   /// The caller stores `conv`.
@@ -219,6 +236,7 @@ void state_machine::open_stream(const append_message& command,
                                 conversation_row& conv, conv_entry& entry) {
   stream_row stream{command.from, command.stream->text_at,
                     static_cast<std::uint32_t>(command.body.size())};
+  stream.finds_mentions = command.from_text != text_mentions::none;
   stream_commands{*this}.add_text(conv.conv, entry.seq, command.stream->text,
                                   stream);
   view_.put(keys_.stream(conv.conv, entry.seq), stream);

@@ -220,12 +220,17 @@ protected:
   /// Returns the members among `names`. `Ann` may stand for `ann`.
   std::vector<user_id> resolve_mentions(const conv_id& conv,
                                         const std::vector<user_id>& names);
+  /// Gives the message the mentions that its text has gained since `old_body`,
+  /// and takes those that it has lost. Returns the units for the rows.
+  std::uint32_t take_text_mentions(const conv_id& conv, message_entry& message,
+                                   text_mentions which,
+                                   std::string_view old_body = {});
   /// Notes the mentions of a new message.
   void note_mentions(conversation_row& conv, const conv_entry& message);
-  /// The conversation's next entry is an edit that turns `before` into `after`.
-  /// Returns whether it mentions somebody new.
+  /// The conversation's next entry is `edit`, which turns `before` into
+  /// `after`. Returns whether it mentions somebody new.
   bool change_mentions(conversation_row& conv, const conv_entry& before,
-                       const conv_entry& after);
+                       const conv_entry& after, edit_entry& edit);
   /// Takes a message out of every `mentioned_by`.
   void forget_mentions(conversation_row& conv, const conv_entry& message);
   /// Takes it out of the table `mention`.

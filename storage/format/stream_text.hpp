@@ -15,8 +15,12 @@ struct stream_row {
   std::uint32_t text_at = 0;    // as in stream_start
   std::uint32_t body_bytes = 0; // of the whole body, as JSON
   std::uint32_t chunks = 0;
-  std::string tail{};        // the text after the last chunk
-  std::uint64_t appends = 0; // stands still while the writer is silent
+  std::string tail{};          // the text after the last chunk
+  std::uint64_t appends = 0;   // stands still while the writer is silent
+  bool finds_mentions = false; // in the text, at the close
+
+  static constexpr std::tuple added_fields{
+    added_field{&stream_row::finds_mentions, 3}};
 
   [[nodiscard]] std::uint32_t length() const noexcept {
     return static_cast<std::uint32_t>(chunks * limits::stream_chunk_bytes

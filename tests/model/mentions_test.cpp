@@ -1,4 +1,4 @@
-// The names after an @ in the texts of hooks and of the terminal.
+// The names after an @ in a text.
 #include "model/mentions.hpp"
 
 #include <doctest/doctest.h>

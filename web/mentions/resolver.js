@@ -96,7 +96,7 @@ export class MentionResolver {
 
   #read(conv, typed, found = []) {
     if (!/[@＠]/.test(typed))
-      return { text: typed, mentions: [] };
+      return { text: typed };
     const store = this.#store;
     const people = new Map([
       ...[...store.membersOf(conv)?.keys() ?? []]

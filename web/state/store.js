@@ -250,11 +250,9 @@ export class Store extends People {
   }
 
   /** Replaces the text of a message and keeps all other fields of its body. */
-  edit({ conv, seq, body, mentions = [], mentions_all }, typed) {
+  edit({ conv, seq, body }, typed) {
     return this.attempt(() => this.mentions.resolve(conv, typed, ({ text, ...named }) => {
       const edit = options => this.client.edit(conv, seq, { ...body, text }, options);
-      if (named.mentions.join() === mentions.join() && named.mentions_all === mentions_all)
-        return edit();
       return edit(named).catch(
         error => error.code === "upgrade_pending" ? edit() : Promise.reject(error));
     }));

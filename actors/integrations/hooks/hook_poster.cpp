@@ -9,9 +9,7 @@
 #include "actors/runtime/fresh_seed.hpp"
 #include "actors/services/retries.hpp"
 #include "model/limits/back_ends.hpp"
-#include "model/mentions.hpp"
 #include "net/http/hook_payload.hpp"
-#include "support/encoding/json_view.hpp"
 
 namespace caucus {
 
@@ -139,19 +137,6 @@ private:
     co_return std::move(**result);
   }
 
-  /// Tools for Mattermost write `@ann`, and not `<@ann>`.
-  void add_typed_mentions(frame::msg_send& message) const {
-    if (services_->clients.node_services->settings.cluster_version()
-        < mentions_version)
-      return;
-    const auto typed
-      = find_mentions(json_view::parse(message.body)["text"].text());
-    message.mentions_all = typed.all;
-    for (const auto& user : typed.users)
-      if (message.mentions.size() < limits::mentions_max)
-        message.mentions.push_back(user);
-  }
-
   task<> send_messages(net::hook_payload payload) {
     for (auto& body : payload.bodies) {
       frame::msg_send message{
@@ -161,7 +146,6 @@ private:
         .body = std::move(body),
         .mentions = std::exchange(payload.mentions, {}),
         .hook = payload.username.empty() ? hook_.name : payload.username};
-      add_typed_mentions(message);
       pay(message.cost());
       conv_call call{
         hook_.conv, hook_author(hook_.id()), {}, std::move(message)};

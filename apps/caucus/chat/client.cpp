@@ -808,7 +808,6 @@ void client::send_drafts() {
                  {"conv", draft.conv},
                  {"cid", draft.cid},
                  {"body", {{"text", draft.text}}}};
-    add_mentions(command, draft.text);
     if (draft.reply_to != 0)
       command["reply_to"] = draft.reply_to;
     ask(command, [this, draft](const packet& answer) { sent(draft, answer); });

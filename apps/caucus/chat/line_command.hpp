@@ -1,8 +1,6 @@
 // Parses what the user enters.
 #pragma once
 
-#include "model/mentions.hpp"
-
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -61,16 +59,5 @@ struct line_command {
 
 /// The help: one line for each command.
 [[nodiscard]] std::vector<std::string> help_lines();
-
-/// Gives the JSON of a send or an edit the mentions in its text.
-void add_mentions(auto& command, std::string_view text) {
-  const auto [users, all] = find_mentions(text);
-  if (all) {
-    command["mentions"] = std::vector<std::string>{};
-    command["mentions_all"] = to_string(*all);
-  }
-  for (const auto& user : users)
-    command["mentions"].push_back(user.value());
-}
 
 } // namespace caucus::cli::chat

@@ -24,12 +24,8 @@ constexpr std::chrono::seconds typing_again{4};
 json command_of(const line_command& line) {
   const auto& [action, number, text, words] = line;
   switch (action) {
-    case verb::edit: {
-      json edit{
-        {"op", "msg.edit"}, {"seq", number}, {"body", {{"text", text}}}};
-      add_mentions(edit, text);
-      return edit;
-    }
+    case verb::edit:
+      return {{"op", "msg.edit"}, {"seq", number}, {"body", {{"text", text}}}};
     case verb::erase: return {{"op", "msg.delete"}, {"seq", number}};
     case verb::stop:
       return {{"op", "msg.close"}, {"seq", number}, {"status", "cancelled"}};

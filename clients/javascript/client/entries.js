@@ -90,7 +90,7 @@ export function changed(message, change) {
   switch (change.ev) {
     case "text":
     case "message.closed":
-      return withNewerText(message, change);
+      return withMentions(withNewerText(message, change), change);
     case "message.edited":
       // No body: the message was deleted later, and that entry comes too.
       if (change.body === undefined || change.ts < (message.edited ?? 0))

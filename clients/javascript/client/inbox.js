@@ -3,7 +3,7 @@
 // node what was delivered.
 
 import { Conversation, isLargeGroup } from "./conversation.js";
-import { isMessage } from "./entries.js";
+import { bodyTextOf, isMessage } from "./entries.js";
 import { Holes } from "./holes.js";
 import { Marks } from "./marks.js";
 import { mayChangeMentions, unreadMentions } from "./mentions.js";
@@ -266,9 +266,10 @@ export class Inbox {
   /** Adds a sent message at the seq of its ack. Its event may never come. */
   takeAck({ conv, cid, body, mentions, mentions_all, reply_to, files }, ack) {
     const one = this.ensure(conv, ack.seq - 1);
-    const message = { ...ack, conv, from: this.me, cid, body, mentions };
+    const message = { ...ack, conv, from: this.me, cid, body };
+    const mayMention = mentions?.length || mentions_all || bodyTextOf(message).includes("@");
     if (reply_to === undefined && !files
-        && !mentions?.length && !mentions_all && !ack.checked)
+        && !mayMention && !ack.checked)
       this.deliver(one, [message]);
     else // only the node knows its thread, whom it mentions, the files' hashes, or its body
       this.noteSeq(message);

@@ -23,7 +23,7 @@ export function unreadMentions({ mentioned, unreadReplies = [] }) {
 /** Whether an entry, or a message that a page brings again, may change the user's unread
  * mentions. Only the node knows how. */
 export function mayChangeMentions(conversation, entry, user) {
-  const isEdit = entry.ev === "message.edited" ? entry.mentions : entry.edited;
+  const isEdit = entry.target ? entry.mentions : entry.edited ?? entry.stream;
   const isDeletion = entry.ev === "message.deleted" || entry.deleted;
   const isAbout = ({ seq, target = seq }) => target === (entry.target ?? entry.seq);
   return (isEdit && mentionsUser(entry, user))

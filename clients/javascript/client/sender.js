@@ -84,7 +84,7 @@ export class Sender {
                             + "an earlier attempt has arrived.");
     return this.#socket.request(
       "msg.send",
-      { conv, cid, body, ...(mentions?.length ? { mentions } : {}),
+      { conv, cid, body, ...(mentions && { mentions }),
         ...(mentions_all && { mentions_all }),
         ...(files && { files: fileRefsOf(files) }),
         ...(thread_only && { thread_only }),

@@ -67,7 +67,7 @@ async function sendForm(conv: string, form: FormData) {
   try {
     const files = picture?.size ? [await client.upload(conv, picture)] : [];
     if (text || price || files.length > 0) // a refused message stays in `unsent`
-      client.send(conv, price ? { text, price } : { text }, [], { files }).catch(() => {});
+      client.send(conv, price ? { text, price } : { text }, undefined, { files }).catch(() => {});
     return "";
   } catch (error) {
     return (error as Error).message;

@@ -48,6 +48,23 @@ test("an edit mentions only those who are new, even if they have read the messag
   assert.deepEqual(await mentioned(bob, conv), []);
 });
 
+test("without `mentions`, the node finds them in a send, an edit and a stream", async () => {
+  const conv = await newGroup();
+  await ann.send(conv, "@bob @everyone", { mentions: [] });
+  assert.deepEqual(await mentioned(bob, conv), []);
+  const { seq } = await ann.send(conv, "请@Bob看一下");
+  assert.deepEqual(await mentioned(bob, conv), [{ seq, from: "ann" }]);
+  for (const [text, targets] of [["`@bob`", []], ["@here", [seq]], ["@bob", [seq]]]) {
+    await ann.ask("msg.edit", { conv, seq, body: { text } });
+    assert.deepEqual((await mentioned(bob, conv)).map(({ target }) => target), targets, text);
+  }
+  const stream = await ann.send(conv, "@b", { stream: true });
+  await ann.ask("msg.append", { conv, seq: stream.seq, offset: 2, text: "ob and @everyone" });
+  await ann.ask("msg.close", { conv, seq: stream.seq });
+  assert.deepEqual(await mentioned(bob, conv), [{ seq: stream.seq + 1, from: "ann", target: stream.seq }]);
+  assert.equal((await newest(conv)).mentions_all, undefined);
+});
+
 test("in a large group, a plain member mentions everyone only by an override", async () => {
   const crowd = Array.from({ length: 99 }, (_, i) => `u${i}`);
   for (const user of crowd) await shop.ask("user.put", { user });
@@ -55,6 +72,7 @@ test("in a large group, a plain member mentions everyone only by an override", a
   await shop.ask("conv.add", { conv, members: crowd });
   const shout = (client) => client.send(conv, "@everyone", { mentions_all: "everyone" });
   await assert.rejects(shout(bob), { code: "forbidden" });
+  await bob.send(conv, "@everyone is just text");
   assert(!(await bob.ask("conv.info", { conv })).rights.includes("mention_all"));
   const { seq } = await shout(ann);
   assert.deepEqual([await mentioned(ann, conv), await mentioned(bob, conv)], [[], [{ seq, from: "ann" }]]);

@@ -81,7 +81,8 @@ class StreamCommands(Commands):
     """Messages that grow while people read them."""
 
     async def stream(self, conv: str, source: Source, *,
-                     body: dict[str, Any] | None = None, mentions: Iterable[str] = (),
+                     body: dict[str, Any] | None = None,
+                     mentions: Iterable[str] | None = None,
                      mentions_all: Literal["here", "everyone"] | None = None,
                      cid: str | None = None, reply_to: int | None = None,
                      thread_only: bool = False, author: str | None = None) -> StreamResult:

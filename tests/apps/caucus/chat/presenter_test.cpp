@@ -134,7 +134,7 @@ TEST_CASE("text is sent to the open conversation") {
   const auto send = rig.next("msg.send");
   CHECK(send["conv"] == "a");
   CHECK(send["body"]["text"] == "hello @bob");
-  CHECK(send["mentions"] == json::array({"bob"}));
+  CHECK(!send.contains("mentions")); // the node finds them
   CHECK_FALSE(rig.user.idle());
   CHECK(rig.user.takes("more"));
   CHECK_FALSE(rig.user.takes("/react 1 +1")); // its target was not answered yet
