@@ -101,8 +101,12 @@ command make_command(const conv_call& call, const frame::conv_remove& request) {
                        .privileged = call.privileged};
 }
 
-command make_command(const conv_call& call, const frame::conv_join&) {
-  return make_command(call, frame::conv_add{call.conv, {call.user}});
+command make_command(const conv_call& call, const frame::conv_join& request) {
+  return add_people{.conv = call.conv,
+                    .from = call.user,
+                    .users = {call.user},
+                    .privileged = call.privileged,
+                    .is_automatic = request.is_automatic};
 }
 
 command make_command(const conv_call& call,

@@ -148,6 +148,7 @@ struct conv_join {
   static constexpr unsigned wire_id = 34;
 
   conv_id conv;
+  bool is_automatic = false; // INTERNAL: as in `add_people`
 
   static constexpr declaration declared{.name = "conv.join",
                                         .site = runs_at::conversation,

@@ -292,8 +292,13 @@ struct add_people {
   /// `from` joins with the invite link that has this code. Empty: with none.
   std::string invite{};
   std::optional<user_rights> rights{}; // of `from`
+  /// `from` joins a default group, unless they were in it or muted there
+  /// before, or would become its owner.
+  bool is_automatic = false;
 
-  static constexpr std::tuple added_fields{added_field{&add_people::rights, 3}};
+  static constexpr std::tuple added_fields{
+    added_field{&add_people::rights, 3},
+    added_field{&add_people::is_automatic, 3}};
 };
 
 /// Whose share of the new members' lists the command takes.

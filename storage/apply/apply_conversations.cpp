@@ -243,6 +243,11 @@ struct conversation_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.conv == nullptr)
       return {.error = at.error};
+    if (command.is_automatic && is_abandoned(at.conv->row))
+      return {.error = errc::conv_not_found};
+    if (command.is_automatic
+        && view_.exists(keys_.mute(command.conv, command.from)))
+      return {};
     const bool has_link = !command.invite.empty();
     auto verdict = has_link ? apply_result{} : check_add(command, at);
     if (verdict.error == errc::none && has_sanctions())

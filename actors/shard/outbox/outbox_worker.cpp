@@ -269,7 +269,10 @@ private:
   task<> put(shard_epoch, outbox_row row, newcomer) {
     const auto welcome = services_->settings.welcome.get();
     for (const auto& conv : welcome.default_groups) {
-      conv_call join{conv, row.user, {}, frame::conv_join{conv}};
+      conv_call join{conv,
+                     row.user,
+                     {},
+                     frame::conv_join{.conv = conv, .is_automatic = true}};
       join.privileged = true;
       const auto joined = AWAIT_RESULT(ask_router(join));
       if (joined)

@@ -64,14 +64,17 @@ for (const [first, claim] of Object.entries(ways))
         other === first && first !== "activation", other);
   });
 
-test("every way to an account leads into the default groups, once", async () => {
+test("every way to an account leads into the default groups", async () => {
   const conv = "a:hall";
   const bot = await Client.open(node, { user: "shop", token: key });
   await bot.ask("conv.put", { conv });
   const claimants = Object.keys(ways).map((way) => `new-${way}`);
-  for (const user of [...claimants, "new-absent"])
+  for (const user of [...claimants, "new-absent", "new-removed"])
     await shop("PUT", path(user), { restricted: false });
   await shop("PUT", path("new-customer"), { password_hash });
+  for (const op of ["conv.add", "conv.remove"])
+    await bot.ask(op, { conv, members: ["new-removed"] });
+  await ways.token("new-removed");
   await addKey(node, "new-key", "admin");
   for (const [way, claim] of Object.entries(ways))
     assert(await claim(`new-${way}`));
@@ -83,11 +86,6 @@ test("every way to an account leads into the default groups, once", async () => 
     .map(({ user }) => user).filter((user) => user.startsWith("new-"));
   await until("the joins", async () => (await joined()).length >= wanted.length);
   assert.deepEqual(await joined(), wanted);
-  await bot.ask("conv.remove", { conv, members: ["new-token"] });
-  await ways.token("new-token");
-  await register("new-last");
-  await until("a later join", async () => (await joined()).includes("new-last"));
-  assert(!(await joined()).includes("new-token"));
   bot.terminate();
 });
 
