@@ -3,7 +3,7 @@
 import { h } from "../ui/dom.js";
 
 export function defaultGroupRow(box) {
-  return h("label", { class: "check-row" }, box, "New people join this group automatically");
+  return h("label", { class: "check-row" }, box, "Newcomers join this group automatically");
 }
 
 /** Reads the setting first, because `hello` may be old. */
