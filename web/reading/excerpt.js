@@ -48,7 +48,7 @@ export class Excerpt extends Copies {
     return this.#loadPage({ before: this.base + 1 }, ({ from_seq, more }) => {
       this.base = from_seq - 1;
       this.hasOlder = more;
-      this.#trim();
+      this.#trim(0);
     });
   }
 
@@ -56,7 +56,7 @@ export class Excerpt extends Copies {
     return this.#loadPage({ after: this.seen }, ({ to_seq, more }) => {
       this.seen = Math.max(this.seen, to_seq);
       this.hasNewer = more;
-      this.#trim();
+      this.#trim(Infinity);
     });
   }
 
@@ -78,13 +78,14 @@ export class Excerpt extends Copies {
                      { ...range, limit: PAGE, ...(thread && { thread }) }, onPage);
   }
 
-  #trim() {
+  /** Keeps the lines around the seq `middle`. */
+  #trim(middle = this.place) {
     // A long thread must not push out the room's lines. A jump may lead to a reply.
     for (const { seq, thread_only } of this.thread ? [] : this.bySeq.values())
       if (thread_only && seq !== this.place)
         this.bySeq.delete(seq);
     const { lines } = this;
-    const before = lines.filter(({ seq }) => seq < this.place).length;
+    const before = lines.filter(({ seq }) => seq < middle).length;
     const start = Math.max(0, Math.min(before - LINES_MAX / 2, lines.length - LINES_MAX));
     for (const { seq } of lines.slice(0, start)) {
       this.bySeq.delete(seq);

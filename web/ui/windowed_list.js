@@ -10,15 +10,18 @@ const SPARE_ROWS_MIN = 4;
 
 const clamp = (value, least, most) => Math.max(least, Math.min(most, value));
 
-function scrollerOf({ parentElement: parent }) {
-  return parent
-    && (/auto|scroll/.test(getComputedStyle(parent).overflowY) ? parent : scrollerOf(parent));
+/** The element that scrolls `node`, or else the document. */
+function scrollAreaOf(node) {
+  const parent = node.parentElement ?? node.parentNode.host;
+  if (!parent)
+    return document;
+  return /auto|scroll/.test(getComputedStyle(parent).overflowY) ? parent : scrollAreaOf(parent);
 }
 
 export class WindowedList {
   #list;
   #options;
-  #scroller = null;
+  #area = null;
   #items = [];
   /** The drawn items are [start, end). */
   #start = 0;
@@ -76,7 +79,7 @@ export class WindowedList {
   /** Draws other rows if the view has come near the edge of the drawn ones. */
   followView = () => {
     if (!this.#list.isConnected)
-      return this.#scroller?.removeEventListener("scroll", this.followView);
+      return this.#area?.removeEventListener("scroll", this.followView);
     const view = this.#measure();
     if (!view)
       return;
@@ -88,6 +91,10 @@ export class WindowedList {
     }
   };
 
+  get #scroller() {
+    return this.#area.scrollingElement ?? this.#area;
+  }
+
   #indexOf(key, items) {
     return items.findIndex(item => this.#options.keyOf(item) === key);
   }
@@ -95,12 +102,12 @@ export class WindowedList {
   /** Null while the list is hidden. `rows`: the drawn ones in view. The view needs
    * `count` items from `first` on, which is a guess where it shows padding. */
   #measure() {
-    const scroller = this.#list.getClientRects().length > 0 && scrollerOf(this.#list);
-    if (!scroller)
+    if (this.#list.getClientRects().length === 0)
       return null;
-    this.#scroller = scroller;
-    scroller.addEventListener("scroll", this.followView);
-    const view = scroller.getBoundingClientRect();
+    this.#area = scrollAreaOf(this.#list);
+    this.#area.addEventListener("scroll", this.followView);
+    const scroller = this.#scroller;
+    const view = this.#area.getBoundingClientRect?.() ?? new DOMRect(0, 0, innerWidth, innerHeight);
     const rows = this.#items.slice(this.#start, this.#end).flatMap((item, i) => {
       const key = this.#options.keyOf(item);
       const { top, bottom } = this.nodeOf(key).getBoundingClientRect();

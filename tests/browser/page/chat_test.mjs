@@ -147,8 +147,10 @@ withNode("two people in two browsers", scene => {
     await ben.sees(`line ${total}`);
     assert.ok((await ben.texts()).length < total, "a page, not everything");
     await scrollToStart(ben);
-    const expected = Array.from({ length: total }, (_, i) => `line ${i + 1}`);
-    await ben.seesExactly(expected);
+    await ben.page.locator(".scroller").press("Home");
+    await ben.sees("line 1");
+    const texts = await ben.texts();
+    assert.deepEqual(texts, texts.map((_, i) => `line ${i + 1}`));
     await ben.page.getByLabel("Go to the newest message").click();
     await ben.page.locator(".jump:not(.shown)").waitFor({ state: "attached" });
     await scene.leave(anna, ben);
@@ -219,6 +221,7 @@ async function scrollUpOnce() {
   const list = scroller.querySelector(".messages");
   const start = scroller.querySelector(".history-start");
   scroller.scrollTop = 50;
+  scroller.dispatchEvent(new Event("scroll")); // draws the rows there now
   const top = [...list.children].find(
     node => node.dataset.seq && node.offsetTop >= scroller.scrollTop);
   // Measured from the top of the scroller, because a banner above it may be
@@ -226,10 +229,10 @@ async function scrollUpOnce() {
   const where = () => list.querySelector(`[data-seq="${top.dataset.seq}"]`)
     .getBoundingClientRect().top - scroller.getBoundingClientRect().top;
   const was = where();
-  const count = list.children.length;
+  const oldest = list.querySelector("[data-seq]");
   await new Promise(resolve => {
     const look = () => {
-      if (list.children.length === count && !start.textContent)
+      if (list.querySelector("[data-seq]") === oldest && !start.textContent)
         return;
       observer.disconnect();
       resolve();

@@ -209,6 +209,7 @@ describe("pages of other sites", {
     const shown = text => frame.locator(".bubble .text", { hasText: text })
       .waitFor();
     await shown("Hello Ann");
+    await frame.locator("#composer").click(); // reading needs the focus
     await hasRead;
     const write = async text => {
       const heard = hear(ben, text);
@@ -299,8 +300,9 @@ describe("pages of other sites", {
       await reports(count);
     }
     await page.locator("#chat").evaluate(chat => { chat.hidden = false; });
-    await reports(0);
     const [, frame] = page.frames();
+    await frame.locator("#composer").click();
+    await reports(0);
     await frame.locator("#composer").fill("Thanks, `tea` is *fine*");
     await frame.locator("#composer").press("Enter");
     const hasColour = (...wanted) => frame.waitForFunction(([selector, colour]) =>

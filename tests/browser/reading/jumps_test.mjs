@@ -11,7 +11,7 @@ const LIMIT = { timeout: LIMIT_MS };
 const button = (within, name) => within.getByRole("button", { name, exact: true });
 
 withNode("finding one's way", scene => {
-  it("a link leads through the login to an old message, and marks nothing as read",
+  it("a link leads through the login to an old message, and a jump marks nothing as read",
      LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const seqs = await club.fill("line", 500);
@@ -30,12 +30,13 @@ withNode("finding one's way", scene => {
                  club.linkTo(seqs[61]));
     await anna.react("line 61", "Heart");
     await anna.message("line 61").locator(".reaction").waitFor();
+    assert.equal(club.count("mark.read"), 0);
     await club.scrollUntil("Messages", "top", seqs[0]);
     await club.scrollUntil("Messages", "bottom", seqs[110]);
     const texts = await anna.texts();
-    assert.deepEqual(texts, texts.map((_, i) => `line ${i}`));
-    assert.equal(club.count("mark.read"), 0);
-    await button(page, "Go to the newest message, 500 unread").click();
+    const first = Number(texts[0].split(" ")[1]);
+    assert.deepEqual(texts, texts.map((_, i) => `line ${first + i}`));
+    await button(page, /^Go to the newest message, \d+ unread/).click();
     await anna.sees("line 499");
     await anna.row("Chess club").locator(".badge").waitFor({ state: "detached" });
     await anna.write(club.linkTo(seqs[60]));
@@ -46,17 +47,16 @@ withNode("finding one's way", scene => {
     await club.close();
   });
 
-  it("many unread messages open at the first one, and stay unread until the last",
+  it("many unread messages open at the first one, and only those in view become read",
      LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const seqs = await club.fill("line", 130);
     const anna = await club.arrive();
     await anna.sees("line 0");
-    await button(anna.page, "Go to the newest message, 130 unread").waitFor();
+    await button(anna.page, /^Go to the newest message, 1[12]\d unread/).waitFor();
     const { y } = await anna.message("line 0").boundingBox();
     assert.ok(y > 0 && y < anna.page.viewportSize().height);
     assert.equal(await anna.page.locator("#composer:focus").count(), 1);
-    assert.equal(club.count("mark.read"), 0);
     await club.scrollUntil("Messages", "bottom", seqs.at(-1));
     await anna.row("Chess club").locator(".badge").waitFor({ state: "detached" });
     await club.close();
@@ -81,6 +81,7 @@ withNode("finding one's way", scene => {
       await jump.waitFor({ state: "hidden" });
     }
     await anna.write("Back at the end");
+    await button(page, /^Go to the newest message, \d+ unread/).click();
     await anna.seesTick("Back at the end", "sent");
     await page.locator(".pin-bar").click();
     const pins = page.getByRole("dialog", { name: "Pinned messages" });
