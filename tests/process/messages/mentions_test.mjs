@@ -78,15 +78,15 @@ test("in a large group, a plain member mentions everyone only by an override", a
   assert.deepEqual([await mentioned(ann, conv), await mentioned(bob, conv)], [[], [{ seq, from: "ann" }]]);
   await ann.ask("msg.delete", { conv, seq });
   assert.deepEqual(await mentioned(bob, conv), []);
-  await shop.ask("conv.update", { conv, rights: { mention_all: true } });
+  await shop.ask("user.put", { user: "bob", rights: { mention_all: true } });
   await shout(bob);
 });
 
 test("a hook mentions members, and its post survives a missing right", async () => {
   const conv = await newGroup();
   const { path } = await ann.ask("hook.create", { conv, name: "CI" });
-  for (const [mention_all, audience] of [[true, "everyone"], [false, undefined]]) {
-    await shop.ask("conv.update", { conv, rights: { mention_all } });
+  for (const [mention_all, audience] of [[false, undefined], [true, "everyone"]]) {
+    await shop.ask("user.put", { user: "ann", rights: { mention_all } });
     await fetch(node.http + path, { method: "POST",
       body: JSON.stringify({ text: "<!channel> 请@Bob看 @5pm `@ann`" }) });
     const { mentions, mentions_all } = await newest(conv);
