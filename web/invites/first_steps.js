@@ -39,10 +39,10 @@ export function aloneBar(store) {
 export function welcomeNewcomer(store, open) {
   const { client } = store;
   const off = store.on("change", () => {
-    if (client.state !== "online" || client.conversations.size === 0)
+    const all = client.state === "online" ? store.sorted() : [];
+    if (all.length === 0)
       return;
     off();
-    const all = store.sorted();
     if (!location.hash && all.every(({ conv }) => isDefaultGroup(conv, client)))
       open(all[0]);
   });
