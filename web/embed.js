@@ -188,7 +188,8 @@ function showConversation(token) {
     shell.classList.toggle("offline", store.connection.state !== "online");
     banner.draw();
     chat.draw();
-    reportUnread(client.conversations.get(convOfAddress())?.unread ?? 0);
+    const one = client.conversations.get(convOfAddress());
+    reportUnread(one ? one.unread + store.unreadRepliesOf(one).length : 0);
   });
   followDevice(store, client, written, signal);
   addEventListener("hashchange", () => store.open(convOfAddress()),

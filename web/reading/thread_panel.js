@@ -119,6 +119,7 @@ export class ThreadPanel {
     this.element.hidden = !replies;
     if (!replies) {
       this.composer.close();
+      this.#list.clear();
       return this.element.replaceChildren();
     }
     if (!wasOpen)

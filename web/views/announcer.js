@@ -9,7 +9,8 @@ export function announcer(store) {
   const region = h("div", { class: "visually-hidden", "aria-live": "polite" });
   store.on("messages", async ({ conversation, messages }) => {
     const isOpen = conversation.conv === store.openConv;
-    const message = isOpen ? messages.at(-1)
+    const message = isOpen ? messages.findLast(line => !line.thread_only
+        || line.thread === store.reading.thread || line.participants?.includes(store.me))
       : messages.findLast(line => line.seq > conversation.read && mentionsUser(line, store.me));
     if (!message || message.from === store.me || store.blocks.hasAuthorOf(message))
       return;

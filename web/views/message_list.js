@@ -78,7 +78,7 @@ export class MessageList {
 
   /** Call this before the list shows another conversation or thread. */
   clear() {
-    this.#drawnSeen = this.#store.current.log.seen;
+    this.#drawnSeen = this.#store.current?.log.seen ?? 0;
     this.#actions.show(null);
     this.#endReveal();
     this.#rows.draw([]);
