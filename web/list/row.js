@@ -32,10 +32,8 @@ function menuItems(one, store) {
   const markRead = () => client.markConversationRead(one.conv);
   // Unread messages would keep it in the main list.
   const archive = async () => {
-    if (!await move("archive"))
-      return;
     markRead();
-    if (one === store.current)
+    if (await move("archive") && one === store.current)
       location.hash = "#/";
   };
   return [
@@ -62,7 +60,7 @@ function stateOf(one, store) {
   const draft = !isOpen && store.drafts.textIn(one.conv)?.slice(0, DRAFT_PREVIEW_MAX);
   return {
     name: store.titleOf(one), isOpen, hasDraft: Boolean(draft),
-    preview: draft && !one.hasUnread ? { text: draft } : previewOf(one, store),
+    preview: draft ? { text: draft } : previewOf(one, store),
     when: one.activeAt ? listTime(one.activeAt, now) : "",
     unread: one.unread + store.unreadRepliesOf(one).length,
     isMentioned: store.countMentions(one) > 0,
