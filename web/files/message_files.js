@@ -22,14 +22,14 @@ function picture(file, message, store) {
   }, message.seq && linkedImage(file.thumbnail ?? file.id, store), icon("warning")), file);
 }
 
-function cardParts(file) {
-  return [icon("file"), h("span", { class: "file-text" },
+function cardParts(file, face = icon("file")) {
+  return [face, h("span", { class: "file-text" },
     h("strong", {}, fileNameOf(file)), h("span", {}, factsOf(file)))];
 }
 
-export function fileCard(file, store) {
+export function fileCard(file, store, face) {
   return downloadLink(file.id, store, { class: "file-card", title: fileNameOf(file) },
-                      cardParts(file), icon("download"));
+                      cardParts(file, face), icon("download"));
 }
 
 /** A player has a card too, because the browser may lack the codec. */

@@ -4,6 +4,7 @@ import { avatarOf } from "../ui/avatar.js";
 import { field, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { membersText, nameOf } from "../ui/format.js";
+import { plainTopic } from "../ui/markdown.js";
 import { convOf } from "../ui/names.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
 
@@ -79,7 +80,7 @@ export class OpenGroups {
                h("button", { type: "submit", class: "quiet" }, "Join"));
     const isMember = this.#client.conversations.has(group.conv);
     return h("li", {}, avatarOf(group, this.#store),
-      recordText(nameOf(group), membersText(group.members), group.topic),
+      recordText(nameOf(group), membersText(group.members), plainTopic(group)),
       textButton(isMember ? "Open" : "Join",
                  () => this.#join(() => this.#client.join(group.conv))));
   }

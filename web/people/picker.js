@@ -148,7 +148,8 @@ export class PeoplePicker {
     const skip = user => this.#isTaken(user) || blocks.has(user);
     const conv = this.#options.authorIn?.();
     this.#suggested = this.#text || this.#options.suggestsAtOnce?.()
-      ? this.#search.find(this.#text, { conv, withMe: Boolean(conv), skip, limit: SUGGESTIONS_MAX }) : [];
+      ? this.#search.find(this.#text,
+                          { conv, asAuthors: Boolean(conv), skip, limit: SUGGESTIONS_MAX }) : [];
     const rowsOf = (users, build) => users.map(user => (
       { key: user, version: profiles.nameOf(user), build: () => build(user) }));
     reconcile(this.#chips, rowsOf(this.users, user => this.#chipOf(user)));

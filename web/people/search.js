@@ -30,14 +30,14 @@ export class PeopleSearch {
   }
 
   /** Returns the ids that are known now, the best first. With `conv`, only its
-   * members. `skip(id)` leaves people out. */
-  find(typed, { conv, withMe = false, skip = () => false, limit = 6 } = {}) {
+   * members. `skip(id)` leaves people out. `asAuthors`: also the user, and disabled people. */
+  find(typed, { conv, asAuthors = false, skip = () => false, limit = 6 } = {}) {
     const store = this.#store;
     const text = typed.trim().replace(/^@/, "");
-    this.#askSoon(text, conv);
+    this.#askSoon(text, conv, asAuthors);
     const known = conv ? store.membersOf(conv)?.keys() ?? []
       : store.knownPeople();
-    const isWanted = user => (withMe || user !== store.me) && !skip(user);
+    const isWanted = user => (asAuthors || user !== store.me) && !skip(user);
     const matching = users => suggestions(
       text, [...users].filter(isWanted), user => store.profiles.get(user).name);
     const found = this.#query.answer ? this.#found.filter(isWanted)
@@ -55,13 +55,13 @@ export class PeopleSearch {
     this.#found = [];
   }
 
-  #askSoon(text, conv) {
+  #askSoon(text, conv, asAuthors) {
     const at = performance.now();
     if (conv !== this.#query?.conv)
       this.reset();
     if (text === this.#query?.text && at - this.#query.at < FRESH_MS)
       return;
-    const query = this.#query = { text, conv, at };
+    const query = this.#query = { text, conv, at, asAuthors };
     const { directory } = this.#store.client.hello;
     const knowsMore = conv ? this.#store.hasMoreMembers(conv)
       : directory !== "off" && this.#store.may("find");
@@ -74,7 +74,8 @@ export class PeopleSearch {
     const takeRows = this.#store.profiles.expectRows();
     // After an error, known people and exact ids still work.
     const answer = await this.#store.client.searchUsers(
-      { text: query.text || undefined, conv: query.conv }).catch(() => null);
+      { text: query.text || undefined, conv: query.conv,
+        with_disabled: query.asAuthors || undefined }).catch(() => null);
     if (!answer || query !== this.#query)
       return;
     query.answer = answer;

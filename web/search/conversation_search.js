@@ -2,6 +2,7 @@
 // files. It keeps its results, so that the user can go through them one by one.
 
 import { hasCodes } from "../emoji/table.js";
+import { linkedImage } from "../files/linked.js";
 import { fileCard } from "../files/message_files.js";
 import { PeoplePicker } from "../people/picker.js";
 import { authorAvatar } from "../ui/avatar.js";
@@ -96,7 +97,8 @@ export class ConversationSearch {
             h("time", { class: "row-time", title: fullTimeOf(ts) },
               timeOf(ts, store.client.nodeTime()))),
           h("span", { class: "result-text" }, markedText(message, nameOf)))),
-      this.#showsFiles && files.map(file => fileCard(file, store)));
+      this.#showsFiles && files.map(
+        file => fileCard(file, store, file.thumbnail && linkedImage(file.thumbnail, store))));
     return { build, version: [author, hasCodes(), ...mentions.map(nameOf)].join("\n") };
   }
 }

@@ -224,3 +224,8 @@ export function summaryOf(message, length, nameOf) {
       : plainText(parseMessage(message, source), nameOf), length);
   }, () => UNSUPPORTED);
 }
+
+/** A group's topic without its formatting. */
+export function plainTopic({ topic = "" }) {
+  return plainText(parseMessage({}, topic));
+}

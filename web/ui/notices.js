@@ -1,6 +1,7 @@
 // Describes changes to a group in words. Plain functions.
 
 import { durationText, listNames, shortTimeOf } from "./format.js";
+import { plainTopic } from "./markdown.js";
 
 const ROLES = { owner: "an owner", admin: "an admin", member: "a member" };
 /** For several people. */
@@ -75,7 +76,7 @@ export function noticeText(entry, me, earlier, nameOf = id => id) {
   if (entry.avatar !== undefined)
     return `${who} ${entry.avatar ? "changed" : "removed"} the group's picture`;
   if (entry.topic !== undefined)
-    return entry.topic ? `${who} set the topic: ${entry.topic}` : `${who} removed the topic`;
+    return entry.topic ? `${who} set the topic: ${plainTopic(entry)}` : `${who} removed the topic`;
   if (entry.role === undefined)
     return policyText(entry, who, earlier) ?? groupText(entry, who, earlier);
   const { role, members } = entry;

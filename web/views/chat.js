@@ -12,6 +12,7 @@ import { textButton } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
 import { membersText, presenceText, typingText } from "../ui/format.js";
 import { logo } from "../ui/logo.js";
+import { plainTopic } from "../ui/markdown.js";
 import { Composer, SENT_BELOW } from "./composer.js";
 import { missingView } from "./missing.js";
 import { pinsView } from "./pins.js";
@@ -24,13 +25,13 @@ function subtitleOf(one, store) {
     return { text: presenceText(store.presenceOf(one.peer, { withLastSeen: true }),
                                 store.client.nodeTime()),
              live: store.presenceOf(one.peer)?.status === "online" };
-  const topic = one.topic && store.summaryOf({ body: { text: one.topic } }, 250);
+  if (one.topic)
+    return { text: plainTopic(one) };
   const members = [...store.membersOf(one.conv)?.keys() ?? []];
   const online = members.filter(
     user => store.presenceOf(user)?.status === "online").length;
   const count = membersText(one.members);
-  return { text: topic ? `${count} · ${topic}`
-    : online > 0 ? `${count}, ${online} online` : count };
+  return { text: online > 0 ? `${count}, ${online} online` : count };
 }
 
 function emptyView(startButton) {

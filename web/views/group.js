@@ -91,10 +91,10 @@ export class GroupDialog {
     this.retention = groupRetention(this.#store.client, what => this.#change(what));
     this.policy = groupPolicy(this.#store.client, fields => this.#change(fields));
     this.picture = h("div");
-    this.facts = h("div", { class: "facts" }, this.picture,
+    this.facts = h("div", { class: "facts" }, this.link, this.picture,
                    this.textForms.map(({ element }) => element),
                    this.openRow, this.policy.element,
-                   this.retention.element, this.link, this.hooks);
+                   this.retention.element, this.hooks);
   }
 
   open() {

@@ -60,7 +60,7 @@ withClub("a lived-in group", ["--server-name", "Lakeside Rowing"], club => {
     const group = await ann.openGroup();
     await group.getByLabel("Topic").fill("On **Saturday**");
     await ann.page.keyboard.press("Enter");
-    await ann.page.getByText("102 members · On Saturday").waitFor();
+    await ann.page.locator(".chat-subtitle", { hasText: "On Saturday" }).waitFor();
     assert.equal((await club.ask("ann", "conv.info", { conv })).topic, "On **Saturday**");
     await group.getByLabel("Search members").fill("emi");
     await group.getByLabel("Role of Émile Zola (disabled)").waitFor();
