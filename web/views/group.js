@@ -28,13 +28,13 @@ function describeReturn(group) {
 }
 
 /** A form for the group's field `attributes.id`. Returns {element, draw}. */
-function textForm(label, attributes, change) {
+function textForm(label, button, attributes, change) {
   const input = h("input", { ...attributes, autocomplete: "off", dir: "auto" });
   const element = h("form", { onSubmit: event => {
     event.preventDefault();
     change({ [input.id]: input.value.trim() });
   } }, field(label, input, "", h("div", { class: "input-row" }, input,
-    h("button", { type: "submit", class: "quiet" }, "Save"))));
+    h("button", { type: "submit", class: "quiet" }, button))));
   function draw(group, mayChange) {
     element.hidden = !mayChange;
     if (!element.matches(":focus-within"))
@@ -72,9 +72,10 @@ export class GroupDialog {
   }
 
   #buildFacts() {
+    const change = fields => this.#change(fields);
     this.textForms = [
-      textForm("Title", { id: "title", maxlength: 80 }, fields => this.#change(fields)),
-      textForm("Topic", { id: "topic", maxlength: 250 }, fields => this.#change(fields))];
+      textForm("Title", "Save title", { id: "title", maxlength: 80 }, change),
+      textForm("Topic", "Save topic", { id: "topic", maxlength: 250 }, change)];
     this.openBox = h("input", {
       type: "checkbox", id: "group-open",
       onChange: () => this.#chooseOpen(this.openBox.checked),
@@ -88,8 +89,8 @@ export class GroupDialog {
     this.hooks = h("button", { type: "button", class: "quiet", onClick: () =>
       showHooks(this.#store, this.#store.current),
     }, "Incoming hooks");
-    this.retention = groupRetention(this.#store.client, what => this.#change(what));
-    this.policy = groupPolicy(this.#store.client, fields => this.#change(fields));
+    this.retention = groupRetention(this.#store.client, change);
+    this.policy = groupPolicy(this.#store.client, change);
     this.picture = h("div");
     this.facts = h("div", { class: "facts" }, this.link, this.picture,
                    this.textForms.map(({ element }) => element),

@@ -86,7 +86,7 @@ withNode("a group", scene => {
     await ben.seesStatus("1 member");
     await ben.openGroup();
     await ben.page.getByLabel("Title", { exact: true }).fill("Dinner");
-    await ben.page.getByRole("button", { name: "Save" }).click();
+    await ben.page.getByRole("button", { name: "Save title" }).click();
     await ben.closeGroup();
     await ben.row("Dinner").waitFor();
     await scene.leave(anna, ben, clara);
@@ -131,7 +131,7 @@ withNode("a group", scene => {
     await clara.sees("Where?");
     await ben.seesNotice(`${clara.name} joined`);
     await dialog.getByLabel("Title", { exact: true }).fill("Picnic");
-    await dialog.getByRole("button", { name: "Save" }).click();
+    await dialog.getByRole("button", { name: "Save title" }).click();
     for (const person of [ben, clara]) {
       await person.seesNotice(`${anna.name} named the group “Picnic”`);
       await person.row("Picnic").waitFor();

@@ -53,6 +53,7 @@ withClub("a lived-in group", ["--server-name", "Lakeside Rowing"], club => {
     const { page } = await club.visit("olga", "admin#groups");
     await button(page, "Manage").click();
     await page.getByLabel("Role of Ann Lee").selectOption("Owner");
+    await checkScreen(page, "admin_group");
     await button(page, "Remove Ben Ott (disabled)").click();
     await button(page, "Remove").click();
     await page.locator('[data-user="ben"]').waitFor({ state: "detached" });
