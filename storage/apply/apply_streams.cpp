@@ -143,8 +143,8 @@ struct stream_commands : state_machine {
     result.units
       = static_cast<std::uint32_t>(mention_units + 2 * chunk_units(length)
                                    + message.body.size() / bytes_per_unit);
+    note_close(*at.conv);
     if (at.conv->row.reachable > 0) {
-      note_close(*at.conv);
       result.outbox_rows = put_unpushed(
         *at.conv, target, previous_seq(target.seq), at.conv->row.head);
       result.units += result.outbox_rows * at.conv->row.reachable;

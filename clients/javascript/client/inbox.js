@@ -330,17 +330,16 @@ export class Inbox {
     if (joined.length > 0 || changed.length > 0)
       this.#emit("entries", { conversation: one, entries: joined, changed });
     this.#holes.lookAt(one);
-    this.#tellDelivered(one, joined.findLast(({ ev }) => ev === "message.closed"));
+    this.#tellDelivered(one);
   }
 
-  /** The node pushes the `close` of a streamed message unless it is confirmed too. */
-  #tellDelivered(one, close) {
+  #tellDelivered(one) {
     if (one.unknown || isLargeGroup(one))
       return;
     // The user's own message does not confirm those before it.
     const last = one.last?.from !== this.me ? one.last
       : one.log.lines.findLast(line => isMessage(line) && line.from !== this.me);
-    const seq = Math.max(last?.seq ?? 0, close?.seq ?? 0);
+    const seq = last?.seq ?? 0;
     if (seq > 0 && one.raiseMarks({ delivered: seq }))
       this.marks.owe(one, "delivered");
   }

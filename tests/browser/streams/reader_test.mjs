@@ -33,13 +33,6 @@ describe("a reader", () => {
     client.on("stream", ({ message }) => heard.push(message.body?.text));
   });
 
-  it("confirms the close, so that it is not pushed", async () => {
-    node.intercept = command => command.op === "mark.delivered" && asked.push(command.seq);
-    close("ab");
-    await timers.advance(1000);
-    assert.deepEqual(asked, [3]);
-  });
-
   it("counts bytes, and takes each of them once", async () => {
     await client.loadOlder("c");
     append(1, "🙂");

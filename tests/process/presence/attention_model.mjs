@@ -65,7 +65,7 @@ export class Model {
   /// The unread messages that neither a push of their own nor a later one has told.
   untold(user, pushes) {
     const causeOf = (message) => message.news.get(user).cause;
-    return this.messages.filter((message) => message.news.get(user).isDue && !message.isDeleted
+    return this.messages.filter((message) => message.news.get(user)?.isDue && !message.isDeleted
       && !pushes.some(({ conv, seq, cause = seq }) => conv === message.conv && cause >= causeOf(message)));
   }
 }

@@ -204,7 +204,7 @@ test("pushes work before an upgrade from rc.1 is finished", async (t) => {
   await cat.ask("push.register", { ...receiver.browser("older"), clears: true });
   const { conv } = await bob.ask("conv.create", { kind: "direct", members: ["cat"] });
   await bob.send(conv, "hi");
-  const waiting = async () => (await older.counters("pushes_waiting"))[0];
+  const waiting = async () => Number(/^caucus_pushes_waiting (\d+)/m.exec(await older.metrics())[1]);
   await until("the push to wait", waiting);
   assert.deepEqual(receiver.taken("older"), []);
   await cat.close();
