@@ -76,9 +76,10 @@ export class FakeConversation {
 
   /** Messages and notices as they are now, with a seq in (after, upto]. */
   lines(after = 0, upto = this.log.length) {
+    const targets = new Set(this.log.map(({ target }) => target));
     return this.log.slice(Math.max(after, this.row.first_seq - 1), upto)
       .filter(({ target }) => target === undefined)
-      .map(entry => entry.ev === undefined ? this.#message(entry.seq) : entry);
+      .map(entry => targets.has(entry.seq) ? this.#message(entry.seq) : { ...entry });
   }
 
   pageBefore(before, limit) {

@@ -125,7 +125,8 @@ test("export, import and export again give the same bytes, also after a failed i
   const { read_only, members } = linesOf("second/conversations.jsonl").find(({ conv }) => conv === tea);
   assert.deepEqual([read_only, members.at(-1)], ["members", { user: "cyd", role: "member", muted_until: 4e12, first_number: 3 }]);
   const seenAt = async (server) => (await messagesAt(server, tea)).map(
-    ({ seq, id, imported, reply_to, thread, participants, files, ...rest }) => [rest, files?.map(({ id, ...file }) => file)]);
+    ({ seq, id, imported, reply_to, thread, participants, files, ...rest }) => [
+      rest, files?.map(({ id, thumbnail, ...file }) => [file, !thumbnail])]);
   assert.deepEqual(await seenAt(fresh), await seenAt(old));
   const { restricted, right_overrides } = await fresh.service.ask("user.info", { user: "ann" });
   assert.deepEqual([restricted, right_overrides], [true, { find: false, pin: true }]);
@@ -166,7 +167,7 @@ test("one bad record never stops the others", async (t) => {
 });
 
 test("a person gets all their own messages and files, and nothing of others", async () => {
-  await expectRun(exportOf(old, "ann", "--user", "ann"), 0, /1 user, 3 messages and 3 files/);
+  await expectRun(exportOf(old, "ann", "--user", "ann"), 0, /1 user, 3 messages and 4 files/);
   const rows = linesOf("ann/conversations.jsonl");
   assert.deepEqual(rows.map(({ title }) => title), [undefined, undefined, "Tea"]);
   const messages = rows.flatMap((row) => linesOf("ann", row.messages));
