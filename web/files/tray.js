@@ -98,7 +98,7 @@ export class Tray {
   /** Sends the open draft's files with this text, as soon as the node has all. */
   send(text, replyTo, { thread_only }) {
     const message = { text, replyTo, thread_only };
-    this.#onEdit(Object.assign(this.#draft, { message, at: Date.now() }));
+    this.#onEdit(Object.assign(this.#draft, { message, at: this.#store.client.nodeTime() }));
   }
 
   /** Call this when the user has changed a batch. */

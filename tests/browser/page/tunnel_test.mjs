@@ -53,6 +53,7 @@ withClub("the page in a tunnel", [], club => {
     await ann.write("On my way, @ben, wait");
     await chooseFiles(page, [await makePhoto(page)]);
     await ann.write("The view");
+    await waitUntilStored(page, "draftKey");
     const second = await context.newPage();
     await second.goto(page.url());
     await second.getByText("On my way").first().waitFor();
