@@ -101,7 +101,7 @@ export interface MessageEditedEvent<B = Body> {
   target: number;
   /** The message's body now. Absent if it was deleted since. */
   body?: B;
-  /** Present if the edit has replaced this and `mentions_all`. */
+  /** If present, this and `mentions_all` replace those of the message. */
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
   mentions_all?: Audience;
@@ -308,6 +308,10 @@ export interface MessageClosedEvent<B = Body> {
   body?: B;
   /** How a streamed message has ended. */
   stream: ClosedStatus;
+  /** If present, this and `mentions_all` replace those of the message. */
+  mentions?: string[];
+  /** The message mentions all members. `here` causes no push. */
+  mentions_all?: Audience;
 }
 
 /** A member's marks have moved. */
@@ -1052,6 +1056,7 @@ export interface MsgSendFields<B = Body> {
   /** Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node keeps it
    * byte for byte. */
   body: B;
+  /** Absent: the node finds them in `body.text`. */
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
   mentions_all?: Audience;
@@ -1092,7 +1097,7 @@ export interface MsgEditFields<B = Body> {
   body: B;
   /** An idempotency key: a retry with the same one gets the first answer. */
   cid?: string;
-  /** Absent: `mentions` and `mentions_all` stay as they are. */
+  /** Absent: the node follows what has changed in `body.text`. */
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
   mentions_all?: Audience;
@@ -3371,6 +3376,7 @@ export interface Methods<B = Body> {
   send(conv: string, body: B, options?: {
     /** The client's own id of a message. */
     cid?: string;
+    /** Absent: the node finds them in `body.text`. */
     mentions?: string[];
     /** The message mentions all members. `here` causes no push. */
     mentions_all?: Audience;
@@ -3400,7 +3406,7 @@ export interface Methods<B = Body> {
   edit(conv: string, seq: number, body: B, options?: {
     /** An idempotency key: a retry with the same one gets the first answer. */
     cid?: string;
-    /** Absent: `mentions` and `mentions_all` stay as they are. */
+    /** Absent: the node follows what has changed in `body.text`. */
     mentions?: string[];
     /** The message mentions all members. `here` causes no push. */
     mentions_all?: Audience;

@@ -6561,6 +6561,14 @@ components:
           description: The message's body now. Absent if it was deleted since.
         stream:
           $ref: "#/components/schemas/ClosedStatus"
+        mentions:
+          type: array
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: If present, this and `mentions_all` replace those of the message.
+        mentions_all:
+          $ref: "#/components/schemas/Audience"
     MessageDeletedEvent:
       type: object
       description: A message was deleted.
@@ -6627,7 +6635,7 @@ components:
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
-          description: Present if the edit has replaced this and `mentions_all`.
+          description: If present, this and `mentions_all` replace those of the message.
         mentions_all:
           $ref: "#/components/schemas/Audience"
     MessageEvent:
@@ -6947,7 +6955,7 @@ components:
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
-          description: "Absent: `mentions` and `mentions_all` stay as they are."
+          description: "Absent: the node follows what has changed in `body.text`."
         mentions_all:
           $ref: "#/components/schemas/Audience"
     MsgGetCommand:
@@ -7180,6 +7188,7 @@ components:
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
+          description: "Absent: the node finds them in `body.text`."
         mentions_all:
           $ref: "#/components/schemas/Audience"
         from:
@@ -8295,6 +8304,7 @@ components:
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
+          description: "Absent: the node finds them in `body.text`."
         mentions_all:
           $ref: "#/components/schemas/Audience"
         from:

@@ -155,6 +155,7 @@ class Commands(Sender):
         `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
         node keeps it byte for byte.
         `cid`: The client's own id of a message.
+        `mentions`: Absent: the node finds them in `body.text`.
         `mentions_all`: The message mentions all members. `here` causes no push.
         `author`: In whose name a service writes. The user need not be a member. Others may
         not use it.
@@ -200,7 +201,7 @@ class Commands(Sender):
         `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
         node keeps it byte for byte.
         `cid`: An idempotency key: a retry with the same one gets the first answer.
-        `mentions`: Absent: `mentions` and `mentions_all` stay as they are.
+        `mentions`: Absent: the node follows what has changed in `body.text`.
         `mentions_all`: The message mentions all members. `here` causes no push."""
         return cast(types.Entered, await self._persist("msg.edit", **{
             "conv": conv,

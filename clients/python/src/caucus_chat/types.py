@@ -115,7 +115,7 @@ do not.
 `from`: A user's id. Case matters. `.` and `..` are not allowed.
 `target`: An entry's position in its conversation's log.
 `body`: The message's body now. Absent if it was deleted since.
-`mentions`: Present if the edit has replaced this and `mentions_all`.
+`mentions`: If present, this and `mentions_all` replace those of the message.
 `mentions_all`: The message mentions all members. `here` causes no push."""
 
 MessageDeletedEvent = TypedDict("MessageDeletedEvent", {
@@ -326,6 +326,8 @@ MessageClosedEvent = TypedDict("MessageClosedEvent", {
     "target": int,
     "body": NotRequired[Body],
     "stream": ClosedStatus,
+    "mentions": NotRequired[list[str]],
+    "mentions_all": NotRequired[Audience],
 })
 """A streamed message has ended.
 
@@ -338,7 +340,9 @@ do not.
 `from`: A user's id. Case matters. `.` and `..` are not allowed.
 `target`: An entry's position in its conversation's log.
 `body`: The message's body now. Absent if it was deleted since.
-`stream`: How a streamed message has ended."""
+`stream`: How a streamed message has ended.
+`mentions`: If present, this and `mentions_all` replace those of the message.
+`mentions_all`: The message mentions all members. `here` causes no push."""
 
 MarkEvent = TypedDict("MarkEvent", {
     "ev": Literal["mark"],
