@@ -5,7 +5,7 @@ import { begunAt } from "../ui/mentions.js";
 import { personLabel } from "./label.js";
 import { PeopleSearch } from "./search.js";
 
-const AUDIENCE_HINTS = { everyone: "Notifies all members", here: "Notifies those who are online" };
+const AUDIENCE_HINTS = { everyone: "All members", here: "Those online" };
 
 /** Only after two letters, so that Enter does not tell everybody by accident. */
 function audienceOptions(begun) {

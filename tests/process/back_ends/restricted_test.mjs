@@ -96,7 +96,7 @@ test("no answer and no event tells a stranger from nobody", async () => {
   assert.doesNotMatch(JSON.stringify(buyer.events.filter(({ ev }) => ev !== "block")), /stranger/);
   const mentions = ["stranger", "unknown"];
   const { seq } = await buyer.send(conv, "hi", { mentions });
-  assert.deepEqual((await buyer.event("the mentions", (event) => event.seq === seq)).mentions, mentions);
+  assert.deepEqual((await buyer.event("the mentions", (event) => event.seq === seq)).mentions, undefined);
 });
 
 test("a buyer gets the names and pictures of fellow members only", async () => {

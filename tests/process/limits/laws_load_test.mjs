@@ -39,7 +39,8 @@ async function newHall() {
   return conv;
 }
 
-const sendLarge = (conv) => whale.send(conv, text, { mentions: strangers });
+const mentions = [...longNames.slice(0, 25), ...crowd.slice(0, 24), "whale"];
+const sendLarge = (conv) => whale.send(conv, text, { mentions });
 
 before(async () => {
   node = await cluster.launch({ begins: true, args });
@@ -57,6 +58,7 @@ before(async () => {
     .slice(0, 1000).map((conv) => [conv, 0]));
   await parallel(crowd.slice(0, 999), 100, (user) => whale.ask("contact.add", { user }));
   hub = await newHall();
+  await parallel(range(70, () => hub), 20, (conv) => shop.send(conv, text, { mentions }));
   const sent = await parallel(range(110, () => hub), 20, sendLarge);
   await parallel(sent.slice(0, 49), 20, ({ seq }) => whale.ask("msg.pin", { conv: hub, seq }));
   await parallel(sent.slice(-30), 20, ({ seq }) =>
