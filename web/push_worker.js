@@ -15,16 +15,16 @@ function wordsOf({ type, kind, title, from: id, from_name: from = id, unread, te
 
 /** A conversation has one notification: a new one replaces the old one. */
 async function takePush(push) {
-  const { conv, seq, thread, type } = push;
+  const { conv, seq, thread, cause, type } = push;
   const tag = conv ?? type;
   const shown = await self.registration.getNotifications({ tag });
   if (type === "clear")
     return shown.forEach(notification => notification.close());
   const { title, body } = wordsOf(push);
   // An open page may have announced this message already.
-  const renotify = !seq || !shown.some(({ data }) => data?.seq === seq);
+  const renotify = !seq || !shown.some(({ data }) => data?.seq === seq && data.cause === cause);
   return self.registration.showNotification(title, {
-    body, tag, renotify, icon: "icon-192.png", data: { conv, seq, thread } });
+    body, tag, renotify, icon: "icon-192.png", data: { conv, seq, thread, cause } });
 }
 
 self.addEventListener("push", event => event.waitUntil(takePush(event.data.json())));

@@ -124,6 +124,8 @@ export interface Conversation<B = Body> {
   readonly draft: Draft | null;
   /** Whether a message, a reply in a thread or a mention is unread, at any level. */
   readonly hasUnread: boolean;
+  /** Not 0: a streamed message has ended since it was read, so call `markRead` again. */
+  readonly unreadClose: number;
   /** Returns which messages notify at a time of the node, such as `client.nodeTime()`. */
   levelAt(ms: number): NotifyLevel;
   /** Why a message is meant for the user, or null. Knows nothing of blocks. */

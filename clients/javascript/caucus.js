@@ -400,7 +400,8 @@ export class CaucusClient extends Commands {
   markRead(conv, seq) {
     const one = this.conversations.get(conv);
     const wasMarked = one?.clearUnreadMark();
-    if (one?.raiseMarks({ read: seq }) || wasMarked) {
+    const read = seq >= one?.last?.seq ? Math.max(seq, one.unreadClose) : seq;
+    if (one?.raiseMarks({ read }) || wasMarked) {
       this.#inbox.marks.owe(one, "read");
       this.emit("conversation", one);
     }

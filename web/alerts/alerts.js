@@ -30,7 +30,8 @@ export class Alerts {
     this.#store = store;
     this.#pushes = pushes;
     this.#signal = signal;
-    store.on("messages", event => this.#onMessages(event));
+    // A stream reports its end just before the conversation notes it.
+    store.on("messages", event => queueMicrotask(() => this.#onMessages(event)));
     store.client.on("mentioned", event => this.#onMentioned(event).catch(() => {}));
     store.on("change", () => {
       this.#closeTimer ??= setTimeout(() => this.#closeOutdated(), WAIT_MS);
@@ -126,7 +127,7 @@ export class Alerts {
       && one.attentionOf(message, client.nodeTime()) && this.#isUnread(placeOf(one, message));
   }
 
-  #isUnread({ conv, seq, thread }) {
+  #isUnread({ conv, seq, thread, cause }) {
     const { conversations, hasAllConversations } = this.#store.client;
     const one = conversations.get(conv);
     if (!one)
@@ -135,7 +136,7 @@ export class Alerts {
     const isListed = [...one.mentioned, ...one.unreadReplies]
       .some(unread => (unread.target ?? unread.seq) === seq);
     return message?.deleted === undefined && seq >= one.log.firstSeq
-      && (isListed || (thread ? one.log.head : one.read) < seq);
+      && (isListed || (thread ? one.log.head : one.read) < (cause ?? seq));
   }
 
   #onMessages({ conversation: one, messages }) {
@@ -197,9 +198,11 @@ export class Alerts {
   }
 }
 
-/** The `data` of a notification, as in push_worker.js. */
-function placeOf({ conv }, { seq, thread, thread_only }) {
-  return { conv, seq, thread: thread_only && thread };
+/** The `data` of a notification, as in push_worker.js. `cause` is a later entry that has
+ * made the message news. */
+function placeOf({ conv, lastClose }, { seq, thread, thread_only }) {
+  return { conv, seq, thread: thread_only && thread,
+           cause: lastClose?.target === seq ? lastClose.seq : undefined };
 }
 
 /** Returns null on phones, where only the service worker may show one. */

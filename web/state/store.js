@@ -179,7 +179,7 @@ export class Store extends People {
     const one = this.current;
     // An edit that mentions the user may follow the newest message.
     const edit = seq >= one?.last?.seq && one.mentioned.at(-1)?.seq || 0;
-    if (!seq || this.#staysUnread(one) || !(one.unread || one.unreadFrom || edit))
+    if (!seq || this.#staysUnread(one) || !(one.unread || one.unreadFrom || edit || one.unreadClose))
       return;
     this.#markAtOpen = null;
     this.client.markRead(one.conv, Math.max(seq, edit));

@@ -43,6 +43,8 @@ export class Conversation {
   avatar = null;
   /** How far the user has read and received. These marks only rise. */
   read = 0;
+  /** {seq, target}: the newest `message.closed` that came as an event. */
+  lastClose = null;
   delivered = 0;
   /** A read mark that was given up without an answer. The next row replaces it. */
   lostRead = null;
@@ -105,6 +107,15 @@ export class Conversation {
     if (this.#readIsHeld)
       return this.#messagesAbove(this.firstUnread - 1);
     return this.#counted.unread + this.#messagesAbove(this.#counted.head);
+  }
+
+  /** The read mark that covers the end of the streamed messages; 0 if `read` does. Pages of
+   * history leave out the entry that closes one. */
+  get unreadClose() {
+    const { last, read } = this;
+    const mayHaveMissed = last?.stream && !isOpen(last) && read <= last.seq;
+    const seq = mayHaveMissed ? this.log.seen : this.lastClose?.seq;
+    return seq > read ? seq : 0;
   }
 
   /** Whether a message, a reply in a thread or a mention is unread, at any level. */
@@ -226,6 +237,8 @@ export class Conversation {
   /** Updates the fields after an entry has joined the run. */
   follow(entry, me) {
     followReplies(this, entry, me);
+    if (entry.ev === "message.closed")
+      this.lastClose = { seq: entry.seq, target: entry.target };
     if (this.#listed && this.#listed.seq === entry.target)
       this.#listed = changed(this.#listed, entry);
     if (entry.seq <= this.#asOf)

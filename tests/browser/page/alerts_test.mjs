@@ -133,6 +133,14 @@ withNode("notifications", scene => {
     assert.match(await page.title(), /^\(1\)/);
     await page.keyboard.press("Shift");
     await page.waitForFunction(() => shown[0].isClosed);
+
+    const { seq } = await ben.send(conv, "I think", { stream: true });
+    await ben.event("its mark", ({ user, read }) => user === anna.name && read === seq);
+    await anna.choose("Settings");
+    await ben.ask("msg.close", { conv, seq, status: "done" });
+    await page.waitForFunction(() => shown[1]);
+    await page.goBack();
+    await page.waitForFunction(() => shown[1].isClosed);
     await anna.chooseSetting("Notifications");
     await page.locator(".toast", { hasText: "are off" }).waitFor();
     await scene.leave(anna);
