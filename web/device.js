@@ -8,7 +8,7 @@ const REDRAW_MS = 30_000;
 const TAKE_OVER_MS = 3000;
 /** Without input for this time, the person has left. */
 const IDLE_MS = 180_000;
-const INPUTS = ["focus", "keydown", "input", "pointerdown", "pointermove", "wheel"];
+const INPUTS = ["keydown", "input", "click", "pointerdown", "pointermove", "wheel"];
 
 /** Connects the browser's events to the client and the store, until `signal`
  * aborts. */
@@ -45,6 +45,7 @@ export function followDevice(store, client, written, signal) {
     reportActivity();
   });
   reportActivity();
+  listen(window, "focus", () => followInput(Date.now()));
   listen(window, "focus", followLook);
   listen(window, "blur", followLook);
   listen(document, "visibilitychange", () => {

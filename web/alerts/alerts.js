@@ -121,9 +121,8 @@ export class Alerts {
   }
 
   #notifies(one, message) {
-    const { blocks, client, isLooking, openConv } = this.#store;
-    const isInView = isLooking && openConv === one.conv && !message.thread_only;
-    return !isInView && client.status !== "busy" && !blocks.hasAuthorOf(message)
+    const { blocks, client } = this.#store;
+    return client.status !== "busy" && !blocks.hasAuthorOf(message)
       && one.attentionOf(message, client.nodeTime()) && this.#isUnread(placeOf(one, message));
   }
 
@@ -157,10 +156,12 @@ export class Alerts {
 
   async #notify(one) {
     const store = this.#store;
-    const { paused, hide_text } = await this.#loadSettings();
     const waiting = this.#waiting.get(one.conv);
-    const message = one.log.at(waiting.seq) ?? waiting;
     this.#waiting.delete(one.conv);
+    if (store.isLooking && store.current === one && !waiting.thread_only)
+      return;
+    const { paused, hide_text } = await this.#loadSettings();
+    const message = one.log.at(waiting.seq) ?? waiting;
     if (paused || this.#signal.aborted || !this.#notifies(one, message))
       return;
     if (this.hasSound)

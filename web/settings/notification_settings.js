@@ -39,7 +39,7 @@ function quietHoursFields(hours) {
              time_zone: zone.value };
   }
   return { read, element: h("div", { class: "field-row" },
-    field("From", from), field("Until", to), field("Time zone", zone)) };
+    field("Time zone", zone), field("From", from), field("Until", to)) };
 }
 
 export function sharedSettings({ client }, alerts) {

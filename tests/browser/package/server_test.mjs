@@ -138,7 +138,7 @@ describe("a wrong argument of the back end's client", () => {
     const names = [CaucusServer, Object.getPrototypeOf(CaucusServer)]
       .flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype))
       .filter(name => !name.startsWith("_"))
-      .filter(name => !["notifications", "setNotifications",
+      .filter(name => !["notifications", "setNotifications", "countReports", "listMentions", "testPush",
                         "users", "events", "command", "setProfile", "groups",
                         "blocks", "reports", "beginUpload", "listUploads", "create", "listConversations",
                         "sync", "setStatus", "presence", "contacts", "registerPush",

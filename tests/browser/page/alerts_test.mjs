@@ -112,7 +112,15 @@ withNode("notifications", scene => {
     await page.getByLabel("From", { exact: true }).fill(inTokyo(-1));
     await page.getByLabel("Until").fill(inTokyo(1));
     await until("the quiet hours", async () => (await phone.ask("notifications.get")).paused);
+    await page.evaluate(() => {
+      const { send } = WebSocket.prototype;
+      WebSocket.prototype.send = function (frame) {
+        window.hasAsked ||= frame.includes("notifications.get");
+        send.call(this, frame);
+      };
+    });
     await ben.send(conv, "Asleep?");
+    await page.waitForFunction(() => window.hasAsked);
     await checkScreen(page, "settings");
     await page.getByLabel("Quiet hours").uncheck();
     await until("their end", async () => !(await phone.ask("notifications.get")).paused);

@@ -4,6 +4,10 @@ import WebSocket from "ws";
 import { CaucusClient } from "../../../../clients/javascript/caucus.js";
 import { Store } from "../../../../web/state/store.js";
 
+class FocusedStore extends Store {
+  get isLooking() { return !this.isIdle; }
+}
+
 export class HeadlessPage {
   #options;
 
@@ -15,7 +19,7 @@ export class HeadlessPage {
 
   #load() {
     this.client = new CaucusClient(this.#options);
-    this.store = new Store(this.client);
+    this.store = new FocusedStore(this.client);
     this.store.on("change", () => this.#draw());
     this.look();
     let settings; // a test is shorter than their life in alerts.js
@@ -38,7 +42,7 @@ export class HeadlessPage {
     store.presenceOf(store.current?.peer, { withLastSeen: true });
     for (const user of store.membersOf(store.openConv)?.keys() ?? []) store.presenceOf(user);
     for (const line of store.current?.log.lines ?? []) store.profiles.authorOf(line);
-    if (store.isPrepared(store.openConv)) store.markSeen();
+    if (store.isLooking && store.isPrepared(store.openConv)) store.markSeen();
   }
 
   connect() { this.client.connect(); }
