@@ -8,7 +8,7 @@ import { rowOf } from "./row.js";
 import { Sections } from "./sections.js";
 
 const FILTERS = {
-  all: { label: "All", empty: "All your conversations are in the archive." },
+  all: { label: "All", empty: "Everything is in the archive." },
   unread: { label: "Unread", empty: "You have read everything." },
   archive: { label: "Archive", empty: "The archive is empty." },
 };

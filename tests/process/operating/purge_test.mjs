@@ -237,3 +237,20 @@ test("three nodes", async (t) => {
     }, { pause: 200 });
   });
 });
+
+test("a purge takes out a draft that was replaced, or whose group was deleted", () =>
+  withNode([], async (node, client) => {
+    await client.ask("user.put", { user: "ann" });
+    const conv = "a:drafts";
+    await client.ask("conv.put", { conv, members: ["ann"] });
+    const words = [newWord(), newWord(), newWord()];
+    // The first purge after a start takes whole shards, so only later ones prove anything.
+    for (const text of words) {
+      await client.ask("conv.draft", { as: "ann", conv, draft: { text } });
+      await purge(node);
+    }
+    assert.deepEqual(await wordsIn(node.data, words), words.slice(2));
+    await client.ask("conv.delete", { conv });
+    await purge(node);
+    assert.deepEqual(await wordsIn(node.data, words), []);
+  }));
