@@ -47,7 +47,7 @@ import { Written } from "./state/written.js";
  * loaded when the user scrolls up. */
 const LONGEST_HOLE = 500;
 const SETTINGS = "#/settings";
-const UNSENT = "Your drafts and unsent messages will be deleted.";
+const UNSENT = "Drafts and messages that are only on this device will be deleted.";
 
 function show(...elements) {
   document.getElementById("app").replaceChildren(...elements);

@@ -170,6 +170,7 @@ describe("what the user has written", {
   it("is deleted by a logout, after a question",
      { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
+    node.intercept = ({ op }) => op === "conv.draft"; // a draft that the node has is not lost
     await boxOf(anna).fill("a secret");
     await anna.choose("Log out");
     await anna.confirm("Cancel");
