@@ -50,7 +50,8 @@ const uploadOfAnn = (bytes, metadata) => upload(old.node, old.key, bytes,
 
 async function fillGroup() {
   const { conv } = await ask("ann", "conv.create",
-    { kind: "group", title: "Tea", open: true, data: { a: 1 }, members: ["bob", "dan", "bot"] });
+    { kind: "group", title: "Tea", topic: "Green", open: true, data: { a: 1 },
+      members: ["bob", "dan", "bot"] });
   await ask("ann", "conv.update", { conv, members: ["bob"], role: "admin" });
   await ask("ann", "conv.update", { conv, keep_messages_s: 86400, avatar: await uploadOfAnn("pot", { conv }) });
   const root = await send("dan", conv, "regret");
@@ -161,8 +162,9 @@ test("one bad record never stops the others", async (t) => {
   });
   await expectRun(target.run("caucus", join(dir, "bad")), 1,
     /^(?!.*add up).*new: 5 users and 117 messages, in 4 conv.*line 1 of users.*is damaged.*of ann: an avatar.*timeless/s);
-  const { title, members, read_only } = await target.service.ask("conv.info", { conv: tea });
-  assert.deepEqual([title, members, read_only], ["Tea", 4, "members"]);
+  const { title, topic, members, read_only } =
+    await target.service.ask("conv.info", { conv: tea });
+  assert.deepEqual([title, topic, members, read_only], ["Tea", "Green", 4, "members"]);
   assert.equal((await target.service.ask("user.info", { user: "ann" })).about, "tea");
 });
 

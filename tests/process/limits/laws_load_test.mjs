@@ -34,7 +34,8 @@ async function connect(to) {
 /// The largest group, of which the whale is one of the owners.
 async function newHall() {
   const { conv } = await whale.ask("conv.create", { kind: "group", open: true, data,
-    title: "\"".repeat(256), members: [...crowd, ...longNames.slice(0, 25)] });
+    title: "\"".repeat(256), topic: "😀".repeat(250),
+    members: [...crowd, ...longNames.slice(0, 25)] });
   await whale.ask("conv.update", { conv, members: [crowd[0]], role: "owner" });
   return conv;
 }
