@@ -61,6 +61,7 @@ test("an export of Slack arrives with its authors and times", async () => {
     [general[0]]);
   assert.equal((await history("d:ann:bob.jones")).length, 1);
   assert((await service.ask("user.info", { user: "cat" })).disabled);
+  assert.equal((await service.ask("conv.info", { conv: "a:slack-C01" })).topic, "Everything");
 });
 
 test("members find the messages, and none is unread", async () => {
