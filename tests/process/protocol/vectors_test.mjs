@@ -83,6 +83,7 @@ describe("the examples in tests/vectors", () => {
       "user.remove": ["removal"], "account.remove": ["removal"],
       "hook.create": ["path"],
       "sync": ["partial"],
+      "notifications.get": ["quiet_hours", "hide_text", "paused"],
       "msg.search": ["incomplete"],
       "file.begin": ["expires"], "file.info": ["expires"], "file.list": ["conv", "seq", "name"],
       "msg.get": ["files", "width", "height", "preview"],
