@@ -324,6 +324,18 @@ export class Conversation {
     this.#unsure = true;
   }
 
+  isNewerThanRow(seq) {
+    return seq > this.#counted.head;
+  }
+
+  /** As on the node, a read mark passes the user's own messages that directly follow it. */
+  passOwnMessages(read) {
+    const isOwn = line => line?.from === this.#user && line.body && !line.imported && !line.thread_only;
+    while (isOwn(this.log.at(read + 1)))
+      ++read;
+    return read;
+  }
+
   /** Raises the user's marks. Returns whether one of them rose. */
   raiseMarks(marks) {
     const { read } = this;

@@ -319,10 +319,9 @@ export class Inbox {
       this.#reloadRow(one.conv);
     for (const entry of joined)
       one.follow(entry, this.me);
-    // The node does the same, and sends no mark for it.
-    for (const { seq, from, thread_only, imported } of messages)
-      if (from === this.me && seq === one.read + 1 && !thread_only && !imported)
-        this.raiseMarks(one, { read: seq });
+    // The node sends no mark for this. A row has it already.
+    if (messages.some(({ seq }) => seq === one.read + 1 && one.isNewerThanRow(seq)))
+      this.raiseMarks(one, { read: one.passOwnMessages(one.read) });
     if (one.wantsRow && joined.some(({ ev }) => ev === "message.deleted"))
       this.#reloadRow(one.conv);
     if (messages.length > 0)
