@@ -41,6 +41,9 @@ async def quarrel(ann: CaucusClient, bob: CaucusServer, conv: str) -> None:
     await ann.block("bob")
     assert [user async for user in ann.blocks()] == ["bob"]
     await ann.unblock("bob")
+    await ann.set_active(True)
+    await ann.set_notifications(hide_text=True)
+    assert await ann.notifications() == {"hide_text": True}
 
 
 async def get_in(url: str, ann: CaucusClient, shop: CaucusServer) -> None:
