@@ -96,7 +96,7 @@ withClub("data of other people", ["--allow-origin", site.origin], club => {
     await page.locator("a.result").nth(bodies.length - 1).waitFor();
     await page.goto(`${club.base}/admin`);
     for (const [name, count] of [["People", 4], ["Groups", 1], ["Reports", bodies.length]]) {
-      await page.getByRole("link", { name, exact: true }).click();
+      await page.getByRole("link", { name: new RegExp(`^${name}`) }).click();
       await page.getByRole("list", { name }).locator("> li").nth(count - 1).waitFor();
     }
   });
