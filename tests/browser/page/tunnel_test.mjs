@@ -10,9 +10,12 @@ import { checkScreen } from "../support/screens.mjs";
 /** Waits until the text is in one of the page's databases, or in none. */
 async function waitUntilStored(page, text, isWanted = true) {
   const readAll = async () => {
-    const { indexedDbStorage } = await import("/caucus.js");
+    const resultOf = request => new Promise(resolve => {
+      request.onsuccess = () => resolve(request.result);
+    });
     return JSON.stringify(await Promise.all((await indexedDB.databases()).map(
-      async ({ name }) => [...await indexedDbStorage(name).update(records => records)])));
+      async ({ name }) => resultOf((await resultOf(indexedDB.open(name)))
+        .transaction("records").objectStore("records").getAll()))));
   };
   while ((await page.evaluate(readAll)).includes(text) !== isWanted)
     await page.evaluate(() => new Promise(requestAnimationFrame));
