@@ -401,7 +401,7 @@ export class CaucusClient extends Commands {
     const one = this.conversations.get(conv);
     const wasMarked = one?.clearUnreadMark();
     const read = seq >= one?.last?.seq ? Math.max(seq, one.unreadClose) : seq;
-    if (one?.raiseMarks({ read }) || wasMarked) {
+    if (one?.raiseMarks({ read: one.passOwnMessages(read) }) || wasMarked) {
       this.#inbox.marks.owe(one, "read");
       this.emit("conversation", one);
     }
