@@ -136,7 +136,7 @@ struct member_row {
   log_index changed_at{};
   /// The member's newest message, imports aside. 0: none is known.
   message_seq last_sent{};
-  conv_folder folder = conv_folder::main;
+  conv_folder folder{};
   /// The stamp of the member's row in the table `draft`. 0: there is none.
   log_index drafted_at{};
   /// The member's own messages after `read`, which are not unread.

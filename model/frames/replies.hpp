@@ -250,7 +250,7 @@ struct conv_summary {
   author_list mentioned_by{};
   unix_ms muted_until_ms = 0;
   std::optional<right_set> rights{}; // only in `conv.info`
-  conv_folder folder = conv_folder::main;
+  conv_folder folder{};
   std::string draft{};
   std::vector<unread_reply> unread_replies{};
   std::optional<alert> news{}; // only for the pusher. `last` is its message

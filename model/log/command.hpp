@@ -166,7 +166,7 @@ struct append_message {
   std::optional<stream_start> stream{};
   bool is_thread_only = false; // only with `reply_to`
   std::optional<audience> mentions_all{};
-  text_mentions from_text = text_mentions::none;
+  text_mentions from_text{};
 
   static constexpr std::tuple added_fields{
     added_field{&append_message::from_text, 3},
@@ -228,7 +228,7 @@ struct edit_message {
   std::optional<check_mark> checked{};
   std::optional<std::vector<user_id>> mentions{}; // present: replaces both
   std::optional<audience> mentions_all{};
-  text_mentions from_text = text_mentions::none;
+  text_mentions from_text{};
 
   static constexpr std::tuple added_fields{
     added_field{&edit_message::from_text, 3},
