@@ -16,9 +16,6 @@ inline constexpr std::size_t blocks_max = 1000;
 inline constexpr std::size_t skipped_blockers_max = 1000;
 /// Authors in an `author_list`. Beyond: the oldest is forgotten.
 inline constexpr std::size_t listed_authors_max = 4;
-/// When an unread mention is deleted, apply looks among so many for an earlier
-/// one by its author. Beyond: only `mention.list` has that one.
-inline constexpr std::size_t earlier_mentions_max = 8;
 /// People who take part in a thread. Beyond: whoever was silent longest no
 /// longer does.
 inline constexpr std::size_t participants_max = 100;

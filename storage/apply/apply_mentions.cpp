@@ -2,6 +2,7 @@
 // `mention`. A mention of all members writes no member's row (decision 0113).
 #include "model/frames/cost.hpp"
 #include "model/limits/commands.hpp"
+#include "model/limits/mentions.hpp"
 #include "model/mentions.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/mention_position.hpp"
@@ -49,7 +50,7 @@ struct message_mentions : state_machine {
         = message.as<message_entry>()->mentions_all == audience::here;
       // Otherwise a few `@here` would displace every `@everyone`.
       if (auto& all = conv.mentioned_by;
-          all.size() >= limits::listed_authors_max)
+          all.size() >= limits::listed_audiences_max.in(version_))
         if (const auto here = std::ranges::find_if(all, &authored_seq::is_here);
             here != all.end())
           all.erase(here);
@@ -121,8 +122,8 @@ struct message_mentions : state_machine {
     if (gone == mentions.end())
       return false;
     const auto end = end_of(keys_.mention(conv.conv, user));
-    for (const auto& key :
-         view_.keys_in(key_of(user), end, limits::earlier_mentions_max))
+    for (const auto& key : view_.keys_in(
+           key_of(user), end, limits::mention_search_max.in(version_)))
       if (mention_row row; view_.read(row_key<mention_row>{key}, row)
                            && row.mention.seq < gone->seq
                            && gone->replaces(row.mention)) {
@@ -175,7 +176,7 @@ std::uint32_t state_machine::take_text_mentions(const conv_id& conv,
   for (const auto& user : lost)
     std::erase(users, user);
   for (const auto& user : gained)
-    if (users.size() < limits::mentions_max
+    if (users.size() < limits::text_mentions_max.in(version_)
         && std::ranges::count(users, user) == 0)
       users.push_back(user);
   return reading{.rows = 2 * (before.users.size() + after.users.size())}

@@ -240,6 +240,8 @@ struct mention_row {
 struct reply_row {};
 
 struct draft_row {
+  static constexpr version_number added_in = 3;
+
   std::string json{};
 };
 
