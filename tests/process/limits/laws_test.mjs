@@ -231,6 +231,9 @@ async function play(list, { together }) {
     ? "shop" : "owner";
   const stream = list.some(({ needsStream }) => needsStream);
   const plain = { ...await newScene({ open: true, author: by, stream }), token: tokens[by] };
+  // Later commands may overtake a mark that still has to rise (decision 0098).
+  if (["mark.read", "mark.delivered"].includes(list[0].op) && by === "owner")
+    await clients.owner.ask("mark.read", { conv: plain.conv, seq: plain.seq });
   const uploader = { by, as: isAboutUser ? plain.user : undefined };
   const scene = await withLink(await withFile(plain, list, uploader), list,
     list.some(({ op }) => op === "invite.revoke") ? plain.user : "owner");
