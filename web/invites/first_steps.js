@@ -12,7 +12,7 @@ export function firstSteps(store, onNew) {
   const element = h("div", { class: "first-steps", hidden: true },
     h("h2", {}, "Bring your people"),
     h("p", {}, "Create a group, then invite everyone with one link."),
-    textButton("Create a group", () => onNew({ asGroup: true, asDefault: true }), "primary"));
+    textButton("Create a group", () => onNew({ asGroup: true }), "primary"));
   let isLoaded = false;
   function draw() {
     isLoaded ||= client.state === "online";

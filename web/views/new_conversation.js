@@ -58,13 +58,12 @@ export class NewConversation {
          this.openRow, this.defaultRow, this.problem, this.submit);
   }
 
-  /** `asGroup`: the user has already said that they want a new group.
-   * `asDefault`: it is meant for everybody. */
-  open({ asGroup = false, asDefault = false } = {}) {
+  /** `asGroup`: the user has already said that they want a new group. */
+  open({ asGroup = false } = {}) {
     this.title.value = "";
     this.asGroup.checked = asGroup;
     this.openBox.checked = false;
-    this.defaultBox.checked = asDefault;
+    this.defaultBox.checked = false; // with open registration, it lets anybody in
     this.openRow.lastChild.textContent = openText(this.#store.client);
     this.problem.textContent = "";
     this.#picker.clear();

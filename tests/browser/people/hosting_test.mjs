@@ -18,7 +18,9 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
     await button(page, "Create a group").waitFor();
     await checkScreen(page, "first_steps");
     await button(page, "Create a group").click();
-    await page.keyboard.type("Choir\n");
+    await page.keyboard.type("Choir");
+    await page.getByLabel("Newcomers join this group").check();
+    await button(page, "Create group").click();
     await button(page, "Invite people").click();
     await page.getByLabel("Ends").selectOption("In a day");
     await page.getByLabel("Number of uses").fill("1");
