@@ -14,6 +14,7 @@ import { transform } from "esbuild";
 import { rollup } from "rollup";
 
 import { emojiTable } from "./emoji_table.js";
+import { trimMarkdown } from "./trim_markdown.js";
 
 const WEB = fileURLToPath(new URL("..", import.meta.url));
 /** cmake/embed.py knows a hashed name by this many hexadecimal digits. */
@@ -48,7 +49,7 @@ async function bundleScript(path, entryFileNames) {
   const bundle = await rollup({
     input: join(WEB, path), cache: parsedModules,
     preserveEntrySignatures: "allow-extension",
-    plugins: [emojiTable, nodeResolve({ browser: true })],
+    plugins: [emojiTable, trimMarkdown, nodeResolve({ browser: true })],
     onwarn(warning) {
       if (warning.code !== "CIRCULAR_DEPENDENCY")
         throw new Error(warning.message);
