@@ -201,7 +201,9 @@ test("pushes work before an upgrade from rc.1 is finished", async (t) => {
     await older.register(user);
     return Client.open(older, mint(older, user), { active: true });
   }));
-  await cat.ask("push.register", { ...receiver.browser("older"), clears: true });
+  const device = receiver.browser("older");
+  await assert.rejects(cat.ask("push.register", { ...device, clears: true }), { code: "upgrade_pending" });
+  await cat.ask("push.register", device);
   const { conv } = await bob.ask("conv.create", { kind: "direct", members: ["cat"] });
   await bob.send(conv, "hi");
   const waiting = async () => Number(/^caucus_pushes_waiting (\d+)/m.exec(await older.metrics())[1]);

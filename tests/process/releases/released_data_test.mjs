@@ -23,12 +23,16 @@ after(() => {
   rmSync(work, { recursive: true });
 });
 
+/// rc.1 did not know the right `mention_all`, which the members of its small groups have now.
+const withNewRight = (name, value) =>
+  name === "rights" && value.at?.(-1) === "cancel" ? [...value, "mention_all"] : value;
+
 /// Returns the archive's session.json, and `path` to name its files.
 function unpack(archive) {
   const folder = mkdtempSync(join(work, "release-"));
   execFileSync("tar", ["-C", folder, "-xf", archive]);
   const path = (name) => join(folder, name);
-  return { ...JSON.parse(readFileSync(path("session.json"))), path };
+  return { ...JSON.parse(readFileSync(path("session.json")), withNewRight), path };
 }
 
 /// In rc.1 the muted Dan joined by himself. Now Ann, who reads the pins, must add him.
