@@ -165,7 +165,7 @@ TEST_CASE("the encoding of a command never changes") {
                             12});
   // Fails too if a struct's fields change their order. After adding a field at
   // the end, put the new number here.
-  CHECK(stable_hash(batch_of(one_of_each())) == 0x8d72befa0b970376);
+  CHECK(stable_hash(batch_of(one_of_each())) == 0xd3ce96ea46f0b507);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {

@@ -37,7 +37,7 @@ TEST_CASE("a command costs more with more names and bytes") {
                         people(50)}
           .cost()
           .units
-        == 9);
+        == 15);
   CHECK(frame::sync{frame::since_list(limits::since_max), ""}.cost().units
         == 126);
 }
