@@ -206,7 +206,7 @@ struct message_commands : state_machine {
                .at_ms = snowflake::display_time(command.id, command.ts),
                .log_seconds = now});
     if (sender != nullptr)
-      mark_own(*sender, entry, changes);
+      mark_own(conv.row, *sender, entry, changes);
     note_mentions(conv.row, entry);
     if (entry.is_thread_only())
       note_reply(command.conv, entry);
@@ -387,9 +387,10 @@ struct message_commands : state_machine {
 
   /// The writer may not have seen what came before, so the marks pass only the
   /// message itself. In rc.1, they pass everything.
-  void mark_own(apply_view::cached_member& sender, const conv_entry& entry,
-                written_rows& changes) {
-    const bool is_next = next_seq(sender.row.read) == entry.seq;
+  void mark_own(const conversation_row& conv, apply_view::cached_member& sender,
+                const conv_entry& entry, written_rows& changes) {
+    const bool is_next
+      = next_seq(std::max(sender.row.read, conv.start)) == entry.seq;
     if (version_ < threads_version || (is_next && entry.is_counted())) {
       advance_marks(sender.row, {entry.seq, entry.seq}, entry.seq, false);
       sender.row.read_ordinal = entry.ordinal;

@@ -100,7 +100,8 @@ TEST_CASE_FIXTURE(owned, "a service writes as anybody, member or not") {
         == test::position_in(own).seq); // a retry
   CHECK_FALSE(write(shop, "c1").fresh);
   CHECK(test::position_in(write(bob, "c1")).seq == message_seq{2});
-  CHECK(member(bob)->read == message_seq{2});
+  CHECK(member(bob)->last_sent == message_seq{2});
+  CHECK(member(bob)->read == message_seq{}); // the first one is still unread
   CHECK(member(ann)->read == message_seq{});
 }
 
