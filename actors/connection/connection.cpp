@@ -532,8 +532,6 @@ private:
     device.is_encrypted = device.kind == push_kind::webhook
                           && client_.node().settings.cluster_version()
                                >= push_device::encrypted_since;
-    device.clears
-      &= client_.node().settings.cluster_version() >= pushed_row::added_in;
     if (device.is_encrypted)
       device.key = client_.services->tokens->encrypt(device.key);
     calls_.call_own_user(ref, by, std::move(request));
