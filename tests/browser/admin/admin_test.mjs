@@ -65,7 +65,7 @@ withNode("the page for admins", scene => {
     await rowOf("zoe").getByText("admin").waitFor();
     await zoe.page.reload();
     await rowOf(olga.name, zoe.page).waitFor();
-    assert.deepEqual(await zoe.page.locator("nav a").allTextContents(),
+    assert.deepEqual(await zoe.page.locator("nav a").allInnerTexts(),
                      ["People", "Invite links", "Reports", "Groups"]);
     assert.equal(await rowOf(olga.name, zoe.page).getByRole("button").count(), 0);
   });
