@@ -118,9 +118,6 @@ describe("an operator who follows the guides", { skip: Network.problem() || fals
   });
 
   test("replaces the secret while people talk", async (t) => {
-    // Until all founders have reported their options, registration needs a link.
-    await until("the agreed settings", async () =>
-      (await (await fetch(`${cluster.nodes[0].http}/api/v1/register`)).json()).registration === "open");
     const traffic = await Traffic.begin(cluster);
     t.after(() => traffic.close());
     shell(desk, makeNewSecret.join("\n"));
