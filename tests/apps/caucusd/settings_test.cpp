@@ -59,8 +59,10 @@ TEST_CASE("each setting reads its default, and refuses nonsense") {
     CAPTURE(declared.name);
     const auto& text = declared.type.default_text;
     CHECK(canonical(declared.name, {text}) == text);
-    for (const auto* bad : {"", "what?", "a\nb", "key=/etc/passwd"})
+    for (const auto* bad : {"", "a\nb", "key=/etc/passwd"})
       CHECK_THROWS_AS(canonical(declared.name, {bad}), bad_setting);
+    if (std::string_view{declared.name} != "server-name") // free text
+      CHECK_THROWS_AS(canonical(declared.name, {"what?"}), bad_setting);
   }
 }
 
