@@ -110,9 +110,10 @@ export class Alerts {
 
   #loadSettings() {
     const { status } = this.#store.client;
-    if (this.#settings?.status !== status || this.#settings.until <= Date.now())
+    const now = this.#store.client.nodeTime();
+    if (this.#settings?.status !== status || this.#settings.until <= now)
       this.#settings = {
-        status, until: Date.now() + SETTINGS_LIFE_MS,
+        status, until: now + SETTINGS_LIFE_MS,
         // After a lasting error, the server has no such settings.
         answer: this.#store.client.persist("notifications.get", {})
           .catch(error => ({ hide_text: error.retry })),

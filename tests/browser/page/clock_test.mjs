@@ -12,7 +12,7 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 const DAY_MS = 24 * 3600 * 1000;
 const WEB = new URL("../../../web/", import.meta.url);
 
-it("no file of the page reads the browser's date, except for its drafts", () => {
+it("no file of the page reads the browser's date, except for drafts and idleness", () => {
   const folders = readdirSync(WEB, { withFileTypes: true })
     .filter(entry => entry.isDirectory() && entry.name !== "node_modules")
     .map(({ name }) => `${name}/`);
@@ -20,7 +20,7 @@ it("no file of the page reads the browser's date, except for its drafts", () => 
     .flatMap(folder => readdirSync(new URL(folder, WEB)).map(name => folder + name))
     .filter(path => path.endsWith(".js")
       && /Date\.now|new Date\(\)/.test(readFileSync(new URL(path, WEB), "utf8")));
-  assert.deepEqual(readers, ["state/written.js"]); // use `client.nodeTime()`
+  assert.deepEqual(readers, ["device.js", "state/written.js"]); // use `client.nodeTime()`
 });
 
 withNode("a browser whose clock is wrong", scene => {
