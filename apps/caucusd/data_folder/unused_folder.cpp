@@ -4,11 +4,13 @@
 #include "apps/caucusd/config/config_checks.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
 #include "model/limits.hpp"
+#include "model/log/command.hpp"
 #include "model/webhook.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/format/ownership.hpp"
 #include "storage/rocks/folder_lock.hpp"
 #include "storage/search/node_index.hpp"
+#include "support/stop_with.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -21,13 +23,24 @@ namespace caucus::node {
 
 namespace {
 
+bool has_remote_store(const store_layout& stores) {
+  return !std::ranges::all_of(stores, &store_row::is_local);
+}
+
+bool is_setting_used(const set_setting& setting) {
+  const auto& name = setting.name;
+  return name.starts_with(setting_key_prefix) || name == setting_setup
+         || name == setting_webhooks
+         || (name == setting_files
+             && has_remote_store(decode_layout(setting.value)));
+}
+
 /// Whether a person or a conversation owns a row of the shard. After a power
 /// cut, a confirmed command may be only in the log.
 bool is_shard_used(storage::database& db, shard_id shard) {
   constexpr storage::data_table tables[]{
 #define CAUCUS_TABLE(number, name, ...) storage::data_table::name,
 #include "storage/format/table_list.hpp"
-#include "support/stop_with.hpp"
   };
   for (const auto table : tables)
     if (!storage::owners_of(table).of_shard
@@ -37,16 +50,15 @@ bool is_shard_used(storage::database& db, shard_id shard) {
   return !db.log().load(shard, log).ok()
          || std::ranges::any_of(log.entries, [&](const log_entry& entry) {
               return entry.kind == entry_kind::command
-                     && entry.index > log.applied;
+                     && entry.index > log.applied
+                     && is_batch_used(*entry.payload);
             });
 }
 
 /// Settings do not count: nothing tells them from the package's options.
 bool is_map_used(const cluster_map& map) {
   return map.nodes.size() > 1 || !map.keys.empty() || !map.setup.empty()
-         || std::ranges::any_of(map.files, [](const auto& store) {
-              return !store.access.url.empty();
-            });
+         || has_remote_store(map.files);
 }
 
 bool may_set_aside(storage::database& db, const cluster_config& cluster) {
@@ -85,6 +97,22 @@ void set_store_aside(const std::filesystem::path& data) {
 }
 
 } // namespace
+
+bool is_batch_used(std::string_view payload) {
+  using own_commands = joined_variant<
+    commands_of_control, commands_of_jobs, commands_of_retention,
+    std::variant<start_directory, expire_files, trim_feed, stop_feed>>::type;
+  const auto is_used = []<class Command>(const Command& one) {
+    if constexpr (std::is_same_v<Command, set_setting>)
+      return is_setting_used(one);
+    else
+      return !is_alternative<Command, own_commands>;
+  };
+  const auto commands = decode_batch(payload);
+  return !commands || std::ranges::any_of(*commands, [&](const command& one) {
+    return std::visit(is_used, static_cast<const command::base&>(one));
+  });
+}
 
 storage::database::result
 open_data_folder(const storage::database_options& options,

@@ -7,6 +7,10 @@
 
 namespace caucus::node {
 
+/// Whether the payload of a log entry makes the folder count as used. The
+/// commands that a node writes by itself do not. Unreadable ones do.
+[[nodiscard]] bool is_batch_used(std::string_view payload);
+
 /// Opens the store. If `cluster` asks for a cluster and the store is unused,
 /// moves it to the subfolder `unused-N` first, and opens an empty one.
 [[nodiscard]] storage::database::result

@@ -1,0 +1,37 @@
+// Which commands in the log keep a single node's folder from being set aside.
+#include "apps/caucusd/data_folder/unused_folder.hpp"
+#include "model/log/command.hpp"
+
+#include <doctest/doctest.h>
+
+namespace unused_folder_test {
+
+using namespace caucus;
+
+bool is_used(const std::vector<command>& commands) {
+  std::vector<std::string> encoded;
+  for (const auto& one : commands)
+    encoded.push_back(encode_command(one));
+  return node::is_batch_used(encode_batch(encoded));
+}
+
+set_setting store_at(std::string url) {
+  store_layout stores(1);
+  stores[0].access.url = std::move(url);
+  return {std::string{setting_files}, encode_layout(stores)};
+}
+
+TEST_CASE("the commands of a node's first run leave its folder unused") {
+  CHECK_FALSE(
+    is_used({raise_version{}, admit_node{}, start_directory{},
+             set_setting{std::string{setting_cluster_id}, "1"}, store_at("")}));
+}
+
+TEST_CASE("one command of a person or an operator makes a folder used") {
+  CHECK(is_used({start_directory{}, put_user{.user = user_id{"ann"}}}));
+  CHECK(is_used({set_setting{std::string{setting_key_prefix} + "shop", "x"}}));
+  CHECK(is_used({store_at("s3://files")}));
+  CHECK(node::is_batch_used("unreadable"));
+}
+
+} // namespace unused_folder_test
