@@ -74,7 +74,7 @@ attention_of(const conv_entry& entry, const user_id& user, notify_level level) {
 [[nodiscard]] inline bool is_only_here(const conv_entry& entry,
                                        const user_id& user) {
   const auto* message = entry.as<message_entry>();
-  return message != nullptr && message->mentions_all == audience::here
+  return message != nullptr && message->mentions_all == mention_scope::here
          && message->reply_to_user != user
          && std::ranges::count(message->mentions, user) == 0;
 }

@@ -42,9 +42,14 @@ struct thread_place {
 };
 
 /// Whom `@here` and `@everyone` mention. Numbers are on disk: never renumber.
-enum class audience : std::uint8_t { here = 0, everyone = 1, last = everyone };
+enum class mention_scope : std::uint8_t {
+  here = 0,
+  everyone = 1,
+  last = everyone
+};
 
-[[nodiscard]] constexpr std::string_view to_string(audience value) noexcept {
+[[nodiscard]] constexpr std::string_view
+to_string(mention_scope value) noexcept {
   return name_in({"here", "everyone"}, value);
 }
 
@@ -74,7 +79,7 @@ struct message_entry {
   std::string hook{};
   std::optional<stream_state> stream{}; // empty: it was sent at once
   user_id hook_creator{};
-  std::optional<audience> mentions_all{};
+  std::optional<mention_scope> mentions_all{};
   user_id
     reply_to_user{}; // empty: no reply, or one to the author's own message
 
@@ -115,7 +120,7 @@ struct edit_entry {
   std::optional<stream_state> stream{};
   /// Present: the edit has replaced the message's mentions with these two.
   std::optional<std::vector<user_id>> mentions{};
-  std::optional<audience> mentions_all{};
+  std::optional<mention_scope> mentions_all{};
 
   static constexpr std::tuple added_fields{
     added_field{&edit_entry::mentions, 3},
@@ -328,7 +333,7 @@ struct imported_message {
   std::optional<stream_status> stream{}; // never `open`
   user_id hook_creator{};                // only with `hook`
   bool is_thread_only = false;           // only with `reply_to`
-  std::optional<audience> mentions_all{};
+  std::optional<mention_scope> mentions_all{};
 
   static constexpr std::tuple added_fields{
     added_field{&imported_message::mentions_all, 3},

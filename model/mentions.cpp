@@ -35,9 +35,9 @@ void add_typed_name(typed_mentions& found, std::string_view name) {
     name.remove_suffix(1); // the end of a sentence
   const auto word = ascii_lowercase(name);
   if (word == "everyone" || word == "channel" || word == "all")
-    found.all = audience::everyone;
+    found.all = mention_scope::everyone;
   else if (word == "here")
-    found.all = found.all.value_or(audience::here);
+    found.all = found.all.value_or(mention_scope::here);
   else if (user_id user{std::string{name}};
            valid_user_id(name) && found.users.size() < limits::mentions_max
            && std::ranges::count(found.users, user) == 0)

@@ -18,7 +18,7 @@ inline constexpr version_number mentions_version = 3;
 
 struct typed_mentions {
   std::vector<user_id> users{}; // apply drops those who are not members
-  std::optional<audience> all{};
+  std::optional<mention_scope> all{};
 };
 
 /// Finds the words after an @, except in code and in addresses. The page has

@@ -89,21 +89,21 @@ struct authored_seq {
   message_seq seq{};
   bool by_hook = false; // `from` has created the hook that has posted it
   message_seq target{}; // not 0: the entry `seq` has changed this message
-  bool is_here = false; // a mention by `audience::here`
+  bool is_here = false; // a mention by `mention_scope::here`
 
   static constexpr std::tuple added_fields{
     added_field{&authored_seq::by_hook, 3},
     added_field{&authored_seq::target, 3},
     added_field{&authored_seq::is_here, 3}};
 
-  [[nodiscard]] message_seq message() const {
-    return target == message_seq{} ? seq : target;
-  }
+  [[nodiscard]] bool is_edit() const { return target != message_seq{}; }
+  [[nodiscard]] message_seq message() const { return is_edit() ? target : seq; }
 
-  /// An `author_list` has only one of two such messages.
+  /// An `author_list` has only one of two such messages. An edit may concern a
+  /// message that the member cannot see, so it replaces only other edits.
   [[nodiscard]] bool replaces(const authored_seq& other) const {
     return from == other.from && by_hook == other.by_hook
-           && is_here == other.is_here;
+           && is_here == other.is_here && is_edit() == other.is_edit();
   }
 
   bool operator==(const authored_seq&) const = default;

@@ -21,7 +21,9 @@ std::optional<alert> alert_finder::find(const member_row& member) {
   };
   for (const auto cause : list_causes(member))
     consider(cause);
-  auto steps = level == notify_level::all ? limits::alert_search_max : 0;
+  auto steps = level == notify_level::all && may_have_unread(member)
+                 ? limits::alert_search_max
+                 : 0;
   for (auto seq = conv_.last_message;
        steps > 0
        && seq > std::max({newest.cause, member.read, member.silenced.messages});
@@ -36,6 +38,14 @@ std::optional<alert> alert_finder::find(const member_row& member) {
     consider(seq);
   }
   return newest.cause > after_ ? std::optional{newest} : std::nullopt;
+}
+
+/// False if all messages after the read mark are the member's own.
+bool alert_finder::may_have_unread(const member_row& member) const {
+  auto seen = member.read_ordinal;
+  for (const auto& own : member.sent_ahead)
+    seen += own.count;
+  return seen < conv_.ordinal;
 }
 
 /// The unread entries that rows name, the newest first.

@@ -22,6 +22,7 @@ public:
   [[nodiscard]] const conv_entry* find_message(message_seq cause);
 
 private:
+  [[nodiscard]] bool may_have_unread(const member_row& member) const;
   const conv_entry* read_entry(message_seq seq);
   std::vector<message_seq> list_causes(const member_row& member);
   attention judge(message_seq cause, const member_row& member);

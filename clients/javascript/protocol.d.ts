@@ -4,7 +4,7 @@
 import type { Body } from "./types.js";
 
 /** The message mentions all members. `here` causes no push. */
-export type Audience = "here" | "everyone";
+export type MentionScope = "here" | "everyone";
 
 /** A file of a message. */
 export interface UploadedFile {
@@ -51,7 +51,7 @@ export interface MessageEvent<B = Body> {
   body?: B;
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
-  mentions_all?: Audience;
+  mentions_all?: MentionScope;
   files?: UploadedFile[];
   /** An incoming hook has posted the message, under this name. Show it as a program. */
   hook?: string;
@@ -104,7 +104,7 @@ export interface MessageEditedEvent<B = Body> {
   /** If present, this and `mentions_all` replace those of the message. */
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
-  mentions_all?: Audience;
+  mentions_all?: MentionScope;
 }
 
 /** A message was deleted. */
@@ -311,7 +311,7 @@ export interface MessageClosedEvent<B = Body> {
   /** If present, this and `mentions_all` replace those of the message. */
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
-  mentions_all?: Audience;
+  mentions_all?: MentionScope;
 }
 
 /** A member's marks have moved. */
@@ -835,7 +835,7 @@ export interface Message<B = Body> {
   body?: B;
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
-  mentions_all?: Audience;
+  mentions_all?: MentionScope;
   files?: UploadedFile[];
   /** An incoming hook has posted the message, under this name. Show it as a program. */
   hook?: string;
@@ -1059,7 +1059,7 @@ export interface MsgSendFields<B = Body> {
   /** Absent: the node finds them in `body.text`. */
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
-  mentions_all?: Audience;
+  mentions_all?: MentionScope;
   /** In whose name a service writes. The user need not be a member. Others may not use it. */
   from?: string;
   /** The message that this one answers. */
@@ -1100,7 +1100,7 @@ export interface MsgEditFields<B = Body> {
   /** Absent: the node follows what has changed in `body.text`. */
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
-  mentions_all?: Audience;
+  mentions_all?: MentionScope;
 }
 
 /** The answer to a command that adds an entry to the conversation. */
@@ -1769,7 +1769,7 @@ export interface MatchedMessage<B = Body> {
   body?: B;
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
-  mentions_all?: Audience;
+  mentions_all?: MentionScope;
   files?: UploadedFile[];
   /** An incoming hook has posted the message, under this name. Show it as a program. */
   hook?: string;
@@ -1839,7 +1839,7 @@ export interface ListedMessage<B = Body> {
   body?: B;
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
-  mentions_all?: Audience;
+  mentions_all?: MentionScope;
   files?: UploadedFile[];
   /** An incoming hook has posted the message, under this name. Show it as a program. */
   hook?: string;
@@ -2381,7 +2381,7 @@ export interface ImportedMessage<B = Body> {
   body: B;
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
-  mentions_all?: Audience;
+  mentions_all?: MentionScope;
   /** When it was written, in ms since 1970. */
   ts: number;
   /** An entry's position in its conversation's log. */
@@ -3379,7 +3379,7 @@ export interface Methods<B = Body> {
     /** Absent: the node finds them in `body.text`. */
     mentions?: string[];
     /** The message mentions all members. `here` causes no push. */
-    mentions_all?: Audience;
+    mentions_all?: MentionScope;
     /** In whose name a service writes. The user need not be a member. Others may not use it. */
     from?: string;
     /** The message that this one answers. */
@@ -3409,7 +3409,7 @@ export interface Methods<B = Body> {
     /** Absent: the node follows what has changed in `body.text`. */
     mentions?: string[];
     /** The message mentions all members. `here` causes no push. */
-    mentions_all?: Audience;
+    mentions_all?: MentionScope;
   }): Promise<Entered>;
   /** Deletes a message.
    *

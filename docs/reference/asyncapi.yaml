@@ -2901,12 +2901,6 @@ components:
       maxLength: 64
       pattern: ^(?!\.{1,2}$)[A-Za-z0-9._@|+=~-]+$
       description: For whom a service acts, with this user's rights and no more. Others may not use it.
-    Audience:
-      type: string
-      enum:
-        - here
-        - everyone
-      description: The message mentions all members. `here` causes no push.
     Author:
       type: string
       minLength: 1
@@ -5298,7 +5292,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
         ts:
           $ref: "#/components/schemas/SentTime"
           description: When it was written, in ms since 1970.
@@ -5705,7 +5699,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
         files:
           type: array
           maxItems: 10
@@ -5997,7 +5991,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
         files:
           type: array
           maxItems: 10
@@ -6195,6 +6189,12 @@ components:
         next:
           type: string
           description: Present if more rows follow. Pass it as `before`.
+    MentionScope:
+      type: string
+      enum:
+        - here
+        - everyone
+      description: The message mentions all members. `here` causes no push.
     Message:
       type: object
       description: A message as it is now.
@@ -6226,7 +6226,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
         files:
           type: array
           maxItems: 10
@@ -6350,7 +6350,7 @@ components:
             $ref: "#/components/schemas/UserId"
           description: If present, this and `mentions_all` replace those of the message.
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
     MessageDeletedEvent:
       type: object
       description: A message was deleted.
@@ -6419,7 +6419,7 @@ components:
             $ref: "#/components/schemas/UserId"
           description: If present, this and `mentions_all` replace those of the message.
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
     MessageEvent:
       type: object
       description: A message.
@@ -6457,7 +6457,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
         files:
           type: array
           maxItems: 10
@@ -6782,7 +6782,7 @@ components:
             $ref: "#/components/schemas/UserId"
           description: "Absent: the node follows what has changed in `body.text`."
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
     MsgEditReply:
       type: object
       required:
@@ -7099,7 +7099,7 @@ components:
             $ref: "#/components/schemas/UserId"
           description: "Absent: the node finds them in `body.text`."
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
         from:
           $ref: "#/components/schemas/Author"
         reply_to:

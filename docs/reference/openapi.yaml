@@ -3754,12 +3754,6 @@ components:
       maxLength: 64
       pattern: ^(?!\.{1,2}$)[A-Za-z0-9._@|+=~-]+$
       description: For whom a service acts, with this user's rights and no more. Others may not use it.
-    Audience:
-      type: string
-      enum:
-        - here
-        - everyone
-      description: The message mentions all members. `here` causes no push.
     Author:
       type: string
       minLength: 1
@@ -5185,7 +5179,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
         files:
           type: array
           maxItems: 10
@@ -5945,7 +5939,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
         ts:
           $ref: "#/components/schemas/SentTime"
           description: When it was written, in ms since 1970.
@@ -6437,6 +6431,12 @@ components:
           description: Rows of the page; 20 by default.
       required:
         - op
+    MentionScope:
+      type: string
+      enum:
+        - here
+        - everyone
+      description: The message mentions all members. `here` causes no push.
     Message:
       type: object
       description: A message as it is now.
@@ -6468,7 +6468,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
         files:
           type: array
           maxItems: 10
@@ -6568,7 +6568,7 @@ components:
             $ref: "#/components/schemas/UserId"
           description: If present, this and `mentions_all` replace those of the message.
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
     MessageDeletedEvent:
       type: object
       description: A message was deleted.
@@ -6637,7 +6637,7 @@ components:
             $ref: "#/components/schemas/UserId"
           description: If present, this and `mentions_all` replace those of the message.
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
     MessageEvent:
       type: object
       description: A message.
@@ -6675,7 +6675,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
         files:
           type: array
           maxItems: 10
@@ -6957,7 +6957,7 @@ components:
             $ref: "#/components/schemas/UserId"
           description: "Absent: the node follows what has changed in `body.text`."
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
     MsgGetCommand:
       type: object
       description: Reads certain messages, in the order of `seqs`.
@@ -7190,7 +7190,7 @@ components:
             $ref: "#/components/schemas/UserId"
           description: "Absent: the node finds them in `body.text`."
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
         from:
           $ref: "#/components/schemas/Author"
         reply_to:
@@ -8306,7 +8306,7 @@ components:
             $ref: "#/components/schemas/UserId"
           description: "Absent: the node finds them in `body.text`."
         mentions_all:
-          $ref: "#/components/schemas/Audience"
+          $ref: "#/components/schemas/MentionScope"
         from:
           $ref: "#/components/schemas/Author"
         reply_to:

@@ -108,7 +108,7 @@ inline constexpr auto author
                          "a member. Others may not use it.");
 inline constexpr auto mentions = list(0, limits::mentions_max);
 inline constexpr auto mentions_all = by_type.named(
-  "Audience", "The message mentions all members. `here` causes no push.");
+  "MentionScope", "The message mentions all members. `here` causes no push.");
 inline constexpr auto files = list(0, limits::message_files_max);
 inline constexpr auto reaction
   = label(1, limits::reaction_bytes_max)

@@ -29,7 +29,7 @@ struct msg_send {
   std::string hook{}; // INTERNAL: as in `append_message`
   std::optional<stream_start> stream{};
   bool is_thread_only = false;
-  std::optional<audience> mentions_all{};
+  std::optional<mention_scope> mentions_all{};
   bool mentions_nobody = false; // `mentions` is empty, and not absent
 
   static constexpr std::tuple added_fields{
@@ -121,7 +121,7 @@ struct msg_edit {
   std::string body;
   std::string cid{};                              // empty: none
   std::optional<std::vector<user_id>> mentions{}; // present: replaces both
-  std::optional<audience> mentions_all{};
+  std::optional<mention_scope> mentions_all{};
 
   static constexpr std::tuple added_fields{
     added_field{&msg_edit::mentions, 3},

@@ -165,7 +165,7 @@ struct append_message {
   std::string hook{};
   std::optional<stream_start> stream{};
   bool is_thread_only = false; // only with `reply_to`
-  std::optional<audience> mentions_all{};
+  std::optional<mention_scope> mentions_all{};
   text_mentions from_text{};
 
   static constexpr std::tuple added_fields{
@@ -227,7 +227,7 @@ struct edit_message {
   bool privileged = false;
   std::optional<check_mark> checked{};
   std::optional<std::vector<user_id>> mentions{}; // present: replaces both
-  std::optional<audience> mentions_all{};
+  std::optional<mention_scope> mentions_all{};
   text_mentions from_text{};
 
   static constexpr std::tuple added_fields{

@@ -36,6 +36,23 @@ typed_mentions find_in_body(std::string_view body) {
   return find_mentions(json_view::parse(body)["text"].text());
 }
 
+/// The message as of the entry `cause`: itself, an edit or its close.
+authored_seq news_of(const conv_entry& message, message_seq cause) {
+  auto news = message.author();
+  if (cause != message.seq)
+    news.target = std::exchange(news.seq, cause);
+  return news;
+}
+
+void put_unread_reply(member_row& member, const conv_entry& reply,
+                      const authored_seq& news) {
+  std::erase_if(member.unread_replies, [&](const auto& unread) {
+    return unread.message.message() == reply.seq;
+  });
+  add_unread_reply(member.unread_replies, {reply.thread()->root, news,
+                                           mentions_user(reply, member.user)});
+}
+
 struct message_mentions : state_machine {
   conversation_row& conv;
   const conv_entry& message;
@@ -47,10 +64,10 @@ struct message_mentions : state_machine {
       mention = {}; // `unread_replies` has it, so it never joins `mentioned_by`
     } else if (user == all_members) {
       mention.is_here
-        = message.as<message_entry>()->mentions_all == audience::here;
+        = message.as<message_entry>()->mentions_all == mention_scope::here;
       // Otherwise a few `@here` would displace every `@everyone`.
       if (auto& all = conv.mentioned_by;
-          all.size() >= limits::listed_audiences_max.in(version_))
+          all.size() >= limits::listed_wide_mentions_max.in(version_))
         if (const auto here = std::ranges::find_if(all, &authored_seq::is_here);
             here != all.end())
           all.erase(here);
@@ -68,11 +85,7 @@ struct message_mentions : state_machine {
     auto* member = view_.member(keys_, conv.conv, user);
     if (member == nullptr)
       return;
-    auto& replies = member->row.unread_replies;
-    std::erase_if(replies, [&](const auto& reply) {
-      return reply.message.message() == message.seq;
-    });
-    add_unread_reply(replies, {message.thread()->root, edit, true});
+    put_unread_reply(member->row, message, edit);
     view_.changed(*member);
     const auto key = keys_.message(conv.conv, message.thread()->root);
     conv_entry root;
@@ -121,18 +134,31 @@ struct message_mentions : state_machine {
       = std::ranges::find(mentions, message.seq, &authored_seq::message);
     if (gone == mentions.end())
       return false;
-    const auto end = end_of(keys_.mention(conv.conv, user));
-    for (const auto& key : view_.keys_in(
-           key_of(user), end, limits::mention_search_max.in(version_)))
-      if (mention_row row; view_.read(row_key<mention_row>{key}, row)
-                           && row.mention.seq < gone->seq
-                           && gone->replaces(row.mention)) {
-        *gone = row.mention;
-        std::ranges::stable_sort(mentions, {}, &authored_seq::seq);
-        return true;
-      }
-    mentions.erase(gone);
+    if (const auto earlier = find_replaced(*gone, user)) {
+      *gone = *earlier;
+      std::ranges::stable_sort(mentions, {}, &authored_seq::seq);
+    } else {
+      mentions.erase(gone);
+    }
     return true;
+  }
+
+  /// The table is in the order of messages. An edit may have replaced the edit
+  /// of a newer message, so that search begins at the newest one.
+  std::optional<authored_seq> find_replaced(const authored_seq& gone,
+                                            const user_id& user) {
+    const std::string all = keys_.mention(conv.conv, user);
+    const std::string own = key_of(user);
+    std::optional<authored_seq> latest;
+    for (const auto& key :
+         view_.keys_in(gone.is_edit() ? all : own, end_of(all),
+                       limits::mention_search_max.in(version_)))
+      if (mention_row row; view_.read(row_key<mention_row>{key}, row)
+                           && row.mention.seq < gone.seq
+                           && gone.replaces(row.mention)
+                           && (!latest || latest->seq < row.mention.seq))
+        latest = row.mention;
+    return latest;
   }
 
   row_key<mention_row> key_of(const user_id& user) const {
@@ -194,23 +220,36 @@ bool state_machine::change_mentions(conversation_row& conv,
                                     const conv_entry& after, edit_entry& edit) {
   const auto& old = *before.as<message_entry>();
   const auto& now = *after.as<message_entry>();
-  const bool has_other_audience = old.mentions_all != now.mentions_all;
-  if (!has_other_audience && old.mentions == now.mentions)
+  const bool has_other_scope = old.mentions_all != now.mentions_all;
+  if (!has_other_scope && old.mentions == now.mentions)
     return false;
   edit.mentions = now.mentions;
   edit.mentions_all = now.mentions_all;
   message_mentions rows{*this, conv, after};
   auto added = find_mentioned(after);
   for (const auto& user : find_mentioned(before))
-    if ((user == all_members && has_other_audience) || added.erase(user) == 0) {
+    if ((user == all_members && has_other_scope) || added.erase(user) == 0) {
       rows.forget(user);
       view_.erase(rows.key_of(user));
     }
-  auto mention = after.author();
-  mention.target = std::exchange(mention.seq, next_seq(conv.head));
   for (const auto& user : added)
-    rows.add(user, mention);
+    rows.add(user, news_of(after, next_seq(conv.head)));
   return !added.empty();
+}
+
+std::uint32_t state_machine::note_reply(const conv_id& conv,
+                                        const conv_entry& reply,
+                                        message_seq cause) {
+  std::uint32_t rows = 0;
+  for (const auto& user : reply.thread()->participants) {
+    auto* member = view_.member(keys_, conv, user);
+    if (member == nullptr || user == reply.from)
+      continue;
+    put_unread_reply(member->row, reply, news_of(reply, cause));
+    view_.changed(*member);
+    ++rows;
+  }
+  return rows;
 }
 
 void state_machine::forget_mentions(conversation_row& conv,

@@ -209,7 +209,8 @@ struct message_commands : state_machine {
       mark_own(conv.row, *sender, entry, changes);
     note_mentions(conv.row, entry);
     if (entry.is_thread_only())
-      note_reply(command.conv, entry);
+      target_bytes += note_reply(command.conv, entry, entry.seq)
+                      * bytes_per_unit / rows_per_unit;
     if (lacks_channel(conv.row)) { // a large group of rc.1
       outbox_rows += open_channel(conv, time_of_entry(command));
       changes.row = conv.row;
@@ -353,21 +354,6 @@ struct message_commands : state_machine {
       add_participant(participants, user);
     add_people_of(participants, root);
     return participants;
-  }
-
-  /// Makes a reply that stays in its thread unread for those who take part.
-  void note_reply(const conv_id& conv, const conv_entry& entry) {
-    const auto& thread = *entry.thread();
-    for (const auto& user : thread.participants) {
-      auto* member = view_.member(keys_, conv, user);
-      if (member == nullptr || user == entry.from)
-        continue;
-      add_unread_reply(
-        member->row.unread_replies,
-        {thread.root, entry.author(), mentions_user(entry, user)});
-      view_.changed(*member);
-      target_bytes += bytes_per_unit / rows_per_unit; // the price of a row
-    }
   }
 
   /// A late retry has put a message's text into the log again. If the message

@@ -2,6 +2,7 @@
 // the close, the message's own row has an empty text.
 #include "model/frames/cost.hpp"
 #include "model/limits.hpp"
+#include "model/mentions.hpp"
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "support/encoding/json_escape.hpp"
@@ -143,7 +144,11 @@ struct stream_commands : state_machine {
     result.units
       = static_cast<std::uint32_t>(mention_units + 2 * chunk_units(length)
                                    + message.body.size() / bytes_per_unit);
-    note_close(*at.conv);
+    if (target.is_thread_only())
+      result.units
+        += note_reply(command.conv, target, at.conv->row.head) / rows_per_unit;
+    else if (version_ >= mentions_version)
+      note_close(*at.conv);
     if (at.conv->row.reachable > 0) {
       result.outbox_rows = put_unpushed(
         *at.conv, target, previous_seq(target.seq), at.conv->row.head);

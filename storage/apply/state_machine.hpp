@@ -231,6 +231,10 @@ protected:
   /// `after`. Returns whether it mentions somebody new.
   bool change_mentions(conversation_row& conv, const conv_entry& before,
                        const conv_entry& after, edit_entry& edit);
+  /// The entry `cause` makes a reply that stays in its thread unread for those
+  /// who take part. Returns the number of rows.
+  std::uint32_t note_reply(const conv_id& conv, const conv_entry& reply,
+                           message_seq cause);
   /// Takes a message out of every `mentioned_by`.
   void forget_mentions(conversation_row& conv, const conv_entry& message);
   /// Takes it out of the table `mention`.

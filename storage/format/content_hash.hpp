@@ -6,7 +6,8 @@
 
 namespace caucus::storage {
 
-[[nodiscard]] inline std::uint64_t audience_hash(std::optional<audience> all) {
+[[nodiscard]] inline std::uint64_t
+scope_hash(std::optional<mention_scope> all) {
   return all ? stable_hash(to_string(*all)) : 0;
 }
 
@@ -15,7 +16,7 @@ namespace caucus::storage {
     return command.checked->sent_hash;
   return message_hash(command.body, command.mentions, command.reply_to,
                       command.files)
-         + audience_hash(command.mentions_all)
+         + scope_hash(command.mentions_all)
          + (command.stream ? stable_hash("stream " + command.stream->text) : 0)
          + (command.is_thread_only ? stable_hash("thread_only") : 0);
 }
@@ -25,7 +26,7 @@ namespace caucus::storage {
     return command.checked->sent_hash;
   return stable_hash("edit " + std::to_string(command.target.value()) + ' '
                      + command.body)
-         + audience_hash(command.mentions_all)
+         + scope_hash(command.mentions_all)
          + (command.mentions ? message_hash("", *command.mentions) : 0);
 }
 

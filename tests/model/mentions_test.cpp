@@ -1,5 +1,8 @@
 // The names after an @ in a text.
+#include "model/limits/commands.hpp"
+#include "model/limits/mentions.hpp"
 #include "model/mentions.hpp"
+#include "model/version.hpp"
 
 #include <doctest/doctest.h>
 
@@ -31,9 +34,15 @@ TEST_CASE("addresses and code mention nobody") {
   CHECK(!find_mentions("`@everyone`").all);
 }
 
-TEST_CASE("the wider audience counts") {
-  CHECK(find_mentions("@Here!").all == audience::here);
-  CHECK(find_mentions("@channel @here").all == audience::everyone);
+TEST_CASE("apply's own limits for mentions equal those of commands and rows") {
+  CHECK(limits::text_mentions_max.in(newest_version) == limits::mentions_max);
+  CHECK(limits::listed_wide_mentions_max.in(newest_version)
+        == limits::listed_authors_max);
+}
+
+TEST_CASE("the wider scope counts") {
+  CHECK(find_mentions("@Here!").all == mention_scope::here);
+  CHECK(find_mentions("@channel @here").all == mention_scope::everyone);
 }
 
 } // namespace mentions_test

@@ -344,12 +344,17 @@ private:
 
   /// Queues a push for each of the user's conversations that has untold news.
   task<> check_all(job_key key, job_ptr job) {
+    if (!is_upgraded()) // the last leader has heard of the upgrade first
+      co_return postpone(key, job,
+                         mono_now(self_) + in_ms(limits::push_recheck));
     for (std::string after; is_current(key, job) && !hold(key, job);) {
       const auto page
         = deps_.state->conversations_of(key.user, after, limits::push_page);
       if (page.empty())
         co_return finish(key, job);
+      const auto began = mono_now(self_);
       const auto rows = AWAIT(read_alerts(key.user, page));
+      const std::chrono::milliseconds took{mono_now(self_) - began};
       std::vector<task<apply_result>> commits;
       for (const auto& row : rows)
         if (row.news->cause > deps_.state->pushed(key.user, row.conv.conv).seq)
@@ -357,6 +362,8 @@ private:
             self_, deps_.actors.router, key.shard,
             queue_push{key.user, row.conv.conv, row.news->cause, deps_.now()}));
       AWAIT(when_all_ended(std::move(commits)));
+      if (took.count() > 0) // leaving has a flat price, whatever it reads
+        AWAIT(delay(self_, took));
       // A full answer may have ended before the page did.
       after = (rows.empty() ? page.back().conv : rows.back().conv.conv).value();
     }

@@ -55,6 +55,15 @@ void conversation::follow(const entry& one, const std::string& me) {
   if (counted)
     return;
   about.head = one.seq;
+  const auto is_own_thread = [&](const entry& line) {
+    return line.seq == one.target && line.from != me
+           && std::ranges::count(line.participants, me) > 0;
+  };
+  if (one.kind == entry_kind::closed
+      && std::ranges::any_of(log.lines(), is_own_thread)) {
+    unread_replies.erase(one.target);
+    unread_replies.insert(one.seq); // its end is news again
+  }
   const auto was_not_counted = [&](const entry& line) {
     return line.seq == one.target && (line.thread_only || line.from == me);
   };

@@ -85,8 +85,7 @@ TEST_CASE_FIXTURE(one_node,
   std::vector<user_id> members;
   for (int i = 0; i < 5000; ++i)
     members.emplace_back("u" + std::to_string(i));
-  const cluster::audience group{
-    std::make_shared<const std::vector<user_id>>(members)};
+  const audience group{std::make_shared<const std::vector<user_id>>(members)};
   frames.publish(1, group, 10, 0);
   CHECK(answer_lookups() == limits::shard_count);
   frames.publish(1, group, 11, 0);

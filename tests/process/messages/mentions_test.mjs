@@ -48,6 +48,18 @@ test("an edit mentions only those who are new, even if they have read the messag
   assert.deepEqual(await mentioned(bob, conv), []);
 });
 
+test("the edit of an old message does not take the place of a newer mention", async () => {
+  const conv = await newGroup();
+  const [first, second] = [await ann.send(conv, "1"), await ann.send(conv, "2")];
+  const { seq } = await ann.send(conv, "@bob, urgent");
+  const edit = (message) => ann.ask("msg.edit", { conv, seq: message.seq, body: { text: "@bob" } });
+  const edited = await edit(second);
+  await edit(first);
+  await ann.ask("msg.delete", { conv, seq: first.seq });
+  assert.deepEqual(await mentioned(bob, conv),
+    [{ seq, from: "ann" }, { seq: edited.seq, from: "ann", target: second.seq }]);
+});
+
 test("without `mentions`, the node finds them in a send, an edit and a stream", async () => {
   const conv = await newGroup();
   await ann.send(conv, "@bob @everyone", { mentions: [] });
@@ -85,12 +97,12 @@ test("in a large group, a plain member mentions everyone only by an override", a
 test("a hook mentions members, and its post survives a missing right", async () => {
   const conv = await newGroup();
   const { path } = await ann.ask("hook.create", { conv, name: "CI" });
-  for (const [mention_all, audience] of [[false, undefined], [true, "everyone"]]) {
+  for (const [mention_all, scope] of [[false, undefined], [true, "everyone"]]) {
     await shop.ask("user.put", { user: "ann", rights: { mention_all } });
     await fetch(node.http + path, { method: "POST",
       body: JSON.stringify({ text: "<!channel> 请@Bob看 @5pm `@ann`" }) });
     const { mentions, mentions_all } = await newest(conv);
-    assert.deepEqual([mentions, mentions_all], [["bob"], audience]);
+    assert.deepEqual([mentions, mentions_all], [["bob"], scope]);
   }
 });
 

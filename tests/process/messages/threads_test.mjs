@@ -75,3 +75,15 @@ test("the other person of a direct conversation takes part, and a flood hides no
   await Promise.all(Array.from({ length: 50 }, () => reply(ann, conv, 2)));
   assert.match(await repliesOf(bob, conv), /^3 @4 7 .* 54$/);
 });
+
+test("the end of a streamed reply is unread in its thread, and only there", async () => {
+  const conv = await newGroup();
+  await ann.send(conv, "1");
+  const { seq } = await reply(bob, conv, 1, { stream: true });
+  await ann.ask("mark.thread", { conv, seq });
+  await bob.ask("msg.close", { conv, seq });
+  await ann.ask("mark.read", { conv, seq: 3 });
+  assert.deepEqual([await repliesOf(ann, conv), await repliesOf(cat, conv)], ["@3", ""]);
+  await ann.ask("mark.thread", { conv, seq: 3 });
+  assert.equal(await repliesOf(ann, conv), "");
+});

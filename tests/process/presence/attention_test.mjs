@@ -65,7 +65,7 @@ const actions = {
     const mentions = random.chance(0.3) ? [random.pick(model.members.get(conv))] : [];
     const threadOnly = replyTo !== undefined && random.chance(0.7);
     const all = !threadOnly && conv.startsWith("g:") && random.chance(0.15) ? random.pick(["here", "everyone"]) : undefined;
-    const isOpen = !threadOnly && random.chance(0.1) && !recent(conv, (one) => one.isOpen);
+    const isOpen = random.chance(0.1) && !recent(conv, (one) => one.isOpen);
     const { seq } = await ask(from, "msg.send", { conv, cid: `c${model.messages.length}`, body: { text }, mentions,
       mentions_all: all, reply_to: replyTo?.seq, thread_only: threadOnly, stream: isOpen });
     model.add({ conv, seq, from, text, mentions, all, replyTo, threadOnly, isOpen });

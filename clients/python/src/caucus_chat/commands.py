@@ -133,7 +133,7 @@ class Commands(Sender):
         *,
         cid: str | None = None,
         mentions: Iterable[str] | None = None,
-        mentions_all: types.Audience | None = None,
+        mentions_all: types.MentionScope | None = None,
         author: str | None = None,
         reply_to: int | None = None,
         thread_only: bool | None = None,
@@ -185,7 +185,7 @@ class Commands(Sender):
         *,
         cid: str | None = None,
         mentions: Iterable[str] | None = None,
-        mentions_all: types.Audience | None = None,
+        mentions_all: types.MentionScope | None = None,
     ) -> types.Entered:
         """Replaces a message's body.
 

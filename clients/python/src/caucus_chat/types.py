@@ -7,7 +7,7 @@ Body = dict[str, Any]
 """Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node
 keeps it byte for byte."""
 
-Audience = Literal["here", "everyone"]
+MentionScope = Literal["here", "everyone"]
 """The message mentions all members. `here` causes no push."""
 
 UploadedFile = TypedDict("UploadedFile", {
@@ -45,7 +45,7 @@ MessageEvent = TypedDict("MessageEvent", {
     "cid": str,
     "body": NotRequired[Body],
     "mentions": NotRequired[list[str]],
-    "mentions_all": NotRequired[Audience],
+    "mentions_all": NotRequired[MentionScope],
     "files": NotRequired[list[UploadedFile]],
     "hook": NotRequired[str],
     "hook_creator": NotRequired[str],
@@ -102,7 +102,7 @@ MessageEditedEvent = TypedDict("MessageEditedEvent", {
     "target": int,
     "body": NotRequired[Body],
     "mentions": NotRequired[list[str]],
-    "mentions_all": NotRequired[Audience],
+    "mentions_all": NotRequired[MentionScope],
 })
 """A message was edited.
 
@@ -327,7 +327,7 @@ MessageClosedEvent = TypedDict("MessageClosedEvent", {
     "body": NotRequired[Body],
     "stream": ClosedStatus,
     "mentions": NotRequired[list[str]],
-    "mentions_all": NotRequired[Audience],
+    "mentions_all": NotRequired[MentionScope],
 })
 """A streamed message has ended.
 
@@ -795,7 +795,7 @@ ImportedMessage = TypedDict("ImportedMessage", {
     "cid": str,
     "body": Body,
     "mentions": NotRequired[list[str]],
-    "mentions_all": NotRequired[Audience],
+    "mentions_all": NotRequired[MentionScope],
     "ts": int,
     "reply_to": NotRequired[int],
     "thread_only": NotRequired[bool],
@@ -966,7 +966,7 @@ Message = TypedDict("Message", {
     "cid": str,
     "body": NotRequired[Body],
     "mentions": NotRequired[list[str]],
-    "mentions_all": NotRequired[Audience],
+    "mentions_all": NotRequired[MentionScope],
     "files": NotRequired[list[UploadedFile]],
     "hook": NotRequired[str],
     "hook_creator": NotRequired[str],
@@ -1421,7 +1421,7 @@ MatchedMessage = TypedDict("MatchedMessage", {
     "cid": str,
     "body": NotRequired[Body],
     "mentions": NotRequired[list[str]],
-    "mentions_all": NotRequired[Audience],
+    "mentions_all": NotRequired[MentionScope],
     "files": NotRequired[list[UploadedFile]],
     "hook": NotRequired[str],
     "hook_creator": NotRequired[str],
@@ -1487,7 +1487,7 @@ ListedMessage = TypedDict("ListedMessage", {
     "cid": str,
     "body": NotRequired[Body],
     "mentions": NotRequired[list[str]],
-    "mentions_all": NotRequired[Audience],
+    "mentions_all": NotRequired[MentionScope],
     "files": NotRequired[list[UploadedFile]],
     "hook": NotRequired[str],
     "hook_creator": NotRequired[str],
