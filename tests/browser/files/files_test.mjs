@@ -203,7 +203,7 @@ withClub("files", ["--max-file", "2MB"], club => {
 
     await club.ask("ben", "msg.report", { conv, seq });
     const olga = await club.visit("olga", "admin");
-    await olga.page.getByText("Reports", { exact: true }).click();
+    await olga.page.getByRole("link", { name: "Reports 1" }).click();
     await olga.page.getByText("Show the picture").click();
     await olga.page.locator(`.reported ${LOADED}`).waitFor();
     await checkScreen(olga.page, "files-report");

@@ -225,8 +225,8 @@ async function scrollUpOnce() {
   const top = [...list.children].find(
     node => node.dataset.seq && node.offsetTop >= scroller.scrollTop);
   // Measured from the top of the scroller, because a banner above it may be
-  // closing.
-  const where = () => list.querySelector(`[data-seq="${top.dataset.seq}"]`)
+  // closing. The row itself loses its top padding when an older message joins it.
+  const where = () => list.querySelector(`[data-seq="${top.dataset.seq}"] .bubble`)
     .getBoundingClientRect().top - scroller.getBoundingClientRect().top;
   const was = where();
   const oldest = list.querySelector("[data-seq]");

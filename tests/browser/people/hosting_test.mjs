@@ -8,7 +8,7 @@ import { Person } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
 function openTab({ page }, name) {
-  return page.getByRole("link", { name, exact: true }).click();
+  return page.getByRole("link", { name: new RegExp(`^${name}( \\d+)?$`) }).click(); // with a badge
 }
 
 withClub("an operator", ["--server-name", "St Mary’s"], club => {

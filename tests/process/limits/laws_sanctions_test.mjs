@@ -42,7 +42,7 @@ const sanctions = {
 /// These end something of the person's own, and cannot be repeated.
 const mayChange = ["conv.leave", "msg.delete", "msg.close"];
 /// These store nothing that the members see, or find the person in the group already.
-const mayStore = ["conv.create", "conv.join", "msg.report"];
+const mayStore = ["conv.create", "conv.draft", "conv.join", "msg.report"];
 
 const ways = [
   ...commands.filter(({ sender }) => sender === "everybody").map((command) => ({ ...command,
