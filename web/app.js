@@ -26,7 +26,7 @@ import { showCard } from "./people/card.js";
 import { showOwnRemoval } from "./people/removal.js";
 import { Session } from "./session.js";
 import { settingsPage } from "./settings/settings_page.js";
-import { cacheStorage, emptyStorage, fileStorageOf } from "./state/storage.js";
+import { cacheStorage, fileStorageOf, finishLogout, forgetFilesOf } from "./state/storage.js";
 import { Store } from "./state/store.js";
 import { ask } from "./ui/ask.js";
 import { h } from "./ui/dom.js";
@@ -60,10 +60,7 @@ function forgetAddress() {
 /** `known`: {session} or {expired}, see `enter`. */
 function showEntry(known) {
   document.title = "Caucus";
-  enter({ ...known, show, onSession: async session => {
-    await findNodes();
-    showConversations(session);
-  } });
+  enter({ ...known, show, onSession: showConversations });
 }
 
 function makeClient(session, written) {
@@ -127,10 +124,11 @@ function accountActions(store, session, notifications, written) {
 function showConversations(remembered) {
   const written = new Written(remembered.user);
   const client = makeClient(remembered, written);
+  findNodes().then(() => client.setUrl(socketUrls())); // the cached page must not wait
   client.on("ready", () => hideUseless(client.commands));
   client.on("ready", () => { nodes.current = baseOf(client.url); });
-  const fileStorage = fileStorageOf(remembered.user);
-  const store = new Store(client, { written, waitingFiles: new WaitingFiles(fileStorage) });
+  const waitingFiles = new WaitingFiles(fileStorageOf(remembered.user));
+  const store = new Store(client, { written, waitingFiles });
   const ended = new AbortController();
   const notifications = new Notifications(client);
   const alerts = new Alerts(store, notifications, ended.signal);
@@ -142,7 +140,7 @@ function showConversations(remembered) {
     notifications.turnOff().catch(() => {});
     if (!expired) {
       written.forget();
-      emptyStorage(fileStorage);
+      forgetFilesOf(remembered.user);
       forgetAddress();
     }
     if (farewell)
@@ -206,10 +204,9 @@ function showConversations(remembered) {
 }
 
 async function start() {
-  if (!rememberedSession()) // the tab may have closed during a logout
-    emptyStorage(cacheStorage);
+  finishLogout();
   // A link needs a request of its own, and the first view may take only five.
-  if (!entryLinkIn(location.hash))
+  if (!rememberedSession() && !entryLinkIn(location.hash))
     await findNodes();
   showEntry({ session: rememberedSession() });
   showOfflineNotice();

@@ -36,9 +36,9 @@ self.addEventListener("activate", event => {
   event.waitUntil(self.clients.claim());
 });
 
-/** A conversation opens at its first unread message, and a reply in its thread. */
-async function show({ conv, seq, thread }) {
-  const address = `./#/c/${encodeURIComponent(conv)}${thread ? `/${seq}` : ""}`;
+/** A conversation or a thread opens at its first unread message. */
+async function show({ conv, thread }) {
+  const address = `./#/c/${encodeURIComponent(conv)}${thread ? `/thread/${thread}` : ""}`;
   const pages = await self.clients.matchAll({ type: "window", includeUncontrolled: true });
   const page = pages.find(({ frameType }) => frameType !== "nested");
   if (!page)

@@ -211,6 +211,8 @@ export class CaucusClient<B extends object = Body> {
   /** Sets the token for the next `hello`, for example after a login or a new
    * password. */
   setToken(token: string): void;
+  /** Replaces the option `url`. The next attempt after a failure uses it. */
+  setUrl(url: string | string[]): void;
 
   /** Sends a message. Resolves with {conv, seq, id, ts} once it is on disk,
    * however often the connection is lost. Rejects if the node refuses the
@@ -269,7 +271,8 @@ export class CaucusClient<B extends object = Body> {
   loadImportantConversations(): void;
   /** Marks everything in a conversation as read, also in its threads. */
   markConversationRead(conv: string): void;
-  /** Loads all conversations, and marks each as read. The marks leave afterwards. */
+  /** Loads all conversations, and marks each as read. The marks leave afterwards. Rejects
+   * with `disconnected`, and marks nothing, if the connection breaks while it loads. */
   markAllRead(): Promise<void>;
   /** Returns the Conversation, and loads its row first if necessary. */
   known(conv: string): Promise<Conversation<B>>;

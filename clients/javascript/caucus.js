@@ -146,7 +146,7 @@ export class CaucusClient extends Commands {
   #makeSocket() {
     const { url, WebSocket, random, roams } = this.#options;
     return new ReconnectingSocket({
-      urls: [...new Set([url].flat())], roams, timers: this.#timers, random,
+      url, roams, timers: this.#timers, random,
       WebSocket: WebSocket ?? globalThis.WebSocket,
       greet: connection => this.#greet(connection),
       onEvent: event => this.#catchUp.admits(event) && this.#onEvent(event),
@@ -222,10 +222,14 @@ export class CaucusClient extends Commands {
     this.#keeper.token = token;
   }
 
+  setUrl(url) {
+    this.#socket.urls = url;
+  }
+
   close() {
     this.#inbox.marks.close();
-    this.#socket.close();
     this.cache.flush();
+    this.#socket.close();
   }
 
   wake() {
@@ -429,7 +433,11 @@ export class CaucusClient extends Commands {
   }
 
   async markAllRead() {
-    await this.loadAllConversations();
+    let wasCutOff = false;
+    const stop = this.on("state", ({ state }) => { wasCutOff ||= state === "waiting"; });
+    await this.loadAllConversations().finally(stop);
+    if (wasCutOff) // it would cover all that has come in the meantime
+      throw CaucusError.disconnected();
     for (const conv of this.conversations.keys())
       this.markConversationRead(conv);
   }

@@ -2,7 +2,8 @@
 // conversation. Closes notifications, also those of pushes, when their message is read.
 
 import { BASE, keyOf } from "../base_url.js";
-import { hashOf } from "../ui/names.js";
+import { messageSeqOf } from "../client/mentions.js";
+import { hashOf, threadHashOf } from "../ui/names.js";
 import { Chime } from "./chime.js";
 
 /** "off", "no pushes" or "on". Absent: the browser's permission decides. */
@@ -24,6 +25,8 @@ export class Alerts {
   #shown = new Map(); // tag -> a notification that the worker does not know
   #settings = null; // {answer, until, status}
   #closeTimer = null;
+  /** conv -> its head when the page had caught up for the first time. Null until then. */
+  #firstHeads = null;
 
   /** `pushes`: the page's `Notifications`. Works until `signal` aborts. */
   constructor(store, pushes, signal) {
@@ -31,8 +34,11 @@ export class Alerts {
     this.#pushes = pushes;
     this.#signal = signal;
     // A stream reports its end just before the conversation notes it.
-    store.on("messages", event => queueMicrotask(() => this.#onMessages(event)));
-    store.client.on("mentioned", event => this.#onMentioned(event).catch(() => {}));
+    store.on("messages", event => this.#firstHeads && queueMicrotask(() => this.#onMessages(event)));
+    store.client.on("mentioned", event => this.#firstHeads && this.#onMentioned(event).catch(() => {}));
+    store.client.on("ready", () => {
+      this.#firstHeads ??= new Map(store.sorted().map(({ conv, log }) => [conv, log.head]));
+    });
     store.on("change", () => {
       this.#closeTimer ??= setTimeout(() => this.#closeOutdated(), WAIT_MS);
     });
@@ -124,7 +130,7 @@ export class Alerts {
   #notifies(one, message) {
     const { blocks, client } = this.#store;
     return client.status !== "busy" && !blocks.hasAuthorOf(message)
-      && one.attentionOf(message, client.nodeTime()) && this.#isUnread(placeOf(one, message));
+      && one.attentionOf(message, client.nodeTime()) && this.#isUnread(dataOf(one, message));
   }
 
   #isUnread({ conv, seq, thread, cause }) {
@@ -134,12 +140,18 @@ export class Alerts {
       return !hasAllConversations;
     const message = one.log.at(seq);
     const isListed = [...one.mentioned, ...one.unreadReplies]
-      .some(unread => (unread.target ?? unread.seq) === seq);
+      .some(unread => messageSeqOf(unread) === seq);
     return message?.deleted === undefined && seq >= one.log.firstSeq
       && (isListed || (thread ? one.log.head : one.read) < (cause ?? seq));
   }
 
+  /** What has come since the last visit was pushed then, and the list shows it. */
   #onMessages({ conversation: one, messages }) {
+    const head = this.#firstHeads.get(one.conv) ?? 0;
+    this.#announce(one, messages.filter(message => (dataOf(one, message).cause ?? message.seq) > head));
+  }
+
+  #announce(one, messages) {
     const newest = messages.findLast(message => this.#notifies(one, message));
     if (!newest)
       return;
@@ -152,7 +164,7 @@ export class Alerts {
   /** An edit has added the user to a message, which may be old. */
   async #onMentioned({ conversation, mention }) {
     const { messages } = await this.#store.client.getMessages(conversation.conv, [mention.target]);
-    this.#onMessages({ conversation, messages });
+    this.#announce(conversation, messages);
   }
 
   async #notify(one) {
@@ -171,7 +183,7 @@ export class Alerts {
     if (this.isOn)
       await this.#show(store.titleOf(one), {
         body: one.kind === "group" ? `${store.profiles.authorOf(message)}: ${text}` : text,
-        tag: one.conv, data: placeOf(one, message), silent: !this.hasSound || chime.isUnlocked,
+        tag: one.conv, data: dataOf(one, message), silent: !this.hasSound || chime.isUnlocked,
       });
   }
 
@@ -202,19 +214,19 @@ export class Alerts {
 
 /** The `data` of a notification, as in push_worker.js. `cause` is a later entry that has
  * made the message news. */
-function placeOf({ conv, lastClose }, { seq, thread, thread_only }) {
+function dataOf({ conv, lastClose }, { seq, thread, thread_only }) {
   return { conv, seq, thread: thread_only && thread,
            cause: lastClose?.target === seq ? lastClose.seq : undefined };
 }
 
 /** Returns null on phones, where only the service worker may show one. */
 function showInPage(title, options) {
-  const { conv, seq, thread } = options.data ?? {};
+  const { conv, thread } = options.data ?? {};
   try {
     return Object.assign(new Notification(title, options), { onclick() {
       focus();
       if (conv)
-        location.hash = hashOf(conv, thread && seq);
+        location.hash = thread ? threadHashOf(conv, thread) : hashOf(conv);
     } });
   } catch {
     return null;

@@ -30,7 +30,7 @@ export class Tray {
   #conv;
   #draftKey;
   /** The files of each message: [{key, conv, draftKey, attachments, isOriginal,
-   * message?, at?, isKept?}]. A batch has its `message` once the user has sent it. */
+   * message?, at?, isKept?, hasFailed?}]. A batch has its `message` once the user has sent it. */
   #batches = [];
   #warnBeforeUnload = event => event.preventDefault();
   /** Ends all uploads. Kept messages wait for the next `#adopt`, in any tab. */
@@ -106,7 +106,7 @@ export class Tray {
     this.#update();
     if (!batch.message || !this.#batches.includes(batch))
       return;
-    const { attachments, ...fields } = batch;
+    const { attachments, hasFailed, ...fields } = batch;
     batch.isKept = await this.#store.waitingFiles.keep({
       ...fields, composerId: this.#composerId, sources: attachments.map(({ source }) => source) });
     this.#update();
@@ -142,7 +142,20 @@ export class Tray {
     listenIf(this.#batches.some(({ isKept }) => !isKept), "beforeunload", this.#warnBeforeUnload);
     listenIf(this.#batches.length > 0, "pagehide", this.#stop);
     this.#draw();
+    this.#batches.forEach(batch => this.#reportFailure(batch));
     this.#handlers.onChange();
+  }
+
+  /** Only the tray of the open draft shows its errors itself. */
+  #reportFailure(batch) {
+    const { conv, draftKey, message, attachments, hasFailed } = batch;
+    const error = message && attachments.find(attachment => attachment.error)?.error;
+    batch.hasFailed = Boolean(error);
+    const store = this.#store;
+    const one = store.client.conversations.get(conv);
+    if (error && !hasFailed && one && (draftKey !== this.#draftKey || conv !== store.openConv))
+      store.emit("problem",
+                 { text: `Your files for “${store.titleOf(one)}” were not sent. ${error.message}` });
   }
 
   #draw() {

@@ -29,21 +29,28 @@ function previewOf(one, store) {
 function menuItems(one, store) {
   const { client } = store;
   const move = folder => store.attempt(() => client.moveConversation(one.conv, folder));
-  const markRead = () => client.markConversationRead(one.conv);
-  // Unread messages would keep it in the main list.
+  const { conv, log: { head } } = one;
+  const hasUnread = store.hasUnread(one);
+  const markRead = () => { // only what was there when the menu opened
+    client.markRead(conv, head);
+    client.markThreadRead(conv, null, head);
+  };
   const archive = async () => {
-    markRead();
-    if (await move("archive") && one === store.current)
+    if (!await move("archive"))
+      return;
+    if (hasUnread) // they would keep it in the main list
+      markRead();
+    if (one === store.current)
       location.hash = "#/";
   };
   return [
     one.folder === "favourites"
       ? { icon: "star", label: "Remove from favourites", run: () => move("main") }
       : { icon: "star", label: "Add to favourites", run: () => move("favourites") },
-    one.hasUnread && { icon: "checks", label: "Mark as read", run: markRead },
+    hasUnread && { icon: "checks", label: "Mark as read", run: markRead },
     one.folder === "archive"
       ? { icon: "archive", label: "Take out of the archive", run: () => move("main") }
-      : { icon: "archive", label: one.hasUnread ? "Mark as read and archive" : "Archive",
+      : { icon: "archive", label: hasUnread ? "Mark as read and archive" : "Archive",
           run: archive }];
 }
 

@@ -21,7 +21,7 @@ export class Sections {
       return store.sorted().filter(one => one.folder === "archive");
     const sections = { mentions: [], favourites: [], main: [] };
     for (const one of store.sorted())
-      if (filter === "all" || one.hasUnread || one === current)
+      if (filter === "all" || store.hasUnread(one) || one === current)
         sections[this.#sectionOf(one)]?.push(one);
     this.#mentioned = sections.mentions;
     if (sections.mentions.length + sections.favourites.length === 0)
@@ -38,7 +38,8 @@ export class Sections {
       rows.reverse();
     const index = rows.indexOf(this.#store.current);
     const others = [...rows.slice(index + 1), ...rows.slice(0, Math.max(0, index))];
-    return others.find(one => this.#store.badgeOf(one) > 0) ?? others.find(one => one.hasUnread);
+    return others.find(one => this.#store.badgeOf(one) > 0)
+      ?? others.find(one => this.#store.hasUnread(one));
   }
 
   #hasMention(one) {

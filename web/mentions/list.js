@@ -1,6 +1,6 @@
 // The one list of mentions and replies to the user, and the button that opens it.
 
-import { unreadMentions } from "../client/mentions.js";
+import { messageSeqOf, unreadMentions } from "../client/mentions.js";
 import { resultOf } from "../search/results.js";
 import { showDialog } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
@@ -11,7 +11,7 @@ const TITLE = "Mentions and replies";
 function isUnread({ conv, seq, thread_only }, store) {
   const one = store.client.conversations.get(conv);
   return (!thread_only && seq >= one.firstUnread)
-    || unreadMentions(one).some(mention => (mention.target ?? mention.seq) === seq);
+    || unreadMentions(one).some(mention => messageSeqOf(mention) === seq);
 }
 
 function showMentions(store) {

@@ -2,7 +2,7 @@
 
 import { isLargeGroup } from "../client/conversation.js";
 import { mentionsIn } from "../ui/markdown.js";
-import { AUDIENCES, nameFinder, nameStarts, searchTexts } from "../ui/mentions.js";
+import { MENTION_SCOPES, nameFinder, nameStarts, searchTexts } from "../ui/mentions.js";
 import { isUserId } from "../ui/names.js";
 
 /** A message waits this long for names. Then it goes with those that are known. */
@@ -56,7 +56,7 @@ export class MentionResolver {
   resolve(conv, text, use) {
     const lookup = this.#lookUp(conv, text);
     if (!lookup && !this.#waiting)
-      return use(this.#read(conv, text));
+      return use(this.#read(conv, text, lookup));
     const turn = this.#waiting = Promise.all([lookup, this.#waiting]);
     return turn.then(([found]) => {
       if (this.#waiting === turn)
@@ -69,27 +69,40 @@ export class MentionResolver {
     return this.#store.membersOf(conv) !== undefined && !this.#store.hasMoreMembers(conv);
   }
 
-  /** Returns a promise of members' profiles, or nothing if the text needs none. */
+  #knowsAllNames(conv) {
+    const store = this.#store;
+    return this.#knowsAllMembers(conv)
+      && [...store.membersOf(conv).keys()].every(user => store.profiles.loadedNameOf(user));
+  }
+
+  /** Returns a promise of members' profiles, or nothing if the text needs none. Null, also
+   * as the promise's value: the node could not be asked in time. */
   #lookUp(conv, text) {
     const { client, profiles } = this.#store;
     const members = this.#store.membersOf(conv) ?? new Map();
     const unknown = nameStarts(text).filter(({ rest }) => {
       const id = /^[!-~]*\w/.exec(rest)?.[0];
-      return !members.has(id) && !AUDIENCES.has(id);
+      return !members.has(id) && !MENTION_SCOPES.has(id);
     });
-    if (unknown.length === 0 || client.state !== "online")
+    if (unknown.length === 0)
       return undefined;
+    if (client.state !== "online")
+      return null;
     const search = wanted => client.searchUsers({ text: wanted, conv })
       .then(answer => answer.profiles, () => []);
     const lookup = this.#knowsAllMembers(conv) ? profiles.load([...members.keys()])
       : Promise.all([...new Set(unknown.flatMap(({ rest }) => searchTexts(rest)))]
         .slice(0, SEARCHES_MAX).map(search)).then(pages => pages.flat());
     return new Promise(resolve => {
-      const timer = setTimeout(resolve, LOOKUP_MS);
-      globalThis.addEventListener?.("pagehide", resolve); // only the outbox survives a reload
-      lookup.then(resolve).then(() => {
+      const done = new AbortController();
+      const timer = setTimeout(resolve, LOOKUP_MS, null);
+      // Only the outbox survives a reload, and a phone may end a hidden page without a word.
+      for (const name of ["pagehide", "visibilitychange"])
+        globalThis.addEventListener?.(name, () => resolve(null), { signal: done.signal });
+      lookup.then(found => {
+        resolve(found ?? []);
         clearTimeout(timer);
-        globalThis.removeEventListener?.("pagehide", resolve);
+        done.abort();
       });
     });
   }
@@ -101,22 +114,27 @@ export class MentionResolver {
     const people = new Map([
       ...[...store.membersOf(conv)?.keys() ?? []]
         .map(user => [user, store.profiles.loadedNameOf(user)]),
-      ...found.map(({ user, name = "" }) => [user, name])]);
+      ...(found ?? []).map(({ user, name = "" }) => [user, name])]);
     people.delete(store.me);
     const { text, ambiguous } = withIds(typed, people);
     // The node drops those who are not members.
     const mayBeMember = id => people.has(id)
       || (!this.#knowsAllMembers(conv) && isUserId(id) && /[a-z\d]$/i.test(id));
-    const named = mentionsIn(text, id => AUDIENCES.has(id) || mayBeMember(id));
+    const named = mentionsIn(text, id => MENTION_SCOPES.has(id) || mayBeMember(id));
     const all = ["everyone", "here"].find(
-      audience => named.some(id => AUDIENCES.get(id) === audience));
+      scope => named.some(id => MENTION_SCOPES.get(id) === scope));
     const isAllowed = this.mayMentionAll(conv);
+    const unknown = mentionsIn(text, () => true)
+      .find(id => !people.has(id) && !MENTION_SCOPES.has(id) && id !== store.me);
     if (ambiguous)
       store.emit("problem", { text: `Several people are called ${ambiguous}. `
         + "Edit your message, and choose one from the list." });
+    else if (found === null && !this.#knowsAllNames(conv) && unknown)
+      store.emit("problem", { text: `Could not look up @${unknown}, so this may tell nobody. `
+        + "Check your message when it is sent." });
     else if (all && !isAllowed && !conv.startsWith("d:"))
       store.emit("problem", { text: "You cannot mention all members of this group." });
-    return { text, mentions: named.filter(id => people.has(id) || !AUDIENCES.has(id)),
+    return { text, mentions: named.filter(id => people.has(id) || !MENTION_SCOPES.has(id)),
              mentions_all: isAllowed ? all : undefined };
   }
 }

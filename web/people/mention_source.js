@@ -5,11 +5,11 @@ import { begunAt } from "../ui/mentions.js";
 import { personLabel } from "./label.js";
 import { PeopleSearch } from "./search.js";
 
-const AUDIENCE_HINTS = { everyone: "All members", here: "Those online" };
+const SCOPE_HINTS = { everyone: "All members", here: "Those online" };
 
 /** Only after two letters, so that Enter does not tell everybody by accident. */
-function audienceOptions(begun) {
-  return Object.entries(AUDIENCE_HINTS)
+function scopeOptions(begun) {
+  return Object.entries(SCOPE_HINTS)
     .filter(([word]) => begun.length > 1 && word.startsWith(begun))
     .map(([word, hint]) => ({ text: `@${word}`, label: [
       icon("people"), h("bdi", { class: "person-name" }, `@${word}`),
@@ -28,7 +28,7 @@ export function mentionSource(store, findConv, onChange) {
     const options = search.find(mention.begun, { conv }).map(
       user => ({ text: `@${user}`, label: personLabel(user, store) }));
     if (store.mentions.mayMentionAll(conv))
-      options.push(...audienceOptions(mention.begun));
+      options.push(...scopeOptions(mention.begun));
     const people = options.length === 1 ? "person" : "people";
     return { start: mention.start, options, title: "People to mention",
              summary: `${options.length} ${people} to mention` };

@@ -1,6 +1,7 @@
 // The buttons over the main list: to the first unread message, to the next
 // mention of the user, and to the newest message.
 
+import { messageSeqOf } from "../client/mentions.js";
 import { h, icon } from "../ui/dom.js";
 
 /** The button leads to at most this many mentions. */
@@ -75,7 +76,7 @@ export class JumpButtons {
   }
 
   #noteMentions(one, isSeen) {
-    for (const seq of this.#store.mentionsOf(one).map(({ seq, target }) => target ?? seq))
+    for (const seq of this.#store.mentionsOf(one).map(messageSeqOf))
       if (!this.#mentions.has(seq) && this.#mentions.size < MENTIONS_MAX)
         this.#mentions.set(seq, false);
     for (const [seq, wasSeen] of this.#mentions)

@@ -1,6 +1,7 @@
 // Where the user reads in the open conversation: at its end or around an older
 // message, and in which thread. Each opening of a conversation has a new one.
 
+import { messageSeqOf } from "../client/mentions.js";
 import { Excerpt, LINES_MAX } from "./excerpt.js";
 import { Originals } from "./originals.js";
 
@@ -131,7 +132,7 @@ export class Reading {
   /** Its seq, or undefined. */
   get firstUnreadReply() {
     const [first] = this.unreadIn(this.thread);
-    return first?.target ?? first?.seq;
+    return first && messageSeqOf(first);
   }
 
   /** Takes new entries, and older messages as they are now. */

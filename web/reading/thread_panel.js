@@ -1,6 +1,7 @@
 // The panel beside a conversation: a message, its replies, and a box to answer.
 
 import { BASE } from "../base_url.js";
+import { messageSeqOf } from "../client/mentions.js";
 import { copyText } from "../ui/clipboard.js";
 import { h, iconButton } from "../ui/dom.js";
 import { isComposing } from "../ui/keys.js";
@@ -19,6 +20,9 @@ export class ThreadPanel {
   /** The line "New messages" follows this seq. Null: there is none. */
   #readUpTo = null;
   #wasLooking = true;
+  /** The reader has come here from the first unread reply, or has asked for the end. */
+  #isReadingOn = false;
+  #wasAtEnd = false;
   #onClosed;
 
   /** `onClosed()`: the user has closed it, so the focus needs a new place. */
@@ -42,6 +46,7 @@ export class ThreadPanel {
       onKeydown: event => this.#onKey(event),
     });
     this.composer.acceptFilesIn(this.element);
+    store.on("unsentReply", entry => this.#takeBack(entry));
     this.head = h("header", { class: "chat-head" },
       h("div", { class: "chat-names" }, h("h2", {}, "Thread"), this.#count),
       parent === window && iconButton("link", "Copy the link to the thread", () => this.#copyLink()),
@@ -82,6 +87,8 @@ export class ThreadPanel {
     const first = this.#store.reading.firstUnreadReply;
     this.#readUpTo = first ? first - 1 : null;
     this.#target = seq ?? first;
+    this.#isReadingOn = seq === Infinity;
+    this.#wasAtEnd = false;
   }
 
   #scrollToTarget() {
@@ -95,16 +102,36 @@ export class ThreadPanel {
   }
 
   #afterMove() {
-    const { current: one, reading, client, isLooking } = this.#store;
+    const { current: one, reading, isLooking } = this.#store;
     if (!one || !this.#replies || this.#replies !== reading.replies)
       return;
     this.#list.extend(this.#replies);
-    if (this.#target || !isLooking || !this.#wasLooking)
-      return;
-    const { lastSeen = 0 } = this.#list;
-    const unseen = reading.unreadIn(reading.thread)
-      .find(({ seq, target = seq }) => target > lastSeen);
-    client.markThreadRead(one.conv, reading.thread, unseen && unseen.seq - 1);
+    if (!this.#target && isLooking && this.#wasLooking)
+      this.#markSeen(one);
+  }
+
+  #markSeen({ conv }) {
+    const { reading, client } = this.#store;
+    const { inView, lastSeen = 0, position } = this.#list;
+    const unread = reading.unreadIn(reading.thread);
+    const hasSkipped = unread.some(({ seq, target }) => !target && seq < inView[0]?.seq);
+    if (hasSkipped && this.#wasAtEnd && position.follows) { // all at once after a reconnect
+      this.#aimAt();
+      return this.#store.changed();
+    }
+    this.#isReadingOn ||= !hasSkipped;
+    this.#wasAtEnd = this.#isReadingOn && position.follows;
+    const unseen = unread.find(reply => messageSeqOf(reply) > lastSeen);
+    if (this.#isReadingOn)
+      client.markThreadRead(conv, reading.thread, unseen && unseen.seq - 1);
+  }
+
+  /** The room also shows a reply that was not sent, but its composer would send it to all. */
+  #takeBack(entry) {
+    const { reading } = this.#store;
+    reading.openThread(reading.messageAt(entry.reply_to)?.thread ?? entry.reply_to);
+    this.draw();
+    this.composer.takeBack(entry);
   }
 
   async #copyLink() {
@@ -129,6 +156,8 @@ export class ThreadPanel {
   }
 
   #goToNewest() {
+    this.#isReadingOn = true;
+    this.#wasAtEnd = false;
     if (this.#replies.hasNewer)
       this.#store.reading.openThread(this.#replies.thread, Infinity);
     this.#list.position.toEnd();

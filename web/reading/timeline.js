@@ -22,8 +22,10 @@ export class Timeline {
   #reading = null;
   #hasScrolled = false;
   /** The reader has come here from the first unread message, and not by a jump. */
-  #readsOn = false;
+  #isReadingOn = false;
   #wasAtEnd = false;
+  /** The list has set out for an earlier message, which has not loaded. */
+  #isGoingBack = false;
   /** Conversation -> the seq at which the reader has left it. */
   #places = new WeakMap();
 
@@ -52,7 +54,7 @@ export class Timeline {
   }
 
   goToNewest() {
-    this.#readsOn = this.#wasAtEnd = false;
+    this.#isReadingOn = this.#wasAtEnd = this.#isGoingBack = false;
     this.#store.reading.goToNewest();
     this.#list.position.toEnd();
   }
@@ -62,7 +64,7 @@ export class Timeline {
     const { current: one, reading } = store;
     if (reading !== this.#reading) {
       this.#reading = reading;
-      this.#hasScrolled = this.#readsOn = this.#wasAtEnd = false;
+      this.#hasScrolled = this.#isReadingOn = this.#wasAtEnd = this.#isGoingBack = false;
       this.#list.clear();
       this.#buttons.clear();
     }
@@ -98,7 +100,7 @@ export class Timeline {
     if (!target)
       return;
     this.#hasScrolled = true;
-    this.#readsOn = false;
+    this.#isReadingOn = this.#isGoingBack = false;
     const seq = this.#list.findFrom(target.seq);
     if (target.isExact && seq !== target.seq)
       this.#store.emit("problem", { text: "This message does not exist." });
@@ -111,7 +113,8 @@ export class Timeline {
   /** Once per opened conversation: scrolls to where the new messages begin, or else
    * to where the reader has left it. */
   #scrollOnce(one) {
-    if (this.#hasScrolled || !this.#store.isPrepared(one.conv))
+    // Going to a message would close the thread that covers the list.
+    if (this.#hasScrolled || !this.#store.isPrepared(one.conv) || this.isCovered)
       return;
     this.#hasScrolled = true;
     if (this.#list.dividerSeq)
@@ -122,8 +125,9 @@ export class Timeline {
   }
 
   #goBackTo(seq) {
-    // If the load fails, a list at its end would mark everything as read.
-    this.#list.position.toStart();
+    this.#isGoingBack = true;
+    this.#isReadingOn = false;
+    this.#list.position.toStart(); // if the load fails, older pages come from there
     this.#reading.goTo(seq, { isExact: false, isQuiet: true });
   }
 
@@ -140,15 +144,15 @@ export class Timeline {
     const list = this.#list;
     const { hasOlder, base } = this.#reading.excerpt ?? one.log;
     const firstNew = list.findFrom(one.firstUnread) ?? Infinity;
-    this.#readsOn ||= (!hasOlder || base < one.firstUnread) && list.inView[0]?.seq <= firstNew;
+    this.#isReadingOn ||= (!hasOlder || base < one.firstUnread) && list.inView[0]?.seq <= firstNew;
     if (!list.position.follows) {
-      if (this.#readsOn && list.lastSeen > one.read)
+      if (this.#isReadingOn && list.lastSeen > one.read)
         this.#store.markSeen(list.lastSeen);
     } else if (this.#wasAtEnd && one.unreadFrom === null && one.unread > list.inView.length) {
       // They have passed unseen: while nobody looked, or all at once after a reconnect.
       this.#store.lookAway();
       this.#goBackTo(one.firstUnread);
-    } else {
+    } else if (this.#isReadingOn || !this.#isGoingBack) {
       this.#store.markSeen();
     }
   }

@@ -9,6 +9,7 @@ const BYTES_MAX = 8192;
 
 const convIn = key => key.split("/")[0];
 const isChange = ({ text, replyTo, mayBeStored }) => Boolean(text || replyTo || mayBeStored);
+const fitsNode = draft => new TextEncoder().encode(JSON.stringify(draft)).length <= BYTES_MAX;
 const versionOf = ({ text = "", replyTo = 0 } = {}) => `${replyTo} ${text}`;
 
 /** Returns key -> {text, replyTo}. Another program may have stored anything. */
@@ -82,18 +83,24 @@ export class Drafts {
   }
 
   async #uploadOne(conv) {
-    const changes = this.#changes().filter(([key]) => convIn(key) === conv);
-    const draft = pack(new Map([...this.#storedParts(conv), ...changes]));
-    if (new TextEncoder().encode(JSON.stringify(draft)).length > BYTES_MAX)
+    const packWith = parts => pack(new Map([...this.#storedParts(conv), ...parts]));
+    const all = this.#changes().filter(([key]) => convIn(key) === conv);
+    // Other devices must still stop offering what was sent.
+    const changes = fitsNode(packWith(all)) ? all : all.filter(([, { text }]) => !text);
+    if (changes.length === 0)
       return;
+    const draft = packWith(changes);
     for (const [key, change] of changes)
       this.#written.keepDraft(
         key, { ...change, mayBeStored: true, sentOver: versionOf(this.#storedPart(key)) });
     this.#uploading.add(conv);
     const isDone = await this.#client.setDraft(conv, draft).then(() => true, () => false);
     this.#uploading.delete(conv);
-    if (!isDone)
-      return; // the next `upload` tries again
+    if (!isDone) { // the next `upload` tries again, whatever the node has by then
+      for (const [key] of changes)
+        this.#written.keepDraft(key, { ...this.#written.draft(key), sentOver: undefined });
+      return;
+    }
     for (const [key, change] of changes)
       if (versionOf(this.#written.draft(key)) === versionOf(change))
         this.#dropChange(key);

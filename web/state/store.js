@@ -17,7 +17,7 @@ const GROWTH_DRAW_MS = 80;
 /** Events: `change`, once for all changes of a moment; `messages`, new ones with
  * their whole text; `problem` {text}, a short text to show; `reached`, after a
  * jump to a message; `thread`, when one opens or closes; `draft`, the key of one that
- * another device has changed. */
+ * another device has changed; `unsentReply`, which the user wants to edit in its thread. */
 export class Store extends People {
   /** The id of the open conversation, or null. */
   openConv = null;
@@ -121,6 +121,11 @@ export class Store extends People {
   /** The user's unread replies in threads, without those by blocked people. */
   unreadRepliesOf(one) {
     return one.unreadReplies.filter(({ from }) => !this.blocks.has(from));
+  }
+
+  /** As `Conversation.hasUnread`, without the replies and mentions of blocked people. */
+  hasUnread(one) {
+    return one.unread + this.unreadRepliesOf(one).length + this.mentionsOf(one).length > 0;
   }
 
   /** The unread mentions in the room and in its threads. */

@@ -11,7 +11,7 @@ import { beginningOf, textOf, UNSUPPORTED } from "./format.js";
 import { hiddenTargetOf, hostAfterLogin, visibleForm } from "./links.js";
 import { BLOCK_MARK } from "./markdown/code_blocks.js";
 import { findMarks, readTokens } from "./markdown/tokens.js";
-import { AUDIENCES, MENTIONS_MAX } from "./mentions.js";
+import { MENTION_SCOPES, MENTIONS_MAX } from "./mentions.js";
 
 /** Further bare addresses and mentions stay plain text. Thousands of elements would
  * block the browser for half a second. */
@@ -191,7 +191,7 @@ function isTranslated({ hook, imported, cid }) {
 /** Returns the nodes of a message's text, or of a part of it. */
 export function parseMessage(message, text = textOf(message)) {
   const isUser = id => message.mentions?.includes(id)
-    || (message.mentions_all && AUDIENCES.has(id));
+    || (message.mentions_all && MENTION_SCOPES.has(id));
   return parseText(text, isUser, isTranslated(message));
 }
 
@@ -205,7 +205,7 @@ export function mentionsIn(text, isUser) {
 
 function flatten(nodes, nameOf = id => id) {
   return nodes.map(({ text, user, tag, children }) => {
-    const inner = user && !AUDIENCES.has(user) ? `@${nameOf(user)}`
+    const inner = user && !MENTION_SCOPES.has(user) ? `@${nameOf(user)}`
       : text ?? flatten(children, nameOf);
     return BLOCKS.has(tag) ? ` ${inner} ` : inner;
   }).join("");

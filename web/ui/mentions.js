@@ -8,7 +8,7 @@ const SUGGESTIONS_MAX = 6;
 const NAME_MAX = 64;
 
 /** The words that mention all members, and their `mentions_all`. */
-export const AUDIENCES = new Map([
+export const MENTION_SCOPES = new Map([
   ["everyone", "everyone"], ["channel", "everyone"], ["all", "everyone"], ["here", "here"]]);
 
 /** Scripts that need no blank before or after a name. */
@@ -80,10 +80,10 @@ export function nameFinder(people) {
       holders.set(form, (holders.get(form) ?? new Set()).add(user));
   }
   return rest => {
-    const [first] = mentionParts(`@${rest}`, id => people.has(id) || AUDIENCES.has(id));
+    const [first] = mentionParts(`@${rest}`, id => people.has(id) || MENTION_SCOPES.has(id));
     const byId = first.user ? { length: first.user.length, users: [first.user] } : null;
     // Otherwise the name "ann please" would take mentions from ann.
-    if (byId && (rest.startsWith(first.user) || AUDIENCES.has(first.user)))
+    if (byId && (rest.startsWith(first.user) || MENTION_SCOPES.has(first.user)))
       return byId;
     for (let length = rest.length; length > (byId?.length ?? 0); --length) {
       const users = /\S/.test(rest[length - 1]) && !STARTS_WITH_LETTER.test(rest.slice(length))

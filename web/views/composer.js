@@ -157,6 +157,8 @@ export class Composer {
       || !this.#store.mayHere("upload");
     if (draftKey === this.#draftKey)
       return this.#drawReply();
+    // The first conversation may load while the user types a search.
+    const isTypingElsewhere = this.#conv === null && document.activeElement?.matches("input");
     this.#stopTyping();
     this.#conv = conv;
     this.#thread = thread;
@@ -165,13 +167,14 @@ export class Composer {
     this.#tray.open(conv, draftKey);
     this.#load();
     // In a frame, this would take the focus from the page around it.
-    if (matchMedia("(hover: hover)").matches && parent === window)
+    if (matchMedia("(hover: hover)").matches && parent === window && !isTypingElsewhere)
       this.input.focus();
   }
 
   close() {
     this.#stopTyping();
     this.#draftKey = null;
+    this.#tray.open(null, null);
   }
 
   /** Another tab has changed a draft. Ignored while the user writes here. */
@@ -328,7 +331,7 @@ export class Composer {
     }
     this.#stopTyping();
     this.#suggestions.close();
-    // Send before the draft is deleted, so that the text is never lost.
+    // Send before the draft is deleted, so that an error does not lose the text.
     const sender = this.#tray.hasFiles ? this.#tray : this.#store;
     sender.send(text, this.#replyTo ?? this.#findThreadMessage(),
                 { thread_only: !this.toRoomRow.hidden && !this.toRoom.checked });

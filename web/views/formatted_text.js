@@ -3,7 +3,7 @@
 import { copyText } from "../ui/clipboard.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { parseMessage } from "../ui/markdown.js";
-import { AUDIENCES } from "../ui/mentions.js";
+import { MENTION_SCOPES } from "../ui/mentions.js";
 
 const COPIED_MS = 2000;
 
@@ -42,7 +42,7 @@ function codeBlock(children) {
 function build(node, buildMention) {
   const { text, user, tag, href } = node;
   if (!tag)
-    return AUDIENCES.has(user) ? h("bdi", { class: "mention mine all" }, text)
+    return MENTION_SCOPES.has(user) ? h("bdi", { class: "mention mine all" }, text)
       : user ? buildMention(user, text) : pieces(text);
   const children = node.children.flatMap(child => build(child, buildMention));
   switch (tag) {

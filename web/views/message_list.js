@@ -37,7 +37,10 @@ export class MessageList {
     this.#rowActions = {
       retry: cid => store.client.retry(cid),
       takeBack: entry => {
-        composer.takeBack(entry);
+        if (entry.thread_only && !this.#context.thread)
+          store.emit("unsentReply", entry);
+        else
+          composer.takeBack(entry);
         store.client.discard(entry.cid);
       },
       discard: cid => store.client.discard(cid),

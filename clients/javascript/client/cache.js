@@ -4,10 +4,9 @@
 
 import { claimsOf } from "./claims.js";
 import { Conversation, withoutLinesBefore } from "./conversation.js";
-import { randomId } from "./timers.js";
 
 /** A copy in another format is dropped. Raise the number when a `save` changes. */
-const FORMAT = `1 ${Object.keys(new Conversation())}`;
+const FORMAT = `2 ${Object.keys(new Conversation())}`;
 /** The keys of all other records are the ids of conversations. */
 const HEAD = "";
 /** Beyond these limits, older conversations are left out, the important ones last. */
@@ -24,6 +23,8 @@ const LOAD_TIMEOUT_MS = 3000;
 /** The events of the client that may change the copy. */
 const CHANGES = ["ready", "rights", "conversation", "entries", "older"];
 const REMOVALS = ["restarted", "expired", "removed"];
+/** Only the node causes these. The state "online" proves nothing: its socket may be dead. */
+const NEWS = ["ready", "entries", ...REMOVALS];
 
 function isDeletion({ ev, deleted }) {
   return ev === "message.deleted" || deleted !== undefined;
@@ -46,10 +47,8 @@ export class Cache {
   #options;
   #storage;
   #parts = new Map();
-  /** Names the copy that this client has loaded, or has saved with news. */
-  #revision = null;
-  /** Whether the client has been online since its last save. */
-  #hasNews = false;
+  /** When this client, or the one whose copy it has loaded, last had news from the node. */
+  #heardAt = 0;
   #chars = 0;
   #timer = null;
   #dueAt = Infinity;
@@ -61,6 +60,9 @@ export class Cache {
     this.#storage = options.storage;
     if (!this.#storage)
       return;
+    NEWS.forEach(name => client.on(name, () => {
+      this.#heardAt = Math.max(this.#heardAt + 1, options.timers.now());
+    }));
     CHANGES.forEach(name => client.on(name, () => this.saveSoon()));
     REMOVALS.forEach(name => client.on(name, () => this.#saveWithin(WAIT_MS)));
     client.on("entries", ({ entries, changed }) =>
@@ -78,7 +80,6 @@ export class Cache {
 
   #saveWithin(delayMs) {
     const { timers } = this.#options;
-    this.#hasNews ||= this.#client.state === "online";
     if (!this.#storage || this.#dueAt <= timers.now() + delayMs)
       return;
     timers.clear(this.#timer);
@@ -87,20 +88,19 @@ export class Cache {
   }
 
   async flush() {
-    const [hasNews, isDue] = [this.#hasNews, this.#dueAt !== Infinity];
+    const isDue = this.#dueAt !== Infinity;
     this.#options.timers.clear(this.#timer);
     this.#dueAt = Infinity;
-    this.#hasNews = false;
     if (!isDue || !this.#storage)
       return;
-    if (hasNews)
-      this.#revision = randomId();
-    const revision = this.#revision;
+    const [heardAt, isOnline] = [this.#heardAt, this.#client.state === "online"];
+    // A tab that is behind must not bring back what another has seen deleted.
+    const mayReplace = head => head?.format === FORMAT ? head.heardAt <= heardAt
+      : isOnline;
     try {
       const records = this.#makeRecords();
-      // A tab without a connection must not bring back what another has seen deleted.
-      await this.#storage.update(stored =>
-        this.#storage && (hasNews || headOf(stored)?.revision === revision) ? records : stored);
+      await this.#storage.update(
+        stored => this.#storage && mayReplace(headOf(stored)) ? records : stored);
     } catch {
       await this.#empty(); // the old copy may have deleted messages
     }
@@ -126,7 +126,7 @@ export class Cache {
     if ([...inbox.conversations.values()].some(one => !records.has(one.conv) && mayBeImportant(one)))
       position.importantAfter = ""; // the next start lists all of these again
     return records.set(HEAD, JSON.stringify({
-      format: FORMAT, revision: this.#revision, subject: claimsOf(keeper.token).sub,
+      format: FORMAT, heardAt: this.#heardAt, subject: claimsOf(keeper.token).sub,
       hello: { ...this.#client.hello, rights: this.#client.rights, status: this.#client.status },
       clockOffsetMs: keeper.clockOffsetMs, position, marks: inbox.marks.save(),
       parts: [...this.#parts].map(([name, part]) => [name, part.save()]) }));
@@ -171,14 +171,14 @@ export class Cache {
       this.#empty();
   }
 
-  #restore({ revision, hello, clockOffsetMs, position, marks, parts }, records) {
+  #restore({ heardAt, hello, clockOffsetMs, position, marks, parts }, records) {
     const { inbox, catchUp, keeper, onHello } = this.#options;
     keeper.clockOffsetMs = clockOffsetMs;
     // First, so that a damaged record leaves the inbox empty.
     const conversations = records.map(([, text]) =>
       Conversation.restore(this.#withoutExpired(JSON.parse(text), hello), hello.user));
     parts.forEach(([name, saved]) => this.#parts.get(name)?.restore(saved));
-    this.#revision = revision;
+    this.#heardAt = heardAt;
     conversations.forEach(restored => inbox.conversations.set(restored.conv, restored));
     catchUp.restore(position);
     inbox.marks.restore(marks, inbox.conversations);

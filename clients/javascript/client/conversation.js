@@ -2,7 +2,7 @@
 
 import { attentionOf } from "./attention.js";
 import { changed, isMessage, isOpen, textChangeOf } from "./entries.js";
-import { mentionsUser } from "./mentions.js";
+import { mentionsUser, messageSeqOf } from "./mentions.js";
 import { MessageLog } from "./message_log.js";
 import { dropReplies, followReplies, takeListedReplies } from "./threads.js";
 
@@ -148,12 +148,12 @@ export class Conversation {
                       && !line.imported && !line.thread_only)
       .map(({ seq, from, hook_creator }) => ({ seq, from: hook_creator ?? from }))
       .concat(user === this.#user ? this.#listedMentions : []);
-    return [...new Map(found.map(one => [one.target ?? one.seq, one])).values()]
+    return [...new Map(found.map(one => [messageSeqOf(one), one])).values()]
       .filter(({ seq }) => seq > this.read).sort((a, b) => a.seq - b.seq);
   }
 
   #forgetMention(seq) {
-    this.#listedMentions = this.#listedMentions.filter(one => (one.target ?? one.seq) !== seq);
+    this.#listedMentions = this.#listedMentions.filter(one => messageSeqOf(one) !== seq);
   }
 
   /** The newest known message, or null. */
@@ -316,9 +316,9 @@ export class Conversation {
   /** Forgets the messages that the node no longer has. */
   dropBefore(firstSeq) {
     this.log.dropBefore(firstSeq);
-    dropReplies(this, ({ seq, target = seq }) => target < firstSeq);
+    dropReplies(this, reply => messageSeqOf(reply) < firstSeq);
     this.unfinished = new Map([...this.unfinished].filter(([seq]) => seq >= firstSeq));
-    this.#listedMentions = this.#listedMentions.filter(one => (one.target ?? one.seq) >= firstSeq);
+    this.#listedMentions = this.#listedMentions.filter(one => messageSeqOf(one) >= firstSeq);
     if (this.#listed?.seq < firstSeq)
       this.#listed = null;
     this.#unsure = true;

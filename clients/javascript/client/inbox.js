@@ -8,6 +8,7 @@ import { Holes } from "./holes.js";
 import { Marks } from "./marks.js";
 import { mayChangeMentions, unreadMentions } from "./mentions.js";
 import { StreamReader } from "./streams/stream_reader.js";
+import { mayHideClosedReply } from "./threads.js";
 
 const ROW_RETRY_MS = 1500;
 const HISTORY_PAGE_MAX = 100;
@@ -315,7 +316,8 @@ export class Inbox {
       .map(({ seq }) => one.log.at(seq)).filter(Boolean);
     this.#settle(messages);
     if ([...changed, ...joined.filter(({ target }) => target)]
-      .some(entry => mayChangeMentions(one, entry, this.me)))
+      .some(entry => mayChangeMentions(one, entry, this.me))
+        || [...changed, ...joined].some(entry => mayHideClosedReply(one, entry, this.me)))
       this.#reloadRow(one.conv);
     for (const entry of joined)
       one.follow(entry, this.me);

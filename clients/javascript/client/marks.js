@@ -30,9 +30,9 @@ export class Marks {
   }
 
   /** The conversation's mark has risen. `kind`: "read", "thread" or "delivered". */
-  owe(conversation, kind) {
+  owe(conversation, kind, tries = 1) {
     const key = `${kind} ${conversation.conv}`;
-    this.#owed.set(key, { conversation, kind, tries: 1 });
+    this.#owed.set(key, { conversation, kind, tries });
     if (kind !== "delivered")
       this.sendDue();
     else if (!this.#pauses.has(key))
@@ -84,20 +84,22 @@ export class Marks {
     this.#owed.delete(key);
     if (kind === "delivered" && seq <= conversation.read)
       return;
+    // A late read mark would remove an unread mark that was set after it.
+    if (kind === "read" && tries > 1 && conversation.unreadFrom !== null) {
+      conversation.lostRead = seq;
+      return this.#onDone(conversation, kind);
+    }
     this.#pause(key, PAUSE_MS);
     this.#inFlight.add(mark);
     const request = kind === "thread" ? sendThreadMarks(conversation, this.#socket)
       : this.#socket.request(`mark.${kind}`, { conv, seq });
     const error = await request.then(() => null, failure => failure);
     this.#inFlight.delete(mark);
-    // A late read mark would remove an unread mark that was set after it.
-    if (error?.retry && (kind !== "read" || conversation.unreadFrom === null)) {
+    if (error?.retry) {
       this.#owed.set(key, { conversation, kind, tries: tries + 1 });
       if (this.#socket.online)
         this.#pause(key, retryWaitMs(error, tries, this.#random));
-    } else if (!error || error.retry) {
-      if (error && kind === "read")
-        conversation.lostRead = seq;
+    } else if (!error) {
       this.#onDone(conversation, kind);
     }
     this.sendDue();
@@ -109,9 +111,10 @@ export class Marks {
       .map(({ conversation, kind }) => [conversation.conv, kind]);
   }
 
+  /** The node may have got these before, so each counts as a second try. */
   restore(saved, conversations) {
     for (const [conv, kind] of saved)
       if (conversations.has(conv))
-        this.owe(conversations.get(conv), kind);
+        this.owe(conversations.get(conv), kind, 2);
   }
 }

@@ -1,5 +1,10 @@
 // Whom a message mentions. The node has the same rule in model/mentions.hpp.
 
+/** The seq of the message that an entry, a mention or an unread reply is about. */
+export function messageSeqOf({ seq, target }) {
+  return target ?? seq;
+}
+
 /** Whether the message names the user, replies to them, or addresses all members. */
 export function mentionsUser({ from, mentions = [], mentions_all, reply_to_user }, user) {
   return from !== user
@@ -25,7 +30,7 @@ export function unreadMentions({ mentioned, unreadReplies = [] }) {
 export function mayChangeMentions(conversation, entry, user) {
   const isEdit = entry.target ? entry.mentions : entry.edited ?? entry.stream;
   const isDeletion = entry.ev === "message.deleted" || entry.deleted;
-  const isAbout = ({ seq, target = seq }) => target === (entry.target ?? entry.seq);
+  const isAbout = mention => messageSeqOf(mention) === messageSeqOf(entry);
   return (isEdit && mentionsUser(entry, user))
     || ((isEdit || isDeletion) && unreadMentions(conversation).some(isAbout));
 }

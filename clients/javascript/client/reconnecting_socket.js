@@ -44,16 +44,23 @@ export class ReconnectingSocket {
   #generation = 0;
   /** The address of the current connection or the next attempt. */
   #url;
+  #urls;
 
   /** `greet(connection)` says hello and catches up. `onFresh()` is called when
-   * the client can no longer resume. `urls` are tried in turn. `roams`:
+   * the client can no longer resume. `url`: addresses to try in turn. `roams`:
    * whether to go to the address in a `goaway`. `prepare()` returns a promise
    * if an attempt has to wait for a token. `canRenew(error)`: whether there
    * will be another token, after the node has refused one. */
   constructor(options) {
     this.#options = options;
     this.#timers = options.timers;
-    this.#url = options.urls[0];
+    this.urls = options.url;
+    [this.#url] = this.#urls;
+  }
+
+  /** Takes one address, or a list. */
+  set urls(url) {
+    this.#urls = [...new Set([url].flat())];
   }
 
   /** The address of the newest connection. */
@@ -187,7 +194,8 @@ export class ReconnectingSocket {
   /** Chooses the next address. A socket that has worked never gives up: a bad
    * certificate, for example, may be that of a hotel's login page. */
   #onLoss(error, goaway = null, code = null) {
-    const { roams, urls } = this.#options;
+    const { roams } = this.#options;
+    const urls = this.#urls;
     if (error?.retry === false && !this.#hasWorked)
       this.#useless.add(this.#url);
     if (urls.every(one => this.#useless.has(one))) {

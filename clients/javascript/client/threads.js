@@ -1,7 +1,8 @@
 // Keeps a conversation's `unreadReplies` up to date: the replies with `thread_only` in
 // threads in which the user takes part. Plain functions.
 
-import { mentionsUser } from "./mentions.js";
+import { isOpen } from "./entries.js";
+import { mentionsUser, messageSeqOf } from "./mentions.js";
 
 /** The node keeps fewer, so its next row shortens the list. Beyond: the oldest go. */
 const REPLIES_MAX = 500;
@@ -10,6 +11,10 @@ export const ALL_THREADS = 0;
 
 export function dropReplies(conversation, isDropped) {
   conversation.unreadReplies = conversation.unreadReplies.filter(reply => !isDropped(reply));
+}
+
+function takesPart(reply, me) {
+  return reply?.participants?.includes(me) === true && reply.from !== me;
 }
 
 function dropMarkedReplies(conversation) {
@@ -30,14 +35,26 @@ export function takeListedReplies(conversation, { head, unread_replies: listed =
 
 /** Takes an entry that has joined the run, or an older message as it is now. */
 export function followReplies(conversation, entry, me) {
-  const { seq, thread, from, hook_creator, participants } = entry;
-  if (entry.ev === "message.deleted" || entry.deleted !== undefined) {
-    dropReplies(conversation, reply => (reply.target ?? reply.seq) === (entry.target ?? seq));
-  } else if (participants?.includes(me) && from !== me && seq > conversation.repliesAsOf) {
-    conversation.unreadReplies = [...conversation.unreadReplies, {
-      thread, seq, from: hook_creator ?? from, ...mentionsUser(entry, me) && { mention: true },
-    }].slice(-REPLIES_MAX);
-  }
+  const isAbout = reply => messageSeqOf(reply) === messageSeqOf(entry);
+  if (entry.ev === "message.deleted" || entry.deleted !== undefined)
+    return dropReplies(conversation, isAbout);
+  const { seq, target } = entry;
+  // The end of a streamed reply is news, also for those who have read its beginning.
+  const reply = entry.ev === "message.closed" ? conversation.log.at(target) : entry;
+  if (!takesPart(reply, me) || seq <= conversation.repliesAsOf)
+    return;
+  dropReplies(conversation, isAbout);
+  conversation.unreadReplies = [...conversation.unreadReplies, {
+    thread: reply.thread, seq, from: reply.hook_creator ?? reply.from,
+    ...target && { target }, ...mentionsUser(reply, me) && { mention: true },
+  }].slice(-REPLIES_MAX);
+}
+
+/** Whether the client may have missed the end of a streamed reply that is meant for the
+ * user: pages leave out the entry that closes one, and the run may lack the reply. */
+export function mayHideClosedReply(conversation, entry, me) {
+  return entry.ev === "message.closed" ? !conversation.log.at(entry.target)
+    : entry.stream !== undefined && !isOpen(entry) && takesPart(entry, me);
 }
 
 /** Returns whether the mark makes any reply read. */

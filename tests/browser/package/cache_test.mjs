@@ -55,6 +55,27 @@ for (const [name, remove] of Object.entries({
     assert.doesNotMatch(storage.text, /text 1/);
   });
 
+it("a tab whose socket is dead does not bring back deleted text either", async () => {
+  const { node, group, storage } = await usedOnce(1);
+  const frozen = await connected(node, { storage });
+  await frozen.timers.advance(1000);
+  group.erase("ben", 1);
+  await (await connected(node, { storage })).timers.advance(LONG_MS);
+  frozen.client.markRead("c", 1);
+  await frozen.client.cache.flush();
+  assert.doesNotMatch(storage.text, /text 1/);
+});
+
+it("a saved read mark does not undo a later unread mark", async () => {
+  const { node, group, storage } = await usedOnce(2);
+  const { client } = await startOffline(storage);
+  client.markRead("c", 2);
+  client.close();
+  group.row.unread_from = 1;
+  await (await connected(node, { storage })).timers.advance(LONG_MS);
+  assert.ok(!node.heard.some(({ op }) => op === "mark.read"));
+});
+
 it("messages expire without a connection too", async () => {
   const { storage } = await usedOnce(2, group => {
     group.row.keep_messages_s = 30;

@@ -21,7 +21,7 @@ describe("a socket", () => {
     const greeted = new Promise(resolve => answer = resolve);
     let ready = 0;
     const socket = new ReconnectingSocket({
-      WebSocket: OpenSocket, timers: new FakeTimers(), urls: ["http://node/"],
+      WebSocket: OpenSocket, timers: new FakeTimers(), url: ["http://node/"],
       random: () => 0, onEvent() {}, onState() {},
       greet: () => greeted,
     });

@@ -9,6 +9,7 @@ import { until } from "../../process/lib/wait.mjs";
 import { login, register } from "../../../clients/javascript/caucus.js";
 import { PASSWORD } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
+import { waitUntilStored } from "../support/storage.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 /** Runs in the page. A headless browser shows no notification. */
@@ -151,6 +152,22 @@ withNode("notifications", scene => {
     await page.waitForFunction(() => shown[1].isClosed);
     await anna.chooseSetting("Notifications");
     await page.locator(".toast", { hasText: "are off" }).waitFor();
+    await scene.leave(anna);
+  });
+
+  it("do not repeat what has come since the last visit", { timeout: LIMIT_MS }, async () => {
+    const { anna, ben, convs: [lunch, board] } = await meet(scene, "Lunch", "Board");
+    const { page } = anna;
+    await anna.row("Board").waitFor();
+    await waitUntilStored(page, "Board");
+    await page.goto("about:blank");
+    await ben.send(lunch, "Last night");
+    await page.addInitScript(recordAlerts);
+    await page.goto(scene.node.url);
+    await anna.connected();
+    await ben.send(board, "This morning");
+    await page.waitForFunction(() => shown.length > 0);
+    assert.deepEqual(await page.evaluate(() => shown.map(({ tag }) => tag)), [board]);
     await scene.leave(anna);
   });
 

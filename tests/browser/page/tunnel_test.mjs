@@ -6,20 +6,7 @@ import { it } from "node:test";
 import { withClub } from "../support/club.mjs";
 import { chooseFiles, LOADED, makePhoto } from "../support/files.mjs";
 import { checkScreen } from "../support/screens.mjs";
-
-/** Waits until the text is in one of the page's databases, or in none. */
-async function waitUntilStored(page, text, isWanted = true) {
-  const readAll = async () => {
-    const resultOf = request => new Promise(resolve => {
-      request.onsuccess = () => resolve(request.result);
-    });
-    return JSON.stringify(await Promise.all((await indexedDB.databases()).map(
-      async ({ name }) => resultOf((await resultOf(indexedDB.open(name)))
-        .transaction("records").objectStore("records").getAll()))));
-  };
-  while ((await page.evaluate(readAll)).includes(text) !== isWanted)
-    await page.evaluate(() => new Promise(requestAnimationFrame));
-}
+import { waitUntilStored } from "../support/storage.mjs";
 
 withClub("the page in a tunnel", [], club => {
   it("what has come in the meantime stays unread until it is seen", async () => {

@@ -180,7 +180,7 @@ describe("drafts on the node", () => {
       await settled();
       drafts.upload();
     };
-    return { one, drafts, storage, write, answer };
+    return { client, one, drafts, storage, write, answer };
   }
 
   it("do not come back if the message was sent while the draft was under way", async () => {
@@ -198,6 +198,22 @@ describe("drafts on the node", () => {
     write("c/7", "thread");
     await answer();
     assert.deepEqual(["c", "c/7", "c/3"].map(key => drafts.get(key).text), ["room", "thread", ""]);
+  });
+
+  it("that are too long stay here, and do not hold up the end of another", async () => {
+    const { one, drafts, write, answer } = openTab({ text: "room" });
+    write("c/7", "x".repeat(9000));
+    write("c", "");
+    await answer();
+    assert.deepEqual([one.draft, drafts.get("c/7").text.length], [undefined, 9000]);
+  });
+
+  it("that the node has never got stay, whatever another device does", async () => {
+    const { client, storage, write } = openTab(null);
+    client.setDraft = () => Promise.reject(new Error("disconnected"));
+    write("c", "A long letter");
+    await settled();
+    assert.equal(openTab({ text: "Hi" }, storage).drafts.get("c").text, "A long letter");
   });
 
   it("of a closed tab stay, unless another device has gone on with them", () => {

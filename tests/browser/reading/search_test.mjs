@@ -15,10 +15,15 @@ withNode("searching", scene => {
       `${"Some 😀 words before it. ".repeat(20)}Meet at the Café <b>Royal</b>`);
     await club.fill("line", 120);
     const recent = await club.say("ben", "我们在北京 cafeteria");
-    const { page } = await club.arrive();
+    let connect;
+    const { page } = await club.arrive({ connectAfter: new Promise(resolve => connect = resolve) });
     const input = page.getByRole("searchbox", { name: "Search", exact: true });
     const results = page.locator("a.result");
-    await input.fill("CAFE");
+    await input.fill("CA");
+    connect();
+    await page.locator("#composer").waitFor(); // it must not take the focus now
+    await page.keyboard.type("FE");
+    assert.equal(await input.inputValue(), "CAFE");
     await results.nth(1).waitFor();
     assert.deepEqual(await results.locator("mark").allTextContents(), ["cafeteria", "Café"]);
     assert.match(await results.nth(1).textContent(), /: ….{10,30}Café <b>Royal<\/b>$/);

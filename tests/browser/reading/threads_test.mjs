@@ -5,6 +5,7 @@ import { it } from "node:test";
 
 import { until } from "../../process/lib/wait.mjs";
 import { GroupScene } from "../support/group_scene.mjs";
+import { PHONE } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
@@ -60,6 +61,50 @@ withNode("threads", scene => {
     await page.goBack();
     await page.locator(".thread").waitFor({ state: "hidden" });
     assert.equal(page.url(), club.linkTo());
+    await club.close();
+  });
+
+  it("on a phone, a link to the newest reply stays there and reads none above it", LIMIT, async () => {
+    const club = await GroupScene.found(scene);
+    const first = await club.say("anna", "Count");
+    const inThread = { reply_to: first, thread_only: true };
+    await club.fill("line", 150);
+    const seqs = await club.fill("number", 40, () => inThread);
+    const { page } = await club.arrive({ seq: seqs.at(-1), viewport: PHONE });
+    const countUnread = async () => (await club.ask("anna", "conv.info")).unread_replies?.length;
+    await page.locator(".thread .revealed").waitFor();
+    const last = await club.say("ben", "I will", { ...inThread, stream: true });
+    await page.locator(".thread").getByText("I will").waitFor();
+    assert.deepEqual([await countUnread(), club.count("mark.thread")], [41, 0]);
+
+    await page.getByRole("region", { name: "Replies" }).press("End");
+    await until("the mark", async () => !await countUnread());
+    await club.ask("ben", "msg.close", { seq: last });
+    await until("the mark of its end", async () => !await countUnread());
+    assert.equal((await club.ask("anna", "conv.info")).unread, 150);
+    await club.close();
+  });
+
+  it("replies that have come in a tunnel stay unread until they are seen", LIMIT, async () => {
+    const club = await GroupScene.found(scene);
+    const first = await club.say("anna", "Count");
+    const anna = await club.arrive({ seq: `thread/${first}` });
+    const { page } = anna;
+    let isCut = false;
+    let open;
+    await page.routeWebSocket(/ws/, socket => isCut ? socket.close() : open = socket.connectToServer());
+    await page.reload();
+    await anna.connected();
+    await page.locator(".thread").getByText("Count").waitFor();
+    isCut = true;
+    await open.close();
+    await anna.disconnected();
+    await club.fill("number", 40, () => ({ reply_to: first, thread_only: true }));
+    isCut = false;
+    await page.evaluate(() => dispatchEvent(new Event("online")));
+    const countUnread = async () => (await club.ask("anna", "conv.info")).unread_replies?.length ?? 0;
+    await until("a mark", async () => await countUnread() < 40);
+    assert.ok(await countUnread() > 20);
     await club.close();
   });
 });

@@ -65,9 +65,12 @@ export class GroupScene {
       seq ? `/${seq}` : ""}`;
   }
 
-  /** Opens Anna's page at the group, or at the message `seq`. */
-  async arrive({ seq, loggedIn = true, ...options } = {}) {
+  /** Opens Anna's page at the group, or at the message `seq`. Its socket waits for the
+   * promise `connectAfter`. */
+  async arrive({ seq, loggedIn = true, connectAfter, ...options } = {}) {
     const before = async page => {
+      if (connectAfter)
+        await page.routeWebSocket(/ws/, socket => connectAfter.then(() => socket.connectToServer()));
       page.on("websocket", socket => socket.on("framesent", ({ payload }) =>
         this.requests.push(...[JSON.parse(payload)].flat())));
       if (loggedIn)
