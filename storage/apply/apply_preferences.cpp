@@ -1,8 +1,10 @@
 // Applies the commands for a user's own preferences (decisions 0057, 0115).
 #include "model/frames/cost.hpp"
+#include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 namespace caucus::storage {
@@ -119,13 +121,35 @@ struct preference_commands : state_machine {
     return put_member(*at.self);
   }
 
-  /// Remembers what the level that ends has silenced.
-  static void note_silence(const context& at, const notify_rule& rule) {
-    const auto level = level_at(rule, at.conv->row.last_message_ms);
-    if (level != notify_level::all)
-      at.self->row.silenced.messages = at.conv->row.head;
-    if (level == notify_level::nothing)
-      at.self->row.silenced.mentions = at.conv->row.head;
+  /// Remembers what the rule that ends has silenced, before and after its time.
+  void note_silence(const context& at, const notify_rule& rule) {
+    const auto& conv = at.conv->row;
+    auto& silenced = at.self->row.silenced;
+    const auto silence = [&](notify_level level, message_seq last) {
+      if (level != notify_level::all)
+        silenced.messages = std::max(silenced.messages, last);
+      if (level == notify_level::nothing)
+        silenced.mentions = std::max(silenced.mentions, last);
+    };
+    if (rule.until_ms != 0)
+      silence(rule.level, find_last_entry_before(conv, rule.until_ms));
+    if (rule.until_ms == 0 || conv.last_message_ms >= rule.until_ms)
+      silence(level_at(rule, conv.last_message_ms), conv.head);
+  }
+
+  /// A binary search. Entries that have expired count as earlier.
+  message_seq find_last_entry_before(const conversation_row& conv,
+                                     unix_ms time) {
+    message_seq last{};
+    for (auto end = next_seq(conv.head); next_seq(last) < end;) {
+      const message_seq middle{std::midpoint(last.value(), end.value())};
+      conv_entry entry;
+      const bool is_later
+        = view_.read(keys_.message(conv.conv, middle), entry)
+          && snowflake::display_time(entry.id, entry.ts) >= time;
+      (is_later ? end : last) = middle;
+    }
+    return last;
   }
 
   apply_result on(const set_unread& command) {

@@ -15,7 +15,8 @@ entry_state state_of_entry(const conv_entry& entry) {
     return entry_state::deleted;
   if (entry.is_open())
     return entry_state::streaming;
-  return entry.is_counted() ? entry_state::stored : entry_state::imported;
+  return entry.as<message_entry>()->imported ? entry_state::imported
+                                             : entry_state::stored;
 }
 
 member_attention judge_member(const conversation_row& conv,

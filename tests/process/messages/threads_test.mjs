@@ -1,6 +1,7 @@
 // What is unread after a send, and after replies that stay in their thread.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
 import { mint } from "../lib/token.mjs";
@@ -52,6 +53,7 @@ test("a reply is unread for those who take part, until they read its thread", as
   await ann.ask("mark.read", { conv, seq: 5 });
   assert.deepEqual(await Promise.all([ann, bob, cat].map((client) => repliesOf(client, conv))),
     ["@3 @4 5", "", "@4 5"]);
+  assert.match((await adminAt(node, "explain", conv, "5")).text, /seq 5: stored.*\ncat +no +no +thread/s);
   const { cursor } = await ann.ask("sync");
   await ann.ask("mark.thread", { conv, thread: 2, seq: 4 });
   const [row] = (await ann.ask("sync", { cursor })).conversations;

@@ -292,4 +292,15 @@ TEST_CASE_FIXTURE(chat, "a failed read is an error, not an absent row") {
   CHECK_FALSE(view.error().empty());
 }
 
+TEST_CASE_FIXTURE(chat, "a new level remembers what an expired one silenced") {
+  run(set_notify{group, bob, notify_level::mentions});
+  run(set_notify{group, bob, notify_level::nothing, start + 25});
+  for (int i = 0; i < 5; ++i)
+    run(said(ann, std::to_string(i), "{}", start + 10 * i));
+  run(set_notify{group, bob, notify_level::all});
+  CHECK(
+    marks(bob).silenced
+    == silenced_seqs{.messages = message_seq{5}, .mentions = message_seq{3}});
+}
+
 } // namespace apply_messages_test
