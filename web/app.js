@@ -169,12 +169,17 @@ function showConversations(remembered) {
   const group = new GroupDialog(store, {
     onLeft: () => { location.hash = "#/"; } });
   const { onLogout, ...account } = accountActions(store, session, notifications, written);
+  let lastConv = null; // the one that the settings have replaced
   const settings = settingsPage(store, { alerts, ...account,
-    isOpen: () => location.hash === SETTINGS, onBack: () => { location.hash = "#/"; } });
+    isOpen: () => location.hash === SETTINGS,
+    onBack: () => { location.hash = lastConv ? hashOf(lastConv) : "#/"; } });
   const sidebar = sidebarView(store, {
     user: remembered.user, onNew, onContacts: () => contacts.open(),
     onTalk: goTo, signal: ended.signal,
-    onLogout, onSettings: () => { location.hash = SETTINGS; } });
+    onLogout, onSettings: () => {
+      lastConv = store.openConv;
+      location.hash = SETTINGS;
+    } });
   const chat = chatView(store, {
     written, bell: levelButton(store, alerts),
     onNew, onMembers: () => group.open(),
@@ -189,7 +194,7 @@ function showConversations(remembered) {
       return;
     shell.classList.toggle("in-chat", store.openConv !== null || location.hash === SETTINGS);
     shell.classList.toggle("offline", store.connection.state !== "online");
-    for (const view of [banner, sidebar, chat, settings])
+    for (const view of [banner, sidebar, settings, chat]) // the chat needs its place first
       view.draw();
     setTitle(store);
   });

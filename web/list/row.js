@@ -64,7 +64,7 @@ function withMenu(link, one, store) {
 function stateOf(one, store) {
   const now = store.client.nodeTime();
   const isOpen = one === store.current;
-  const draft = !isOpen && store.drafts.textIn(one.conv)?.slice(0, DRAFT_PREVIEW_MAX);
+  const draft = !isOpen && store.drafts.allIn(one.conv)[0]?.text.slice(0, DRAFT_PREVIEW_MAX);
   return {
     name: store.titleOf(one), isOpen, hasDraft: Boolean(draft),
     preview: draft ? { text: draft } : previewOf(one, store),

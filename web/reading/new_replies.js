@@ -1,28 +1,35 @@
-// The bar above a conversation that leads to its threads with unread replies.
-// Their first messages may be far up.
+// The bar above a conversation that leads to its threads with unread replies, or
+// else with a draft. Their first messages may be far up.
 
 import { h, icon } from "../ui/dom.js";
 import { newRepliesText, quoteOf } from "./quote.js";
 
+/** Returns {thread, label, text}, or undefined. */
+function findNextThread(store) {
+  const isElsewhere = ({ thread }) => thread && thread !== store.reading.thread;
+  const replies = store.unreadRepliesOf(store.current).filter(isElsewhere);
+  if (replies.length > 0) {
+    const { thread } = replies.find(({ mention }) => mention) ?? replies[0];
+    return { thread, label: newRepliesText(replies.length), text: quoteOf(thread, store).text };
+  }
+  const draft = store.drafts.allIn(store.openConv).find(isElsewhere);
+  return draft && { ...draft, label: "Draft" };
+}
+
 /** Returns {element, draw}. */
 export function newRepliesBar(store) {
-  const findUnread = () => store.unreadRepliesOf(store.current)
-    .filter(({ thread }) => thread !== store.reading.thread);
-  const nextOf = replies => (replies.find(({ mention }) => mention) ?? replies[0]).thread;
-  const count = h("strong");
+  const label = h("strong");
   const subject = h("span", { dir: "auto" });
   const element = h("button", {
     type: "button", class: "new-replies", hidden: true,
-    onClick: () => store.reading.openThread(nextOf(findUnread())),
-  }, icon("thread"), count, subject);
+    onClick: () => store.reading.openThread(findNextThread(store).thread),
+  }, icon("thread"), label, subject);
 
   function draw() {
-    const replies = findUnread();
-    element.hidden = replies.length === 0;
-    if (element.hidden)
-      return;
-    count.textContent = newRepliesText(replies.length);
-    subject.textContent = quoteOf(nextOf(replies), store).text;
+    const next = findNextThread(store);
+    element.hidden = !next;
+    label.textContent = next?.label ?? "";
+    subject.textContent = next?.text ?? "";
   }
   return { element, draw };
 }

@@ -40,9 +40,10 @@ export class Timeline {
     this.element.append(...this.#buttons.elements);
   }
 
-  /** On a narrow screen, an open thread takes the place of the list. */
+  /** The settings take the place of the list, and on a narrow screen so does a thread. */
   get isCovered() {
-    return getComputedStyle(this.element).visibility === "hidden";
+    return this.element.getClientRects().length === 0
+      || getComputedStyle(this.element).visibility === "hidden";
   }
 
   get isAtEnd() {

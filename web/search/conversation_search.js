@@ -9,6 +9,7 @@ import { authorAvatar } from "../ui/avatar.js";
 import { drawWhileOpen, field, showDialog, textButton, uniqueId } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { fullTimeOf } from "../ui/format.js";
+import { closeOnBack } from "../ui/history.js";
 import { markedText, resultList, timeOf } from "./results.js";
 
 /** The local midnight `days` after the input's date. Undefined without a valid date. */
@@ -59,6 +60,7 @@ export class ConversationSearch {
     this.#dialog = showDialog(`Find in ${this.#store.titleOf(one)}`, this.#form,
                               this.#results.element);
     this.#dialog.classList.add("search-dialog");
+    closeOnBack(this.#dialog);
     drawWhileOpen(this.#dialog, this.#store, () =>
       this.#store.current?.conv === this.#conv ? this.#author.draw() : this.#dialog.close());
   }

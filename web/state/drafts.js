@@ -59,10 +59,11 @@ export class Drafts {
     return isChange(local) ? local : { ...local, ...this.#storedPart(key) };
   }
 
-  /** The text of a conversation's draft, or of one in its threads. */
-  textIn(conv) {
-    return [conv, ...this.#storedParts(conv).keys(), ...this.#written.draftKeys(`${conv}/`)]
-      .map(key => this.get(key).text.trim()).find(Boolean);
+  /** The drafts of a conversation and its threads that have a text: [{text, thread?}]. */
+  allIn(conv) {
+    return [...new Set([conv, ...this.#storedParts(conv).keys(), ...this.#written.draftKeys(`${conv}/`)])]
+      .map(key => ({ text: this.get(key).text.trim(), thread: Number(key.split("/")[1]) || undefined }))
+      .filter(({ text }) => text);
   }
 
   keep(key, { text, replyTo, edited }) {

@@ -101,6 +101,15 @@ describe("scrolling", { skip: !chromiumIsHere() && "needs Chromium", timeout: 60
     assert(await page.locator(".divider + li").getAttribute("data-seq") < 210);
   });
 
+  it("a visit to the settings keeps the place, and reads nothing", async () => {
+    await openGroup(60, { read: 2 });
+    await anna.choose("Settings");
+    await page.getByRole("button", { name: "Close the settings" }).click();
+    await page.locator(".divider").waitFor();
+    await sees(await page.locator(".divider + li").getAttribute("data-seq"));
+    assert(await unread() > 20);
+  });
+
   it("reading needs the focus, and goes on at the first message that has passed", async () => {
     const setFocus = hasFocus => page.evaluate(hasFocus => {
       document.hasFocus = () => hasFocus; // Playwright gives every page the focus

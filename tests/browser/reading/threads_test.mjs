@@ -36,8 +36,11 @@ withNode("threads", scene => {
     await thread.waitFor({ state: "hidden" });
     await page.goto(club.linkTo(reply));
     await thread.locator(".revealed").getByText("I have two").waitFor();
+    await page.locator("#thread-composer").fill("That is enough");
     await page.getByRole("button", { name: "Close the thread" }).click();
     await page.waitForURL(club.linkTo());
+    await page.getByRole("button", { name: "Draft That is enough" }).click();
+    await thread.waitFor();
     await club.close();
   });
 
