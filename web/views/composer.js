@@ -179,7 +179,7 @@ export class Composer {
 
   /** Another tab has changed a draft. Ignored while the user writes here. */
   redrawDraft(draftKey) {
-    if (draftKey === this.#draftKey && !document.hasFocus())
+    if (draftKey === this.#draftKey && !(document.hasFocus() && this.input.value))
       this.#load();
   }
 
