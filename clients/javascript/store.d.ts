@@ -1,7 +1,7 @@
 // Types of store.js. Snapshots are frozen, with everything in them.
 
-import type { Body, CaucusClient, CaucusError, Conversation, Line, Message, Profile,
-              Right, Unsent } from "./caucus.js";
+import type { Body, CaucusClient, CaucusError, Conversation, Line, Member, Message,
+              Presence, Profile, Right, Unsent } from "./caucus.js";
 
 export type ConnectionSnapshot = Pick<CaucusClient, "state" | "me" | "rights">;
 
@@ -28,6 +28,9 @@ export interface ConversationSnapshot<B = Body>
   readonly rights: readonly Right[];
 }
 
+/** How far another member has received and read a conversation. */
+export type Receipt = Readonly<Pick<Member, "user" | "delivered" | "read">>;
+
 export class CaucusStore<B extends object = Body> {
   /** Make one for each client. It listens for as long as the client lives. */
   constructor(client: CaucusClient<B>);
@@ -45,10 +48,25 @@ export class CaucusStore<B extends object = Body> {
   conversation(conv: string): ConversationSnapshot<B> | null;
   /** Until `watchProfile` has loaded it, `name` is the id. */
   profile(user: string): Readonly<Profile>;
+  /** The ids of the others who are typing. A group needs `watchTyping`. */
+  typing(conv: string): readonly string[];
+  /** Null until `watchPresence` has loaded it. */
+  presence(user: string): Readonly<Presence> | null;
+  /** Needs `watchReceipts`. Compare them with the seqs of the user's own messages: the node
+   * reports no other progress. Empty in a group of more than 100 members. */
+  receipts(conv: string): readonly Receipt[];
 
-  /** Loads the newest messages and the rights, as soon as that is possible. Returns a
-   * function that ends the watch. */
+  /** Loads the newest messages and the rights, as soon as that is possible. It includes
+   * `watchTyping`. Returns a function that ends the watch. */
   watchConversation(conv: string): () => void;
+  /** Watches a group, also after a reconnect, for its members' typing and new names. The node
+   * allows 20 at a time. Returns a function that ends the watch. */
+  watchTyping(conv: string): () => void;
+  /** Loads a user's presence and follows it. Without the right `find`, and beyond 100 users,
+   * it follows only partners and members of watched groups. Returns a function that ends the watch. */
+  watchPresence(user: string): () => void;
+  /** Loads the receipts and follows them. Returns a function that ends the watch. */
+  watchReceipts(conv: string): () => void;
   /** Loads a profile, and again when it changes. Returns a function that ends the watch. */
   watchProfile(user: string): () => void;
 }

@@ -8,6 +8,7 @@
 import { checkedOptions } from "./client/checks.js";
 import { Emitter } from "./client/emitter.js";
 import { realTimers } from "./client/timers.js";
+import { People } from "./store/people.js";
 import { detailsOf, nextSnapshot, summaryOf } from "./store/snapshots.js";
 import { Watches } from "./store/watches.js";
 
@@ -45,6 +46,7 @@ export class CaucusStore {
   #profiles = new Map();
   #shownConversations;
   #shownProfiles;
+  #people;
 
   /** The option `timers` is for tests. */
   constructor(client, options = {}) {
@@ -54,6 +56,7 @@ export class CaucusStore {
       { client, timers, batch: 1, load: ([conv]) => this.#loadConversation(conv) });
     this.#shownProfiles = new Watches(
       { client, timers, batch: PROFILES_BATCH, load: users => this.#loadProfiles(users) });
+    this.#people = new People(client, { timers, onChange: () => this.#notifySoon() });
     for (const name of CHANGES)
       client.on(name, detail => this.#invalidate((detail.conversation ?? detail).conv));
     client.on("restarted", ({ conv }) => this.#shownConversations.reload(conv));
@@ -95,8 +98,33 @@ export class CaucusStore {
     return this.#profiles.get(user);
   }
 
+  typing(conv) {
+    return this.#people.typing(conv);
+  }
+
+  presence(user) {
+    return this.#people.presence(user);
+  }
+
+  receipts(conv) {
+    return this.#people.receipts(conv);
+  }
+
   watchConversation(conv) {
-    return this.#shownConversations.add(conv);
+    const ends = [this.#shownConversations.add(conv), this.watchTyping(conv)];
+    return () => ends.forEach(end => end());
+  }
+
+  watchTyping(conv) {
+    return this.#people.groupWatches.add(conv);
+  }
+
+  watchPresence(user) {
+    return this.#people.presenceWatches.add(user);
+  }
+
+  watchReceipts(conv) {
+    return this.#people.receiptWatches.add(conv);
   }
 
   watchProfile(user) {

@@ -12,9 +12,9 @@ export class Watches {
   #timer = null;
   #tries = 0;
 
-  /** `load(keys)` gets up to `batch` keys at a time. */
-  constructor({ client, timers, batch, load }) {
-    this.#options = { client, timers, batch, load };
+  /** `load(keys)` gets up to `batch` keys at a time. `unload(key)`: no view shows it any more. */
+  constructor({ client, timers, batch, load, unload }) {
+    this.#options = { client, timers, batch, load, unload };
     client.on("ready", () => this.reloadAll());
     client.on("state", () => {
       timers.clear(this.#timer);
@@ -37,6 +37,8 @@ export class Watches {
         return void this.#counts.set(key, this.#counts.get(key) - 1);
       this.#counts.delete(key);
       this.#stale.delete(key);
+      // One render may end a watch and begin it again.
+      queueMicrotask(() => this.has(key) || this.#options.unload?.(key));
     };
   }
 

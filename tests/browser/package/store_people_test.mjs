@@ -1,0 +1,74 @@
+// Typing, presence and receipts in the store, with a real node and a product's users.
+//
+// CAUCUSD is the path of the program.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { dirname, join } from "node:path";
+import { it } from "node:test";
+import { isDeepStrictEqual } from "node:util";
+
+import WebSocket from "ws";
+
+import { CaucusClient } from "../../../clients/javascript/caucus.js";
+import { CaucusServer } from "../../../clients/javascript/server.js";
+import { CaucusStore } from "../../../clients/javascript/store.js";
+import { Caucusd } from "../support/caucusd.mjs";
+
+const { CAUCUSD } = process.env;
+
+it("the store follows a restricted user's fellow members, also after a reconnect", {
+  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary", timeout: 120_000,
+}, async t => {
+  const node = await Caucusd.start(CAUCUSD);
+  t.after(() => node.stop());
+  const url = node.url.slice(0, -1);
+  const shop = new CaucusServer({ url, key: execFileSync(join(dirname(CAUCUSD), "caucus"),
+    ["admin", "key", "add", "shop", "--data", node.folder, "--url", url]).toString().trim() });
+  const [ann, sam] = await Promise.all(["ann", "sam"].map(async user => {
+    await shop.putUser(user, { name: user });
+    const client = new CaucusClient(
+      { url: `${url.replace("http", "ws")}/ws`, ...await shop.token(user), WebSocket });
+    t.after(() => client.close());
+    return client;
+  }));
+  const connect = client => new Promise(resolve => {
+    client.on("ready", resolve);
+    client.connect();
+  });
+  const store = new CaucusStore(ann);
+  const becomes = (read, expected) => new Promise(resolve => {
+    const check = () => isDeepStrictEqual(read(), expected) && resolve();
+    store.subscribe(check);
+    check();
+  });
+  const conv = "a:order";
+  store.watchConversation(conv); // before it exists
+  store.watchReceipts(conv);
+  await connect(ann);
+  await shop.putConversation(conv, { members: ["ann", "sam"] });
+  await becomes(() => store.receipts(conv).map(({ user }) => user), ["sam"]);
+  store.watchProfile("sam");
+  store.watchPresence("sam");
+  await becomes(() => store.presence("sam")?.status, "offline");
+  await connect(sam);
+  await becomes(() => store.presence("sam").status, "online");
+
+  for (const status of ["busy", "away"]) {
+    const { seq } = await ann.send(conv, { text: "Hello?" });
+    await sam.request("mark.read", { conv, seq });
+    await becomes(() => store.receipts(conv), [{ user: "sam", delivered: seq, read: seq }]);
+    sam.typing(conv, true);
+    await becomes(() => store.typing(conv), ["sam"]);
+    await sam.send(conv, { text: "Yes" });
+    await becomes(() => store.typing(conv), []);
+    sam.typing(conv, false);
+    await shop.putUser("sam", { name: `Sam is ${status}` });
+    await becomes(() => store.profile("sam").name, `Sam is ${status}`);
+    ann.close();
+    await sam.request("presence.set", { status });
+    await connect(ann);
+    await becomes(() => store.presence("sam").status, status);
+  }
+  assert.ok(Object.isFrozen(store.receipts(conv)[0]));
+});
