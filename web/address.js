@@ -28,6 +28,7 @@ export function followAddress(store, signal) {
       store.reading.openThread(threadOf(hash));
   };
   addEventListener("hashchange", open, { signal });
+  store.on("navigate", hash => { location.hash = hash; });
   store.on("thread", write);
   // Otherwise a second click on the same link would change nothing.
   store.on("reached", () => seqOf(location.hash) && write());

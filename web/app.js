@@ -17,35 +17,22 @@ import { showResetNotice } from "./entry/reset_notice.js";
 import { WaitingFiles } from "./files/waiting_files.js";
 import { hideUseless } from "./hidden.js";
 import { welcomeNewcomer } from "./invites/first_steps.js";
-import { followKeys } from "./keyboard/shortcuts.js";
 import { findNodes, nodes, socketUrls } from "./nodes.js";
 import { Notifications } from "./notifications.js";
 import { installWorker, showOfflineNotice } from "./offline.js";
 import { BASE } from "./base_url.js";
-import { showCard } from "./people/card.js";
 import { showOwnRemoval } from "./people/removal.js";
 import { Session } from "./session.js";
 import { settingsPage } from "./settings/settings_page.js";
 import { cacheStorage, fileStorageOf, finishLogout, forgetFilesOf } from "./state/storage.js";
 import { Store } from "./state/store.js";
 import { ask } from "./ui/ask.js";
-import { h } from "./ui/dom.js";
 import { serverName } from "./ui/logo.js";
 import { hashOf } from "./ui/names.js";
-import { announcer } from "./views/announcer.js";
-import { bannerView } from "./views/banner.js";
-import { chatView } from "./views/chat.js";
-import { ContactsDialog } from "./views/contacts.js";
-import { GroupDialog } from "./views/group.js";
-import { NewConversation } from "./views/new_conversation.js";
 import { showPasswordDialog } from "./views/password.js";
-import { sidebarView } from "./views/sidebar.js";
-import { toastView } from "./views/toast.js";
+import { LONGEST_HOLE, shellView } from "./views/shell.js";
 import { Written } from "./state/written.js";
 
-/** If more entries than this are missing, the client skips them. They are
- * loaded when the user scrolls up. */
-const LONGEST_HOLE = 500;
 const SETTINGS = "#/settings";
 const UNSENT = "Drafts and messages that are only on this device will be deleted.";
 
@@ -157,53 +144,22 @@ function showConversations(remembered) {
     return client.connect();
   }
   renewDevice(client, notifications);
-  const goTo = ({ conv }) => {
-    location.hash = hashOf(conv);
-  };
-  const dialog = new NewConversation(store, {
-    onCreated: goTo, operate: (...request) => operatorRequest(session.token, ...request) });
-  welcomeNewcomer(store, goTo);
-  const contacts = new ContactsDialog(store, { onTalk: goTo });
-  const onNew = options => dialog.open(options);
-  store.on("person", user => showCard(store, user, goTo));
-  const group = new GroupDialog(store, {
-    onLeft: () => { location.hash = "#/"; } });
+  welcomeNewcomer(store, ({ conv }) => { location.hash = hashOf(conv); });
   const { onLogout, ...account } = accountActions(store, session, notifications, written);
+  const isOpen = () => location.hash === SETTINGS;
   let lastConv = null; // the one that the settings have replaced
+  const onSettings = () => {
+    lastConv = store.openConv;
+    location.hash = SETTINGS;
+  };
   const settings = settingsPage(store, { alerts, ...account,
-    isOpen: () => location.hash === SETTINGS,
-    onBack: () => { location.hash = lastConv ? hashOf(lastConv) : "#/"; } });
-  const sidebar = sidebarView(store, {
-    user: remembered.user, onNew, onContacts: () => contacts.open(),
-    onTalk: goTo, signal: ended.signal,
-    onLogout, onSettings: () => {
-      lastConv = store.openConv;
-      location.hash = SETTINGS;
-    } });
-  const chat = chatView(store, {
-    written, bell: levelButton(store, alerts),
-    onNew, onMembers: () => group.open(),
-    onBack: () => { location.hash = "#/"; },
-  });
-  const banner = bannerView(store);
-  const shell = h("main", { class: "shell" },
-    h("h1", { class: "visually-hidden" }, "Caucus"),
-    sidebar.element, settings.element, chat.element);
-  store.on("change", () => {
-    if (ended.signal.aborted)
-      return;
-    shell.classList.toggle("in-chat", store.openConv !== null || location.hash === SETTINGS);
-    shell.classList.toggle("offline", store.connection.state !== "online");
-    for (const view of [banner, sidebar, settings, chat]) // the chat needs its place first
-      view.draw();
-    setTitle(store);
-  });
-  followKeys(store, { list: sidebar.list, onOpen: goTo }, ended.signal);
-  written.follow({
-    onGone: cid => client.outbox.get(cid) && client.discard(cid),
-    onDraft: conv => chat.redrawDraft(conv) }, ended.signal);
-  show(banner.element, notificationOffer(store, alerts, ended.signal), shell,
-       toastView(store), announcer(store));
+    isOpen, onBack: () => { location.hash = lastConv ? hashOf(lastConv) : "#/"; } });
+  show(...shellView(store, {
+    title: "Caucus", written, signal: ended.signal, settings: { ...settings, isOpen },
+    account: { user: remembered.user, onLogout, onSettings },
+    operate: (...request) => operatorRequest(session.token, ...request),
+    bell: levelButton(store, alerts), offer: notificationOffer(store, alerts, ended.signal) }));
+  store.on("change", () => ended.signal.aborted || setTitle(store));
   followAddress(store, ended.signal);
   client.connect();
 }

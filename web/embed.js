@@ -1,34 +1,41 @@
-// Shows one conversation (`#conv=CONV`) in a frame of another site's
-// page, which gives it the user's tokens: docs/guides/embed.md.
-// The address may also have `&theme=light|dark|auto` and `&accent=%23rrggbb`.
+// Shows the chat in a frame of another site's page, which gives it the user's tokens.
+// That page usually has <caucus-chat> do so: clients/javascript/element.js.
+//
+// The address has the options, percent-encoded, as in `#conv=a:1&theme=dark`:
+//   conv     the one conversation to show. Without it at the start: the inbox
+//   origin   that of the page. The frame then talks to no other
+//   theme, accent, background, panel, text, font   see ui/theme.js
 //
 // The messages between the two:
 //   {caucus: "ready"}          to the page: the frame needs its first token
 //   {caucus: "token_needed"}   to the page: the token is about to expire
 //   {caucus: "token", token}   the answer to both. Unasked, it changes the user
 //   {caucus: "logout"}         from the page: nobody is logged in any more
+//   {caucus: "options", hasFocus, ...options}   from the page: replaces the options
 //   {caucus: "unread", conv, count}   to the page, whenever either changes
 
+import { operatorRequest } from "./admin/operator_request.js";
 import { CaucusClient } from "./caucus.js";
 import { followDevice } from "./device.js";
 import { BASE } from "./base_url.js";
-import { showCard } from "./people/card.js";
 import { Store } from "./state/store.js";
 import { h } from "./ui/dom.js";
-import { userIn } from "./ui/names.js";
+import { convOf, seqOf, userIn } from "./ui/names.js";
 import { applyTheme } from "./ui/theme.js";
-import { announcer } from "./views/announcer.js";
-import { bannerView } from "./views/banner.js";
-import { chatView } from "./views/chat.js";
-import { GroupDialog } from "./views/group.js";
-import { toastView } from "./views/toast.js";
+import { LONGEST_HOLE, shellView } from "./views/shell.js";
 import { Written } from "./state/written.js";
 
-/** If more entries than this are missing, the client skips them. */
-const LONGEST_HOLE = 500;
 /** The page may not listen yet, or its back end may have failed: ask again. */
 const ASK_AGAIN_MS = 3000;
 const REFUSED_PAUSE_MS = 60_000;
+
+let options = optionsOfAddress();
+const IS_ALONE = "conv" in options;
+const PAGE_ORIGIN = options.origin ?? "*";
+
+function optionsOfAddress() { // an id may have a "+"
+  return Object.fromEntries(new URLSearchParams(location.hash.slice(1).replaceAll("+", "%2B")));
+}
 
 /** Takes the place of `localStorage` where the browser allows none in frames.
  * Lasts as long as the page. */
@@ -63,6 +70,10 @@ class FrameStore extends Store {
 
   get isLooking() {
     return this.#inView && super.isLooking;
+  }
+
+  get hasFocus() {
+    return options.hasFocus === true || super.hasFocus;
   }
 
   watchView(element, signal) {
@@ -103,7 +114,7 @@ class Question {
   /** Resolves with the token. */
   ask(question) {
     this.#answer ??= new Promise(resolve => {
-      const post = () => parent.postMessage({ caucus: question }, "*");
+      const post = () => parent.postMessage({ caucus: question }, PAGE_ORIGIN);
       this.#resolve = resolve;
       this.#timer = setInterval(post, ASK_AGAIN_MS);
       post();
@@ -121,7 +132,7 @@ class Question {
 }
 
 const question = new Question();
-/** {user, token, client, written, end()}, while somebody is logged in. */
+/** {user, token, client, store, written, end()}, while somebody is logged in. */
 let shown = null;
 
 function showText(text) {
@@ -129,29 +140,46 @@ function showText(text) {
     h("p", { class: "loading" }, text));
 }
 
-/** The conversation in the address. "" is none, and shown as missing. */
-function convOfAddress() {
-  const [, conv] = /[#&]conv=([^&]+)/.exec(location.hash) ?? [];
-  try {
-    return decodeURIComponent(conv ?? "");
-  } catch {
-    return "";
-  }
+function setOptions(fresh) {
+  const hadFocus = options.hasFocus;
+  options = fresh;
+  applyTheme(options);
+  if (IS_ALONE)
+    shown?.store.open(options.conv ?? ""); // "" is shown as missing
+  if (options.hasFocus !== hadFocus) // for device.js
+    dispatchEvent(new Event(options.hasFocus ? "focus" : "blur"));
 }
 
-function applyThemeOfAddress() {
-  applyTheme(Object.fromEntries(new URLSearchParams(location.hash.slice(1))));
+/** Opens what the views ask for. The address stays, because a change would add to the
+ * history of the page around the frame. */
+function followLinks(store, signal) {
+  store.on("navigate", hash => {
+    if (!IS_ALONE || convOf(hash) === options.conv)
+      store.open(convOf(hash), seqOf(hash));
+  });
+  addEventListener("click", event => {
+    const hash = event.target.closest("a[href^='#/']")?.hash;
+    if (!hash || event.defaultPrevented)
+      return;
+    event.preventDefault();
+    store.emit("navigate", hash);
+  }, { signal });
+}
+
+function countUnread(store) {
+  const one = store.current;
+  return !IS_ALONE ? store.totalUnread : one ? one.unread + store.unreadRepliesOf(one).length : 0;
 }
 
 /** What the page around this frame has heard last. */
 let reported = {};
 
 function reportUnread(count) {
-  const conv = convOfAddress();
+  const { conv } = options;
   if (reported.conv === conv && reported.count === count)
     return;
   reported = { caucus: "unread", conv, count };
-  parent.postMessage(reported, "*");
+  parent.postMessage(reported, PAGE_ORIGIN);
 }
 
 function makeClient(token, written, signal) {
@@ -169,40 +197,24 @@ function makeClient(token, written, signal) {
   return client;
 }
 
-function showConversation(token) {
+function showChat(token) {
   const user = userIn(token);
   const written = new Written(user, storageOf(user));
   const ended = new AbortController();
   const { signal } = ended;
   const client = makeClient(token, written, signal);
   const store = new FrameStore(client, { written });
-  store.on("person", person => showCard(store, person));
-  const group = new GroupDialog(store, { onLeft: () => {} });
-  const chat = chatView(store, { written, onMembers: () => group.open() });
-  const banner = bannerView(store);
-  const shell = h("main", { class: "shell in-chat alone" },
-    h("h1", { class: "visually-hidden" }, "Chat"), chat.element);
-  store.on("change", () => {
-    if (signal.aborted)
-      return;
-    shell.classList.toggle("offline", store.connection.state !== "online");
-    banner.draw();
-    chat.draw();
-    const one = client.conversations.get(convOfAddress());
-    reportUnread(one ? one.unread + store.unreadRepliesOf(one).length : 0);
-  });
+  const app = document.getElementById("app");
+  app.replaceChildren(...shellView(store, {
+    title: "Chat", written, signal, isAlone: IS_ALONE,
+    operate: (...request) => operatorRequest(shown.token, ...request) }));
+  store.on("change", () => signal.aborted || reportUnread(countUnread(store)));
   followDevice(store, client, written, signal);
-  addEventListener("hashchange", () => store.open(convOfAddress()),
-                   { signal });
-  written.follow({
-    onGone: cid => client.outbox.get(cid) && client.discard(cid),
-    onDraft: conv => chat.redrawDraft(conv) }, signal);
-  document.getElementById("app").replaceChildren(
-    banner.element, shell, toastView(store), announcer(store));
-  store.watchView(shell, signal);
-  store.open(convOfAddress());
+  followLinks(store, signal);
+  store.watchView(app, signal);
+  store.open(IS_ALONE ? options.conv ?? "" : null);
   client.connect();
-  return { user, token, client, written, end: () => ended.abort() };
+  return { user, token, client, store, written, end: () => ended.abort() };
 }
 
 /** Whether the token is for the user who is shown. If tokens do not say whose
@@ -216,7 +228,7 @@ function takeToken(token) {
   if (!isRenewal(token)) {
     question.close(); // the old client must not get this token
     shown?.end();
-    shown = showConversation(token);
+    shown = showChat(token);
     return;
   }
   shown.token = token;
@@ -236,11 +248,13 @@ function logOut() {
 
 /** The node lets browsers show this page only in pages of allowed origins, so
  * whatever the parent sends comes from one of them. */
-function takeMessage({ source, data }) {
-  if (source !== parent)
+function takeMessage({ source, origin, data }) {
+  if (source !== parent || ![origin, "*"].includes(PAGE_ORIGIN))
     return;
   if (data?.caucus === "logout")
     logOut();
+  else if (data?.caucus === "options")
+    setOptions(data);
   else if (data?.caucus === "token" && data.token && typeof data.token === "string")
     takeToken(data.token);
 }
@@ -248,8 +262,10 @@ function takeMessage({ source, data }) {
 if (parent === window) {
   showText("This page shows a conversation inside another page.");
 } else {
-  applyThemeOfAddress();
-  addEventListener("hashchange", applyThemeOfAddress);
+  applyTheme(options);
+  addEventListener("hashchange", () => setOptions(optionsOfAddress()));
+  // The accent may be a `light-dark()`.
+  matchMedia("(prefers-color-scheme: dark)").onchange = () => applyTheme(options);
   addEventListener("message", takeMessage);
   question.ask("ready");
 }

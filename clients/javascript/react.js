@@ -1,14 +1,29 @@
-// React hooks over the snapshots of store.js. react.d.ts describes each.
+// <caucus-chat> as a component, and hooks over the snapshots of store.js.
+// react.d.ts describes each.
 "use client";
 
-import { createContext, createElement, useContext, useEffect, useSyncExternalStore }
+import { createContext, createElement, useContext, useEffect, useRef, useSyncExternalStore }
   from "react";
 
+import "./element.js";
 import { CaucusStore } from "./store.js";
 
 const ClientContext = createContext(null);
 /** A store listens for as long as its client lives, so each client gets only one. */
 const stores = new WeakMap();
+
+/** React 18 gives a custom element neither functions nor `className`. */
+export function CaucusChat({ getToken, onUnread, className, ...attributes }) {
+  const ref = useRef(null);
+  useEffect(() => {
+    const element = ref.current;
+    const listener = ({ detail }) => onUnread?.(detail.count);
+    element.getToken = getToken;
+    element.addEventListener("unread", listener);
+    return () => element.removeEventListener("unread", listener);
+  }, [getToken, onUnread]);
+  return createElement("caucus-chat", { ...attributes, class: className, ref });
+}
 
 export function CaucusProvider({ client, children }) {
   return createElement(ClientContext.Provider, { value: client }, children);
@@ -59,4 +74,22 @@ export function useProfile(user) {
   // One missing id would make the node refuse the request for all names.
   useEffect(() => user ? store.watchProfile(user) : undefined, [store, user]);
   return useSnapshot(() => user ? store.profile(user) : null);
+}
+
+export function useTyping(conv) {
+  const store = useStore();
+  useEffect(() => store.watchTyping(conv), [store, conv]);
+  return useSnapshot(() => store.typing(conv));
+}
+
+export function usePresence(user) {
+  const store = useStore();
+  useEffect(() => user ? store.watchPresence(user) : undefined, [store, user]);
+  return useSnapshot(() => store.presence(user));
+}
+
+export function useReceipts(conv) {
+  const store = useStore();
+  useEffect(() => store.watchReceipts(conv), [store, conv]);
+  return useSnapshot(() => store.receipts(conv));
 }

@@ -124,6 +124,7 @@ outputs.set("push_worker.js", makeWorker(await bundlePage("index.html")));
 await bundlePage("embed.html");
 await bundlePage("cluster.html");
 await bundleScript("caucus.js", "caucus.js");
+await bundleScript("../clients/javascript/element.js", "element.js");
 outputs.set("licenses.txt", collectLicences());
 const icons = readdirSync(join(WEB, "icons")).map(name => `icons/${name}`);
 for (const path of ["app.webmanifest", "favicon.svg", ...icons])

@@ -41,7 +41,7 @@ function menuItems(one, store) {
     if (hasUnread) // they would keep it in the main list
       markRead();
     if (one === store.current)
-      location.hash = "#/";
+      store.emit("navigate", "#/");
   };
   return [
     one.folder === "favourites"

@@ -17,7 +17,8 @@ const GROWTH_DRAW_MS = 80;
 /** Events: `change`, once for all changes of a moment; `messages`, new ones with
  * their whole text; `problem` {text}, a short text to show; `reached`, after a
  * jump to a message; `thread`, when one opens or closes; `draft`, the key of one that
- * another device has changed; `unsentReply`, which the user wants to edit in its thread. */
+ * another device has changed; `unsentReply`, which the user wants to edit in its thread;
+ * `navigate`, the address that a view wants to show, such as "#/". */
 export class Store extends People {
   /** The id of the open conversation, or null. */
   openConv = null;
@@ -81,7 +82,11 @@ export class Store extends People {
 
   /** Only then does a message in view count as read. */
   get isLooking() {
-    return !this.isIdle && !document.hidden && document.hasFocus();
+    return !this.isIdle && !document.hidden && this.hasFocus;
+  }
+
+  get hasFocus() {
+    return document.hasFocus();
   }
 
   /** Whether the user has a right in the open conversation. Until the node has

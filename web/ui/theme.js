@@ -1,4 +1,4 @@
-// Gives a frame the theme and the accent colour of the page around it.
+// Gives a frame the theme, the colours and the font of the page around it.
 
 const BLACK = [0, 0, 0];
 const WHITE = [255, 255, 255];
@@ -7,6 +7,8 @@ const LIGHT_GROUND = [238, 240, 245];
 const DARK_GROUND = [31, 37, 49];
 /** What WCAG asks of text. */
 const CONTRAST_MIN = 4.5;
+/** option -> the variable of css/base.css that takes it as it is */
+const VARIABLES = { background: "--canvas", panel: "--panel", text: "--text", font: "--font" };
 
 const mix = (from, to, share) =>
   from.map((value, i) => Math.round(value + (to[i] - value) * share));
@@ -32,9 +34,19 @@ function shadesOf(accent, ground, ink) {
   return { text, deep: mix(text, ink, 0.2), soft };
 }
 
-/** The CSS variables for `#rrggbb`. Own bubbles get exactly this colour. */
-function paletteOf(hex) {
-  const accent = hex.match(/\w\w/g).map(pair => parseInt(pair, 16));
+/** [red, green, blue] of any CSS colour, or null. A mix computes to one known form. */
+function channelsOf(colour) {
+  const { style } = document.documentElement;
+  style.accentColor = "";
+  style.accentColor = `color-mix(in srgb, ${colour}, ${colour})`;
+  const channels = /^color\(srgb (\S+) (\S+) ([^\s)]+)/
+    .exec(getComputedStyle(document.documentElement).accentColor);
+  return channels && channels.slice(1)
+    .map(share => Math.round(255 * Math.min(1, Math.max(0, parseFloat(share) || 0))));
+}
+
+/** The CSS variables for an accent. Own bubbles get exactly this colour. */
+function paletteOf(accent) {
   const light = shadesOf(accent, LIGHT_GROUND, BLACK);
   const dark = shadesOf(accent, DARK_GROUND, WHITE);
   const shade = name => `light-dark(${toCss(light[name])}, ${toCss(dark[name])})`;
@@ -42,18 +54,20 @@ function paletteOf(hex) {
     ? [WHITE, BLACK] : [BLACK, WHITE];
   return {
     "--accent": shade("text"), "--accent-deep": shade("deep"),
-    "--accent-soft": shade("soft"), "--own": hex, "--own-text": toCss(ink),
+    "--accent-soft": shade("soft"), "--own": toCss(accent), "--own-text": toCss(ink),
     "--own-soft": toCss(ink), "--own-shade": toCss(opposite),
     "--own-read": ink === WHITE ? "" : "#0b2fd0",
   };
 }
 
-/** `theme` is "light" or "dark", and `accent` is "#rrggbb". Any other value
+/** `theme` is "light" or "dark", and `accent` a CSS colour. Any other value
  * means the default: the device's theme, and Caucus' own colour. */
-export function applyTheme({ theme, accent }) {
+export function applyTheme(options) {
   const { style } = document.documentElement;
-  style.colorScheme = ["light", "dark"].includes(theme) ? theme : "";
-  const hasAccent = /^#[0-9a-f]{6}$/i.test(accent);
-  for (const [name, value] of Object.entries(paletteOf(hasAccent ? accent : "#000000")))
-    style.setProperty(name, hasAccent ? value : "");
+  style.colorScheme = ["light", "dark"].includes(options.theme) ? options.theme : "";
+  const accent = channelsOf(options.accent);
+  for (const [name, value] of Object.entries(paletteOf(accent ?? BLACK)))
+    style.setProperty(name, accent ? value : "");
+  for (const [option, name] of Object.entries(VARIABLES))
+    style.setProperty(name, options[option] ?? "");
 }

@@ -10,10 +10,10 @@ import { accountMenu } from "../settings/account_menu.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { foldName } from "../ui/names.js";
 
-/** Returns {element, draw, list}. */
-export function sidebarView(store, { onNew, onContacts, onTalk, signal, ...accountDoes }) {
+/** Returns {element, draw, list}. A frame has no `account`: its product has the login. */
+export function sidebarView(store, { onNew, onContacts, onTalk, signal, account: accountDoes }) {
   const list = new ConversationList(store, { onOpen: onTalk });
-  const account = accountMenu(store, accountDoes);
+  const account = accountDoes && accountMenu(store, accountDoes);
   const filter = h("input", {
     type: "search", class: "filter", placeholder: "Search",
     "aria-label": "Search", onInput: () => draw(),
@@ -32,17 +32,18 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, ...accou
   const server = h("h2", { class: "server-name", dir: "auto" });
   const element = h("section", { class: "sidebar", "aria-label": "Caucus" },
     server,
-    h("header", { class: "sidebar-head" }, account.button, account.menu,
+    h("header", { class: "sidebar-head" },
+      account ? [account.button, account.menu] : h("h2", {}, "Conversations"),
       mentionsButton(store), contacts, start),
     h("div", { class: "filter-box" }, icon("search"), filter),
-    reportsLink(store, signal), list.toolbar,
+    account && reportsLink(store, signal), list.toolbar,
     h("nav", { class: "list", "aria-label": "Conversations" }, list.element,
       people.element, empty, results.element, steps.element));
 
   function draw() {
     server.textContent = store.client.hello.server_name ?? "";
     server.hidden = !server.textContent;
-    account.draw();
+    account?.draw();
     contacts.hidden = !store.may("find");
     start.hidden = !store.may("start");
     const wanted = foldName(filter.value);

@@ -58,11 +58,11 @@ describe("the package caucus-chat", () => {
   it("installs, and imports in node", () => {
     const names = execFileSync(process.execPath, ["--input-type=module", "-e", `
       const modules = [await import("caucus-chat"), await import("caucus-chat/server"),
-                       await import("caucus-chat/store")];
+                       await import("caucus-chat/store"), await import("caucus-chat/element")];
       console.log(modules.flatMap(Object.keys).join(" "));`],
       { cwd: project, encoding: "utf8" }).trim().split(" ");
     for (const name of ["CaucusClient", "CaucusError", "CaucusServer", "login",
-                        "CaucusStore", "verifyWebhook"])
+                        "CaucusStore", "CaucusChatElement", "verifyWebhook"])
       assert.ok(names.includes(name), name);
   });
 

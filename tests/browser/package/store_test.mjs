@@ -7,9 +7,10 @@ import { describe, it } from "node:test";
 import { parseHTML } from "linkedom";
 import { act, createElement, StrictMode } from "react";
 import { createRoot } from "react-dom/client";
+import { renderToString } from "react-dom/server";
 
 import { CaucusStore } from "../../../clients/javascript/store.js";
-import { connected, LONG_MS, oneConversation } from "../support/client.mjs";
+import { connected, LONG_MS, oneConversation, oneGroup } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 import { randomName, randomObject } from "../support/random_data.mjs";
 
@@ -118,9 +119,41 @@ function importHooks() {
   const url = new URL("../../../clients/javascript/react.js", import.meta.url);
   const code = readFileSync(url, "utf8")
     .replace('"react"', `"${import.meta.resolve("react")}"`)
-    .replace("./store.js", new URL("store.js", url));
+    .replace(/\.\/\w+\.js/g, path => new URL(path, url));
   return import(`data:text/javascript,${encodeURIComponent(code)}`);
 }
+
+it("<CaucusChat> renders on a server", async () => {
+  const { CaucusChat } = await importHooks();
+  assert.equal(renderToString(createElement(
+    CaucusChat, { server: "/chat", user: "ann", className: "wide", getToken: () => "token" })),
+               '<caucus-chat server="/chat" user="ann" class="wide"></caucus-chat>');
+});
+
+it("the hooks show typing, presence and receipts, and end their watches", async () => {
+  const { CaucusProvider, usePresence, useReceipts, useTyping } = await importHooks();
+  const { window, document } = parseHTML("<main></main>");
+  Object.assign(globalThis, { window, IS_REACT_ACT_ENVIRONMENT: true });
+  const { node } = oneGroup(1);
+  answer(node, "conv.members", () => ({ ok: { members: [{ user: "ben", delivered: 1, read: 0 }] } }));
+  const { client } = await connected(node);
+  const Chat = () => [useTyping("c"), usePresence("ben")?.status, useReceipts("c")[0]?.read].join();
+  const main = document.querySelector("main");
+  const root = createRoot(main);
+  await act(async () => root.render(createElement(
+    StrictMode, null, createElement(CaucusProvider, { client }, createElement(Chat)))));
+  await act(settled);
+  assert.deepEqual(node.watched, new Set(["c", "ben"]));
+  await act(async () => {
+    client.emit("typing", { conv: "c", user: "ben", on: true });
+    client.emit("presence", { user: "ben", status: "busy", last_seen: 0 });
+    client.emit("mark", { conv: "c", user: "ben", read: 1 });
+  });
+  assert.equal(main.textContent, "ben,busy,1");
+  await act(async () => root.unmount());
+  await settled();
+  assert.equal(node.watched.size, 0);
+});
 
 it("a React hook renders again when its result changes, and only then", async () => {
   const { CaucusProvider, useConversation, useInbox, useProfile, useUnreadTotal }

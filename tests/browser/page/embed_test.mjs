@@ -1,12 +1,11 @@
 // Pages of other sites: what they can do with and without --allow-origin, and
-// the conversation that a page shows in a frame, with the page of
-// docs/guides/embed.md exactly as printed there.
+// the conversation that a page shows in a frame, without <caucus-chat>.
 //
 // CAUCUSD is the path of the program.
 
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
@@ -22,7 +21,6 @@ import { LIMIT_MS } from "../support/with_node.mjs";
 
 const { CAUCUSD } = process.env;
 const SECRET = "a secret of 32 bytes or more, for tests";
-const GUIDE = new URL("../../../docs/guides/embed.md", import.meta.url);
 /** So short that the frame needs several tokens during the test. */
 const TOKEN_S = 20;
 
@@ -178,13 +176,17 @@ describe("pages of other sites", {
       });
   });
 
-  /** Writes the page of the guide, for this conversation of `node`. */
-  async function publish(conv) {
-    const guide = await readFile(GUIDE, "utf8");
-    const [, page] = /```html\n(<iframe.*?)```/s.exec(guide);
-    friend.html = `<!doctype html><title>Shop</title>${page}`
-      .replaceAll("https://chat.example", new URL(node.url).origin)
-      .replace("a:order-1234", encodeURIComponent(conv));
+  /** Writes a page with a frame for this conversation of `node`. */
+  function publish(conv) {
+    friend.html = `<!doctype html><title>Shop</title>
+      <iframe id="chat" title="Chat" width="400" height="600"
+              src="${node.url}embed.html#conv=${encodeURIComponent(conv)}"></iframe>
+      <script>
+        onmessage = async ({ source, origin, data }) => {
+          if (source === frames[0] && ["ready", "token_needed"].includes(data.caucus))
+            source.postMessage({ caucus: "token", token: await fetchChatToken() }, origin);
+        };
+      </script>`;
   }
 
   it("a page shows a conversation in a frame, and renews its token",
@@ -193,7 +195,7 @@ describe("pages of other sites", {
     const ben = await connect(node, "ben");
     const { conv } = await ben.create({ kind: "direct", members: ["ann"] });
     await ben.send(conv, { text: "Hello Ann" });
-    await publish(conv);
+    publish(conv);
     const hasRead = new Promise(resolve => ben.on("mark", ({ user, read }) =>
       user === "ann" && read > 0 && resolve()));
     let renew; // called when the frame asks after its first token has expired
@@ -240,7 +242,7 @@ describe("pages of other sites", {
     const clients = [await connect(node, "ada"), await connect(node, "bob")];
     const cleo = await connect(node, "cleo");
     const { conv } = await cleo.create({ kind: "group", members: ["ada", "bob"] });
-    await publish(conv);
+    publish(conv);
     let user = "ada";
     const person = await Person.arrive(browser, friend.origin, user, {
       before: page => page.exposeFunction("fetchChatToken",
@@ -318,7 +320,7 @@ describe("pages of other sites", {
   });
 
   it("the frame takes a token only from the page around it", async () => {
-    await publish("a:1");
+    publish("a:1");
     const page = await browser.newPage();
     const sent = [];
     page.on("websocket", socket => socket.on(

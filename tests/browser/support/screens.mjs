@@ -44,19 +44,25 @@ async function savePicture(page, name) {
   await sheet.close();
 }
 
-/** Fails if axe-core finds anything on the screen. With CAUCUS_SCREENSHOTS_DIR,
- * first saves NAME.png there: light and dark, desktop and phone. */
+/** Fails if axe-core finds anything on the screen or in its frames. With
+ * CAUCUS_SCREENSHOTS_DIR, first saves NAME.png there: light and dark, desktop and phone. */
 export async function checkScreen(page, name) {
   const before = [page.viewportSize(), await page.evaluate(() =>
     matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light")];
   if (CAUCUS_SCREENSHOTS_DIR)
     await savePicture(page, name);
-  if (!await page.evaluate(() => "axe" in window))
-    await page.evaluate(`${AXE};0`); // the page's policy forbids a script element
+  const frames = [];
+  for (const frame of page.frames())
+    if (await frame.evaluate(() => innerWidth > 0))
+      frames.push(frame);
+  for (const frame of frames)
+    if (!await frame.evaluate(() => "axe" in window))
+      await frame.evaluate(`${AXE};0`); // the page's policy forbids a script element
   const findings = [];
   for (const variant of VARIANTS.slice(0, 2)) {
     await showVariant(page, variant);
-    findings.push(...await page.evaluate(runAxe));
+    for (const frame of frames)
+      findings.push(...await frame.evaluate(runAxe));
   }
   await showVariant(page, before);
   assert.equal(findings.length, 0,

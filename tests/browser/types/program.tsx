@@ -1,7 +1,8 @@
 // What the types must accept, and what they must refuse. It is compiled, never run.
 
 import { type Body, CaucusClient, CaucusError } from "caucus-chat";
-import { CaucusProvider, useConversation, useInbox } from "caucus-chat/react";
+import { CaucusChat, CaucusProvider, useConversation, useInbox, usePresence, useReceipts, useTyping }
+  from "caucus-chat/react";
 import { CaucusServer, type CheckRequest, verifyWebhook } from "caucus-chat/server";
 
 interface Offer { price?: number }
@@ -39,7 +40,13 @@ for (const entry of client.outbox.all())
 // @ts-expect-error: there is no such code
 new CaucusError("refused").code === "denied";
 
+document.querySelector("caucus-chat")!.getToken = async user => user.trim();
+document.querySelector("caucus-chat")!.addEventListener("unread", ({ detail }) => detail.count++);
+// @ts-expect-error: it needs `getToken`
+export const chat = <CaucusChat server="" user={null} className="chat" />;
+
 function Price() {
+  useReceipts("a:1")[0].read.toFixed(usePresence(useTyping("a:1")[0])?.last_seen);
   // @ts-expect-error: a snapshot cannot change
   useInbox().pop();
   return <p>{useConversation<ShopBody>("a:1")?.messages[0].body?.price?.toFixed()}</p>;

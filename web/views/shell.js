@@ -1,0 +1,59 @@
+// The whole chat, for the page and for the frame: the list, the open conversation and
+// their dialogs.
+
+import { followKeys } from "../keyboard/shortcuts.js";
+import { showCard } from "../people/card.js";
+import { h } from "../ui/dom.js";
+import { hashOf } from "../ui/names.js";
+import { announcer } from "./announcer.js";
+import { bannerView } from "./banner.js";
+import { chatView } from "./chat.js";
+import { ContactsDialog } from "./contacts.js";
+import { GroupDialog } from "./group.js";
+import { NewConversation } from "./new_conversation.js";
+import { sidebarView } from "./sidebar.js";
+import { toastView } from "./toast.js";
+
+/** If more entries than this are missing, the client skips them. They are
+ * loaded when the user scrolls up. */
+export const LONGEST_HOLE = 500;
+
+/** The list, with all that leads to another conversation. */
+function inboxView(store, { account, operate, signal }) {
+  const onTalk = ({ conv }) => store.emit("navigate", hashOf(conv));
+  const dialog = new NewConversation(store, { onCreated: onTalk, operate });
+  const contacts = new ContactsDialog(store, { onTalk });
+  const onNew = options => dialog.open(options);
+  const sidebar = sidebarView(store, {
+    account, onNew, onContacts: () => contacts.open(), onTalk, signal });
+  followKeys(store, { list: sidebar.list, onOpen: onTalk }, signal);
+  return { ...sidebar, onNew, onTalk };
+}
+
+/** Draws until `signal` aborts, and returns the children of #app. `isAlone`: there is no
+ * list. Only the page has `account`, `operate`, `bell`, `offer` and `settings`. */
+export function shellView(store, { title, written, signal, isAlone, bell, offer, settings, ...more }) {
+  const { client } = store;
+  const inbox = isAlone ? null : inboxView(store, { ...more, signal });
+  const onBack = () => store.emit("navigate", "#/");
+  const group = new GroupDialog(store, { onLeft: onBack });
+  const chat = chatView(store, {
+    written, bell, onNew: inbox?.onNew, onMembers: () => group.open(), onBack });
+  const banner = bannerView(store);
+  const panes = [inbox, settings, chat].filter(Boolean);
+  const shell = h("main", { class: isAlone ? "shell alone" : "shell" },
+    h("h1", { class: "visually-hidden" }, title), panes.map(pane => pane.element));
+  store.on("person", user => showCard(store, user, inbox?.onTalk));
+  store.on("change", () => {
+    if (signal.aborted)
+      return;
+    shell.classList.toggle("in-chat", store.openConv !== null || settings?.isOpen() === true);
+    shell.classList.toggle("offline", store.connection.state !== "online");
+    for (const view of [banner, ...panes]) // the chat last, because it needs its place
+      view.draw();
+  });
+  written.follow({
+    onGone: cid => client.outbox.get(cid) && client.discard(cid),
+    onDraft: conv => chat.redrawDraft(conv) }, signal);
+  return [banner.element, offer, shell, toastView(store), announcer(store)].filter(Boolean);
+}
