@@ -29,8 +29,7 @@ async def create_people() -> None:
     await caucus.put_user("shop", name="Marketplace")  # the user of our key
     await caucus.put_user("assistant", name="Assistant", rights={"stream": True})
     for user, name in PEOPLE.items():
-        # A new user may only send text. An offer has further fields: "custom".
-        await caucus.put_user(user, name=name, rights={"custom": user == SELLER})
+        await caucus.put_user(user, name=name)  # a new user may only send text
         await caucus.put_conversation(f"a:help-{user}", title="Help",
                                       members=[user, "assistant"], rights={"cancel": True})
 
@@ -49,7 +48,11 @@ async def make_token(request: web.Request) -> web.Response:
     if user not in PEOPLE:
         raise web.HTTPForbidden()
     token = await caucus.token(user, ttl_s=3600)
-    return web.json_response({"token": token["token"], "base": os.environ["CAUCUS_URL"]})
+    return web.json_response({"token": token["token"]})
+
+
+async def name_server(_: web.Request) -> web.Response:
+    return web.Response(text=os.environ["CAUCUS_URL"])
 
 
 async def check_message(request: web.Request) -> web.Response:
@@ -76,7 +79,8 @@ async def show_page(_: web.Request) -> web.FileResponse:
 
 async def main() -> None:
     app = web.Application()
-    app.add_routes([web.get("/", show_page), web.post("/chat-token", make_token),
+    app.add_routes([web.get("/", show_page), web.get("/chat-server", name_server),
+                    web.post("/chat-token", make_token),
                     web.post("/check", check_message), web.static("/", PAGE)])
     async with caucus:
         # Only a new webhook shows its secret. Your product adds it once, and keeps that.

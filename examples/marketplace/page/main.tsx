@@ -1,35 +1,29 @@
-// The page: the inbox, and the conversation that is chosen in it.
+// The page: a header with the unread count, and the chat.
 
-import { CaucusProvider, useInbox, useUnreadTotal } from "caucus-chat/react";
+import { CaucusChat } from "caucus-chat/react";
 import { StrictMode, useState } from "react";
 import { createRoot } from "react-dom/client";
 
-import { Chat } from "./chat";
-import { client, me } from "./client";
+const PEOPLE = { ann: "Ann", cyd: "Cyd", sam: "Sam" };
+const server = await (await fetch("/chat-server")).text();
 
-const PEOPLE = { ann: "Ann", cyd: "Cyd", sam: "Sam (seller)" };
+async function getToken(user: string) {
+  const reply = await fetch(`/chat-token?user=${user}`, { method: "POST" });
+  return (await reply.json()).token;
+}
 
 function Shop() {
-  const inbox = useInbox();
-  const unreadTotal = useUnreadTotal();
-  const [chosen, choose] = useState(location.hash.slice(1));
+  const [me, logIn] = useState("ann");
+  const [unread, setUnread] = useState(0);
   return <>
     <header>
       <h1>Marketplace</h1>
-      <output>{unreadTotal} unread</output>
+      <output>{unread} unread</output>
       {Object.entries(PEOPLE).map(([user, label]) =>
-        <a key={user} href={`?user=${user}`} aria-current={user === me}>{label}</a>)}
+        <button key={user} aria-pressed={user === me} onClick={() => logIn(user)}>{label}</button>)}
     </header>
-    <nav>
-      {inbox.map(({ conv, title, unread }) =>
-        <a key={conv} href={`#${conv}`} aria-current={conv === chosen}
-           onClick={() => choose(conv)}>
-          {title} {unread > 0 && <b>{unread}</b>}
-        </a>)}
-    </nav>
-    <main>{chosen ? <Chat key={chosen} conv={chosen} /> : <p>Choose a conversation.</p>}</main>
+    <main><CaucusChat server={server} user={me} getToken={getToken} onUnread={setUnread} /></main>
   </>;
 }
 
-createRoot(document.querySelector("#shop")!).render(
-  <StrictMode><CaucusProvider client={client}><Shop /></CaucusProvider></StrictMode>);
+createRoot(document.querySelector("#shop")!).render(<StrictMode><Shop /></StrictMode>);

@@ -10,6 +10,7 @@ import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 
 import { freePort } from "../support/caucusd.mjs";
+import { LOADED } from "../support/files.mjs";
 import { launchBrowser, Person } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
@@ -17,13 +18,13 @@ import { LIMIT_MS } from "../support/with_node.mjs";
 const { CAUCUSD } = process.env;
 const HOME = fileURLToPath(new URL("../../../examples/marketplace/", import.meta.url));
 
-const open = ({ page }, name) => page.getByRole("link", { name }).click();
-const sees = ({ page }, hasText) => page.locator("li", { hasText }).waitFor();
+const chatOf = ({ page }) => page.frameLocator("iframe");
+const open = (person, name) => chatOf(person).getByRole("link", { name }).click();
+const sees = (person, hasText) => chatOf(person).locator(".message", { hasText }).waitFor();
 
-async function write({ page }, text) {
-  await page.getByLabel("Your message").fill(text);
-  await page.getByRole("button", { name: "Send" }).click();
-  await page.waitForFunction(() => document.forms[0].text.value === "");
+async function write(person, text) {
+  await chatOf(person).locator("#composer").fill(text);
+  await chatOf(person).locator("#composer").press("Enter");
 }
 
 /** Runs in the page. Returns a PNG in base64. */
@@ -58,7 +59,8 @@ describe("examples/marketplace", {
     assert.ok(url, "start.sh has failed");
     browser = await launchBrowser();
     [ann, sam] = await Promise.all(["ann", "sam"].map(
-      user => Person.arrive(browser, `${url}/?user=${user}`, user)));
+      user => Person.arrive(browser, url, user)));
+    await sam.page.getByRole("button", { name: "Sam" }).click();
   });
   after(async () => {
     await browser?.close();
@@ -72,9 +74,9 @@ describe("examples/marketplace", {
     assert.equal(status, 0, `${stdout}`);
   });
 
-  it("shows names, unread messages, a picture and the seller's offer", async () => {
+  it("shows names, unread messages, and a picture", async () => {
     await open(ann, "Red racing bike");
-    await ann.page.getByLabel("Picture").setInputFiles({
+    await chatOf(ann).locator(".chat input[type=file]").setInputFiles({
       name: "bike.png", mimeType: "image/png",
       buffer: Buffer.from(await ann.page.evaluate(drawBicycle), "base64") });
     await write(ann, "Is it the same as this one?");
@@ -82,11 +84,9 @@ describe("examples/marketplace", {
     await open(sam, "Red racing bike");
     await sam.page.getByText("1 unread").waitFor();
     await sees(sam, /Ann Lee.*the same/);
-    await sam.page.waitForFunction(() => document.images[0]?.naturalWidth === 300);
-    await sam.page.getByLabel("Offer").fill("240");
+    await chatOf(sam).locator(LOADED).waitFor();
     await write(sam, "Yes, with new tyres.");
-    await sees(ann, /Sam's Bicycles.*Offer: 240 €/);
-    assert.equal(await ann.page.getByLabel("Offer").count(), 0);
+    await sees(ann, /Sam's Bicycles.*new tyres/);
   });
 
   it("removes an address, and says why it refuses a message", async () => {
@@ -98,7 +98,7 @@ describe("examples/marketplace", {
     await checkScreen(ann.page, "marketplace");
     if (process.env.CAUCUS_SCREENSHOTS)
       await ann.picture("marketplace");
-    assert.equal(await sam.page.getByText("IBAN").count(), 0);
+    assert.equal(await chatOf(sam).getByText("IBAN").count(), 0);
     await sam.leave();
   });
 
@@ -112,19 +112,22 @@ describe("examples/marketplace", {
     say("Yes, ");
     await sees(ann, /Assistant.*Yes,/);
     await ann.page.reload();
+    await open(ann, "Help");
     say("within 14 days");
     await sees(ann, "Yes, within 14 days");
     const aborted = once(response, "close");
-    await ann.page.getByRole("button", { name: "Stop" }).click();
-    await sees(ann, "Stopped");
+    await chatOf(ann).getByRole("button", { name: "Stop" }).click();
+    await sees(ann, "(stopped)");
     say(", unless");
     await aborted;
-    assert.equal(await ann.page.locator("li p").last().textContent(), "Yes, within 14 days");
+    assert.equal(await chatOf(ann).locator(".bubble .text").last().textContent(),
+                 "Yes, within 14 days");
     await ann.leave();
   });
 
   it("gives a buyer a token that is good for nothing else", async () => {
-    const { base, token } = await (
+    const base = await (await fetch(`${url}/chat-server`)).text();
+    const { token } = await (
       await fetch(`${url}/chat-token?user=ann`, { method: "POST" })).json();
     const conv = "a:order-1234";
     const attacks = [
