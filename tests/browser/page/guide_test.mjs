@@ -66,6 +66,20 @@ describe("docs/guides/embed.md", {
     return createInterface(program.stdout)[Symbol.asyncIterator]();
   }
 
+  /** Opens the order in Ann's inbox. */
+  async function visit() {
+    const ann = await Person.arrive(browser, `http://localhost:${port}/chat.html`, "ann");
+    const chat = ann.page.frameLocator("iframe");
+    await chat.getByRole("link", { name: "Order 1234" }).click();
+    const texts = chat.locator(".bubble .text");
+    await texts.first().waitFor();
+    const say = async text => {
+      await chat.locator("#composer").fill(text);
+      await chat.locator("#composer").press("Enter");
+    };
+    return { ann, chat, texts, say };
+  }
+
   const until = async probe => {
     while (!await probe())
       await new Promise(resolve => setTimeout(resolve, 50));
@@ -106,12 +120,11 @@ describe("docs/guides/embed.md", {
     run("shop.mjs");
     const pageUrl = `http://localhost:${port}/chat.html`;
     await until(() => fetch(pageUrl).then(({ ok }) => ok, () => false));
-    const ann = await Person.arrive(browser, pageUrl, "ann");
-    const sees = text => ann.page.locator("li", { hasText: text }).waitFor();
-    await sees("shop: Your parcel has left.");
-    await ann.page.locator("input").fill("Thank you!");
-    await ann.page.locator("input").press("Enter");
-    await sees("ann: Thank you!");
+    const { ann, texts, say } = await visit();
+    await texts.getByText("Your parcel has left.").waitFor();
+    await ann.page.waitForFunction(() => document.title === "0 unread");
+    await say("Thank you!");
+    await texts.getByText("Thank you!").waitFor();
     for (const line of ["shop: Your parcel has left.", "ann: Thank you!"])
       for (const lines of [heard, hooked])
         assert.equal((await lines.next()).value, `a:order-1234: ${line}`);
@@ -124,27 +137,20 @@ describe("docs/guides/embed.md", {
     for (let i = 1; i <= 300; ++i)
       await shop.command("msg.edit", { conv: "a:order-1234", seq: 1,
                                        body: { text: `${i} km to go` } });
-    const ann = await Person.arrive(browser, `http://localhost:${port}/chat.html`,
-                                    "ann");
-    await ann.page.locator("li").first().waitFor();
-    assert.deepEqual(await ann.page.locator("li").allTextContents(),
-                     ["shop: 300 km to go", "ann: Thank you!"]);
+    const { ann, texts } = await visit();
+    await texts.nth(1).waitFor();
+    assert.deepEqual(await texts.allTextContents(), ["300 km to go", "Thank you!"]);
     await ann.leave();
   });
 
   it("has a check that refuses a message, and an answer that is streamed", async () => {
     set("CHECK_SECRET");
     assert.equal((await run("check.mjs").next()).value, "checking");
-    const ann = await Person.arrive(browser, `http://localhost:${port}/chat.html`,
-                                    "ann");
-    await ann.page.locator("li").first().waitFor();
-    const alerted = ann.page.waitForEvent("dialog")
-      .then(dialog => dialog.dismiss().then(() => dialog.message()));
-    await ann.page.locator("input").fill("Your IBAN?");
-    await ann.page.locator("input").press("Enter");
-    assert.match(await alerted, /Please pay through the shop/);
+    const { ann, chat, texts, say } = await visit();
+    await say("Your IBAN?");
+    await chat.getByText("Please pay through the shop").waitFor();
     assert.equal((await run("answer.mjs").next()).value, "done");
-    await ann.page.getByText("shop: It arrives on Friday.").waitFor();
+    await texts.getByText("It arrives on Friday.").waitFor();
     await ann.leave();
   });
 });
