@@ -6,6 +6,8 @@ import { CaucusError, needsLogin } from "./client/errors.js";
 import { fetchJson, post, withSignal } from "./client/http.js";
 import * as signOn from "./client/sign_on.js";
 import { keyOf } from "./base_url.js";
+import { errorText } from "./i18n/errors.js";
+import { t } from "./i18n/i18n.js";
 import { nodes } from "./nodes.js";
 
 const SESSION_KEY = keyOf("session");
@@ -16,21 +18,21 @@ function fetchSoon(url, options) {
   return withSignal(fetch, AbortSignal.timeout(PATIENCE_MS))(url, options);
 }
 
-function textOf({ code, message }) {
-  switch (code) {
+function textOf(error) {
+  switch (error.code) {
     case "user_exists":
-      return "This username is taken. Choose another one, or log in.";
+      return t("This username is taken. Choose another one, or log in.");
     case "bad_credentials":
-      return "Unknown username or wrong password.";
+      return t("Unknown username or wrong password.");
     case "rate_limited":
-      return "Too many attempts from your network. Wait a minute.";
+      return t("Too many attempts from your network. Wait a minute.");
     case "unavailable":
     case "shutting_down":
-      return "The server cannot answer right now. Try again in a moment.";
+      return t("The server cannot answer right now. Try again in a moment.");
     case "disconnected":
-      return "The server cannot be reached. Check your connection.";
+      return t("The server cannot be reached. Check your connection.");
     default:
-      return message || `The server answered ${code}. Try again.`;
+      return errorText(error);
   }
 }
 
@@ -65,8 +67,8 @@ export async function inviteInfo(code) {
     return await ask(account.inviteInfo, { code });
   } catch (error) {
     throw error.retry ? error : new Error(
-      "This server does not know it. Check that it is complete, or ask for a "
-      + "new one.");
+      t("This server does not know it. Check that it is complete, or ask for a "
+      + "new one."));
   }
 }
 
@@ -91,16 +93,16 @@ export async function resetPassword(code, password) {
   return remember(await ask(account.resetPassword, { code, password }));
 }
 
-const SIGN_ON_WORDS = {
-  unavailable: "Single sign-on does not work right now. Try again in a moment." };
+const signOnWords = () => ({
+  unavailable: t("Single sign-on does not work right now. Try again in a moment.") });
 
 export function startSignOn(redirect_uri) {
-  return ask(signOn.startSignOn, { redirect_uri }, SIGN_ON_WORDS);
+  return ask(signOn.startSignOn, { redirect_uri }, signOnWords());
 }
 
 /** Remembers and returns the new session. */
 export async function finishSignOn(fields) {
-  const session = await ask(signOn.finishSignOn, fields, SIGN_ON_WORDS);
+  const session = await ask(signOn.finishSignOn, fields, signOnWords());
   return remember({ ...session, usesSignOn: true });
 }
 
@@ -115,7 +117,7 @@ export function whySessionEnded({ token }) {
  * was removed. Null: neither has happened. */
 export async function accountNoticeFor(session) {
   const refusal = await whySessionEnded(session);
-  return refusal?.reason ? refusal.message : null;
+  return refusal?.reason ? errorText(refusal) : null;
 }
 
 /** Logs in and remembers the session. Returns {user, token, expires_ms}. */
@@ -128,7 +130,7 @@ export async function login(user, password) {
     const notice = error.code === "bad_credentials" && ended?.user === user
       && await accountNoticeFor(ended);
     if (notice)
-      error.message = `Wrong password. ${notice}`;
+      error.message = t("Wrong password. {reason}", { reason: notice });
     throw error;
   }
 }
@@ -136,7 +138,7 @@ export async function login(user, password) {
 /** Returns the token of a new login, which the page does not remember. */
 export async function confirmPassword(user, password) {
   const { token } = await ask(account.login, { user, password },
-                              { bad_credentials: "This is not your password." });
+                              { bad_credentials: t("This is not your password.") });
   return token;
 }
 
@@ -144,7 +146,7 @@ export async function confirmPassword(user, password) {
 export async function changePassword({ token }, password, new_password) {
   return remember(await ask(
     account.changePassword, { token, password, new_password },
-    { bad_credentials: "This is not your current password." }));
+    { bad_credentials: t("This is not your current password.") }));
 }
 
 /** The remembered session, or null. Only the node knows whether it has expired:

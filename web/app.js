@@ -16,6 +16,9 @@ import { entryLinkIn } from "./entry/links.js";
 import { showResetNotice } from "./entry/reset_notice.js";
 import { WaitingFiles } from "./files/waiting_files.js";
 import { hideUseless } from "./hidden.js";
+import { isolate, t } from "./i18n/i18n.js";
+import { applyLanguage } from "./i18n/page.js";
+import { shareLanguage } from "./i18n/worker.js";
 import { welcomeNewcomer } from "./invites/first_steps.js";
 import { findNodes, nodes, socketUrls } from "./nodes.js";
 import { Notifications } from "./notifications.js";
@@ -34,7 +37,7 @@ import { LONGEST_HOLE, shellView } from "./views/shell.js";
 import { Written } from "./state/written.js";
 
 const SETTINGS = "#/settings";
-const UNSENT = "Drafts and messages that are only on this device will be deleted.";
+const unsentText = () => t("Drafts and messages that are only on this device will be deleted.");
 
 function show(...elements) {
   document.getElementById("app").replaceChildren(...elements);
@@ -62,7 +65,7 @@ function makeClient(session, written) {
 function setTitle(store) {
   const unread = store.totalUnread;
   const server = serverName(store.client.hello);
-  const name = store.current ? `${store.titleOf(store.current)} · ${server}` : server;
+  const name = store.current ? `${isolate(store.titleOf(store.current))} · ${server}` : server;
   document.title = unread > 0 ? `(${unread}) ${name}` : name;
 }
 
@@ -83,13 +86,13 @@ function accountActions(store, session, notifications, written) {
   };
   const changePassword = async (password, newPassword) => {
     await session.changePassword(password, newPassword);
-    store.emit("problem", { text: "Password changed." });
+    store.emit("problem", { text: t("Password changed.") });
     renewDevice(store.client, notifications);
   };
   return {
     onLogout: async () => {
       if (await isAllSent() || await ask({
-        title: "Log out?", button: "Log out", text: UNSENT }))
+        title: t("Log out?"), button: t("Log out"), text: unsentText() }))
         await logOut();
     },
     onRemove: () => showOwnRemoval(
@@ -98,9 +101,9 @@ function accountActions(store, session, notifications, written) {
       && (() => showPasswordDialog(store.me, changePassword)),
     onLogoutEverywhere: async () => {
       const wanted = await ask({
-        title: "Log out everywhere?", button: "Log out",
-        text: `You have to log in again on all your devices. ${
-          await isAllSent() ? "" : UNSENT}`,
+        title: t("Log out everywhere?"), button: t("Log out"),
+        text: `${t("You have to log in again on all your devices.")} ${
+          await isAllSent() ? "" : unsentText()}`,
       });
       if (wanted)
         await store.attempt(() => session.logOutEverywhere());
@@ -167,11 +170,11 @@ function showConversations(remembered) {
 async function start() {
   finishLogout();
   // A link needs a request of its own, and the first view may take only five.
-  if (!rememberedSession() && !entryLinkIn(location.hash))
-    await findNodes();
+  await Promise.all([applyLanguage(),
+                     !rememberedSession() && !entryLinkIn(location.hash) && findNodes()]);
   showEntry({ session: rememberedSession() });
   showOfflineNotice();
-  installWorker();
+  shareLanguage().then(installWorker);
 }
 
 start(); // an `await` here would make the bundler split this script

@@ -4,6 +4,8 @@
 import { clusterTab } from "./admin/cluster.js";
 import { operatorRequest } from "./admin/operator_request.js";
 import { keyOf } from "./base_url.js";
+import { t } from "./i18n/i18n.js";
+import { applyLanguage } from "./i18n/page.js";
 import { h } from "./ui/dom.js";
 import { tokenView } from "./views/token.js";
 
@@ -31,11 +33,14 @@ function watch(token) {
     },
   });
   app.replaceChildren(
-    h("main", { class: "cluster-page" }, h("h1", {}, "Cluster"), cluster));
+    h("main", { class: "cluster-page" }, h("h1", {}, t("Cluster")), cluster));
 }
 
-const kept = sessionStorage.getItem(TOKEN_KEY);
-if (kept)
-  watch(kept);
-else
-  askForToken("");
+applyLanguage().then(() => {
+  document.title = `${t("Cluster")} · Caucus`;
+  const kept = sessionStorage.getItem(TOKEN_KEY);
+  if (kept)
+    watch(kept);
+  else
+    askForToken("");
+});

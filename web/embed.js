@@ -3,6 +3,7 @@
 //
 // The address has the options, percent-encoded, as in `#conv=a:1&theme=dark`:
 //   conv     the one conversation to show. Without it at the start: the inbox
+//   lang     the language, which counts only at the start
 //   origin   that of the page. The frame then talks to no other
 //   theme, accent, background, panel, text, font   see ui/theme.js
 //
@@ -18,6 +19,8 @@ import { operatorRequest } from "./admin/operator_request.js";
 import { CaucusClient } from "./caucus.js";
 import { followDevice } from "./device.js";
 import { BASE } from "./base_url.js";
+import { t } from "./i18n/i18n.js";
+import { applyLanguage } from "./i18n/page.js";
 import { Store } from "./state/store.js";
 import { h } from "./ui/dom.js";
 import { convOf, seqOf, userIn } from "./ui/names.js";
@@ -206,7 +209,7 @@ function showChat(token) {
   const store = new FrameStore(client, { written });
   const app = document.getElementById("app");
   app.replaceChildren(...shellView(store, {
-    title: "Chat", written, signal, isAlone: IS_ALONE,
+    title: t("Chat"), written, signal, isAlone: IS_ALONE,
     operate: (...request) => operatorRequest(shown.token, ...request) }));
   store.on("change", () => signal.aborted || reportUnread(countUnread(store)));
   followDevice(store, client, written, signal);
@@ -243,7 +246,7 @@ function logOut() {
   shown?.written.forget();
   shown = null;
   reportUnread(0);
-  showText("You are logged out.");
+  showText(t("You are logged out."));
 }
 
 /** The node lets browsers show this page only in pages of allowed origins, so
@@ -259,13 +262,21 @@ function takeMessage({ source, origin, data }) {
     takeToken(data.token);
 }
 
-if (parent === window) {
-  showText("This page shows a conversation inside another page.");
-} else {
-  applyTheme(options);
-  addEventListener("hashchange", () => setOptions(optionsOfAddress()));
-  // The accent may be a `light-dark()`.
-  matchMedia("(prefers-color-scheme: dark)").onchange = () => applyTheme(options);
-  addEventListener("message", takeMessage);
-  question.ask("ready");
+async function start() {
+  // The page around the frame may send a token unasked, while the catalogue loads.
+  const ready = applyLanguage(options.lang);
+  if (parent !== window) {
+    applyTheme(options);
+    addEventListener("hashchange", () => setOptions(optionsOfAddress()));
+    // The accent may be a `light-dark()`.
+    matchMedia("(prefers-color-scheme: dark)").onchange = () => applyTheme(options);
+    addEventListener("message", event => ready.then(() => takeMessage(event)));
+    question.ask("ready");
+  }
+  await ready;
+  document.title = `${t("Chat")} · Caucus`;
+  if (parent === window)
+    showText(t("This page shows a conversation inside another page."));
 }
+
+start();

@@ -3,6 +3,7 @@
 
 import { fetchJson } from "./client/http.js";
 import { BASE, keyOf } from "./base_url.js";
+import { t } from "./i18n/i18n.js";
 import { nodes } from "./nodes.js";
 
 const DEVICE_KEY = keyOf("device");
@@ -76,10 +77,10 @@ export class Notifications {
   async turnOn() {
     // Browsers have service workers only over HTTPS and on localhost.
     if (!this.#workers)
-      throw new Error("This browser cannot show notifications for this page.");
+      throw new Error(t("This browser cannot show notifications for this page."));
     if (await this.#ask() !== "granted")
-      throw new Error("Your browser does not allow notifications from this "
-                      + "page.");
+      throw new Error(t("Your browser does not allow notifications from this "
+                      + "page."));
     await this.#workers.register(WORKER);
     const { pushManager } = await this.#workers.ready;
     const subscription = await pushManager.subscribe({

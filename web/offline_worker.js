@@ -1,7 +1,7 @@
 // The part of the service worker that lets the page start without a network. It
 // keeps the files of one build, and never an answer of the API: the client has its own cache.
 //
-// The bundler defines BUILD: {version, files}, the page's script first. The worker
+// The bundler defines BUILD: {version, files, catalogues}, the page's script first. The worker
 // of a new build waits until all old tabs are closed, so these can still load the
 // rest of their code.
 
@@ -20,7 +20,8 @@ async function keepBuild() {
   if (!(await page.clone().text()).includes(BUILD.files[0]))
     throw new Error("The page belongs to another build.");
   const cache = await caches.open(CACHE);
-  await cache.addAll(BUILD.files);
+  const catalogue = BUILD.catalogues[await followPageLanguage()];
+  await cache.addAll(BUILD.files.concat(catalogue ?? []));
   await cache.put(scope, page);
 }
 
@@ -33,6 +34,14 @@ async function dropOtherBuilds() {
 function findKept(url) {
   return caches.match(url, { cacheName: CACHE, ignoreVary: true })
     .catch(() => undefined); // broken storage must not break the page
+}
+
+/** Keeps the catalogue of a language that the person chooses later. */
+async function fetchAndKeep(request) {
+  const response = await fetch(request);
+  if (response.ok) // broken storage must not break the page
+    await caches.open(CACHE).then(cache => cache.put(request, response.clone())).catch(() => {});
+  return response;
 }
 
 /** Asks the node first, so that a reload always brings the newest build. */
@@ -54,6 +63,8 @@ self.addEventListener("fetch", event => {
   const [path] = request.url.slice(scope.length).split(/[?#]/);
   if (request.mode === "navigate" && PAGES.includes(path))
     event.respondWith(loadPage(request));
+  else if (Object.values(BUILD.catalogues).includes(path))
+    event.respondWith(findKept(request.url).then(kept => kept ?? fetchAndKeep(request)));
   else if (BUILD.files.includes(path))
     event.respondWith(findKept(request.url).then(kept => kept ?? fetch(request)));
 });

@@ -1,16 +1,19 @@
 // The service worker. It shows the node's pushes
 // as notifications, and a click opens the conversation. It is a classic script,
 // because not every browser allows modules here. Addresses are relative to it.
+// The bundler defines the functions of i18n/worker.js.
 
 function wordsOf({ type, kind, title, from: id, from_name: from = id, unread, text }) {
   if (type === "test")
-    return { title: "Caucus", body: "Notifications work on this device." };
-  const count = unread > 1 ? `${unread} new messages` : "1 new message";
+    return { title: "Caucus", body: t("Notifications work on this device.") };
+  const count = tn("{count} new message", "{count} new messages", unread || 1);
   if (kind !== "group")
     return { title: from, body: text || count };
-  return { title: title || "Group",
+  return { title: title || t("Group"),
            body: !from ? text || count
-             : text ? `${from}: ${text}` : `${count}, the last one from ${from}` };
+             : text ? t("{name}: {text}", { name: from, text })
+             : tn("{count} new message, the last one from {name}",
+                  "{count} new messages, the last one from {name}", unread || 1, { name: from }) };
 }
 
 /** A conversation has one notification: a new one replaces the old one. */
@@ -20,6 +23,7 @@ async function takePush(push) {
   const shown = await self.registration.getNotifications({ tag });
   if (type === "clear")
     return shown.forEach(notification => notification.close());
+  await followPageLanguage();
   const { title, body } = wordsOf(push);
   // An open page may have announced this message already.
   const renotify = !seq || !shown.some(({ data }) => data?.seq === seq && data.cause === cause);

@@ -7,3 +7,5 @@
 install_npm_packages "$root/scripts/contract"
 declarations="$("$root/scripts/contract/dump.sh")"
 node "$root/scripts/contract/generate.mjs" "$@" <<<"$declarations"
+install_npm_packages "$root/web"
+node "$root/web/bundler/update_locales.js" "$@"

@@ -1,6 +1,7 @@
 // The page at /admin. Its tabs are loaded only for an admin.
 
 import { BASE } from "../base_url.js";
+import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { convOf } from "../ui/names.js";
 import { bannerView } from "../views/banner.js";
@@ -16,17 +17,17 @@ const notice = text => h("p", { class: "admin-notice", role: "status" }, text);
 
 async function contentFor(store, session, signal) {
   if (store.client.hello.role !== "admin")
-    return notice("This page is for the admins of this server.");
+    return notice(t("This page is for the admins of this server."));
   return import("./tabs.js").then(
     ({ tabsView }) => tabsView(store, session, signal),
-    () => notice("This page could not be loaded. Please reload it."));
+    () => notice(t("This page could not be loaded. Please reload it.")));
 }
 
 /** Returns the page's elements. `signal` aborts when the session ends. */
 export function adminPage(store, session, signal) {
-  document.title = "Administration · Caucus";
+  document.title = `${t("Administration")} · Caucus`;
   const banner = bannerView(store);
-  const body = h("div", {}, notice("Loading…"));
+  const body = h("div", {}, notice(t("Loading…")));
   store.on("change", () => banner.draw());
   const off = store.client.on("ready", async () => {
     off();
@@ -38,9 +39,9 @@ export function adminPage(store, session, signal) {
       location.replace(`${BASE}/${location.hash}`);
   }, { signal });
   const back = h("a", { class: "icon-button", href: `${BASE}/`,
-                        "aria-label": "Back to the chat" }, icon("back"));
+                        "aria-label": t("Back to the chat") }, icon("back"));
   return [banner.element,
           h("main", { class: "admin" },
-            h("header", {}, back, h("h1", {}, "Administration")), body),
+            h("header", {}, back, h("h1", {}, t("Administration"))), body),
           toastView(store)];
 }

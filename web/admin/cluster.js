@@ -1,5 +1,6 @@
 // Shows the cluster and keeps it up to date: a tab, and all of /cluster.html.
 
+import { errorText } from "../i18n/errors.js";
 import { clusterView } from "../views/cluster.js";
 
 const POLL_MS = 1000;
@@ -12,9 +13,9 @@ export function clusterTab({ operate, onDenied }) {
     try {
       view.draw(await operate("GET", "admin/cluster"));
     } catch (error) {
-      view.stale(error.message);
+      view.stale(errorText(error));
       if (DENIALS.includes(error.code))
-        return onDenied?.(error.message);
+        return onDenied?.(errorText(error));
     }
     setTimeout(() => view.element.isConnected && look(), POLL_MS);
   }

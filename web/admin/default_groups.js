@@ -1,9 +1,10 @@
 // The groups that new people join, for operators.
 
+import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 
 export function defaultGroupRow(box) {
-  return h("label", { class: "check-row" }, box, "Newcomers join this group automatically");
+  return h("label", { class: "check-row" }, box, t("Newcomers join this group automatically"));
 }
 
 /** Reads the setting first, because `hello` may be old. */

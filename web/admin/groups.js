@@ -1,6 +1,7 @@
 // The tab with all groups of the server, also the closed ones.
 
 import { BASE } from "../base_url.js";
+import { t, tc } from "../i18n/i18n.js";
 import { showCard } from "../people/card.js";
 import { ask } from "../ui/ask.js";
 import { avatarOf } from "../ui/avatar.js";
@@ -15,8 +16,8 @@ import { defaultGroupRow, isDefaultGroup, setDefaultGroup } from "./default_grou
 async function deleteGroup(group, tab, list) {
   const { client } = tab;
   if (!await ask({
-    title: `Delete “${nameOf(group)}”?`, button: "Delete",
-    text: "All its messages will be deleted for everyone. This cannot be undone.",
+    title: t("Delete “{name}”?", { name: nameOf(group) }), button: t("Delete"),
+    text: t("All its messages will be deleted for everyone. This cannot be undone."),
   }))
     return;
   await client.deleteConversation(group.conv);
@@ -51,7 +52,7 @@ function manageGroup(group, tab, list) {
   });
   const dialog = showDialog(nameOf(group), members.element,
     client.hello.operator && defaultSwitch(group, tab, attempt), problem,
-    textButton(client.conversations.has(conv) ? "Open the group" : "Join the group", enter));
+    textButton(client.conversations.has(conv) ? t("Open the group") : t("Join the group"), enter));
   dialog.classList.add("group-dialog");
   dialog.addEventListener("close", store.on("person", user => showCard(store, user)));
   dialog.addEventListener("close", () =>
@@ -62,12 +63,13 @@ function manageGroup(group, tab, list) {
 
 function rowOf(group, tab, list) {
   return h("li", {}, avatarOf(group, tab.store),
-    recordText(nameOf(group), group.open ? "Open" : "Closed",
-               membersText(group.members), `since ${shortTimeOf(group.created)}`),
-    isDefaultGroup(group.conv, tab.client) && h("span", { class: "role" }, "Default"),
+    recordText(nameOf(group), group.open ? tc("group", "Open") : tc("group", "Closed"),
+               membersText(group.members), t("since {time}",
+                                             { time: shortTimeOf(group.created) })),
+    isDefaultGroup(group.conv, tab.client) && h("span", { class: "role" }, t("Default")),
     h("span", { class: "record-actions" },
-      textButton("Manage", () => manageGroup(group, tab, list)),
-      textButton("Delete", () => list.attempt(() => deleteGroup(group, tab, list)),
+      textButton(t("Manage"), () => manageGroup(group, tab, list)),
+      textButton(t("Delete"), () => list.attempt(() => deleteGroup(group, tab, list)),
                  "quiet danger")));
 }
 
@@ -76,7 +78,7 @@ export function groupsTab(tab) {
   const search = h("input", { type: "search", maxlength: 64, autocomplete: "off",
                               onInput: () => list.reloadSoon() });
   const list = new PagedList({
-    label: "Groups", empty: "No groups found.",
+    label: t("Groups"), empty: t("No groups found."),
     rowOf: group => rowOf(group, tab, list),
     load: async after => {
       const { groups, next } = await client.groups(
@@ -85,6 +87,6 @@ export function groupsTab(tab) {
     },
   });
   list.reload();
-  return h("div", { class: "stacked" }, field("Search groups", search),
+  return h("div", { class: "stacked" }, field(t("Search groups"), search),
            list.element);
 }

@@ -1,9 +1,10 @@
 // The tab with all accounts: their roles, passwords and sessions.
 
+import { t } from "../i18n/i18n.js";
 import { linkBox } from "../invites/link_box.js";
 import { nodes } from "../nodes.js";
 import { showRemoval } from "../people/removal.js";
-import { FORMER_MEMBER } from "../state/profiles.js";
+import { formerMember } from "../state/profiles.js";
 import { disabledBadge } from "../people/label.js";
 import { ask } from "../ui/ask.js";
 import { personAvatar } from "../ui/avatar.js";
@@ -13,18 +14,29 @@ import { shortTimeOf } from "../ui/format.js";
 import { openMenu } from "../ui/menu.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
 
-const ROLES = {
-  member: { label: "Member", text: "Members cannot open this page." },
-  admin: { label: "Admin",
-           text: "Admins manage people, and can read and change every group." },
-  operator: { label: "Operator",
-              text: "Operators control the whole server. With a key, they can "
-                + "read every conversation." },
-};
+const roles = () => ({
+  member: { label: t("Member"), text: t("Members cannot open this page.") },
+  admin: { label: t("Admin"),
+           text: t("Admins manage people, and can read and change every group.") },
+  operator: { label: t("Operator"),
+                     text: t("Operators control the whole server. With a key, they can "
+                       + "read every conversation.") },
+});
 
 const PROGRESS_POLL_MS = 1000;
 
 const roleOf = ({ role, operator }) => operator ? "operator" : role;
+
+function roleQuestion(role, values) {
+  return role === "member" ? t("Make {name} ({username}) a member?", values)
+    : role === "admin" ? t("Make {name} ({username}) an admin?", values)
+    : t("Make {name} ({username}) an operator?", values);
+}
+
+function roleBadge(role) {
+  const names = { admin: t("admin"), operator: t("operator"), service: t("service") };
+  return h("span", { class: "role" }, names[role]);
+}
 
 function showChanged(person, { list }) {
   list.update(rows => rows.map(row => row.user === person.user ? person : row));
@@ -36,9 +48,8 @@ async function change({ user }, tab, fields) {
 
 async function setRole(person, tab, role) {
   if (role === roleOf(person) || !await ask({
-    title: `Make ${person.name} (@${person.user}) ${
-      role === "member" ? "a" : "an"} ${role}?`,
-    text: ROLES[role].text, button: "Change role" }))
+    title: roleQuestion(role, { name: person.name, username: `@${person.user}` }),
+    text: roles()[role].text, button: t("Change role") }))
     return;
   await change(person, tab, role === "operator" ? { operator: true }
     : { role, ...person.operator && { operator: false } });
@@ -46,28 +57,29 @@ async function setRole(person, tab, role) {
 
 async function toggleDisabled(person, tab) {
   if (person.disabled || await ask({
-    title: `Disable ${person.name}?`, button: "Disable",
-    text: "They are logged out and cannot log in again. Their messages stay." }))
+    title: t("Disable {name}?", { name: person.name }), button: t("Disable"),
+    text: t("They are logged out and cannot log in again. Their messages stay.") }))
     await change(person, tab, { disabled: !person.disabled });
 }
 
 async function resetPassword({ user, name, claimed }, { client }) {
   const { code, expires } = await client.createReset(user);
-  showDialog(`${claimed ? "Reset link" : "Password link"} for ${name}`,
+  showDialog(claimed ? t("Reset link for {name}", { name }) : t("Password link for {name}", { name }),
     linkBox(`${nodes.current}/#reset=${code}`),
     h("p", { class: "hint centered" },
-      `Send it only to @${user}. It works once, until ${shortTimeOf(expires)}. `
-      + (claimed
-        ? "Using it logs them out everywhere, and tells them that you made it."
-        : "Whoever uses it gets this account, with all its conversations.")));
+      t("Send it only to {username}. It works once, until {time}.",
+        { username: `@${user}`, time: shortTimeOf(expires) }), " ",
+      (claimed
+        ? t("Using it logs them out everywhere, and tells them that you made it.")
+        : t("Whoever uses it gets this account, with all its conversations."))));
 }
 
 async function endSessions({ user, name }, { client, store }) {
-  if (!await ask({ title: `Log ${name} out everywhere?`, button: "End sessions",
-                   text: "They have to log in again on all their devices." }))
+  if (!await ask({ title: t("Log {name} out everywhere?", { name }), button: t("End sessions"),
+                   text: t("They have to log in again on all their devices.") }))
     return;
   await client.logOutUser(user);
-  store.emit("problem", { text: `${name} is logged out everywhere.` });
+  store.emit("problem", { text: t("{name} is logged out everywhere.", { name }) });
 }
 
 function removePerson({ user, name }, tab) {
@@ -76,12 +88,12 @@ function removePerson({ user, name }, tab) {
     await tab.store.profiles.reload(user);
     showChanged(removed, tab);
   }
-  showRemoval({ title: `Remove ${name}?`, button: "Remove", user, remove });
+  showRemoval({ title: t("Remove {name}?", { name }), button: t("Remove"), user, remove });
 }
 
 async function eraseMessages({ user }, tab) {
-  if (await ask({ title: `Erase the messages of @${user}?`, button: "Erase",
-                  text: "This cannot be undone." }))
+  if (await ask({ title: t("Erase the messages of {username}?", { username: `@${user}` }), button: t("Erase"),
+                  text: t("This cannot be undone.") }))
     showChanged(await tab.client.removeUser(user, { messages: "erase" }), tab);
 }
 
@@ -90,12 +102,12 @@ function removedRowOf(person, tab) {
   const { user, removal: { messages, done, total } } = person;
   const hasEnded = done === total;
   const row = h("li", { "data-user": user }, personAvatar(user, tab.store),
-    recordText(FORMER_MEMBER, `@${user}`,
-               hasEnded && `messages ${messages === "keep" ? "kept" : "erased"}`),
+    recordText(formerMember(), `@${user}`,
+               hasEnded && (messages === "keep" ? t("messages kept") : t("messages erased"))),
     h("span", { class: "role disabled" },
-      hasEnded ? "Removed" : `Removing: ${Math.floor(100 * done / total)}%`),
+      hasEnded ? t("Removed") : t("Removing: {percent}%", { percent: Math.floor(100 * done / total) })),
     hasEnded && messages === "keep"
-      && iconButton("trash", `Erase the messages of @${user}`,
+      && iconButton("trash", t("Erase the messages of {username}", { username: `@${user}` }),
                     () => tab.list.attempt(() => eraseMessages(person, tab))));
   async function refresh() {
     if (row.isConnected) // after an error, the same row asks again
@@ -112,18 +124,18 @@ function menuOf(person, tab) {
     tab.list.attempt(() => action(person, tab, ...more));
   const canLogIn = person.claimed && !person.disabled;
   return [
-    ...Object.entries(ROLES).map(([role, { label }]) =>
+    ...Object.entries(roles()).map(([role, { label }]) =>
       (operator || role !== "operator")
         && { label, checked: role === roleOf(person), run: run(setRole, role) }),
     "-",
     canLogIn && (operator || person.role === "member")
-      && { label: "Reset password", icon: "key", run: run(resetPassword) },
+      && { label: t("Reset password"), icon: "key", run: run(resetPassword) },
     operator && !person.claimed && !person.disabled
-      && { label: "Make password link", icon: "key", run: run(resetPassword) },
-    canLogIn && { label: "End sessions", icon: "devices", run: run(endSessions) },
-    { label: person.disabled ? "Enable" : "Disable", icon: "block",
+      && { label: t("Make password link"), icon: "key", run: run(resetPassword) },
+    canLogIn && { label: t("End sessions"), icon: "devices", run: run(endSessions) },
+    { label: person.disabled ? t("Enable") : t("Disable"), icon: "block",
       run: run(toggleDisabled) },
-    !person.operator && { label: "Remove", icon: "trash", run: run(removePerson) },
+    !person.operator && { label: t("Remove"), icon: "trash", run: run(removePerson) },
   ];
 }
 
@@ -134,13 +146,14 @@ function rowOf(person, tab) {
   const isMe = user === tab.store.me;
   const mayManage = !isMe && role !== "service"
     && (tab.client.hello.operator || !person.operator);
-  const label = `Manage ${name}`;
+  const label = t("Manage {name}", { name });
   return h("li", { "data-user": user }, personAvatar(user, tab.store),
     recordText(name, `@${user}`,
-               isMe ? "you" : last_seen > 0 && `seen ${shortTimeOf(last_seen)}`),
+               isMe ? t("you") : last_seen > 0 && t("seen {time}",
+                                                    { time: shortTimeOf(last_seen) })),
     disabled && disabledBadge(),
-    !disabled && !person.claimed && h("span", { class: "role" }, "Unclaimed"),
-    role !== "member" && h("span", { class: "role" }, roleOf(person)),
+    !disabled && !person.claimed && h("span", { class: "role" }, t("Unclaimed")),
+    role !== "member" && roleBadge(roleOf(person)),
     mayManage && iconButton("more", label, ({ currentTarget }) =>
       openMenu(currentTarget, label, menuOf(person, tab)),
     { "aria-haspopup": "menu" }));
@@ -150,7 +163,7 @@ export function peopleTab({ client, store }) {
   const search = h("input", { type: "search", maxlength: 64, autocomplete: "off",
                               onInput: () => list.reloadSoon() });
   const list = new PagedList({
-    label: "People", empty: "Nobody found.",
+    label: t("People"), empty: t("Nobody found."),
     rowOf: person => rowOf(person, { client, store, list }),
     load: async after => {
       const { users, next } = await client.users(
@@ -160,6 +173,6 @@ export function peopleTab({ client, store }) {
     },
   });
   list.reload();
-  return h("div", { class: "stacked accounts" }, field("Search people", search),
+  return h("div", { class: "stacked accounts" }, field(t("Search people"), search),
            list.element);
 }

@@ -1,5 +1,6 @@
 // Shows an admin how many reports are open.
 
+import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { ADMIN_URL } from "./admin_page.js";
 
@@ -32,5 +33,5 @@ export function reportBadge(store, signal) {
 /** Its style sheet hides it together with its badge. */
 export function reportsLink(store, signal) {
   return h("a", { class: "reports-link", href: `${ADMIN_URL}#reports` },
-           icon("warning"), "Reported messages", reportBadge(store, signal));
+           icon("warning"), t("Reported messages"), reportBadge(store, signal));
 }

@@ -3,6 +3,7 @@
 import { kindOf } from "../files/kinds.js";
 import { linkedImage } from "../files/linked.js";
 import { fileCard } from "../files/message_files.js";
+import { isolate, t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
 import { textButton } from "../ui/dialog.js";
 import { h, orElse } from "../ui/dom.js";
@@ -22,8 +23,8 @@ async function closeReport(report, client, list) {
 }
 
 async function deleteMessage(report, client, list) {
-  if (!await ask({ title: "Delete this message?", button: "Delete",
-                   text: "It will be deleted for everyone. This cannot be undone." }))
+  if (!await ask({ title: t("Delete this message?"), button: t("Delete"),
+                   text: t("It will be deleted for everyone. This cannot be undone.") }))
     return;
   await client.closeReport(report.conv, report.seq, { delete_message: true });
   dropReports(report, list);
@@ -32,44 +33,47 @@ async function deleteMessage(report, client, list) {
 /** An admin can judge a picture without saving it, and sees none unasked. */
 function reportedFile(file, store) {
   return [fileCard(file, store), kindOf(file) === "picture" && h("details", {},
-    h("summary", {}, "Show the picture"), linkedImage(file.id, store, "Reported picture"),
+    h("summary", {}, t("Show the picture")), linkedImage(file.id, store, t("Reported picture")),
     // The sender has made it, so it may show something else.
-    file.thumbnail && linkedImage(file.thumbnail, store, "Its thumbnail"))];
+    file.thumbnail && linkedImage(file.thumbnail, store, t("Its thumbnail")))];
 }
 
 function describeAuthor(message, profiles) {
   const { from, hook, hook_creator } = message;
-  const person = user => `${profiles.bareNameOf(user)} (@${user})`;
+  const person = user => `${isolate(profiles.bareNameOf(user))} (${isolate(`@${user}`)})`;
   if (!hook)
     return person(from);
   // The creator comes first, because the poster chooses the rest.
-  return (hook_creator ? `${person(hook_creator)} through ` : "") + profiles.authorOf(message);
+  const program = profiles.authorOf(message);
+  return hook_creator ? t("{name} through {program}", { name: person(hook_creator), program }) : program;
 }
 
 function rowOf(report, store, list) {
   const { client, profiles } = store;
   const { conv, message, reporter, reason, ts } = report;
   const isDirect = conv.startsWith("d:");
-  const place = isDirect ? "a direct conversation" : `“${nameOf(report)}”`;
+  const name = profiles.nameOf(reporter);
+  const origin = isDirect ? t("Reported by {name} in a direct conversation", { name })
+    : t("Reported by {name} in “{title}”", { name, title: nameOf(report) });
   const run = action => () => list.attempt(() => action(report, client, list))
     .then(() => store.emit("reports"));
   return h("li", { class: "report" },
-    recordText(reason || "No reason given",
-      `Reported by ${profiles.nameOf(reporter)} in ${place}`, shortTimeOf(ts)),
+    recordText(reason || t("No reason given"),
+      origin, shortTimeOf(ts)),
     // As it was typed: formatting could hide where a link leads.
     h("blockquote", { class: "reported", dir: "auto" },
       h("strong", {}, describeAuthor(message, profiles)),
       pieces(textOf(message)), message.files && h("div", { class: "files" },
         message.files.flatMap(
-          file => orElse(() => reportedFile(file, store), () => "Unsupported file")))),
+          file => orElse(() => reportedFile(file, store), () => t("Unsupported file"))))),
     h("span", { class: "record-actions" },
-      textButton("Close report", run(closeReport)),
-      textButton("Delete message", run(deleteMessage), "quiet danger")));
+      textButton(t("Close report"), run(closeReport)),
+      textButton(t("Delete message"), run(deleteMessage), "quiet danger")));
 }
 
 export function reportsTab({ client, store }) {
   const list = new PagedList({
-    label: "Reports", empty: "No open reports.",
+    label: t("Reports"), empty: t("No open reports."),
     rowOf: report => rowOf(report, store, list),
     load: async after => {
       const { reports, next } = await client.reports({ after });
@@ -80,5 +84,5 @@ export function reportsTab({ client, store }) {
   });
   list.reload();
   return h("div", {}, h("p", { class: "hint" },
-    "A report keeps its message and files until you close it, or for 90 days."), list.element);
+    t("A report keeps its message and files until you close it, or for 90 days.")), list.element);
 }

@@ -1,5 +1,6 @@
 // What keys and webhooks share: a name, and a secret that is shown only once.
 
+import { t } from "../i18n/i18n.js";
 import { copyButton } from "../invites/link_box.js";
 import { field, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -8,8 +9,8 @@ export function showSecret(title, value) {
   const input = h("input", { readonly: true, value, class: "secret",
                              onFocus: () => input.select() });
   showDialog(title, h("div", { class: "card-form" },
-    field("Secret", input, "Copy it now. Nobody can show it again."),
-    copyButton("Copy", input)));
+    field(t("Secret"), input, t("Copy it now. Nobody can show it again.")),
+    copyButton(t("Copy"), input)));
 }
 
 /** The input for the name of a key or a webhook. */
@@ -17,5 +18,5 @@ export function nameInput(placeholder) {
   return h("input", {
     required: true, placeholder, maxlength: 64, autocomplete: "off",
     autocapitalize: "none", pattern: "[a-z0-9][a-z0-9_.\\-]*",
-    title: "Lower-case letters, digits and _ . -" });
+    title: t("Lower-case letters, digits and _ . -") });
 }

@@ -1,5 +1,6 @@
 // The tab with the settings of the whole server, for operators.
 
+import { isolate, t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
 import { actionForm, field, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -10,12 +11,13 @@ const FILE_FIELD = /(?:^|,)(key|jwks|secret|secret64)=/gm;
 const sentenceOf = help => `${help.replaceAll("`", "")}.`;
 
 function notesOf({ name, source, options, problem }) {
-  const verb = source === "undecided" ? "has" : "ignores its option";
+  const optionText = option => source === "undecided" ? t("Node {node} has “{value}”.", option)
+    : t("Node {node} ignores its option “{value}”.", option);
   return [
-    source === "option" && `Fixed by the node’s option --${name}.`,
-    source === "undecided" && "The nodes have not agreed. Please choose.",
-    ...options.map(({ node, value }) => `Node ${node} ${verb} “${value}”.`),
-    problem && `Not in use: ${problem}.`,
+    source === "option" && t("Fixed by the node’s option {option}.", { option: `--${name}` }),
+    source === "undecided" && t("The nodes have not agreed. Please choose."),
+    ...options.map(optionText),
+    problem && t("Not in use: {reason}.", { reason: problem }),
   ].filter(Boolean);
 }
 
@@ -32,7 +34,7 @@ function filePickers(input) {
     const names = [...input.value.matchAll(FILE_FIELD)].map(([, name]) => name);
     if (shown !== names.join())
       element.replaceChildren(...names.map(name =>
-        field(`File for ${name}=`, h("input", { type: "file", required: true }))));
+        field(t("File for {field}", { field: `${name}=` }), h("input", { type: "file", required: true }))));
     shown = names.join();
   }
   input.addEventListener("input", draw);
@@ -48,7 +50,7 @@ async function putSetting(name, change, operate) {
   } catch (error) {
     if (error.code !== "conflict")
       throw error;
-    if (await ask({ title: "Remove data for good?", text: error.message, button: "Remove" }))
+    if (await ask({ title: t("Remove data for good?"), text: error.message, button: t("Remove") }))
       return operate("PUT", path, { ...change, confirm: true });
   }
 }
@@ -67,28 +69,29 @@ function editSetting(setting, operate, list) {
       list.update(() => answer.settings);
     }
   }
-  const dialog = showDialog(name, actionForm({ button: "Save", action },
-    field("Value", input, `${sentenceOf(setting.help)} Default: ${setting.default}.`),
+  const dialog = showDialog(name, actionForm({ button: t("Save"), action },
+    field(t("Value"), input,
+      `${isolate(sentenceOf(setting.help))} ${t("Default: {value}.", { value: setting.default })}`),
     takesFiles && filePickers(input)));
 }
 
 function rowOf(setting, operate, list) {
   const text = recordText(`${setting.name}: ${setting.value}`, sentenceOf(setting.help));
   text.append(...notesOf(setting).map(note => h("em", {}, note)));
-  const change = textButton("Change", () => editSetting(setting, operate, list));
-  change.ariaLabel = `Change ${setting.name}`;
+  const change = textButton(t("Change"), () => editSetting(setting, operate, list));
+  change.ariaLabel = t("Change {name}", { name: setting.name });
   return h("li", {}, text,
     setting.source !== "option" && h("span", { class: "record-actions" }, change));
 }
 
 export function settingsTab({ operate }) {
   const list = new PagedList({
-    label: "Settings",
+    label: t("Settings"),
     rowOf: setting => rowOf(setting, operate, list),
     load: async () => ({ items: (await operate("GET", "admin/settings")).settings }),
   });
   list.reload();
   return h("div", { class: "stacked" },
-    h("p", { class: "hint" }, "A change holds on all nodes at once, without a restart."),
+    h("p", { class: "hint" }, t("A change holds on all nodes at once, without a restart.")),
     list.element);
 }

@@ -1,5 +1,6 @@
 // The tabs of /admin. The address names the open one: /admin#keys.
 
+import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 import { activityTab } from "./activity/tab.js";
 import { clusterTab } from "./cluster.js";
@@ -15,22 +16,22 @@ import { webhooksTab } from "./webhooks.js";
 
 /** `build({client, store, operate, signal})` returns the tab's element. `signal`
  * aborts when the tab closes. */
-const TABS = [
-  { hash: "#people", label: "People", build: peopleTab },
-  { hash: "#invites", label: "Invite links", build: invitesTab },
-  { hash: "#reports", label: "Reports", build: reportsTab, badge: reportBadge },
-  { hash: "#groups", label: "Groups", build: groupsTab },
-  { hash: "#settings", label: "Settings", build: settingsTab, forOperators: true },
-  { hash: "#keys", label: "Keys", build: keysTab, forOperators: true },
-  { hash: "#webhooks", label: "Webhooks", build: webhooksTab, forOperators: true },
-  { hash: "#activity", label: "Activity", build: activityTab, forOperators: true },
-  { hash: "#cluster", label: "Cluster", build: clusterTab, forOperators: true },
+const listTabs = () => [
+  { hash: "#people", label: t("People"), build: peopleTab },
+  { hash: "#invites", label: t("Invite links"), build: invitesTab },
+  { hash: "#reports", label: t("Reports"), build: reportsTab, badge: reportBadge },
+  { hash: "#groups", label: t("Groups"), build: groupsTab },
+  { hash: "#settings", label: t("Settings"), build: settingsTab, forOperators: true },
+  { hash: "#keys", label: t("Keys"), build: keysTab, forOperators: true },
+  { hash: "#webhooks", label: t("Webhooks"), build: webhooksTab, forOperators: true },
+  { hash: "#activity", label: t("Activity"), build: activityTab, forOperators: true },
+  { hash: "#cluster", label: t("Cluster"), build: clusterTab, forOperators: true },
 ];
 
 export function tabsView(store, session, signal) {
   const { client } = store;
   const operate = (...request) => operatorRequest(session.token, ...request);
-  const tabs = TABS.filter(tab => !tab.forOperators || client.hello.operator);
+  const tabs = listTabs().filter(tab => !tab.forOperators || client.hello.operator);
   const links = tabs.map(
     ({ hash, label, badge }) => h("a", { href: hash }, label, badge?.(store, signal)));
   const panel = h("section", { class: "admin-panel" });
@@ -48,5 +49,5 @@ export function tabsView(store, session, signal) {
   addEventListener("hashchange", draw, { signal });
   draw();
   return h("div", { class: "admin-tabs" },
-           h("nav", { "aria-label": "Administration" }, links), panel);
+           h("nav", { "aria-label": t("Administration") }, links), panel);
 }

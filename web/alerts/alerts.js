@@ -3,6 +3,8 @@
 
 import { BASE, keyOf } from "../base_url.js";
 import { messageSeqOf } from "../client/mentions.js";
+import { t } from "../i18n/i18n.js";
+import { authoredText } from "../ui/format.js";
 import { hashOf, threadHashOf } from "../ui/names.js";
 import { Chime } from "./chime.js";
 
@@ -65,8 +67,9 @@ export class Alerts {
       const mode = await this.#switchPushes();
       localStorage.setItem(MODE_KEY, mode);
       this.#store.emit("problem", { text: mode === "no pushes"
-        ? "Notifications are on, but only while this page is open."
-        : `Notifications on this device are ${mode}.` });
+        ? t("Notifications are on, but only while this page is open.")
+        : mode === "on" ? t("Notifications on this device are on.")
+        : t("Notifications on this device are off.") });
     });
   }
 
@@ -87,10 +90,10 @@ export class Alerts {
   sendTest() {
     return this.#store.attempt(async () => {
       await (this.#isOnWithoutPushes
-        ? this.#show("Caucus", { tag: "test", body: "Notifications work on this device." })
+        ? this.#show("Caucus", { tag: "test", body: t("Notifications work on this device.") })
         : this.#pushes.sendTest());
       this.#store.emit("problem", {
-        text: "The test is on its way. If nothing appears, check your system's settings." });
+        text: t("The test is on its way. If nothing appears, check your system's settings.") });
     });
   }
 
@@ -179,10 +182,10 @@ export class Alerts {
       return;
     if (this.hasSound)
       chime.play();
-    const text = hide_text ? "New message" : store.summaryOf(message);
+    const text = hide_text ? t("New message") : store.summaryOf(message);
     if (this.isOn)
       await this.#show(store.titleOf(one), {
-        body: one.kind === "group" ? `${store.profiles.authorOf(message)}: ${text}` : text,
+        body: one.kind === "group" ? authoredText(store.profiles.authorOf(message), text) : text,
         tag: one.conv, data: dataOf(one, message), silent: !this.hasSound || chime.isUnlocked,
       });
   }

@@ -1,5 +1,6 @@
 // The bell of a conversation, with the menu of its notification level.
 
+import { t } from "../i18n/i18n.js";
 import { icon, iconButton } from "../ui/dom.js";
 import { clockOf } from "../ui/format.js";
 import { openMenu } from "../ui/menu.js";
@@ -7,11 +8,11 @@ import { openMenu } from "../ui/menu.js";
 const HOUR_MS = 3_600_000;
 const MORNING_HOUR = 8;
 
-const LEVELS = {
-  all: { icon: "bell", label: "All messages" },
-  mentions: { icon: "mention", label: "Only mentions" },
-  nothing: { icon: "muted", label: "Silenced" },
-};
+const levels = () => ({
+  all: { icon: "bell", label: t("All messages") },
+  mentions: { icon: "mention", label: t("Only mentions") },
+  nothing: { icon: "muted", label: t("Silenced") },
+});
 
 /** At 1 at night, people mean the same day's morning by "tomorrow". */
 function nextMorning(now) {
@@ -23,9 +24,9 @@ function nextMorning(now) {
 
 /** For example "Silenced until 8:00". */
 export function levelText(one, now) {
-  const { label } = LEVELS[one.levelAt(now)];
+  const { label } = levels()[one.levelAt(now)];
   const until = one.notify?.until;
-  return until > now ? `${label} until ${clockOf(until)}` : label;
+  return until > now ? t("{level} until {time}", { level: label, time: clockOf(until) }) : label;
 }
 
 function itemsOf(store, alerts) {
@@ -35,32 +36,33 @@ function itemsOf(store, alerts) {
   const level = one.levelAt(now);
   const choose = (wanted, until) => () => store.attempt(
     () => client.setNotify(one.conv, wanted, { until }));
-  const items = Object.entries(LEVELS).map(([name, item]) => (
+  const items = Object.entries(levels()).map(([name, item]) => (
     { ...item, checked: !hasEnd && name === level, run: choose(name) }));
   if (hasEnd)
     items.push({ icon: "clock", label: levelText(one, now), checked: true,
                  run: () => {} });
   if (hasEnd || level !== "nothing")
     items.push("-",
-      { icon: "clock", label: "Silence for an hour",
+      { icon: "clock", label: t("Silence for an hour"),
         run: choose("nothing", now + HOUR_MS) },
-      { icon: "moon", label: "Silence until tomorrow",
+      { icon: "moon", label: t("Silence until tomorrow"),
         run: choose("nothing", nextMorning(now)) });
   if (!alerts.isOn)
-    items.push("-", { icon: "devices", label: "Notify on this device",
+    items.push("-", { icon: "devices", label: t("Notify on this device"),
                       run: () => alerts.toggle() });
   return items;
 }
 
 /** Returns the button for the header of the open conversation. */
 export function levelButton(store, alerts) {
-  const button = iconButton("bell", "Notifications",
-    () => openMenu(button, "Notifications", itemsOf(store, alerts)),
+  const button = iconButton("bell", t("Notifications"),
+    () => openMenu(button, t("Notifications"), itemsOf(store, alerts)),
     { class: "icon-button level", "aria-haspopup": "menu" });
   store.on("change", () => {
     const one = store.current;
     const label
-      = one && `Notifications: ${levelText(one, store.client.nodeTime())}`;
+      = one && t("Notifications: {level}",
+                 { level: levelText(one, store.client.nodeTime()) });
     if (!one || label === button.title)
       return;
     button.title = button.ariaLabel = label;

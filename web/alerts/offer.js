@@ -2,6 +2,7 @@
 // that the person writes or gets, because then an answer is worth waiting for.
 
 import { keyOf } from "../base_url.js";
+import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 
 const ASKED_KEY = keyOf("notifications-offered");
@@ -17,8 +18,8 @@ export function notificationOffer(store, alerts, signal) {
     if (localStorage.getItem(ASKED_KEY) || !store.isLooking || !await alerts.mayOffer())
       return;
     localStorage.setItem(ASKED_KEY, "yes");
-    element.replaceChildren(h("span", {}, "Get notified of new messages?"),
-      answer("Turn on", () => alerts.toggle()), answer("No, thanks"));
+    element.replaceChildren(h("span", {}, t("Get notified of new messages?")),
+      answer(t("Turn on"), () => alerts.toggle()), answer(t("No, thanks")));
   });
   signal.addEventListener("abort", () => localStorage.removeItem(ASKED_KEY));
   return element;

@@ -7,16 +7,16 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync }
   from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 
 import { nodeResolve } from "@rollup/plugin-node-resolve";
 import { transform } from "esbuild";
 import { rollup } from "rollup";
 
 import { emojiTable } from "./emoji_table.js";
+import { cataloguesPlugin, readCatalogues } from "./catalogues.js";
+import { extractMessages, WEB } from "./messages.js";
 import { trimMarkdown } from "./trim_markdown.js";
 
-const WEB = fileURLToPath(new URL("..", import.meta.url));
 /** cmake/embed.py knows a hashed name by this many hexadecimal digits. */
 const HASH_LENGTH = 12;
 const HASHED_SCRIPT = `[name]-[hash:${HASH_LENGTH}].js`;
@@ -34,6 +34,10 @@ function read(path, encoding = "utf8") {
   return readFileSync(join(WEB, path), encoding);
 }
 
+const messages = extractMessages();
+const catalogues = readCatalogues(messages, read);
+sources.add(join(WEB, "locales")); // so that a new language starts a build
+
 function hashOf(text) {
   return createHash("sha256").update(text).digest("hex").slice(0, HASH_LENGTH);
 }
@@ -49,7 +53,8 @@ async function bundleScript(path, entryFileNames) {
   const bundle = await rollup({
     input: join(WEB, path), cache: parsedModules,
     preserveEntrySignatures: "allow-extension",
-    plugins: [emojiTable, trimMarkdown, nodeResolve({ browser: true })],
+    plugins: [emojiTable, trimMarkdown, cataloguesPlugin(catalogues),
+              nodeResolve({ browser: true })],
     onwarn(warning) {
       if (warning.code !== "CIRCULAR_DEPENDENCY")
         throw new Error(warning.message);
@@ -83,11 +88,24 @@ async function bundlePage(path) {
   return [...scripts, style];
 }
 
-/** A page can have only one service worker, so ours is made of two scripts. */
-function makeWorker(files) {
+/** Defines the exports of i18n/worker.js, with the worker's own texts in all languages. */
+async function bundleWorkerTexts() {
+  const keys = [...messages].filter(([, { files }]) => files.has("push_worker.js")).map(([key]) => key);
+  const bundle = await rollup({ input: join(WEB, "i18n/worker.js"),
+                                plugins: [cataloguesPlugin(catalogues, keys)] });
+  const { output: [{ code, exports }] } = await bundle.generate(
+    { format: "iife", name: "i18n", inlineDynamicImports: true });
+  return `${await minify(code)}const { ${exports.join(", ")} } = i18n;\n`;
+}
+
+/** A page can have only one service worker, so ours is made of several scripts. */
+async function makeWorker(names) {
   const version = hashOf(outputs.get("index.html"));
-  return [`const BUILD = ${JSON.stringify({ version, files })};\n`,
-          read("offline_worker.js"), read("push_worker.js")].join("\n");
+  const byLanguage = Object.fromEntries([...catalogues.keys()].map(
+    tag => [tag, names.find(name => name.startsWith(`catalogue.${tag}-`))]));
+  const files = names.filter(name => !name.startsWith("catalogue."));
+  return [`const BUILD = ${JSON.stringify({ version, files, catalogues: byLanguage })};\n`,
+          await bundleWorkerTexts(), read("offline_worker.js"), read("push_worker.js")].join("\n");
 }
 
 function readLicence(folder) {
@@ -120,7 +138,7 @@ function writeOutputs(folder) {
                 `${paths.map(path => path.replace(/[ #]/g, "\\$&")).join(" ")}\n`);
 }
 
-outputs.set("push_worker.js", makeWorker(await bundlePage("index.html")));
+outputs.set("push_worker.js", await makeWorker(await bundlePage("index.html")));
 await bundlePage("embed.html");
 await bundlePage("cluster.html");
 await bundleScript("caucus.js", "caucus.js");

@@ -1,5 +1,6 @@
 // Suggests emoji after a colon. A source for views/suggestion_box.js.
 
+import { t, tn } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 import { codeAt, searchEmoji } from "./search.js";
 import { loadEmoji, rememberEmoji } from "./table.js";
@@ -31,7 +32,7 @@ export function emojiSource(onChange) {
     const found = isClosed ? table.filter(({ codes }) => codes.includes(code))
       : searchEmoji(table, code).slice(0, SUGGESTIONS_MAX);
     return { start, options: found.map(entry => optionOf(entry, code)),
-             title: "Suggested emoji", summary: `${found.length} emoji`,
+             title: t("Suggested emoji"), summary: tn("{count} emoji", "{count} emoji", found.length),
              isComplete: isClosed };
   };
 }

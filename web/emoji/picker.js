@@ -1,17 +1,18 @@
 // The emoji picker, for the composer and for reactions. It shows one group at a
 // time, because a browser needs long to draw all emoji.
 
+import { t, tc } from "../i18n/i18n.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
 import { h, icon } from "../ui/dom.js";
-import { isComposing, isTouchScreen } from "../ui/keys.js";
+import { isComposing, isTouchScreen, logicalKey } from "../ui/keys.js";
 import { searchEmoji } from "./search.js";
 import { loadEmoji, recentEmoji, rememberEmoji } from "./table.js";
 
 /** By Unicode's numbers. */
-const GROUPS = new Map([
-  [0, ["😀", "Smileys"]], [1, ["👋", "People"]], [3, ["🐻", "Nature"]],
-  [4, ["🍎", "Food and drink"]], [5, ["🚗", "Travel"]], [6, ["⚽", "Activities"]],
-  [7, ["💡", "Objects"]], [8, ["🔣", "Symbols"]], [9, ["🏁", "Flags"]]]);
+const emojiGroups = () => new Map([
+  [0, ["😀", t("Smileys")]], [1, ["👋", tc("emoji", "People")]], [3, ["🐻", t("Nature")]],
+  [4, ["🍎", t("Food and drink")]], [5, ["🚗", t("Travel")]], [6, ["⚽", t("Activities")]],
+  [7, ["💡", t("Objects")]], [8, ["🔣", t("Symbols")]], [9, ["🏁", t("Flags")]]]);
 const COLUMNS = 8; // as in emoji.css
 const STEPS = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -COLUMNS,
                 ArrowDown: COLUMNS };
@@ -23,11 +24,11 @@ export class EmojiPicker {
   #group = 0;
   #onPick;
   #search = h("input", {
-    type: "search", class: "filter", placeholder: "Search", maxlength: 64,
-    "aria-label": "Search emoji", onInput: () => this.#draw(),
+    type: "search", class: "filter", placeholder: t("Search"), maxlength: 64,
+    "aria-label": t("Search emoji"), onInput: () => this.#draw(),
     onKeydown: event => this.#onSearchKey(event) });
   #groups = arrowKeys(h("div", {
-    class: "emoji-groups", role: "toolbar", "aria-label": "Groups of emoji" }));
+    class: "emoji-groups", role: "toolbar", "aria-label": t("Groups of emoji") }));
   #results = h("div", { class: "emoji-results",
                         onKeydown: event => this.#onGridKey(event) });
   #status = h("p", { class: "hint", role: "status" });
@@ -36,12 +37,12 @@ export class EmojiPicker {
    * `anchor`: the element to appear at. */
   constructor(button, { onPick, anchor = button }) {
     this.#onPick = onPick;
-    this.#groups.append(...[...GROUPS].map(([group, [emoji, name]]) =>
+    this.#groups.append(...[...emojiGroups()].map(([group, [emoji, name]]) =>
       h("button", { type: "button", title: name, "aria-label": name, value: group,
                     onClick: () => this.#showGroup(group) }, emoji)));
     this.element = h("div", {
       class: "emoji-picker", popover: "auto", role: "dialog",
-      "aria-label": "Emoji",
+      "aria-label": t("Emoji"),
       onBeforetoggle: ({ newState }) => newState === "open"
         && this.#prepare(anchor),
       // Escape closes only the picker, and not a panel around it.
@@ -76,10 +77,10 @@ export class EmojiPicker {
   #findSections(query) {
     const table = this.#table ?? [];
     if (query)
-      return [["Results", searchEmoji(table, query).slice(0, RESULTS_MAX)]];
+      return [[t("Results"), searchEmoji(table, query).slice(0, RESULTS_MAX)]];
     const recent = this.#group !== 0 ? [] : recentEmoji()
       .flatMap(used => table.find(({ emoji }) => emoji === used) ?? []);
-    return [["Recent", recent], [GROUPS.get(this.#group)[1],
+    return [[t("Recent"), recent], [emojiGroups().get(this.#group)[1],
       table.filter(({ group }) => group === this.#group)]];
   }
 
@@ -91,8 +92,8 @@ export class EmojiPicker {
       ...sections.map(section => this.#buildSection(...section)));
     this.#results.scrollTop = 0;
     this.#status.textContent = sections.length > 0 ? ""
-      : !this.#table ? "Loading…" : this.#table.length > 0 ? "No emoji found."
-      : "The emoji could not be loaded. Reload the page.";
+      : !this.#table ? t("Loading…") : this.#table.length > 0 ? t("No emoji found.")
+      : t("The emoji could not be loaded. Reload the page.");
     for (const button of this.#groups.children)
       button.ariaPressed = String(!query && Number(button.value) === this.#group);
   }
@@ -123,7 +124,7 @@ export class EmojiPicker {
   }
 
   #onGridKey(event) {
-    const step = STEPS[event.key];
+    const step = STEPS[logicalKey(event)];
     const grid = event.target.closest(".emoji-grid");
     if (!step || !grid)
       return;

@@ -1,25 +1,26 @@
 // The forms to log in with a password, and to create an account.
 
 import { login, register } from "../api.js";
+import { t } from "../i18n/i18n.js";
 import { actionForm, field } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { passwordField } from "./card.js";
-import { isUserId, NAME_RULES, userIn } from "../ui/names.js";
+import { isUserId, nameRules, userIn } from "../ui/names.js";
 import { activationOf, suggestUsername } from "./links.js";
 
 /** Which usernames a form takes. People choose a new one from fewer characters,
  * so that nobody can look like someone else. */
-const ANY_ID = { pattern: "[A-Za-z0-9._@\\|+=~\\-]+", title: NAME_RULES };
-const NEW_ID = {
+const anyId = () => ({ pattern: "[A-Za-z0-9._@\\|+=~\\-]+", title: nameRules() });
+const newId = () => ({
   pattern: "[a-z0-9][a-z0-9_.\\-]*",
-  title: "Small letters, digits, dots, dashes and underscores",
-};
+  title: t("Small letters, digits, dots, dashes and underscores"),
+});
 
 /** Converts the wide letters of Japanese keyboards, "ａｎｎａ", to plain ones. A
  * new username also gets small letters. */
 function tidy(input) {
   const plain = input.value.normalize("NFKC").trim();
-  const value = input.pattern === NEW_ID.pattern ? plain.toLowerCase() : plain;
+  const value = input.pattern === newId().pattern ? plain.toLowerCase() : plain;
   if (value !== input.value)
     input.value = value;
 }
@@ -61,15 +62,15 @@ async function logInAs(typed, password) {
 /** `user`: the username to fill in. `notice`: a text to show first. */
 export function loginForm({ onSession, button, user: known, notice }) {
   const user = usernameInput({ ".value": known ?? "" });
-  const password = passwordField("Password", { isNew: false });
+  const password = passwordField(t("Password"), { isNew: false });
   const action = async () =>
     onSession(await logInAs(user.value, password.input.value));
   const form = actionForm({ button, action, notice },
-                          field("Username", user), password.element);
+                          field(t("Username"), user), password.element);
   form.append(h("details", { class: "forgotten" },
-                h("summary", {}, "Forgot your password?"),
-                h("p", {}, "Ask an admin of this server for a reset link. "
-                  + "It lets you choose a new password.")));
+                h("summary", {}, t("Forgot your password?")),
+                h("p", {}, t("Ask an admin of this server for a reset link. "
+                  + "It lets you choose a new password."))));
   return form;
 }
 
@@ -81,7 +82,7 @@ export function registerForm({ onSession, button, link = {}, activation }) {
     onInput: event => event.isComposing || tidy(event.target),
     onChange: event => tidy(event.target) });
   const name = nameInput(user);
-  const password = passwordField("Password", { isNew: true });
+  const password = passwordField(t("Password"), { isNew: true });
   const invited = h("input", {
     id: "activation", autocomplete: "off", spellcheck: "false", required: true,
     autocapitalize: "none", ".value": activation, onInput: followActivation,
@@ -91,7 +92,7 @@ export function registerForm({ onSession, button, link = {}, activation }) {
   /** An activation link may be for any id, whose account may have a name already. */
   function followActivation() {
     const id = userIn(activationOf(invited.value));
-    Object.assign(user, id ? { ...ANY_ID, value: id } : NEW_ID);
+    Object.assign(user, id ? { ...anyId(), value: id } : newId());
     name.required = !id;
     const [hash] = /#i=\S+/.exec(invited.value) ?? [];
     if (hash) // an installed app has no address bar to paste it into
@@ -109,8 +110,8 @@ export function registerForm({ onSession, button, link = {}, activation }) {
   followActivation();
   return actionForm(
     { button, action }, activation !== undefined
-      && field("Activation link", invited, "Paste the link that you were sent."),
-    field("Your name", name),
-    field("Username", user, "You log in with it. It cannot be changed."),
+      && field(t("Activation link"), invited, t("Paste the link that you were sent.")),
+    field(t("Your name"), name),
+    field(t("Username"), user, t("You log in with it. It cannot be changed.")),
     password.element);
 }

@@ -1,5 +1,6 @@
 // The parts that all screens before the conversations share.
 
+import { t } from "../i18n/i18n.js";
 import { actionForm, field } from "../ui/dialog.js";
 import { h, icon } from "../ui/dom.js";
 import { logo, serverName } from "../ui/logo.js";
@@ -17,7 +18,7 @@ export function serverCard(server, ...children) {
                h("bdi", {}, serverName(server))),
              ...children),
            h("p", { class: "login-foot" },
-             "A message marked as sent is safely on disk."));
+             t("A message marked as sent is safely on disk.")));
 }
 
 export function heading(title, lead) {
@@ -25,7 +26,7 @@ export function heading(title, lead) {
 }
 
 /** Says why a link leads no further. */
-export function messageCard(title, text, action, button = "Continue") {
+export function messageCard(title, text, action, button = t("Continue")) {
   return card(heading(title, text), actionForm({ button, action }));
 }
 
@@ -37,7 +38,7 @@ export function passwordField(label, { isNew }) {
     autocomplete: isNew ? "new-password" : "current-password",
   });
   const reveal = h("button", {
-    type: "button", class: "reveal", "aria-label": "Show password",
+    type: "button", class: "reveal", "aria-label": t("Show password"),
     "aria-pressed": "false",
     onClick: () => {
       const shown = input.type === "text";
@@ -46,6 +47,6 @@ export function passwordField(label, { isNew }) {
     },
   }, icon("eye"));
   return { input, element: field(
-    label, input, isNew ? "At least 8 characters." : "",
+    label, input, isNew ? t("At least 8 characters.") : "",
     h("div", { class: "with-button" }, input, reveal)) };
 }

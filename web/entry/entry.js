@@ -4,6 +4,8 @@
 import { acceptInvite, followSession, inviteInfo, resetInfo, accountNoticeFor,
          serverInfo, whySessionEnded } from "../api.js";
 import { BASE } from "../base_url.js";
+import { errorText } from "../i18n/errors.js";
+import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 import { linkOf } from "../ui/names.js";
 import { loginView } from "../views/login.js";
@@ -13,14 +15,14 @@ import { endedInviteCard, joinCard, resetCard, setupCard }
 import { entryLinkIn, activationOf } from "./links.js";
 import { isBackFromProvider, takeProviderAnswer } from "./sign_on.js";
 
-const EXPIRED = "Your session has ended. Please log in again.";
+const expiredText = () => t("Your session has ended. Please log in again.");
 
 function setAddress(url = `${BASE}/`) {
   history.replaceState(null, "", url);
 }
 
 function loadingView() {
-  return h("p", { class: "loading" }, "Loading…");
+  return h("p", { class: "loading" }, t("Loading…"));
 }
 
 class Entry {
@@ -55,7 +57,7 @@ class Entry {
         this.#session = await takeProviderAnswer();
         this.#hasJustSignedOn = true;
       } catch (error) {
-        this.#signOnProblem = error.message;
+        this.#signOnProblem = errorText(error);
       }
     }
     await this.#draw();
@@ -89,10 +91,11 @@ class Entry {
       this.#show(view);
   }
 
-  #failure({ retry, message }) {
-    return retry
-      ? messageCard("This did not work", message, () => this.#draw(), "Try again")
-      : messageCard("This link does not work", message, this.#skipLink);
+  #failure(error) {
+    const message = errorText(error);
+    return error.retry
+      ? messageCard(t("This did not work"), message, () => this.#draw(), t("Try again"))
+      : messageCard(t("This link does not work"), message, this.#skipLink);
   }
 
   /** Returns the screen for the address, unless the person can go in at once. */
@@ -114,7 +117,7 @@ class Entry {
     const [server, reason] = await Promise.all([
       serverInfo().catch(() => ({ registration: "open" })),
       this.#expired && accountNoticeFor(this.#expired)]);
-    const notice = reason ?? EXPIRED;
+    const notice = reason ?? expiredText();
     return loginView({
       server, onSession: this.#finish, activation: activationOf(location.hash),
       signOnProblem: this.#signOnProblem,
@@ -124,8 +127,8 @@ class Entry {
   async #setup(code) {
     const { setup } = await serverInfo();
     return setup ? setupCard(code, this.#finish) : messageCard(
-      "This server is already set up",
-      "The setup link works only once. Log in, or ask for an invite link.",
+      t("This server is already set up"),
+      t("The setup link works only once. Log in, or ask for an invite link."),
       this.#skipLink);
   }
 
@@ -134,9 +137,9 @@ class Entry {
     // An admin who tries the link must not use it up.
     if (this.#session && this.#session.user !== reset.user)
       return messageCard(
-        `This link is for ${reset.user}`,
-        `You are logged in as ${this.#session.user}. Pass the link on, or log `
-        + "out and open it again.", this.#skipLink);
+        t("This link is for {name}", { name: reset.user }),
+        t("You are logged in as {name}. Pass the link on, or log "
+        + "out and open it again.", { name: this.#session.user }), this.#skipLink);
     return resetCard(code, reset, this.#finish);
   }
 

@@ -1,8 +1,10 @@
 // Tells a person who has reset their password, once in each browser.
 
 import { keyOf } from "../base_url.js";
+import { t } from "../i18n/i18n.js";
 import { showPrompt } from "../ui/ask.js";
 import { h } from "../ui/dom.js";
+import { formatTime } from "../ui/format.js";
 
 const SEEN_KEY = keyOf("reset-seen");
 
@@ -11,12 +13,13 @@ export function showResetNotice(reset) {
   if (!reset || localStorage.getItem(SEEN_KEY) === String(reset.ts)
       || document.getElementById("reset-notice"))
     return;
-  const time = new Date(reset.ts).toLocaleString(
-    undefined, { dateStyle: "long", timeStyle: "short" });
-  const dialog = showPrompt("Your password was reset", [
-    reset.by ? h("strong", {}, reset.by) : "The operator of this server",
-    ` reset it on ${time}. If you did not ask for this, tell whoever runs this `
-    + "server."], h("button", { class: "primary" }, "OK"));
+  const time = formatTime(reset.ts, { dateStyle: "long", timeStyle: "short" });
+  const text = reset.by
+    ? t("{name} reset it on {time}. If you did not ask for this, tell whoever runs this server.",
+        { name: h("strong", {}, h("bdi", {}, reset.by)), time })
+    : t("The operator of this server reset it on {time}. If you did not ask for this, tell "
+        + "whoever runs this server.", { time });
+  const dialog = showPrompt(t("Your password was reset"), text, h("button", { class: "primary" }, t("OK")));
   dialog.id = "reset-notice";
   dialog.addEventListener("close", () => localStorage.setItem(SEEN_KEY, reset.ts));
 }

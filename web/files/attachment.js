@@ -1,6 +1,7 @@
 // A file that the user has added to a message, on its way to the node.
 
 import { randomId } from "../client/timers.js";
+import { t } from "../i18n/i18n.js";
 import { sizeText } from "./kinds.js";
 import { prepareFile } from "./prepare.js";
 
@@ -79,7 +80,7 @@ export class Attachment {
     await this.#waitForConnection(signal);
     const { max_file, thumbnails } = client.hello.uploads;
     if (file.size > max_file)
-      throw new Error(`Too large. The limit is ${sizeText(max_file)}.`);
+      throw new Error(t("Too large. The limit is {size}.", { size: sizeText(max_file) }));
     const uploaded = { ...measured, ...await client.upload(conv, file, {
       signal,
       onProgress: (sent, size) => {

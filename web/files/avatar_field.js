@@ -1,5 +1,6 @@
 // The part of a dialog that changes the picture of a person or a group.
 
+import { t } from "../i18n/i18n.js";
 import { problemLine, textButton } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
 import { keepDrawn } from "./linked.js";
@@ -11,13 +12,13 @@ import { fileInput, knowsUploads } from "./sources.js";
 export function avatarField(store, { conv, face, findId, save }) {
   const problem = problemLine();
   const input = fileInput({ accept: "image/*" }, async ([file]) => {
-    Object.assign(choose, { disabled: true, textContent: "Uploading…" });
+    Object.assign(choose, { disabled: true, textContent: t("Uploading…") });
     await problem.attempt(async () => save(
       (await store.client.upload(conv, await prepareAvatar(file))).id));
-    Object.assign(choose, { disabled: false, textContent: "Choose a picture" });
+    Object.assign(choose, { disabled: false, textContent: t("Choose a picture") });
   });
-  const choose = textButton("Choose a picture", () => input.click());
-  const remove = iconButton("trash", "Remove picture",
+  const choose = textButton(t("Choose a picture"), () => input.click());
+  const remove = iconButton("trash", t("Remove picture"),
                             () => problem.attempt(() => save("")));
   const element = h("div", { class: "avatar-field" },
                     face, choose, remove, input, problem.element);

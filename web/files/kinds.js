@@ -1,5 +1,7 @@
 // Decides how the page shows a file. Plain functions.
 
+import { isolate, numberText, t, tn } from "../i18n/i18n.js";
+
 /** The types that the node serves inline: net/transfer/file_headers.cpp. */
 const KINDS = {
   picture: /^image\/(png|jpeg|gif|webp|avif|bmp)(;|$)/i,
@@ -29,27 +31,30 @@ export function boxOf(file) {
 
 /** A direction override could show "gpj.exe" as "exe.jpg". */
 export function fileNameOf({ name = "" }) {
-  return name.replace(/[\p{Cc}\p{Bidi_Control}]/gu, "") || "file";
+  return name.replace(/[\p{Cc}\p{Bidi_Control}]/gu, "") || t("file");
 }
 
 /** Counts in powers of 1024, as `--max-file` does. */
 export function sizeText(bytes) {
-  const units = ["bytes", "KB", "MB", "GB", "TB"];
+  const units = ["KB", "MB", "GB", "TB"];
   const power = Math.min(4, Math.floor(Math.log2(bytes || 1) / 10));
-  return `${Number((bytes / 1024 ** power).toFixed(1))} ${units[power]}`;
+  const size = Number((bytes / 1024 ** power).toFixed(1));
+  return power > 0 ? isolate(`${numberText(size)} ${units[power - 1]}`)
+    : tn("{count} byte", "{count} bytes", size);
 }
 
 /** For example "PDF · 1.2 MB". The ending counts, because it decides what a
  * saved file does. */
 export function factsOf(file) {
   const ending = /\.(\w{1,8})$/.exec(fileNameOf(file))?.[1].toUpperCase();
-  return `${ending ?? (file.type || "File")} · ${sizeText(file.size)}`;
+  return `${ending ?? (file.type || t("File"))} · ${sizeText(file.size)}`;
 }
 
 /** Stands for a message without text, in lists and quotes. */
 export function filesText(files) {
   const arePictures = files.every(file => kindOf(file) === "picture");
   if (files.length > 1)
-    return `${files.length} ${arePictures ? "pictures" : "files"}`;
-  return arePictures ? "Picture" : fileNameOf(files[0]);
+    return arePictures ? tn("{count} picture", "{count} pictures", files.length)
+      : tn("{count} file", "{count} files", files.length);
+  return arePictures ? t("Picture") : fileNameOf(files[0]);
 }

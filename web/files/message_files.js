@@ -1,5 +1,6 @@
 // The files in a message: pictures, players, and cards.
 
+import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { boxOf, factsOf, fileNameOf, kindOf } from "./kinds.js";
 import { downloadLink, linkedImage, linkedPlayer } from "./linked.js";
@@ -17,7 +18,7 @@ function reserveBox(element, file) {
 function picture(file, message, store) {
   const name = fileNameOf(file);
   return reserveBox(h("button", {
-    type: "button", class: "picture", "aria-label": `Picture: ${name}`,
+    type: "button", class: "picture", "aria-label": t("Picture: {name}", { name }),
     disabled: !message.seq, onClick: () => showViewer(store, message, file.id),
   }, message.seq && linkedImage(file.thumbnail ?? file.id, store), icon("warning")), file);
 }

@@ -1,5 +1,6 @@
 // Lists the files that count for the user's quota.
 
+import { t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
 import { showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -10,19 +11,19 @@ import { sizeText } from "./kinds.js";
 
 function placeOf({ conv, expires }, conversation) {
   if (expires)
-    return "not sent";
+    return t("not sent");
   if (!conv)
-    return "your picture";
-  return conversation ? nameOf(conversation) : "in a group that you have left";
+    return t("your picture");
+  return conversation ? nameOf(conversation) : t("in a group that you have left");
 }
 
 export function showOwnFiles({ client }) {
   async function remove({ id }, name) {
-    if (!await ask({ title: `Delete “${name}”?`, button: "Delete",
-                     text: "Nobody can download it afterwards." }))
+    if (!await ask({ title: t("Delete “{name}”?", { name }), button: t("Delete"),
+                     text: t("Nobody can download it afterwards.") }))
       return;
     await client.cancelUpload(id).catch(error => {
-      throw error.code === "conflict" ? new Error("You may not delete this file.") : error;
+      throw error.code === "conflict" ? new Error(t("You may not delete this file.")) : error;
     });
     list.update(files => files.filter(other => other.id !== id));
   }
@@ -31,24 +32,24 @@ export function showOwnFiles({ client }) {
     location.hash = hashOf(conv, seq);
   }
   function rowOf(file) {
-    const name = file.name ?? "Unnamed file";
+    const name = file.name ?? t("Unnamed file");
     const conversation = client.conversations.get(file.conv);
     const isVisible = file.seq >= conversation?.log.firstSeq;
     return h("li", {}, recordText(name, sizeText(file.size), placeOf(file, conversation)),
-      isVisible ? textButton("Show", () => show(file))
+      isVisible ? textButton(t("Show"), () => show(file))
         : (file.conv || file.expires)
-          && textButton("Delete", () => list.attempt(() => remove(file, name)), "quiet danger"));
+          && textButton(t("Delete"), () => list.attempt(() => remove(file, name)), "quiet danger"));
   }
   const list = new PagedList({
-    label: "Files", empty: "You have no files.", rowOf,
+    label: t("Files"), empty: t("You have no files."), rowOf,
     load: async after => {
       await client.loadAllConversations(); // a missing one counts as left
       const { files, next } = await client.listUploads({ after });
       return { items: files, next };
     },
   });
-  const dialog = showDialog("Your files", h("div", { class: "stacked" },
-    h("p", { class: "hint" }, "To delete a file in one of your conversations, delete its message."),
+  const dialog = showDialog(t("Your files"), h("div", { class: "stacked" },
+    h("p", { class: "hint" }, t("To delete a file in one of your conversations, delete its message.")),
     list.element));
   list.reload();
 }

@@ -2,6 +2,7 @@
 // removes place and camera data. A picture is drawn anew for that, which keeps nothing
 // but its pixels.
 
+import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 import { boxOf, kindOf } from "./kinds.js";
 import { removeMp4Metadata } from "./mp4.js";
@@ -40,8 +41,8 @@ export function mayHaveCameraData(file) {
 }
 
 function refuseToClean() {
-  throw new Error("Its place and camera data cannot be removed. "
-                  + "Choose “Original” to send it as it is.");
+  throw new Error(t("Its place and camera data cannot be removed. "
+                  + "Choose “Original” to send it as it is."));
 }
 
 /** Draws the rectangle {x?, y?, width, height} of `source` on a new canvas. */
@@ -125,7 +126,7 @@ export async function prepareFile(file, { isOriginal }) {
 /** Returns the middle of a picture as a small square File. */
 export async function prepareAvatar(file) {
   const bitmap = await createImageBitmap(file).catch(() => {
-    throw new Error("This browser cannot read the picture. Try a JPEG or a PNG.");
+    throw new Error(t("This browser cannot read the picture. Try a JPEG or a PNG."));
   });
   const side = Math.min(bitmap.width, bitmap.height);
   const canvas = drawScaled(bitmap, {

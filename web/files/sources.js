@@ -1,5 +1,6 @@
 // The ways in which a user gives files to the page: choose, paste and drop.
 
+import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 
 /** Ignores `uploads.off`, which may be out of date. If uploads are still off, the
@@ -33,6 +34,7 @@ export function acceptFiles(zone, onFiles) {
       if (!event.dataTransfer.types.includes("Files"))
         return;
       event.preventDefault();
+      zone.dataset.dropText = t("Drop files to add them");
       zone.classList.toggle("drop-target", name === "dragover"
         || (name === "dragleave" && zone.contains(event.relatedTarget)));
       if (name === "drop")

@@ -3,6 +3,8 @@
 // message also survives a reload, see waiting_files.js.
 
 import { randomId } from "../client/timers.js";
+import { errorText } from "../i18n/errors.js";
+import { t, tn } from "../i18n/i18n.js";
 import { textButton } from "../ui/dialog.js";
 import { h, icon, iconButton, reconcile } from "../ui/dom.js";
 import { Attachment } from "./attachment.js";
@@ -23,7 +25,7 @@ function listenIf(isWanted, name, handler) {
 }
 
 export class Tray {
-  element = h("ul", { class: "tray", "aria-label": "Files to send", hidden: true });
+  element = h("ul", { class: "tray", "aria-label": t("Files to send"), hidden: true });
   #store;
   #composerId;
   #handlers;
@@ -74,14 +76,14 @@ export class Tray {
    * beyond a limit. */
   add(sources) {
     if (this.#batches.flatMap(batch => batch.attachments).length >= TRAY_FILES_MAX)
-      throw new Error("Too many files are waiting to be sent.");
+      throw new Error(t("Too many files are waiting to be sent."));
     if (!this.#draft)
       this.#batches.push({ key: randomId(), conv: this.#conv, draftKey: this.#draftKey,
                            attachments: [], isOriginal: false });
     const room = FILES_MAX - this.#draft.attachments.length;
     this.#attach(this.#draft, sources.slice(0, room));
     if (sources.length > room)
-      throw new Error(`A message can have ${FILES_MAX} files.`);
+      throw new Error(tn("A message can have {count} file.", "A message can have {count} files.", FILES_MAX));
   }
 
   #attach({ conv, attachments, isOriginal }, sources) {
@@ -155,7 +157,8 @@ export class Tray {
     const one = store.client.conversations.get(conv);
     if (error && !hasFailed && one && (draftKey !== this.#draftKey || conv !== store.openConv))
       store.emit("problem",
-                 { text: `Your files for “${store.titleOf(one)}” were not sent. ${error.message}` });
+                 { text: t("Your files for “{title}” were not sent. {reason}",
+                           { title: store.titleOf(one), reason: errorText(error) }) });
   }
 
   #draw() {
@@ -187,12 +190,12 @@ export class Tray {
     };
     const build = () => h("li", { class: "attachment" }, miniature ?? icon("file"),
       h("span", { class: "file-text" }, h("strong", { title: name }, name),
-        error ? h("span", { class: "problem", role: "alert" }, error.message)
+        error ? h("span", { class: "problem", role: "alert" }, errorText(error))
           : uploaded ? h("span", {}, factsOf(uploaded))
-          : isStalled ? h("span", { role: "status" }, "Waiting for the server…")
-          : h("progress", { "aria-label": `Upload of ${name}` })),
-      error?.code && textButton("Try again", () => this.#restart(batch, [attachment])),
-      iconButton("close", `Remove ${name}`, remove));
+          : isStalled ? h("span", { role: "status" }, t("Waiting for the server…"))
+          : h("progress", { "aria-label": t("Upload of {name}", { name }) })),
+      error?.code && textButton(t("Try again"), () => this.#restart(batch, [attachment])),
+      iconButton("close", t("Remove {name}", { name }), remove));
     return { key, build, version: [!miniature, !uploaded, isStalled, error?.message].join() };
   }
 
@@ -200,7 +203,7 @@ export class Tray {
     const { key, message, attachments } = batch;
     const hasChoice = attachments.some(canBeOriginal);
     const state = message
-      && (attachments.some(({ error }) => error) ? "Not sent" : "Sends after the upload");
+      && (attachments.some(({ error }) => error) ? t("Not sent") : t("Sends after the upload"));
     const onChange = ({ target }) => {
       batch.isOriginal = target.checked;
       this.#restart(batch, batch.attachments.filter(canBeOriginal));
@@ -208,11 +211,11 @@ export class Tray {
     const build = () => h("li", { class: "tray-foot" },
       hasChoice && h("label", { class: "check-row" },
         h("input", { type: "checkbox", ".checked": batch.isOriginal, onChange }),
-        "Original, with place and camera data"),
+        t("Original, with place and camera data")),
       message && h("div", { class: "tray-message" },
         h("p", { role: "status" }, h("strong", {}, state), message.text && ": ",
           h("bdi", {}, message.text)),
-        textButton("Cancel", () => this.#drop(other => other === batch))));
+        textButton(t("Cancel"), () => this.#drop(other => other === batch))));
     return { key, build, version: [hasChoice, state].join() };
   }
 }

@@ -1,10 +1,12 @@
 // Shows a picture large. Buttons, arrow keys and swipes lead to the other
 // pictures of the messages that are loaded.
 
+import { direction, isolate, t } from "../i18n/i18n.js";
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { shortTimeOf } from "../ui/format.js";
 import { closeOnBack } from "../ui/history.js";
+import { logicalKey } from "../ui/keys.js";
 import { fileNameOf, kindOf } from "./kinds.js";
 import { downloadLink, linkedImage } from "./linked.js";
 import { Zoom } from "./zoom.js";
@@ -37,8 +39,8 @@ class Viewer {
   #caption = h("p", { role: "status" });
   #download = h("span");
   #stage = h("div", { class: "viewer-stage" });
-  #previous = iconButton("back", "Previous picture", () => this.#walk(-1));
-  #next = iconButton("forward", "Next picture", () => this.#walk(1));
+  #previous = iconButton("back", t("Previous picture"), () => this.#walk(-1));
+  #next = iconButton("forward", t("Next picture"), () => this.#walk(1));
 
   constructor(store, message, id) {
     this.#store = store;
@@ -52,8 +54,8 @@ class Viewer {
     this.#dialog.classList.add("viewer");
     this.#zoom = new Zoom(this.#stage, this.#dialog);
     this.#title.parentElement.after(...this.#zoom.buttons, this.#download);
-    this.#dialog.addEventListener("keydown", ({ key }) =>
-      this.#zoom.isZoomed || this.#walk(KEY_STEPS[key]));
+    this.#dialog.addEventListener("keydown", event =>
+      this.#zoom.isZoomed || this.#walk(KEY_STEPS[logicalKey(event)]));
     this.#followSwipes();
     closeOnBack(this.#dialog);
     drawWhileOpen(this.#dialog, this.#store, () => this.#draw());
@@ -67,7 +69,7 @@ class Viewer {
     });
     this.#stage.addEventListener("pointerup", ({ clientX }) => {
       if (Math.abs(startX - clientX) > SWIPE_PIXELS)
-        this.#walk(Math.sign(startX - clientX));
+        this.#walk(Math.sign(direction() === "rtl" ? clientX - startX : startX - clientX));
     });
   }
 
@@ -92,7 +94,8 @@ class Viewer {
       return this.#dialog.close();
     const { message, file } = this.#pictures[index];
     const caption = [store.profiles.nameOf(message.from), shortTimeOf(message.ts),
-                     `${index + 1}\u00a0of\u00a0${this.#pictures.length}`].join(" · ");
+                     t("{number}\u00a0of\u00a0{total}", { number: index + 1, total: this.#pictures.length })]
+                       .map(isolate).join(" · ");
     if (this.#caption.textContent !== caption)
       this.#caption.textContent = caption;
     // `disabled` would take the focus away, and with it the arrow keys.
@@ -108,9 +111,9 @@ class Viewer {
     this.#zoom.reset();
     this.#title.textContent = fileNameOf(file);
     this.#stage.replaceChildren(linkedImage(file.id, this.#store, fileNameOf(file)),
-                                h("p", {}, "This picture cannot be loaded."));
+                                h("p", {}, t("This picture cannot be loaded.")));
     this.#download.replaceChildren(downloadLink(
-      file.id, this.#store, { class: "icon-button", title: "Download" }, icon("download")));
+      file.id, this.#store, { class: "icon-button", title: t("Download") }, icon("download")));
     if (hadFocus)
       this.#download.firstChild.focus();
   }

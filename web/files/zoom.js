@@ -2,6 +2,7 @@
 
 import Panzoom from "@panzoom/panzoom";
 
+import { t } from "../i18n/i18n.js";
 import { iconButton } from "../ui/dom.js";
 
 const SCALE_MAX = 12;
@@ -13,8 +14,8 @@ const PAN_PIXELS = 80;
 const KEY_PANS = { ArrowLeft: [1, 0], ArrowRight: [-1, 0], ArrowUp: [0, 1], ArrowDown: [0, -1] };
 
 export class Zoom {
-  buttons = [iconButton("zoom-out", "Zoom out", () => this.#panzoom.zoomOut(AT_ONCE)),
-             iconButton("zoom-in", "Zoom in", () => this.#panzoom.zoomIn(AT_ONCE))];
+  buttons = [iconButton("zoom-out", t("Zoom out"), () => this.#panzoom.zoomOut(AT_ONCE)),
+             iconButton("zoom-in", t("Zoom in"), () => this.#panzoom.zoomIn(AT_ONCE))];
   #panzoom;
 
   /** `stage` fills its parent in the open `dialog`. */

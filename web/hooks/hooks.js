@@ -1,6 +1,7 @@
 // The incoming hooks of a group: create, show, list and revoke.
 
 import { BASE } from "../base_url.js";
+import { t } from "../i18n/i18n.js";
 import { copyButton } from "../invites/link_box.js";
 import { actingRole } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";
@@ -18,33 +19,35 @@ export function mayManageHooks(group, client) {
 function showAddress({ name, path }) {
   const input = h("input", { readonly: true, value: BASE + path, class: "secret",
                              onFocus: () => input.select() });
-  showDialog(`Hook “${name}”`, h("div", { class: "card-form" },
-    field("Address", input, "Paste it where the tool asks for a Slack webhook URL. "
-      + "Keep it secret: anyone who has it can post here."),
-    copyButton("Copy address", input)));
+  showDialog(t("Hook “{name}”", { name }), h("div", { class: "card-form" },
+    field(t("Address"), input, t("Paste it where the tool asks for a Slack webhook URL. "
+      + "Keep it secret: anyone who has it can post here.")),
+    copyButton(t("Copy address"), input)));
 }
 
 function rowOf(hook, { profiles, me }, onRevoke) {
   const { name, creator, created, active, path, refused, refusal } = hook;
   return h("li", {},
-    recordText(name, shortTimeOf(created), creator !== me && `by ${profiles.nameOf(creator)}`,
-               !active && "stopped: its creator has lost the right",
-               active && refused && `refused a post (${shortTimeOf(refused)}): ${refusal}`),
+    recordText(name, shortTimeOf(created), creator !== me && t("by {name}",
+                                                               { name: profiles.nameOf(creator) }),
+               !active && t("stopped: its creator has lost the right"),
+               active && refused && t("refused a post ({time}): {reason}",
+                                      { time: shortTimeOf(refused), reason: refusal })),
     h("span", { class: "record-actions" },
-      active && path && textButton("Show", () => showAddress(hook)),
-      textButton("Revoke", onRevoke, "quiet danger")));
+      active && path && textButton(t("Show"), () => showAddress(hook)),
+      textButton(t("Revoke"), onRevoke, "quiet danger")));
 }
 
 function hookList(store, conv) {
   const revoke = async ({ id, name }) => {
-    if (!await ask({ title: `Revoke “${name}”?`, button: "Revoke",
-                     text: "Its address stops working. Its messages stay." }))
+    if (!await ask({ title: t("Revoke “{name}”?", { name }), button: t("Revoke"),
+                     text: t("Its address stops working. Its messages stay.") }))
       return;
     await store.client.revokeHook(conv, id);
     list.update(hooks => hooks.filter(other => other.id !== id));
   };
   const list = new PagedList({
-    label: "Hooks", empty: "No hooks yet.",
+    label: t("Hooks"), empty: t("No hooks yet."),
     rowOf: hook => rowOf(hook, store, () => list.attempt(() => revoke(hook))),
     load: async () => {
       const { hooks } = await store.client.hooks(conv);
@@ -59,16 +62,16 @@ function hookList(store, conv) {
 export function showHooks(store, group) {
   const list = hookList(store, group.conv);
   const name = h("input", { required: true, maxlength: 64, autocomplete: "off",
-                            placeholder: "Alerts" });
+                            placeholder: t("Alerts") });
   const create = async () => {
     showAddress(await store.client.createHook(group.conv, name.value));
     name.value = "";
     list.reload();
   };
-  showDialog(`Hooks of “${nameOf(group)}”`, h("div", { class: "stacked" },
-    h("p", { class: "hint" }, "Tools that post to Slack or Mattermost can post here. "
-      + "A hook works as long as its creator is an admin of this group."),
+  showDialog(t("Hooks of “{name}”", { name: nameOf(group) }), h("div", { class: "stacked" },
+    h("p", { class: "hint" }, t("Tools that post to Slack or Mattermost can post here. "
+      + "A hook works as long as its creator is an admin of this group.")),
     store.mayHere("invite") && store.mayHere("send")
-      && actionForm({ button: "Create hook", action: create }, field("Name", name)),
+      && actionForm({ button: t("Create hook"), action: create }, field(t("Name"), name)),
     list.element));
 }

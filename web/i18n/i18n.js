@@ -6,7 +6,7 @@ import { CATALOGUES } from "./catalogues.js";
 export const LANGUAGES = ["en", ...Object.keys(CATALOGUES)];
 
 const PLACEHOLDER = /\{(\w+)\}/g;
-const RTL_LANGUAGE = /^(ar|ckb|dv|fa|he|ps|sd|ug|ur|yi)\b/;
+const RTL_LANGUAGE = /^(ar|ckb|dv|fa|he|ps|sd|ug|ur|yi)\b/i;
 /** The blocks of right-to-left scripts, and the controls that change the direction. */
 const RTL_TEXT
   = /[\u0590-\u08ff\u200f\u202b\u202e\u2067\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
@@ -23,7 +23,7 @@ export const language = () => current.tag;
 export const direction = () => RTL_LANGUAGE.test(current.tag) ? "rtl" : "ltr";
 
 /** The entry of LANGUAGES that a reader of `tag` reads, or undefined. */
-function findLanguage(tag) {
+export function findLanguage(tag) {
   try {
     const { language: base, script, region } = new Intl.Locale(tag).maximize();
     return [`${base}-${region}`, `${base}-${script}`, base].find(one => LANGUAGES.includes(one));
@@ -44,14 +44,28 @@ export async function setLanguage(tags) {
     current = loaded;
 }
 
-/** A formatter in the reader's language, for example `intl(Intl.ListFormat)`. */
-export function intl(Formatter, options) {
+/** A formatter in the reader's language, for example `intl(Intl.PluralRules)`. */
+export function intl(Formatter, options, tag = current.tag) {
   // A formatter keeps its time zone, and people travel.
-  const key = JSON.stringify(
-    [Formatter.name, current.tag, options, new Date().getTimezoneOffset()]);
+  const key = JSON.stringify([Formatter.name, tag, options, new Date().getTimezoneOffset()]);
   if (!formatters.has(key))
-    formatters.set(key, new Formatter(current.tag, options));
+    formatters.set(key, new Formatter(tag, options));
   return formatters.get(key);
+}
+
+export const isEnglish = () => /^en\b/i.test(current.tag);
+
+/** Our English is British, so the words that Intl adds to it must be too. */
+const wordingTag = () => isEnglish() ? "en-GB" : current.tag;
+
+/** "a, b and c" */
+export function listText(items) {
+  return intl(Intl.ListFormat, {}, wordingTag()).format(items.map(isolate));
+}
+
+/** `relativeTimeText(-5, "minute")` gives "5 min ago". */
+export function relativeTimeText(count, unit) {
+  return intl(Intl.RelativeTimeFormat, { style: "short" }, wordingTag()).format(count, unit);
 }
 
 export function numberText(number) {

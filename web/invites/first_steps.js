@@ -2,6 +2,7 @@
 // Leads a newcomer into a default group.
 
 import { isDefaultGroup } from "../admin/default_groups.js";
+import { t } from "../i18n/i18n.js";
 import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { mayInviteTo, showInvites } from "./invites.js";
@@ -10,9 +11,9 @@ import { mayInviteTo, showInvites } from "./invites.js";
 export function firstSteps(store, onNew) {
   const { client } = store;
   const element = h("div", { class: "first-steps", hidden: true },
-    h("h2", {}, "Bring your people"),
-    h("p", {}, "Create a group, then invite everyone with one link."),
-    textButton("Create a group", () => onNew({ asGroup: true }), "primary"));
+    h("h2", {}, t("Bring your people")),
+    h("p", {}, t("Create a group, then invite everyone with one link.")),
+    textButton(t("Create a group"), () => onNew({ asGroup: true }), "primary"));
   let isLoaded = false;
   function draw() {
     isLoaded ||= client.state === "online";
@@ -25,8 +26,8 @@ export function firstSteps(store, onNew) {
 /** Stands above a group with one member. Returns {element, draw}. */
 export function aloneBar(store) {
   const element = h("div", { class: "alone-bar", hidden: true },
-    h("span", {}, "Only you are here so far."),
-    textButton("Invite people", () => showInvites(store, store.current), "primary"));
+    h("span", {}, t("Only you are here so far.")),
+    textButton(t("Invite people"), () => showInvites(store, store.current), "primary"));
   function draw() {
     element.hidden = store.current.members !== 1
       || !mayInviteTo(store.current, store.client);

@@ -1,5 +1,6 @@
 // Invite links, for the server or for one group: make, show, list and revoke.
 
+import { t } from "../i18n/i18n.js";
 import { nodes } from "../nodes.js";
 import { actingRole } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";
@@ -10,11 +11,11 @@ import { PagedList, recordText } from "../ui/paged_list.js";
 import { linkBox } from "./link_box.js";
 
 const DAY_S = 86_400;
-const ENDS = [[3600, "In an hour"], [DAY_S, "In a day"], [7 * DAY_S, "In a week"],
-              [30 * DAY_S, "In 30 days"], [0, "Never"]];
+const endChoices = () => [[3600, t("In an hour")], [DAY_S, t("In a day")], [7 * DAY_S, t("In a week")],
+                          [30 * DAY_S, t("In 30 days")], [0, t("Never")]];
 /** The node's limit. */
 const USES_MAX = 1_000_000;
-const ENDED = { used: "Used up", expired: "Expired", revoked: "Revoked" };
+const endedTexts = () => ({ used: t("Used up"), expired: t("Expired"), revoked: t("Revoked") });
 
 /** Whether people can join the group while it is open. The id of a group that a
  * product has named can be guessed, so that group must also be public. */
@@ -31,24 +32,25 @@ export function mayInviteTo(group, client) {
     && (group.rights ?? client.rights).includes("invite");
 }
 
-function targetOf(invite) {
-  return invite.conv ? `“${nameOf(invite)}”` : "this server";
+function targetText(invite) {
+  return invite.conv ? t("To “{title}”", { title: nameOf(invite) }) : t("To this server");
 }
 
 function termsOf({ uses, max_uses, expires, state }) {
-  return [max_uses ? `${uses} of ${max_uses} used` : `${uses} used`,
-          state === "active" && (expires ? `until ${shortTimeOf(expires)}` : "no end")];
+  return [max_uses ? t("{uses} of {limit} used", { uses, limit: max_uses }) : t("{uses} used", { uses }),
+          state === "active" && (expires ? t("until {time}",
+                                             { time: shortTimeOf(expires) }) : t("no end"))];
 }
 
 function showLink(invite) {
-  showDialog(`Link to ${targetOf(invite)}`,
+  showDialog(invite.conv ? t("Link to “{title}”", { title: nameOf(invite) }) : t("Link to this server"),
     linkBox(`${nodes.current}/#i=${invite.code}`),
     h("p", { class: "hint centered" }, termsOf(invite).join(" · ")));
 }
 
 async function revoke(invite, client, list) {
-  if (!await ask({ title: "Revoke this link?", button: "Revoke",
-                   text: "It stops working. People who have used it stay." }))
+  if (!await ask({ title: t("Revoke this link?"), button: t("Revoke"),
+                   text: t("It stops working. People who have used it stay.") }))
     return;
   await client.revokeInvite(invite.id);
   list.update(invites => invites.map(
@@ -58,39 +60,39 @@ async function revoke(invite, client, list) {
 function rowOf(invite, { client, profiles, me }, list) {
   const { creator, state } = invite;
   return h("li", { "data-id": invite.id },
-    recordText(`To ${targetOf(invite)}`, ...termsOf(invite),
-               creator !== me && `by ${profiles.nameOf(creator)}`),
+    recordText(targetText(invite), ...termsOf(invite),
+               creator !== me && t("by {name}", { name: profiles.nameOf(creator) })),
     h("span", { class: "record-actions" }, state === "active"
-      ? [invite.code && textButton("Show", () => showLink(invite)),
-         textButton("Revoke", () => list.attempt(() => revoke(invite, client, list)),
+      ? [invite.code && textButton(t("Show"), () => showLink(invite)),
+         textButton(t("Revoke"), () => list.attempt(() => revoke(invite, client, list)),
                     "quiet danger")]
-      : h("span", { class: "role" }, ENDED[state])));
+      : h("span", { class: "role" }, endedTexts()[state])));
 }
 
 function inviteForm(client, conv, onCreated) {
   const groups = [...client.conversations.values()]
     .filter(group => mayInviteTo(group, client));
-  const target = h("select", {}, h("option", { value: "" }, "This server"),
+  const target = h("select", {}, h("option", { value: "" }, t("This server")),
     groups.map(group => h("option", { value: group.conv }, nameOf(group))));
-  const end = h("select", {}, ENDS.map(([value, label]) =>
+  const end = h("select", {}, endChoices().map(([value, label]) =>
     h("option", { value, selected: value === 7 * DAY_S }, label)));
   const uses = h("input", { type: "number", min: 1, max: USES_MAX,
-                            placeholder: "No limit" });
+                            placeholder: t("No limit") });
   const create = async () => onCreated(await client.createInvite({
     conv: conv ?? (target.value || undefined),
     expires_s: Number(end.value) || undefined,
     max_uses: Number(uses.value) || undefined }));
-  return actionForm({ button: "Create link", action: create },
+  return actionForm({ button: t("Create link"), action: create },
     h("div", { class: "field-row" },
-      !conv && groups.length > 0 && field("Leads to", target),
-      field("Ends", end), field("Number of uses", uses)));
+      !conv && groups.length > 0 && field(t("Leads to"), target),
+      field(t("Ends"), end), field(t("Number of uses"), uses)));
 }
 
 /** The form and the list. Without `conv`: all links that the user may see. */
 export function invitesPanel(store, conv) {
   const { client, profiles } = store;
   const list = new PagedList({
-    label: "Invite links", empty: "No links yet.",
+    label: t("Invite links"), empty: t("No links yet."),
     rowOf: invite => rowOf(invite, store, list),
     load: async after => {
       const { invites, next } = await client.invites({ conv, after });
@@ -101,8 +103,8 @@ export function invitesPanel(store, conv) {
   list.reload();
   return h("div", { class: "stacked" },
     h("p", { class: "hint" }, client.hello.may_invite
-      ? "Anyone with a link can create an account and join."
-      : "Anyone with a link can join, if they have an account here."),
+      ? t("Anyone with a link can create an account and join.")
+      : t("Anyone with a link can join, if they have an account here.")),
     inviteForm(client, conv, invite => {
       list.reload();
       showLink(invite);
@@ -111,6 +113,6 @@ export function invitesPanel(store, conv) {
 
 /** `group`: where the links lead; undefined lets the user choose. */
 export function showInvites(store, group) {
-  showDialog(group ? `Invite to ${targetOf(group)}` : "Invite people",
+  showDialog(group ? t("Invite to “{title}”", { title: nameOf(group) }) : t("Invite people"),
              invitesPanel(store, group?.conv));
 }

@@ -1,5 +1,6 @@
 // A link to hand to somebody: as a QR code, and as text to copy.
 
+import { t } from "../i18n/i18n.js";
 import { copyText } from "../ui/clipboard.js";
 import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -17,7 +18,7 @@ function svgElement(tag, attributes) {
 
 function qrCode(text) {
   const svg = svgElement(
-    "svg", { class: "qr-code", role: "img", "aria-label": "QR code" });
+    "svg", { class: "qr-code", role: "img", "aria-label": t("QR code") });
   import("uqr").then(({ encode }) => {
     const { size, data } = encode(text, { ecc: "M", border: QUIET_ZONE });
     const squares = data.flatMap(
@@ -32,17 +33,17 @@ function qrCode(text) {
 export function copyButton(label, input) {
   const button = textButton(label, async () => {
     if (await copyText(input.value))
-      button.textContent = "Copied";
+      button.textContent = t("Copied");
   }, "primary");
   return button;
 }
 
 export function linkBox(url) {
-  const input = h("input", { readonly: true, value: url, "aria-label": "Link",
+  const input = h("input", { readonly: true, value: url, "aria-label": t("Link"),
                              onFocus: () => input.select() });
   return h("div", { class: "field link-box" }, qrCode(url), input,
-    copyButton("Copy link", input),
+    copyButton(t("Copy link"), input),
     LOOPBACK.test(new URL(url).hostname) && h("p", { class: "hint centered" },
-      "This address works only on this computer. Open the page at one that "
-      + "others can reach."));
+      t("This address works only on this computer. Open the page at one that "
+      + "others can reach.")));
 }

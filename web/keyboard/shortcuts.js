@@ -1,5 +1,6 @@
 // The keys that work everywhere in the page, and the dialog that lists all keys.
 
+import { t } from "../i18n/i18n.js";
 import { showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { isComposing } from "../ui/keys.js";
@@ -8,24 +9,24 @@ import { Switcher } from "./switcher.js";
 const IS_APPLE = /Mac|iPhone|iPad/.test(navigator.platform);
 const [CTRL, ALT] = IS_APPLE ? ["⌘", "⌥"] : ["Ctrl", "Alt"];
 
-const KEYS = [
-  ["Go to a conversation or a person", CTRL, "K"],
-  ["Previous conversation", ALT, "↑"],
-  ["Next conversation", ALT, "↓"],
-  ["Previous unread conversation", ALT, "Shift", "↑"],
-  ["Next unread conversation", ALT, "Shift", "↓"],
-  ["Edit your last message", "↑"],
-  ["Start a new line", "Shift", "Enter"],
-  ["Cancel, close, or leave the message box", "Esc"],
-  ["Move between messages", "↑", "↓"],
-  ["Show a message's actions", "Enter"],
-  ["Show these keys", "?"],
-  ["Show these keys while you write", CTRL, "/"],
+const listKeys = () => [
+  [t("Go to a conversation or a person"), CTRL, "K"],
+  [t("Previous conversation"), ALT, "↑"],
+  [t("Next conversation"), ALT, "↓"],
+  [t("Previous unread conversation"), ALT, "Shift", "↑"],
+  [t("Next unread conversation"), ALT, "Shift", "↓"],
+  [t("Edit your last message"), "↑"],
+  [t("Start a new line"), "Shift", "Enter"],
+  [t("Cancel, close, or leave the message box"), "Esc"],
+  [t("Move between messages"), "↑", "↓"],
+  [t("Show a message's actions"), "Enter"],
+  [t("Show these keys"), "?"],
+  [t("Show these keys while you write"), CTRL, "/"],
 ];
 
 export function showKeys() {
-  showDialog("Keyboard shortcuts",
-    h("dl", { class: "shortcuts" }, KEYS.flatMap(([text, ...keys]) => [
+  showDialog(t("Keyboard shortcuts"),
+    h("dl", { class: "shortcuts" }, listKeys().flatMap(([text, ...keys]) => [
       h("dt", {}, text), h("dd", {}, keys.map(key => h("kbd", {}, key)))])));
 }
 

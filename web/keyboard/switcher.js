@@ -1,5 +1,6 @@
 // The dialog of Ctrl+K: type a few letters, and go to a conversation or a person.
 
+import { t, tn } from "../i18n/i18n.js";
 import { PeopleSearch } from "../people/search.js";
 import { avatarOf, personAvatar } from "../ui/avatar.js";
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
@@ -20,11 +21,11 @@ export class Switcher {
   #chosen = null;
   #status = h("p", { role: "status" });
   #list = h("ul", { id: "switcher-list", role: "listbox",
-                    "aria-label": "Conversations and people" });
+                    "aria-label": t("Conversations and people") });
   #input = h("input", {
     class: "filter", role: "combobox", autocomplete: "off", autofocus: true,
-    placeholder: "Go to a conversation or a person",
-    "aria-label": "Conversation or person", "aria-controls": "switcher-list",
+    placeholder: t("Go to a conversation or a person"),
+    "aria-label": t("Conversation or person"), "aria-controls": "switcher-list",
     onInput: () => this.#choose(null), onKeydown: event => this.#onKey(event),
   });
   #dialog;
@@ -38,7 +39,7 @@ export class Switcher {
 
   open() {
     this.#store.loadAllConversations();
-    this.#dialog = showDialog("Go to",
+    this.#dialog = showDialog(t("Go to"),
       h("div", { class: "filter-box" }, icon("search"), this.#input),
       this.#list, this.#status);
     this.#dialog.classList.add("switcher");
@@ -58,7 +59,7 @@ export class Switcher {
     return [
       ...found.map(one => ({
         key: one.conv, name: store.titleOf(one),
-        hint: one.unread > 0 ? `${one.unread} unread` : "",
+        hint: one.unread > 0 ? tn("{count} unread", "{count} unread", one.unread) : "",
         face: () => avatarOf(one, store, "small"), find: () => one })),
       ...people.map(user => ({
         key: `@${user}`, name: store.profiles.bareNameOf(user), hint: `@${user}`,
@@ -84,7 +85,7 @@ export class Switcher {
     })));
     const isEmpty = this.#choices.length === 0;
     this.#list.hidden = isEmpty;
-    this.#status.textContent = isEmpty ? "Nothing found." : "";
+    this.#status.textContent = isEmpty ? t("Nothing found.") : "";
     this.#input.ariaExpanded = String(!isEmpty);
     this.#input.setAttribute("aria-activedescendant",
                              isEmpty ? "" : `switcher-${index}`);

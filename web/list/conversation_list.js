@@ -1,5 +1,6 @@
 // The list of conversations, with the buttons that filter it.
 
+import { t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
 import { h, iconButton } from "../ui/dom.js";
 import { foldName } from "../ui/names.js";
@@ -7,11 +8,11 @@ import { WindowedList } from "../ui/windowed_list.js";
 import { rowOf } from "./row.js";
 import { Sections } from "./sections.js";
 
-const FILTERS = {
-  all: { label: "All", empty: "Everything is in the archive." },
-  unread: { label: "Unread", empty: "You have read everything." },
-  archive: { label: "Archive", empty: "The archive is empty." },
-};
+const listFilters = () => ({
+  all: { label: t("All"), empty: t("Everything is in the archive.") },
+  unread: { label: t("Unread"), empty: t("You have read everything.") },
+  archive: { label: t("Archive"), empty: t("The archive is empty.") },
+});
 
 const headingRow = text =>
   ({ version: text, build: () => h("li", { class: "list-heading" }, h("h2", {}, text)) });
@@ -24,10 +25,10 @@ export class ConversationList {
   #sections;
   #rows;
   #filter = "all";
-  #buttons = Object.entries(FILTERS).map(([value, { label }]) => h("button", {
+  #buttons = Object.entries(listFilters()).map(([value, { label }]) => h("button", {
     type: "button", class: "list-filter", value, onClick: () => this.#choose(value) }, label));
-  #readAll = iconButton("checks", "Mark all as read", () => this.#markAllRead());
-  #older = h("p", { class: "list-older", hidden: true }, "Loading older conversations…");
+  #readAll = iconButton("checks", t("Mark all as read"), () => this.#markAllRead());
+  #older = h("p", { class: "list-older", hidden: true }, t("Loading older conversations…"));
   #empty = h("p", { class: "list-empty", hidden: true });
   toolbar = h("div", { class: "list-filters" }, this.#buttons, this.#readAll);
 
@@ -65,7 +66,7 @@ export class ConversationList {
     this.#readAll.disabled = client.state !== "online";
     this.#older.hidden = client.hasAllConversations || client.state !== "online";
     this.#empty.hidden = items.length > 0 || this.toolbar.hidden || !this.#older.hidden;
-    this.#empty.textContent = FILTERS[this.#filter].empty;
+    this.#empty.textContent = listFilters()[this.#filter].empty;
     this.#rows.draw(items);
   }
 
@@ -95,8 +96,8 @@ export class ConversationList {
   }
 
   async #markAllRead() {
-    if (await ask({ title: "Mark all as read?", button: "Mark as read",
-                    text: "This covers all your conversations, with their mentions and threads." }))
+    if (await ask({ title: t("Mark all as read?"), button: t("Mark as read"),
+                    text: t("This covers all your conversations, with their mentions and threads.") }))
       await this.#store.attempt(() => this.#store.client.markAllRead());
   }
 }

@@ -1,9 +1,10 @@
 // A row of the list of conversations, with its menu.
 
 import { levelText } from "../alerts/level_menu.js";
+import { t, tc, tn } from "../i18n/i18n.js";
 import { avatarOf } from "../ui/avatar.js";
 import { h, icon, iconButton } from "../ui/dom.js";
-import { listTime, typingText } from "../ui/format.js";
+import { authoredText, listTime, typingText } from "../ui/format.js";
 import { openMenu } from "../ui/menu.js";
 import { hashOf } from "../ui/names.js";
 
@@ -16,14 +17,14 @@ function previewOf(one, store) {
     return { text: `${typing}…`, live: true };
   const waiting = store.client.outbox.of(one.conv).at(-1);
   if (waiting)
-    return { text: (waiting.state === "failed" ? "Not sent: " : "You: ")
-                   + store.summaryOf(waiting) };
+    return { prefix: waiting.state === "failed" ? t("Not sent") : t("You"),
+             text: store.summaryOf(waiting) };
   if (!one.last)
-    return { text: one.log.firstSeq > 1 ? "No recent messages" : "No messages yet",
+    return { text: one.log.firstSeq > 1 ? t("No recent messages") : t("No messages yet"),
              faint: true };
-  const who = one.last.from === store.me ? "You: "
-    : one.kind === "group" ? `${store.profiles.authorOf(one.last)}: ` : "";
-  return { text: who + store.summaryOf(one.last) };
+  const prefix = one.last.from === store.me ? t("You")
+    : one.kind === "group" && store.profiles.authorOf(one.last);
+  return { prefix, text: store.summaryOf(one.last) };
 }
 
 function menuItems(one, store) {
@@ -45,18 +46,18 @@ function menuItems(one, store) {
   };
   return [
     one.folder === "favourites"
-      ? { icon: "star", label: "Remove from favourites", run: () => move("main") }
-      : { icon: "star", label: "Add to favourites", run: () => move("favourites") },
-    hasUnread && { icon: "checks", label: "Mark as read", run: markRead },
+      ? { icon: "star", label: t("Remove from favourites"), run: () => move("main") }
+      : { icon: "star", label: t("Add to favourites"), run: () => move("favourites") },
+    hasUnread && { icon: "checks", label: t("Mark as read"), run: markRead },
     one.folder === "archive"
-      ? { icon: "archive", label: "Take out of the archive", run: () => move("main") }
-      : { icon: "archive", label: hasUnread ? "Mark as read and archive" : "Archive",
+      ? { icon: "archive", label: t("Take out of the archive"), run: () => move("main") }
+      : { icon: "archive", label: hasUnread ? t("Mark as read and archive") : tc("verb", "Archive"),
           run: archive }];
 }
 
 function withMenu(link, one, store) {
-  const show = () => openMenu(button, "Options", menuItems(one, store));
-  const button = iconButton("more", "Options", show,
+  const show = () => openMenu(button, t("Options"), menuItems(one, store));
+  const button = iconButton("more", t("Options"), show,
                             { class: "icon-button row-options", "aria-haspopup": "menu" });
   return h("li", { class: "conversation" }, link, button);
 }
@@ -91,12 +92,14 @@ export function rowOf(one, store) {
                                  "aria-label": silenced }, icon("muted")),
          h("time", { class: "row-time" }, state.when)),
        h("span", { class: "row-bottom" },
-         state.hasDraft && h("span", { class: "row-draft" }, "Draft"),
+         state.hasDraft && h("span", { class: "row-draft" }, t("Draft")),
          h("span", { class: `row-preview${preview.live ? " live" : ""}`
-                     + (preview.faint ? " faint" : "") }, preview.text),
+                     + (preview.faint ? " faint" : "") },
+                       preview.prefix ? authoredText(preview.prefix, h("bdi", {}, preview.text))
+                         : h("bdi", {}, preview.text)),
          state.isMentioned && h("span", { class: "badge at", role: "img",
-                                          "aria-label": "You are mentioned" }, "@"),
-         unread > 0 && h("span", { class: "badge", "aria-label": `${unread} unread` },
+                                          "aria-label": t("You are mentioned") }, "@"),
+         unread > 0 && h("span", { class: "badge", "aria-label": tn("{count} unread", "{count} unread", unread) },
                          unread > 99 ? "99+" : unread))));
   return { version: JSON.stringify(state), build: () => withMenu(buildLink(), one, store) };
 }

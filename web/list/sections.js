@@ -1,6 +1,8 @@
 // Decides which conversations the list shows, and in which order.
 
-const HEADINGS = { mentions: "Mentions", favourites: "Favourites", main: "Conversations" };
+import { t } from "../i18n/i18n.js";
+
+const headings = () => ({ mentions: t("Mentions"), favourites: t("Favourites"), main: t("Conversations") });
 
 export class Sections {
   #store;
@@ -27,7 +29,7 @@ export class Sections {
     if (sections.mentions.length + sections.favourites.length === 0)
       return sections.main;
     return Object.entries(sections).flatMap(
-      ([name, rows]) => rows.length > 0 ? [{ heading: HEADINGS[name] }, ...rows] : []);
+      ([name, rows]) => rows.length > 0 ? [{ heading: headings()[name] }, ...rows] : []);
   }
 
   /** The next conversation with unread messages in this direction, 1 or -1. Those that are

@@ -1,12 +1,13 @@
 // The one list of mentions and replies to the user, and the button that opens it.
 
 import { messageSeqOf, unreadMentions } from "../client/mentions.js";
+import { t } from "../i18n/i18n.js";
 import { resultOf } from "../search/results.js";
 import { showDialog } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
 import { PagedList } from "../ui/paged_list.js";
 
-const TITLE = "Mentions and replies";
+const listTitle = () => t("Mentions and replies");
 
 function isUnread({ conv, seq, thread_only }, store) {
   const one = store.client.conversations.get(conv);
@@ -18,11 +19,11 @@ function showMentions(store) {
   const { client } = store;
   const isReadable = ({ conv, seq }) => client.conversations.get(conv)?.log.firstSeq <= seq;
   const list = new PagedList({
-    label: TITLE, empty: "Messages that mention you or reply to you appear here.",
+    label: listTitle(), empty: t("Messages that mention you or reply to you appear here."),
     rowOf: message => {
       const row = resultOf(message, store).build();
       if (isUnread(message, store))
-        row.querySelector("time").before(h("span", { class: "badge" }, "New"));
+        row.querySelector("time").before(h("span", { class: "badge" }, t("New")));
       row.querySelector("a").addEventListener("click", () => dialog.close());
       return row;
     },
@@ -34,7 +35,7 @@ function showMentions(store) {
                next };
     },
   });
-  const dialog = showDialog(TITLE, list.element);
+  const dialog = showDialog(listTitle(), list.element);
   dialog.classList.add("mentions");
   // Text that was deleted or replaced must leave the screen.
   const follow = ({ conversation, entries, changed }) => {
@@ -51,7 +52,7 @@ function showMentions(store) {
 }
 
 export function mentionsButton(store) {
-  const button = iconButton("mention", TITLE, () => showMentions(store));
+  const button = iconButton("mention", listTitle(), () => showMentions(store));
   store.on("change", () => { button.hidden = !store.client.knows("mention.list"); });
   return button;
 }

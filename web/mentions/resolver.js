@@ -1,6 +1,7 @@
 // Decides whom a text mentions, when the user sends or edits it (decision 0113).
 
 import { isLargeGroup } from "../client/conversation.js";
+import { t } from "../i18n/i18n.js";
 import { mentionsIn } from "../ui/markdown.js";
 import { MENTION_SCOPES, nameFinder, nameStarts, searchTexts } from "../ui/mentions.js";
 import { isUserId } from "../ui/names.js";
@@ -127,13 +128,13 @@ export class MentionResolver {
     const unknown = mentionsIn(text, () => true)
       .find(id => !people.has(id) && !MENTION_SCOPES.has(id) && id !== store.me);
     if (ambiguous)
-      store.emit("problem", { text: `Several people are called ${ambiguous}. `
-        + "Edit your message, and choose one from the list." });
+      store.emit("problem", { text: t("Several people are called {name}. "
+        + "Edit your message, and choose one from the list.", { name: ambiguous }) });
     else if (found === null && !this.#knowsAllNames(conv) && unknown)
-      store.emit("problem", { text: `Could not look up @${unknown}, so this may tell nobody. `
-        + "Check your message when it is sent." });
+      store.emit("problem", { text: t("Could not look up {username}, so this may tell nobody. "
+        + "Check your message when it is sent.", { username: `@${unknown}` }) });
     else if (all && !isAllowed && !conv.startsWith("d:"))
-      store.emit("problem", { text: "You cannot mention all members of this group." });
+      store.emit("problem", { text: t("You cannot mention all members of this group.") });
     return { text, mentions: named.filter(id => people.has(id) || !MENTION_SCOPES.has(id)),
              mentions_all: isAllowed ? all : undefined };
   }

@@ -1,5 +1,6 @@
 // Takes the place of the composer, and says why the user cannot write.
 
+import { t } from "../i18n/i18n.js";
 import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { shortTimeOf } from "../ui/format.js";
@@ -8,23 +9,24 @@ import { shortTimeOf } from "../ui/format.js";
 function findReason(store) {
   const { peer, readOnly, role, mutedUntil } = store.current;
   if (store.profiles.get(peer).removed)
-    return "This account no longer exists.";
+    return t("This account no longer exists.");
   if (store.blocks.has(peer))
-    return `You have blocked ${store.titleOf(store.current)}.`;
+    return t("You have blocked {title}.", { title: store.titleOf(store.current) });
   if (store.mayHere("send"))
     return "";
   if (readOnly === "all" || (readOnly === "members" && peer))
-    return "This conversation is read-only.";
+    return t("This conversation is read-only.");
   if (readOnly === "members" && role === "member")
-    return "Only admins can write here.";
-  return mutedUntil ? `You are muted until ${shortTimeOf(mutedUntil)}.`
-    : "You cannot write here.";
+    return t("Only admins can write here.");
+  return mutedUntil ? t("You are muted until {time}.",
+                        { time: shortTimeOf(mutedUntil) })
+    : t("You cannot write here.");
 }
 
 /** Returns {element, draw}. */
 export function blockedBar(store) {
   const text = h("span", { role: "status" });
-  const unblock = textButton("Unblock",
+  const unblock = textButton(t("Unblock"),
     () => store.attempt(() => store.blocks.remove(store.current.peer)));
   const element = h("div", { class: "blocked-bar", hidden: true }, text, unblock);
   function draw() {

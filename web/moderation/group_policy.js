@@ -1,5 +1,6 @@
 // Who may write in a group, and what new members can read. Admins choose both.
 
+import { t } from "../i18n/i18n.js";
 import { field } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { actingRole } from "./remove_member.js";
@@ -12,11 +13,11 @@ export function groupPolicy(client, change) {
     return select;
   }
   const writers = selectFor("read_only",
-    { off: "Everyone", members: "Only admins", all: "Nobody" });
+    { off: t("Everyone"), members: t("Only admins"), all: t("Nobody") });
   const history = selectFor("history",
-    { shared: "All messages", joined: "Nothing earlier" });
+    { shared: t("All messages"), joined: t("Nothing earlier") });
   const element = h("div", { class: "group-policy" },
-    field("Who can write", writers), field("Newcomers see", history));
+    field(t("Who can write"), writers), field(t("Newcomers see"), history));
 
   function draw(group) {
     element.hidden = actingRole(group, client) === "member" || group.mutedUntil > 0

@@ -1,5 +1,6 @@
 // How a group's admin removes somebody, also one who has left in the meantime.
 
+import { t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
 
 /** The server's admins may do in every group what its owner may do. */
@@ -18,9 +19,9 @@ export function outranks(group, client, role = "member") {
 export async function removeMember({ client, profiles }, conv, user) {
   const name = profiles.nameOf(user);
   const isWanted = await ask({
-    title: `Remove ${name}?`, button: "Remove",
-    text: `${name} will not see new messages in this group, `
-      + "and cannot come back until an admin adds them.",
+    title: t("Remove {name}?", { name }), button: t("Remove"),
+    text: t("{name} will not see new messages in this group, "
+      + "and cannot come back until an admin adds them.", { name }),
   });
   if (isWanted)
     await keepOut(client, conv, user);
@@ -44,9 +45,9 @@ export function removeAuthorItem({ conv, from, hook }, store) {
   const group = store.client.conversations.get(conv);
   const run = () => store.attempt(async () => {
     if (await removeMember(store, conv, from))
-      store.emit("problem", { text: "Removed from this group." });
+      store.emit("problem", { text: t("Removed from this group.") });
   });
   return !hook && from !== store.me && group?.kind === "group"
     && outranks(group, store.client, store.membersOf(conv)?.get(from)?.role)
-    && { icon: "close", label: "Remove the author", run };
+    && { icon: "close", label: t("Remove the author"), run };
 }

@@ -1,5 +1,6 @@
 // What users can do about somebody who bothers them: block and report.
 
+import { t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
 import { personAvatar } from "../ui/avatar.js";
 import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton }
@@ -16,9 +17,9 @@ export async function toggleBlock({ blocks, profiles }, user) {
   if (blocks.has(user))
     return blocks.remove(user);
   const isWanted = await ask({
-    title: `Block ${profiles.nameOf(user)}?`, button: "Block",
-    text: "They can no longer write to you or add you to groups, and neither of "
-      + "you sees when the other is online. Their messages in groups are folded.",
+    title: t("Block {name}?", { name: profiles.nameOf(user) }), button: t("Block"),
+    text: t("They can no longer write to you or add you to groups, and neither of "
+      + "you sees when the other is online. Their messages in groups are folded."),
   });
   if (isWanted)
     await blocks.add(user);
@@ -29,15 +30,15 @@ export function showBlocked(store) {
   const { element: problem, attempt } = problemLine();
   const list = h("ul", { class: "records" });
   const empty = h("p", { class: "hint" },
-    "You have blocked nobody. To block someone, click their name.");
+    t("You have blocked nobody. To block someone, click their name."));
   const rowOf = user => ({
     version: profiles.bareNameOf(user),
     build: () => h("li", {}, personAvatar(user, store),
       recordText(profiles.bareNameOf(user), `@${user}`),
-      textButton("Unblock", () => attempt(() => blocks.remove(user)))),
+      textButton(t("Unblock"), () => attempt(() => blocks.remove(user)))),
   });
   const rows = new WindowedList(list, { rowOf });
-  drawWhileOpen(showDialog("Blocked people", problem, list, empty), store, () => {
+  drawWhileOpen(showDialog(t("Blocked people"), problem, list, empty), store, () => {
     rows.draw(blocks.users);
     empty.hidden = list.hasChildNodes();
   });
@@ -49,13 +50,13 @@ export function reportMessage(store, message) {
   async function send() {
     await store.client.report(message.conv, message.seq, reason.value.trim());
     dialog.close();
-    store.emit("problem", { text: "Reported to the admins." });
+    store.emit("problem", { text: t("Reported to the admins.") });
   }
-  const dialog = showDialog("Report this message", actionForm(
-    { button: "Report", action: send },
+  const dialog = showDialog(t("Report this message"), actionForm(
+    { button: t("Report"), action: send },
     h("blockquote", { class: "reported", dir: "auto" },
       h("strong", {}, store.profiles.authorOf(message)), summaryOf(message)),
-    field("Reason (optional)", reason,
-          "The admins of this server will see your name and this one message, "
-          + "even if it is edited or deleted later.")));
+    field(t("Reason (optional)"), reason,
+          t("The admins of this server will see your name and this one message, "
+          + "even if it is edited or deleted later."))));
 }

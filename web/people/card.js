@@ -1,6 +1,7 @@
 // A person's card, and the dialog in which users edit their own.
 
 import { avatarField } from "../files/avatar_field.js";
+import { isolate, t, tc } from "../i18n/i18n.js";
 import { personAvatar } from "../ui/avatar.js";
 import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton }
   from "../ui/dialog.js";
@@ -34,10 +35,10 @@ export async function editProfile(store) {
   const picture = me && avatarField(store, {
     conv: null, face: personAvatar(me, store), findId: () => profiles.get(me).avatar,
     save: avatar => profiles.setOwn({ avatar }) });
-  const dialog = showDialog("Your profile", picture, actionForm(
-    { button: "Save", action: save },
-    field("Your name", inputs.name, me && `Your username stays @${me}.`),
-    field("About you", inputs.about, "One line that everyone here can read.")));
+  const dialog = showDialog(t("Your profile"), picture, actionForm(
+    { button: t("Save"), action: save },
+    field(t("Your name"), inputs.name, me && t("Your username stays {username}.", { username: `@${me}` })),
+    field(t("About you"), inputs.about, t("One line that everyone here can read."))));
 }
 
 async function talkTo(store, user, onTalk) {
@@ -57,19 +58,19 @@ export function showCard(store, user, onTalk) {
   const title = h("span");
   const facts = h("div", { class: "person-card" });
   const talk = textButton(
-    "Message", () => attempt(() => talkTo(store, user, onTalk)), "primary");
+    tc("verb", "Message"), () => attempt(() => talkTo(store, user, onTalk)), "primary");
   const block = textButton(
     "", () => attempt(() => toggleBlock(store, user)), "quiet danger");
   const about = h("p", { class: "person-about", dir: "auto" });
   const dialog = showDialog(title, facts, about, problem,
     h("div", { class: "card-buttons" }, isOwn
       ? onTalk && client.knows("profile.set") && store.may("profile")
-        && textButton("Edit profile", () => editProfile(store))
+        && textButton(t("Edit profile"), () => editProfile(store))
       : [onTalk && store.may("start") && talk, client.knows("block.add") && block]));
   let drawn;
   profiles.reload(user);
   drawWhileOpen(dialog, store, () => {
-    const status = blocks.has(user) ? "Blocked" : profiles.get(user).disabled ? "Account disabled"
+    const status = blocks.has(user) ? t("Blocked") : profiles.get(user).disabled ? t("Account disabled")
       : presenceText(store.presenceOf(user, { withLastSeen: true }), client.nodeTime());
     const version = JSON.stringify([profiles.get(user), status]);
     if (version === drawn)
@@ -78,9 +79,9 @@ export function showCard(store, user, onTalk) {
     title.textContent = profiles.bareNameOf(user);
     about.textContent = profiles.get(user).about;
     facts.replaceChildren(personAvatar(user, store),
-      h("span", { class: "person-text" }, h("strong", {}, `@${user}`),
+      h("span", { class: "person-text" }, h("strong", {}, isolate(`@${user}`)),
         h("span", {}, status)));
     talk.hidden = blocks.has(user) || profiles.isRemoved(user);
-    block.textContent = blocks.has(user) ? "Unblock" : "Block";
+    block.textContent = blocks.has(user) ? t("Unblock") : t("Block");
   });
 }

@@ -1,5 +1,6 @@
 // The dialog in which people download their own data.
 
+import { t } from "../i18n/i18n.js";
 import { actionForm, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
@@ -8,7 +9,7 @@ export function showExport({ client, me }) {
   const closing = new AbortController();
   const status = h("p", { role: "status" });
   function onProgress(done, total) {
-    status.textContent = `Reading conversation ${done + 1} of ${total}…`;
+    status.textContent = t("Reading conversation {number} of {total}…", { number: done + 1, total });
   }
   async function action() {
     const { packOwnData } = await import("./own_data.js");
@@ -19,15 +20,15 @@ export function showExport({ client, me }) {
     const name = `caucus-${me}.zip`;
     const link = h("a", { href: URL.createObjectURL(zip), download: name }, name);
     dialog.addEventListener("close", () => URL.revokeObjectURL(link.href));
-    status.append(link, " is ready.",
-                  missing > 0 ? ` The server no longer has ${missing} of your files.` : "");
+    status.append(...t("{file} is ready.", { file: link }),
+      missing > 0 ? ` ${t("The server no longer has {number} of your files.", { number: missing })}` : "");
     link.click();
   }
-  const dialog = showDialog("Download your data", actionForm({ button: "Download", action },
-    h("p", {}, "You get a zip file with your profile, your contacts, and the messages "
-               + "and files that you have sent."),
-    h("p", { class: "hint" }, "For your messages in groups that you have left, ask "
-                              + "whoever runs this server."),
+  const dialog = showDialog(t("Download your data"), actionForm({ button: t("Download"), action },
+    h("p", {}, t("You get a zip file with your profile, your contacts, and the messages "
+               + "and files that you have sent.")),
+    h("p", { class: "hint" }, t("For your messages in groups that you have left, ask "
+                              + "whoever runs this server.")),
     status));
   dialog.addEventListener("close", () => closing.abort());
 }

@@ -1,10 +1,11 @@
 // A person in a list of suggestions: the avatar, the name and the id.
 
+import { isolate, t } from "../i18n/i18n.js";
 import { personAvatar } from "../ui/avatar.js";
 import { h } from "../ui/dom.js";
 
 export function disabledBadge() {
-  return h("span", { class: "role disabled" }, "Disabled");
+  return h("span", { class: "role disabled" }, t("Disabled"));
 }
 
 export function personLabel(user, store) {
@@ -12,6 +13,6 @@ export function personLabel(user, store) {
   const status = store.presenceOf(user)?.status;
   return [personAvatar(user, store, { size: "small", status }),
           h("bdi", { class: "person-name" }, name),
-          ...name === user ? [] : [h("span", { class: "person-id" }, `@${user}`)],
+          ...name === user ? [] : [h("span", { class: "person-id" }, isolate(`@${user}`))],
           ...store.profiles.get(user).disabled ? [disabledBadge()] : []];
 }

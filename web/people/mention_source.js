@@ -1,15 +1,16 @@
 // Suggests people after an @. A source for views/suggestion_box.js.
 
+import { t, tn } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { begunAt } from "../ui/mentions.js";
 import { personLabel } from "./label.js";
 import { PeopleSearch } from "./search.js";
 
-const SCOPE_HINTS = { everyone: "All members", here: "Those online" };
+const scopeHints = () => ({ everyone: t("All members"), here: t("Those online") });
 
 /** Only after two letters, so that Enter does not tell everybody by accident. */
 function scopeOptions(begun) {
-  return Object.entries(SCOPE_HINTS)
+  return Object.entries(scopeHints())
     .filter(([word]) => begun.length > 1 && word.startsWith(begun))
     .map(([word, hint]) => ({ text: `@${word}`, label: [
       icon("people"), h("bdi", { class: "person-name" }, `@${word}`),
@@ -29,8 +30,7 @@ export function mentionSource(store, findConv, onChange) {
       user => ({ text: `@${user}`, label: personLabel(user, store) }));
     if (store.mentions.mayMentionAll(conv))
       options.push(...scopeOptions(mention.begun));
-    const people = options.length === 1 ? "person" : "people";
-    return { start: mention.start, options, title: "People to mention",
-             summary: `${options.length} ${people} to mention` };
+    return { start: mention.start, options, title: t("People to mention"),
+             summary: tn("{count} person to mention", "{count} people to mention", options.length) };
   };
 }

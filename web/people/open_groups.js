@@ -1,5 +1,6 @@
 // Lists the open groups, and joins one: from the list, or by a pasted link.
 
+import { t } from "../i18n/i18n.js";
 import { avatarOf } from "../ui/avatar.js";
 import { field, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -16,8 +17,8 @@ function listsGroups(client) {
 
 /** The label of the switch that makes a group open. */
 export function openText(client) {
-  return client.hello.directory === "all" ? "Open: listed for everyone here to join"
-    : "Open: anyone here who knows its address can join";
+  return client.hello.directory === "all" ? t("Open: listed for everyone here to join")
+    : t("Open: anyone here who knows its address can join");
 }
 
 export class OpenGroups {
@@ -29,7 +30,7 @@ export class OpenGroups {
     onInput: () => this.#search(),
   });
   #list = new PagedList({
-    label: "Groups to join", empty: "No open groups found.",
+    label: t("Groups to join"), empty: t("No open groups found."),
     load: after => this.#loadPage(after), rowOf: group => this.#rowOf(group),
   });
 
@@ -41,13 +42,13 @@ export class OpenGroups {
       event.preventDefault();
       if (this.#isLink)
         this.#join(() => this.#followLink());
-    } }, field("Or join an open group", this.#input), this.#list.element);
+    } }, field(t("Or join an open group"), this.#input), this.#list.element);
   }
 
   open() {
     this.#input.value = "";
     this.#input.placeholder = listsGroups(this.#client)
-      ? "Search, or paste a link" : "Paste a link";
+      ? t("Search, or paste a link") : t("Paste a link");
     this.#search();
   }
 
@@ -76,12 +77,12 @@ export class OpenGroups {
 
   #rowOf(group) {
     if (group.isLink)
-      return h("li", {}, recordText("The group of this link"),
-               h("button", { type: "submit", class: "quiet" }, "Join"));
+      return h("li", {}, recordText(t("The group of this link")),
+               h("button", { type: "submit", class: "quiet" }, t("Join")));
     const isMember = this.#client.conversations.has(group.conv);
     return h("li", {}, avatarOf(group, this.#store),
       recordText(nameOf(group), membersText(group.members), plainTopic(group)),
-      textButton(isMember ? "Open" : "Join",
+      textButton(isMember ? t("Open") : t("Join"),
                  () => this.#join(() => this.#client.join(group.conv))));
   }
 
@@ -90,14 +91,14 @@ export class OpenGroups {
     const [, code] = /#i=([\w-]+)/.exec(link) ?? [];
     const conv = code ? (await this.#client.acceptInvite(code)).conv : convOf(link);
     if (!conv)
-      throw new Error("This is not a link to a group.");
+      throw new Error(t("This is not a link to a group."));
     return code ? this.#client.known(conv) : this.#client.join(conv);
   }
 
   #join(action) {
     return this.#list.attempt(() => action().then(this.#onJoined, error => {
       throw error.code === "conv_not_found"
-        ? new Error("This group does not exist or is not open.") : error;
+        ? new Error(t("This group does not exist or is not open.")) : error;
     }));
   }
 }

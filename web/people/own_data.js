@@ -4,6 +4,7 @@
 import { downloadZip } from "client-zip";
 
 import { baseOf } from "../client/account.js";
+import { t } from "../i18n/i18n.js";
 
 const PAGE_MAX = 100;
 
@@ -99,7 +100,7 @@ class OwnData {
       return undefined;
     }
     if (!response.ok)
-      throw new Error("The server cannot read your files now. Try again later.");
+      throw new Error(t("The server cannot read your files now. Try again later."));
     type ??= response.headers.get("content-type");
     const path = `files/${sha256}${extensionOf(name ?? type)}`;
     if (this.#paths.has(path))

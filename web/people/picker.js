@@ -1,6 +1,7 @@
 // A field to choose several people. Enter takes the highlighted suggestion, or
 // else the text as ids: the directory does not show everybody.
 
+import { t } from "../i18n/i18n.js";
 import { personAvatar } from "../ui/avatar.js";
 import { h, icon, reconcile } from "../ui/dom.js";
 import { isComposing } from "../ui/keys.js";
@@ -32,7 +33,7 @@ export class PeoplePicker {
     this.#options = options;
     this.#search = new PeopleSearch(store, () => this.draw());
     this.#list = h("ul", { id: `${id}-list`, role: "listbox", hidden: true,
-                           "aria-label": "Suggestions" });
+                           "aria-label": t("Suggestions") });
     this.input = h("input", {
       id, role: "combobox", autocomplete: "off", spellcheck: "false",
       autocapitalize: "none", "aria-autocomplete": "list",
@@ -82,7 +83,7 @@ export class PeoplePicker {
   takeTyped() {
     const { good, bad } = namesIn(this.#highlighted ?? this.#text);
     if (bad.length > 0)
-      this.#problem.textContent = `Nobody found for “${this.#text}”.`;
+      this.#problem.textContent = t("Nobody found for “{text}”.", { text: this.#text });
     else
       this.#add(good);
     return bad.length === 0;
@@ -156,8 +157,8 @@ export class PeoplePicker {
     reconcile(this.#list, rowsOf(this.#suggested, user => this.#optionOf(user)));
     this.#list.hidden = this.#suggested.length === 0;
     input.placeholder = client.hello.directory === "all"
-      && this.#store.may("find") ? "Search by name"
-      : "Name or exact username";
+      && this.#store.may("find") ? t("Search by name")
+      : t("Name or exact username");
     input.ariaExpanded = String(!this.#list.hidden);
     input.removeAttribute("aria-activedescendant");
     for (const [user, { node }] of this.#list.knownRows) {
@@ -173,7 +174,7 @@ export class PeoplePicker {
     return h("span", { class: "chip" },
       personAvatar(user, this.#store, { size: "tiny" }),
       h("bdi", { class: "person-name" }, name),
-      h("button", { type: "button", "aria-label": `Leave out ${name}`,
+      h("button", { type: "button", "aria-label": t("Leave out {name}", { name }),
                     onClick: () => this.#remove(user) }, icon("close")));
   }
 

@@ -1,6 +1,7 @@
 // The dialog that removes a person: the user, or somebody whom an admin chose.
 
 import { confirmPassword } from "../api.js";
+import { t } from "../i18n/i18n.js";
 import { actionForm, field, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
@@ -17,19 +18,19 @@ export function showRemoval({ title, button, user, remove, proof }) {
                              autocapitalize: "none", spellcheck: "false" });
   async function action() {
     if (![user, `@${user}`].includes(typed.value.trim()))
-      throw new Error(`Type ${user} to confirm.`);
+      throw new Error(t("Type {name} to confirm.", { name: user }));
     await remove({ messages: form.elements.messages.value });
     dialog.close();
   }
   const form = actionForm({ button, action, style: "primary danger" },
-    h("p", {}, `This cannot be undone. Nobody can use @${user} again.`),
+    h("p", {}, t("This cannot be undone. Nobody can use {username} again.", { username: `@${user}` })),
     h("fieldset", { class: "removal-ways" },
-      h("legend", { class: "visually-hidden" }, "Messages"),
-      option("keep", "Keep the messages", "Others see them under “Former member”."),
-      option("erase", "Erase the messages",
-             "They go from every conversation, with files and reactions. "
-             + "Admins may keep those that were reported.")),
-    field(`Type ${user} to confirm`, typed), proof);
+      h("legend", { class: "visually-hidden" }, t("Messages")),
+      option("keep", t("Keep the messages"), t("Others see them under “Former member”.")),
+      option("erase", t("Erase the messages"),
+             t("They go from every conversation, with files and reactions. "
+             + "Admins may keep those that were reported."))),
+    field(t("Type {name} to confirm", { name: user }), typed), proof);
   const dialog = showDialog(title, form);
 }
 
@@ -43,9 +44,9 @@ export function showOwnRemoval({ client, me }, { hasPassword }, onRemoved) {
     await client.removeAccount(options);
     onRemoved();
   }
-  const proof = hasPassword ? field("Your password", password)
-    : h("p", { class: "hint" }, "This works only within two minutes of a login. "
-                                + "If yours is older, log out and in again first.");
-  showRemoval({ title: "Delete your account?", button: "Delete account", user: me,
+  const proof = hasPassword ? field(t("Your password"), password)
+    : h("p", { class: "hint" }, t("This works only within two minutes of a login. "
+                                + "If yours is older, log out and in again first."));
+  showRemoval({ title: t("Delete your account?"), button: t("Delete account"), user: me,
                 remove, proof });
 }

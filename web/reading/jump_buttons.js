@@ -2,6 +2,7 @@
 // mention of the user, and to the newest message.
 
 import { messageSeqOf } from "../client/mentions.js";
+import { t, tn } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 
 /** The button leads to at most this many mentions. */
@@ -25,11 +26,11 @@ export class JumpButtons {
   constructor(store, list, onNewest) {
     this.#store = store;
     this.#list = list;
-    this.unread = button("to-unread", "Go to the first unread message",
-                         () => this.#goToUnread(), icon("up"), "First unread");
-    this.mention = button("to-mention", "Go to the next mention",
+    this.unread = button("to-unread", t("Go to the first unread message"),
+                         () => this.#goToUnread(), icon("up"), t("First unread"));
+    this.mention = button("to-mention", t("Go to the next mention"),
                           () => this.#goToMention(), "@");
-    this.newest = button("jump", "Go to the newest message", onNewest,
+    this.newest = button("jump", t("Go to the newest message"), onNewest,
                          icon("down"), this.#count);
     this.elements = [this.unread, this.mention, this.newest];
   }
@@ -51,7 +52,8 @@ export class JumpButtons {
     this.newest.classList.toggle("shown", !this.#list.position.follows);
     this.#count.textContent = one.unread || "";
     this.newest.ariaLabel
-      = this.newest.title + (one.unread ? `, ${one.unread} unread` : "");
+      = one.unread ? tn("Go to the newest message, {count} unread",
+                        "Go to the newest message, {count} unread", one.unread) : this.newest.title;
     this.#count.hidden = one.unread === 0;
   }
 

@@ -2,6 +2,7 @@
 
 import { kindOf } from "../files/kinds.js";
 import { linkedImage } from "../files/linked.js";
+import { t, tn } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { hueOf } from "../ui/format.js";
 
@@ -10,9 +11,9 @@ import { hueOf } from "../ui/format.js";
 export function quoteOf(seq, store) {
   const original = store.reading.messageAt(seq);
   if (!original)
-    return { from: "", name: "Earlier message",
-             text: seq < store.current?.log.firstSeq ? "Not available"
-               : original === null ? "Message deleted" : "Loading…" };
+    return { from: "", name: t("Earlier message"),
+             text: seq < store.current?.log.firstSeq ? t("Not available")
+               : original === null ? t("Message deleted") : t("Loading…") };
   const { from } = original;
   const files = store.blocks.folds(original) ? [] : original.files;
   return { from, name: store.profiles.authorOf(original), text: store.summaryOf(original),
@@ -24,17 +25,17 @@ export function quoteButton(seq, store, onGoTo) {
   return h("button", {
     // Not reached by Tab: from the keyboard, use the menu "More".
     type: "button", class: `quote hue-text-${hueOf(from)}`, tabindex: -1,
-    title: "Go to the original", onClick: () => onGoTo(seq),
+    title: t("Go to the original"), onClick: () => onGoTo(seq),
   }, h("strong", {}, name), h("span", { dir: "auto" }, text),
      picture && linkedImage(picture.id, store));
 }
 
 export function repliesText(count) {
-  return count === 1 ? "1 reply" : `${count} replies`;
+  return tn("{count} reply", "{count} replies", count);
 }
 
 export function newRepliesText(count) {
-  return count === 1 ? "1 new reply" : `${count} new replies`;
+  return tn("{count} new reply", "{count} new replies", count);
 }
 
 export function repliesButton({ seq, replies }, store, onOpen) {
@@ -42,5 +43,5 @@ export function repliesButton({ seq, replies }, store, onOpen) {
   return h("button", { type: "button", class: "replies",
                        onClick: () => onOpen(seq) },
            icon("thread"), repliesText(replies),
-           unread > 0 && h("span", { class: "badge" }, `${unread} new`));
+           unread > 0 && h("span", { class: "badge" }, tn("{count} new", "{count} new", unread)));
 }

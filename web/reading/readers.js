@@ -1,6 +1,7 @@
 // Shows who has read a message.
 
 import { isLargeGroup } from "../client/conversation.js";
+import { t } from "../i18n/i18n.js";
 import { personAvatar } from "../ui/avatar.js";
 import { h } from "../ui/dom.js";
 import { openPopover } from "../ui/menu.js";
@@ -30,7 +31,7 @@ function peopleList(title, users, store) {
 function pagedReaders(seq, store) {
   const { client, profiles, me, openConv } = store;
   const list = new PagedList({
-    label: "Read by", empty: "Nobody yet.", rowOf: user => personRow(user, store),
+    label: t("Read by"), empty: t("Nobody yet."), rowOf: user => personRow(user, store),
     load: async after => {
       const { members, next } = await client.members(openConv, { after, limit: PAGE });
       const items = members.filter(({ user, read }) => user !== me && read >= seq)
@@ -40,7 +41,7 @@ function pagedReaders(seq, store) {
     },
   });
   list.reload();
-  return [h("h2", {}, "Read by"), list.element];
+  return [h("h2", {}, t("Read by")), list.element];
 }
 
 function knownReaders(seq, store) {
@@ -48,9 +49,9 @@ function knownReaders(seq, store) {
   const others = [...receipts?.keys() ?? []].filter(user => user !== store.me);
   const hasRead = user => receipts.get(user).read >= seq;
   if (others.length === 0)
-    return [h("p", {}, receipts ? "Nobody else is here." : "Loading…")];
-  return [...peopleList("Read by", others.filter(hasRead), store),
-          ...peopleList("Not read yet", others.filter(user => !hasRead(user)),
+    return [h("p", {}, receipts ? t("Nobody else is here.") : t("Loading…"))];
+  return [...peopleList(t("Read by"), others.filter(hasRead), store),
+          ...peopleList(t("Not read yet"), others.filter(user => !hasRead(user)),
                         store)];
 }
 
@@ -58,7 +59,7 @@ function knownReaders(seq, store) {
 export function showReaders(anchor, seq, store) {
   const element = h("div", {
     class: "menu readers", role: "dialog", tabindex: 0,
-    "aria-label": "Who has read this message",
+    "aria-label": t("Who has read this message"),
   });
   if (isLargeGroup(store.current)) {
     element.append(...pagedReaders(seq, store));

@@ -2,6 +2,7 @@
 // message, and in which thread. Each opening of a conversation has a new one.
 
 import { messageSeqOf } from "../client/mentions.js";
+import { t } from "../i18n/i18n.js";
 import { Excerpt, LINES_MAX } from "./excerpt.js";
 import { Originals } from "./originals.js";
 
@@ -79,7 +80,7 @@ export class Reading {
     if (isLoaded)
       return this.#arrive(excerpt);
     this.target = null;
-    this.#store.emit("problem", { text: "Could not load the message." });
+    this.#store.emit("problem", { text: t("Could not load the message.") });
   }
 
   #arrive(excerpt) {

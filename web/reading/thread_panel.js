@@ -2,11 +2,12 @@
 
 import { BASE } from "../base_url.js";
 import { messageSeqOf } from "../client/mentions.js";
+import { t } from "../i18n/i18n.js";
 import { copyText } from "../ui/clipboard.js";
 import { h, iconButton } from "../ui/dom.js";
 import { isComposing } from "../ui/keys.js";
 import { threadHashOf } from "../ui/names.js";
-import { Composer, SENT_BELOW } from "../views/composer.js";
+import { Composer, sentBelowText } from "../views/composer.js";
 import { MessageList } from "../views/message_list.js";
 import { repliesText } from "./quote.js";
 
@@ -30,27 +31,27 @@ export class ThreadPanel {
     this.#store = store;
     this.#onClosed = onClosed;
     this.composer = new Composer(store, {
-      written, id: "thread-composer", label: "Reply in the thread",
-      placeholder: "Write a reply",
-      onSent: () => store.reading.firstUnreadReply ? store.emit("problem", { text: SENT_BELOW })
+      written, id: "thread-composer", label: t("Reply in the thread"),
+      placeholder: t("Write a reply"),
+      onSent: () => store.reading.firstUnreadReply ? store.emit("problem", { text: sentBelowText() })
         : this.#goToNewest(),
       onLeave: () => this.#close() });
     this.#list = new MessageList(store, {
-      label: "Replies", composer: this.composer,
+      label: t("Replies"), composer: this.composer,
       onMove: () => this.#afterMove(),
       onEnd: () => this.#goToNewest(),
       onGoTo: seq => this.#list.findFrom(seq) === seq ? this.#list.reveal(seq)
         : store.reading.goTo(seq) });
     this.element = h("section", {
-      class: "thread", "aria-label": "Thread", hidden: true,
+      class: "thread", "aria-label": t("Thread"), hidden: true,
       onKeydown: event => this.#onKey(event),
     });
     this.composer.acceptFilesIn(this.element);
     store.on("unsentReply", entry => this.#takeBack(entry));
     this.head = h("header", { class: "chat-head" },
-      h("div", { class: "chat-names" }, h("h2", {}, "Thread"), this.#count),
-      parent === window && iconButton("link", "Copy the link to the thread", () => this.#copyLink()),
-      iconButton("close", "Close the thread", () => this.#close()));
+      h("div", { class: "chat-names" }, h("h2", {}, t("Thread")), this.#count),
+      parent === window && iconButton("link", t("Copy the link to the thread"), () => this.#copyLink()),
+      iconButton("close", t("Close the thread"), () => this.#close()));
   }
 
   draw() {
@@ -137,7 +138,7 @@ export class ThreadPanel {
   async #copyLink() {
     const store = this.#store;
     if (await copyText(`${BASE}/${threadHashOf(store.openConv, store.reading.thread)}`))
-      store.emit("problem", { text: "Copied." });
+      store.emit("problem", { text: t("Copied.") });
   }
 
   #begin(replies) {

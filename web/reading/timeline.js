@@ -1,6 +1,7 @@
 // The main list of a conversation. Decides where it scrolls to, when it loads
 // more, and when its messages count as read.
 
+import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 import { typingText } from "../ui/format.js";
 import { MessageList } from "../views/message_list.js";
@@ -9,9 +10,9 @@ import { JumpButtons } from "./jump_buttons.js";
 /** The text above the oldest line that the user can read. */
 function startText(first, { current: { log }, me }) {
   if (log.firstSeq <= 1)
-    return first ? "The beginning of the conversation" : "No messages yet. Say hello.";
+    return first ? t("The beginning of the conversation") : t("No messages yet. Say hello.");
   return first?.ev === "conv.member_added" && first.members.includes(me)
-    ? "You cannot see messages from before you joined" : "Older messages were removed";
+    ? t("You cannot see messages from before you joined") : t("Older messages were removed");
 }
 
 export class Timeline {
@@ -32,7 +33,7 @@ export class Timeline {
   constructor(store, composer) {
     this.#store = store;
     this.#list = new MessageList(store, {
-      label: "Messages", composer, onMove: () => this.#afterMove(),
+      label: t("Messages"), composer, onMove: () => this.#afterMove(),
       onGoTo: seq => store.reading.goTo(seq), onEnd: () => this.goToNewest() });
     this.#buttons = new JumpButtons(store, this.#list, () => this.goToNewest());
     this.#list.scroller.append(this.#typing);
@@ -78,7 +79,7 @@ export class Timeline {
       base: hasOlder ? base : 0, readUpTo: store.dividerOf(one.conv),
       pending: store.client.outbox.of(one.conv),
       start: !hasOlder ? startText(lines[0], store)
-        : store.client.state === "waiting" ? "Older messages need a connection" : "",
+        : store.client.state === "waiting" ? t("Older messages need a connection") : "",
     });
     this.#scrollToTarget();
     this.#scrollOnce(one);
@@ -104,7 +105,7 @@ export class Timeline {
     this.#isReadingOn = this.#isGoingBack = false;
     const seq = this.#list.findFrom(target.seq);
     if (target.isExact && seq !== target.seq)
-      this.#store.emit("problem", { text: "This message does not exist." });
+      this.#store.emit("problem", { text: t("This message does not exist.") });
     if (seq && target.isQuiet)
       this.#list.scrollTo(seq);
     else if (seq)

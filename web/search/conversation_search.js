@@ -4,6 +4,7 @@
 import { hasCodes } from "../emoji/table.js";
 import { linkedImage } from "../files/linked.js";
 import { fileCard } from "../files/message_files.js";
+import { t, tc } from "../i18n/i18n.js";
 import { PeoplePicker } from "../people/picker.js";
 import { authorAvatar } from "../ui/avatar.js";
 import { drawWhileOpen, field, showDialog, textButton, uniqueId } from "../ui/dialog.js";
@@ -31,8 +32,8 @@ export class ConversationSearch {
                        autofocus: true });
   #since = dateInput();
   #until = dateInput();
-  #messagesButton = textButton("Messages", () => this.#showFiles(false));
-  #filesButton = textButton("Files", () => this.#showFiles(true));
+  #messagesButton = textButton(t("Messages"), () => this.#showFiles(false));
+  #filesButton = textButton(t("Files"), () => this.#showFiles(true));
   #author;
   #results;
   #form;
@@ -41,10 +42,10 @@ export class ConversationSearch {
     this.#store = store;
     this.#results = resultList(store, message => this.#rowOf(message));
     this.#author = new PeoplePicker(store, {
-      id: uniqueId(), label: "From", authorIn: () => this.#conv, onChange: () => this.#draw() });
+      id: uniqueId(), label: tc("author", "From"), authorIn: () => this.#conv, onChange: () => this.#draw() });
     this.#form = h("div", { class: "search-filters", onInput: () => this.#draw() },
-      this.#messagesButton, this.#filesButton, field("Words", this.#text), this.#author.element,
-      field("First day", this.#since), field("Last day", this.#until));
+      this.#messagesButton, this.#filesButton, field(t("Words"), this.#text), this.#author.element,
+      field(t("First day"), this.#since), field(t("Last day"), this.#until));
   }
 
   open() {
@@ -57,7 +58,8 @@ export class ConversationSearch {
       this.#text.value = this.#since.value = this.#until.value = "";
       this.#author.clear();
     }
-    this.#dialog = showDialog(`Find in ${this.#store.titleOf(one)}`, this.#form,
+    this.#dialog = showDialog(t("Find in {title}",
+                                { title: this.#store.titleOf(one) }), this.#form,
                               this.#results.element);
     this.#dialog.classList.add("search-dialog");
     closeOnBack(this.#dialog);

@@ -1,5 +1,7 @@
 // The state of a search of messages, while the user types.
 
+import { errorText } from "../i18n/errors.js";
+
 const TYPING_PAUSE_MS = 200;
 /** A page may be empty and still have a next one. One load reads this many. */
 const EMPTY_PAGES_MAX = 10;
@@ -49,7 +51,7 @@ export class MessageSearch {
     for (let i = 0; i < EMPTY_PAGES_MAX; ++i) {
       const before = page.next;
       page = await this.#client.searchMessages({ ...this.query, before }).catch(
-        error => ({ messages: [], next: before, problem: error.message }));
+        error => ({ messages: [], next: before, problem: errorText(error) }));
       if (turn !== this.#turn)
         return;
       this.isIncomplete ||= page.incomplete === true;

@@ -1,10 +1,11 @@
 // The messages that match a search.
 
 import { hasCodes } from "../emoji/table.js";
+import { t } from "../i18n/i18n.js";
 import { avatarOf } from "../ui/avatar.js";
 import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
-import { fullTimeOf, listTime } from "../ui/format.js";
+import { authoredText, formatTime, fullTimeOf, listTime } from "../ui/format.js";
 import { hashOf } from "../ui/names.js";
 import { WindowedList } from "../ui/windowed_list.js";
 import { contextOf } from "./context.js";
@@ -14,7 +15,7 @@ import { MessageSearch } from "./message_search.js";
 export function timeOf(ms, now) {
   const date = new Date(ms);
   return date.getFullYear() === new Date(now).getFullYear() ? listTime(ms, now)
-    : date.toLocaleDateString([], { dateStyle: "medium" });
+    : formatTime(ms, { dateStyle: "medium" });
 }
 
 export function markedText(message, nameOf) {
@@ -28,7 +29,7 @@ export function resultOf(message, store) {
   const nameOf = user => store.profiles.nameOf(user);
   const conversation = store.client.conversations.get(conv);
   const title = store.titleOf(conversation);
-  const author = from === store.me ? "You" : store.profiles.authorOf(message);
+  const author = from === store.me ? t("You") : store.profiles.authorOf(message);
   const build = () => h("li", {}, h("a", { class: "row result", href: hashOf(conv, seq) },
     avatarOf(conversation, store),
     h("span", { class: "row-main" },
@@ -36,8 +37,8 @@ export function resultOf(message, store) {
         h("span", { class: "row-name" }, title),
         h("time", { class: "row-time", title: fullTimeOf(ts) },
           timeOf(ts, store.client.nodeTime()))),
-      h("span", { class: "result-text" }, h("bdi", {}, author), ": ",
-        markedText(message, nameOf)))));
+      h("span", { class: "result-text" },
+        authoredText(h("bdi", {}, author), markedText(message, nameOf))))));
   const status = store.presenceOf(conversation.peer)?.status;
   const version = [title, author, status, hasCodes(), ...mentions.map(nameOf)].join("\n");
   return { version, build };
@@ -45,14 +46,14 @@ export function resultOf(message, store) {
 
 function statusOf(search, count) {
   if (search.isLoading)
-    return count > 0 ? "" : "Searching…";
+    return count > 0 ? "" : t("Searching…");
   if (search.problem)
-    return `Could not search: ${search.problem}`;
+    return t("Could not search: {reason}", { reason: search.problem });
   if (search.isIncomplete)
-    return "Some messages may be missing. Try again in a moment.";
+    return t("Some messages may be missing. Try again in a moment.");
   if (count > 0 || search.next)
     return "";
-  return search.query.has_files ? "No files found." : "No messages found.";
+  return search.query.has_files ? t("No files found.") : t("No messages found.");
 }
 
 /** Returns {element, draw(query)}. `query`: the fields of `msg.search`, or null to hide
@@ -63,12 +64,12 @@ export function resultList(store, rowOf, heading) {
   const list = h("ul", { class: "rows" });
   const rows = new WindowedList(list, { rowOf });
   const status = h("p", { class: "list-empty", role: "status" });
-  const more = textButton("Show more", () => search.loadMore());
-  const again = textButton("Try again", () => {
+  const more = textButton(t("Show more"), () => search.loadMore());
+  const again = textButton(t("Try again"), () => {
     search.find(search.query);
     store.changed();
   });
-  const element = h("section", { class: "results", "aria-label": "Search results" },
+  const element = h("section", { class: "results", "aria-label": t("Search results") },
                     heading, list, status, again, more);
 
   function draw(query) {
@@ -91,7 +92,7 @@ export function resultList(store, rowOf, heading) {
 /** The results in all conversations, below their list. Returns {element, draw(text)}. */
 export function searchResults(store) {
   const { element, draw } = resultList(
-    store, message => resultOf(message, store), h("h2", {}, "Messages"));
+    store, message => resultOf(message, store), h("h2", {}, t("Messages")));
   return { element, draw: typed =>
     draw(store.client.hello.search && typed.trim() ? { text: typed.trim() } : null) };
 }

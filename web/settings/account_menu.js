@@ -1,13 +1,14 @@
 // The button with the user's name, and its menu.
 
 import { ADMIN_URL } from "../admin/admin_page.js";
+import { t } from "../i18n/i18n.js";
 import { showInvites } from "../invites/invites.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
 import { personAvatar } from "../ui/avatar.js";
 import { h, icon } from "../ui/dom.js";
 
-const STATUSES = [["online", "Online"], ["away", "Away"],
-                  ["busy", "Do not disturb"], ["invisible", "Invisible"]];
+const statuses = () => [["online", t("Online")], ["away", t("Away")],
+                        ["busy", t("Do not disturb")], ["invisible", t("Invisible")]];
 
 /** Returns {button, menu, draw}. */
 export function accountMenu(store, { user, onSettings, onLogout }) {
@@ -22,25 +23,25 @@ export function accountMenu(store, { user, onSettings, onLogout }) {
       onClick();
     },
   }, icon(name), label);
-  const options = STATUSES.map(([status, label]) => h("button", {
+  const options = statuses().map(([status, label]) => h("button", {
     type: "button", class: "menu-item", role: "menuitemradio",
     "data-status": status, onClick: () => select(status),
   }, h("span", { class: `dot still ${status}` }), label, icon("check")));
-  const admin = item("people", "Administration", () => location.assign(ADMIN_URL));
-  const invite = item("link", "Invite people", () => showInvites(store));
+  const admin = item("people", t("Administration"), () => location.assign(ADMIN_URL));
+  const invite = item("link", t("Invite people"), () => showInvites(store));
   const menu = arrowKeys(h("div", {
     class: "menu", id: "account-menu", popover: "auto", role: "menu",
-    "aria-label": "Account",
+    "aria-label": t("Account"),
     onToggle: ({ newState }) => newState === "open" && options.find(
       option => option.ariaChecked === "true")?.focus(),
   }, options, h("hr"),
-  item("settings", "Settings", onSettings), invite, admin, item("logout", "Log out", onLogout)));
+  item("settings", t("Settings"), onSettings), invite, admin, item("logout", t("Log out"), onLogout)));
   const face = h("span");
   const statusText = h("span", { class: "me-status" });
   const name = h("span", { class: "me-name" });
   const button = h("button", { type: "button", class: "me",
                                popovertarget: menu.id,
-                               title: "Account and status" },
+                               title: t("Account and status") },
                    face, h("span", { class: "me-text" }, name, statusText),
                    icon("expand"));
   let drawn = "";
@@ -56,7 +57,7 @@ export function accountMenu(store, { user, onSettings, onLogout }) {
     drawn = `${shown} ${ownName}`;
     name.textContent = ownName;
     statusText.textContent = online
-      ? STATUSES.find(([known]) => known === status)[1] : "Not connected";
+      ? statuses().find(([known]) => known === status)[1] : t("Not connected");
     face.replaceChildren(personAvatar(user, store, { status: shown }));
     for (const option of options)
       option.setAttribute("aria-checked",

@@ -1,5 +1,6 @@
 // The settings for notifications: those of this browser, and those that the node keeps.
 
+import { t, tc } from "../i18n/i18n.js";
 import { field, problemLine, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
@@ -12,7 +13,7 @@ const checkRow = (input, label) => h("label", { class: "check-row" }, input, lab
 export function deviceSettings(store, alerts) {
   const isOn = checkbox({ onChange: () => alerts.toggle().then(draw) });
   const sound = checkbox({ ".checked": alerts.hasSound, onChange: () => alerts.toggleSound() });
-  const test = textButton("Send a test", () => alerts.sendTest());
+  const test = textButton(t("Send a test"), () => alerts.sendTest());
   async function draw() {
     isOn.checked = await alerts.isSwitchedOn();
     test.disabled = !isOn.checked;
@@ -20,8 +21,8 @@ export function deviceSettings(store, alerts) {
   draw();
   return h("div", { class: "settings-fields" },
     store.client.knows("push.register")
-      && h("div", { class: "settings-line" }, checkRow(isOn, "Notifications"), test),
-    checkRow(sound, "Sound"));
+      && h("div", { class: "settings-line" }, checkRow(isOn, t("Notifications")), test),
+    checkRow(sound, t("Sound")));
 }
 
 /** Returns {element, read}. */
@@ -34,12 +35,12 @@ function quietHoursFields(hours) {
     .map(value => h("option", { value }, value.replaceAll("_", " "))));
   function read() {
     if (!from.value || !to.value || from.value === to.value)
-      throw new Error("Quiet hours need two different times.");
+      throw new Error(t("Quiet hours need two different times."));
     return { from: from.valueAsNumber / MINUTE_MS, to: to.valueAsNumber / MINUTE_MS,
              time_zone: zone.value };
   }
   return { read, element: h("div", { class: "field-row" },
-    field("Time zone", zone), field("From", from), field("Until", to)) };
+    field(t("Time zone"), zone), field(tc("time", "From"), from), field(t("Until"), to)) };
 }
 
 export function sharedSettings({ client }, alerts) {
@@ -47,15 +48,15 @@ export function sharedSettings({ client }, alerts) {
   const element = h("div", { class: "settings-fields" }, problem.element);
   problem.attempt(async () => {
     if (client.state !== "online")
-      throw new Error("These settings need a connection.");
+      throw new Error(t("These settings need a connection."));
     const { quiet_hours, hide_text } = await client.notifications();
     const showsText = checkbox({ ".checked": !hide_text });
     const isQuiet = checkbox({ ".checked": Boolean(quiet_hours) });
     const hours = quietHoursFields(quiet_hours ?? NIGHT);
     hours.element.hidden = !isQuiet.checked;
-    element.prepend(checkRow(showsText, "Show the text of messages"),
-      checkRow(isQuiet, "Quiet hours"), hours.element,
-      h("p", { class: "hint" }, "Notifications wait during quiet hours and “Do not disturb”."));
+    element.prepend(checkRow(showsText, t("Show the text of messages")),
+      checkRow(isQuiet, t("Quiet hours")), hours.element,
+      h("p", { class: "hint" }, t("Notifications wait during quiet hours and “Do not disturb”.")));
     element.addEventListener("change", () => problem.attempt(async () => {
       hours.element.hidden = !isQuiet.checked;
       await client.request("notifications.set", {

@@ -1,10 +1,13 @@
 // The page with everything that people set for themselves.
 
 import { showOwnFiles } from "../files/own_files.js";
+import { LANGUAGES, t } from "../i18n/i18n.js";
+import { chooseLanguage, chosenLanguage } from "../i18n/page.js";
 import { showKeys } from "../keyboard/shortcuts.js";
 import { showBlocked } from "../people/blocking.js";
 import { editProfile } from "../people/card.js";
 import { showExport } from "../people/export.js";
+import { field } from "../ui/dialog.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { isTouchScreen } from "../ui/keys.js";
 import { deviceSettings, sharedSettings } from "./notification_settings.js";
@@ -19,34 +22,43 @@ function link(name, label, onClick) {
            icon(name), label, icon("forward"));
 }
 
+/** Each language has its own name, so that people find theirs on a page that they cannot read. */
+function languageField() {
+  const options = LANGUAGES.map(tag => h("option", { value: tag, lang: tag, selected: tag === chosenLanguage() },
+    new Intl.DisplayNames(tag, { type: "language" }).of(tag)));
+  const select = h("select", { onChange: () => chooseLanguage(select.value) },
+    h("option", { value: "" }, t("Same as the browser")), options);
+  return h("div", { class: "settings-fields" }, field(t("Language"), select));
+}
+
 function sectionsOf(store, { alerts, onPassword, onLogoutEverywhere, onRemove }) {
   const knows = op => store.client.knows(op);
   const endsTokens = knows("token.renew");
   return [
-    section("Notifications on this device", deviceSettings(store, alerts)),
-    section("Notifications on all devices",
+    section(t("Notifications on this device"), deviceSettings(store, alerts)),
+    section(t("Notifications on all devices"),
       knows("notifications.set") && sharedSettings(store, alerts)),
-    section("General",
+    section(t("General"), languageField(),
       knows("profile.set") && store.may("profile")
-        && link("person", "Your profile", () => editProfile(store)),
-      knows("block.add") && link("block", "Blocked people", () => showBlocked(store)),
-      !isTouchScreen() && link("keyboard", "Keyboard shortcuts", showKeys)),
-    section("Security",
-      endsTokens && onPassword && link("key", "Change password", onPassword),
-      endsTokens && link("devices", "Log out everywhere", onLogoutEverywhere)),
-    section("Your data",
-      knows("file.list") && link("file", "Your files", () => showOwnFiles(store)),
-      knows("file.link") && link("download", "Download my data", () => showExport(store)),
-      knows("account.remove") && store.may("account") && link("trash", "Delete account", onRemove)),
+        && link("person", t("Your profile"), () => editProfile(store)),
+      knows("block.add") && link("block", t("Blocked people"), () => showBlocked(store)),
+      !isTouchScreen() && link("keyboard", t("Keyboard shortcuts"), showKeys)),
+    section(t("Security"),
+      endsTokens && onPassword && link("key", t("Change password"), onPassword),
+      endsTokens && link("devices", t("Log out everywhere"), onLogoutEverywhere)),
+    section(t("Your data"),
+      knows("file.list") && link("file", t("Your files"), () => showOwnFiles(store)),
+      knows("file.link") && link("download", t("Download my data"), () => showExport(store)),
+      knows("account.remove") && store.may("account") && link("trash", t("Delete account"), onRemove)),
   ].filter(Boolean);
 }
 
 /** Returns {element, draw}. It takes the place of the conversation while `isOpen()`. */
 export function settingsPage(store, { isOpen, onBack, ...actions }) {
-  const heading = h("h2", { tabindex: -1 }, "Settings");
+  const heading = h("h2", { tabindex: -1 }, t("Settings"));
   const body = h("div", { class: "settings-body" });
-  const element = h("section", { class: "settings-page", "aria-label": "Settings", hidden: true },
-    h("header", {}, heading, iconButton("close", "Close the settings", onBack)), body);
+  const element = h("section", { class: "settings-page", "aria-label": t("Settings"), hidden: true },
+    h("header", {}, heading, iconButton("close", t("Close the settings"), onBack)), body);
   let drawn = false;
   function draw() {
     const version = isOpen() && `${store.client.state === "online"} ${store.client.rights}`;

@@ -7,6 +7,7 @@ import { isMessage } from "../client/entries.js";
 import { realTimers } from "../client/timers.js";
 import { codesLoaded } from "../emoji/table.js";
 import { FileLinks } from "../files/links.js";
+import { t } from "../i18n/i18n.js";
 import { nameOf } from "../ui/format.js";
 import { summaryOf } from "../ui/markdown.js";
 import { Blocks } from "./blocks.js";
@@ -91,7 +92,7 @@ export class People extends Emitter {
 
   /** A message in one line, for previews and quotes. */
   summaryOf(message, length) {
-    return this.blocks.folds(message) ? "Blocked message"
+    return this.blocks.folds(message) ? t("Blocked message")
       : summaryOf(message, length, user => this.profiles.nameOf(user));
   }
 

@@ -2,6 +2,7 @@
 // profile is here. All names that one redraw lacks share one request.
 
 import { realTimers } from "../client/timers.js";
+import { isEnglish, isolate, t } from "../i18n/i18n.js";
 import { foldName } from "../ui/names.js";
 
 /** The node's limit for `profile.get`. */
@@ -19,7 +20,13 @@ const IMITATION = /@|\(program|^(you|former member)?$/;
 /** A Cyrillic or Greek letter beside a Latin one: many of them look the same. */
 const MIXED_SCRIPTS = /[a-z][\p{sc=Cyrl}\p{sc=Grek}]|[\p{sc=Cyrl}\p{sc=Grek}][a-z]/u;
 
-export const FORMER_MEMBER = "Former member";
+export const formerMember = () => t("Former member");
+
+/** Like IMITATION, for the words of the reader's language. */
+function imitatesTranslation(folded) {
+  return !isEnglish() && (folded.includes(foldName(`(${t("program")}`))
+    || [t("You"), formerMember()].map(foldName).includes(folded));
+}
 
 export class Profiles {
   #client;
@@ -66,7 +73,7 @@ export class Profiles {
   /** Nobody should wait for an answer from somebody who cannot log in. */
   nameOf(user) {
     const name = this.#uniqueNameOf(user);
-    return this.get(user).disabled ? `${name} (disabled)` : name;
+    return this.get(user).disabled ? t("{name} (disabled)", { name }) : name;
   }
 
   /** "Ann Lee", or "Ann Lee (@ann2)" if somebody else whom the page knows has
@@ -74,23 +81,23 @@ export class Profiles {
   #uniqueNameOf(user) {
     const { name, folded, removed } = this.get(user);
     if (removed)
-      return FORMER_MEMBER;
+      return formerMember();
     if (!name || name === user)
       return user;
     const isAmbiguous = this.#holders.get(folded).size > 1
-      || IMITATION.test(folded) || MIXED_SCRIPTS.test(folded);
-    return isAmbiguous ? `${name} (@${user})` : name;
+      || IMITATION.test(folded) || imitatesTranslation(folded) || MIXED_SCRIPTS.test(folded);
+    return isAmbiguous ? `${isolate(name)} (${isolate(`@${user}`)})` : name;
   }
 
   /** A hook chooses any name, so its name never comes without the mark. */
   authorOf({ from, hook }) {
-    return hook ? `(program) ${hook}` : this.nameOf(from);
+    return hook ? t("(program) {name}", { name: hook }) : this.nameOf(from);
   }
 
   /** The name alone, for places that show the id anyway. */
   bareNameOf(user) {
     const { name, removed } = this.get(user);
-    return removed ? FORMER_MEMBER : name || user;
+    return removed ? formerMember() : name || user;
   }
 
   /** "" if the profile is not here. It does not load one. */

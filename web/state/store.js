@@ -3,6 +3,8 @@
 
 import { isOpen, textChangeOf, usersOf } from "../client/entries.js";
 import { WaitingFiles } from "../files/waiting_files.js";
+import { errorText } from "../i18n/errors.js";
+import { t } from "../i18n/i18n.js";
 import { Reading } from "../reading/reading.js";
 import { Drafts } from "./drafts.js";
 import { People } from "./people.js";
@@ -254,7 +256,7 @@ export class Store extends People {
       await action();
       return true;
     } catch (error) {
-      this.emit("problem", { text: error.message });
+      this.emit("problem", { text: errorText(error) });
       return false;
     }
   }
@@ -381,7 +383,7 @@ export class Store extends People {
       this.reading = new Reading(this);
     if (!one.unknown && conv !== this.#leaving)
       this.emit("problem",
-                { text: `You are no longer in “${this.titleOf(one)}”.` });
+                { text: t("You are no longer in “{title}”.", { title: this.titleOf(one) }) });
     this.#leaving = null;
     this.changed();
   }

@@ -1,6 +1,8 @@
 // Lets the arrow keys, Home and End move the focus along a row or a
 // column of buttons, as people expect of toolbars and menus.
 
+import { logicalKey } from "./keys.js";
+
 const STEPS = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 };
 
 /** `selector`: the elements within `element` that can have the focus. */
@@ -9,7 +11,7 @@ export function arrowKeys(element, selector = "button") {
     const all = [...element.querySelectorAll(selector)]
       .filter(node => !node.hidden && !node.disabled);
     const at = all.indexOf(document.activeElement);
-    const step = STEPS[event.key];
+    const step = STEPS[logicalKey(event)];
     const next = event.key === "Home" ? 0
       : event.key === "End" ? all.length - 1
       : step === undefined || at < 0 ? -1

@@ -1,5 +1,6 @@
 // Small dialogs with a text and buttons, for example to confirm an action.
 
+import { t } from "../i18n/i18n.js";
 import { showDialog, uniqueId } from "./dialog.js";
 import { h } from "./dom.js";
 
@@ -17,7 +18,7 @@ export function showPrompt(title, text, ...buttons) {
 /** Resolves with true if the person confirms. */
 export function ask({ title, text, button }) {
   const dialog = showPrompt(title, text,
-    h("button", { class: "quiet", value: "no" }, "Cancel"),
+    h("button", { class: "quiet", value: "no" }, t("Cancel")),
     h("button", { class: "primary danger", value: "yes" }, button));
   return new Promise(resolve => dialog.addEventListener(
     "close", () => resolve(dialog.returnValue === "yes")));

@@ -1,5 +1,6 @@
 // Copies text to the clipboard.
 
+import { t } from "../i18n/i18n.js";
 import { h } from "./dom.js";
 
 function copyBySelection(text) {
@@ -25,7 +26,7 @@ export async function copyText(text) {
   } catch { // over plain HTTP, and in most frames
     if (copyBySelection(text))
       return true;
-    prompt("Copy this:", text);
+    prompt(t("Copy this:"), text);
     return false;
   }
 }

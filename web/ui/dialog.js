@@ -1,5 +1,7 @@
 // Dialogs, which exist only while they are open, and the parts of forms.
 
+import { errorText } from "../i18n/errors.js";
+import { t } from "../i18n/i18n.js";
 import { h, iconButton } from "./dom.js";
 
 let lastId = 0;
@@ -11,11 +13,11 @@ export function uniqueId() {
 
 /** Opens a dialog and returns it. It also ends when the user is logged out. */
 export function showDialog(title, ...children) {
-  const heading = h("h2", { id: uniqueId(), dir: "auto", tabindex: -1 }, title);
+  const heading = h("h2", { id: uniqueId(), tabindex: -1 }, title);
   const dialog = h("dialog", {
     class: "dialog stacked", "aria-labelledby": heading.id,
     onClose: () => dialog.remove(),
-  }, h("header", {}, heading, iconButton("close", "Close", () => dialog.close())),
+  }, h("header", {}, heading, iconButton("close", t("Close"), () => dialog.close())),
      ...children);
   document.getElementById("app").append(dialog);
   dialog.showModal();
@@ -51,7 +53,7 @@ export function problemLine() {
     try {
       await action();
     } catch (error) {
-      element.textContent = error.message;
+      element.textContent = errorText(error);
       element.scrollIntoView({ block: "nearest" });
     }
   }

@@ -1,6 +1,8 @@
 // Small helpers that build the page. Text from people only ever
 // becomes a text node.
 
+import { t } from "../i18n/i18n.js";
+
 const SVG = "http://www.w3.org/2000/svg";
 
 /** Creates an element. `attributes`: handlers such as `onClick`, DOM properties as
@@ -127,7 +129,7 @@ export function orElse(make, fallback) {
   }
 }
 
-const brokenRow = () => h("li", { class: "hint" }, "This cannot be shown.");
+const brokenRow = () => h("li", { class: "hint" }, t("This cannot be shown."));
 
 /**
  * Makes the children of `parent` match `rows`, in order: [{key, version,

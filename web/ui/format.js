@@ -1,19 +1,15 @@
 // Formats times, names and texts for people. Plain functions; the
 // current time is an argument.
 
+import { intl, listText, relativeTimeText, t, tn } from "../i18n/i18n.js";
+
 export { linkParts } from "./links.js";
 
 const DAY_MS = 86_400_000;
 
-/** To make a formatter takes much longer than to use it. */
-const formatters = new Map();
-
-function formatTime(ms, options) {
+export function formatTime(ms, options) {
   const date = new Date(ms);
-  const key = JSON.stringify([options, date.getTimezoneOffset()]); // people travel
-  if (!formatters.has(key))
-    formatters.set(key, new Intl.DateTimeFormat([], options));
-  return isNaN(date) ? "" : formatters.get(key).format(date);
+  return isNaN(date) ? "" : intl(Intl.DateTimeFormat, options).format(date);
 }
 
 function midnight(ms) {
@@ -49,9 +45,9 @@ function dateOf(ms, now) {
 export function dayLabel(ms, now) {
   const days = daysBetween(ms, now);
   if (days === 0)
-    return "Today";
+    return t("Today");
   if (days === 1)
-    return "Yesterday";
+    return t("Yesterday");
   if (days > 1 && days < 7)
     return formatTime(ms, { weekday: "long" });
   return dateOf(ms, now);
@@ -63,47 +59,52 @@ export function listTime(ms, now) {
   if (days <= 0)
     return clockOf(ms);
   if (days === 1)
-    return "Yesterday";
+    return t("Yesterday");
   return formatTime(ms, days < 7 ? { weekday: "short" } : { day: "numeric", month: "short" });
 }
 
-const STATUS_TEXT = { online: "Online", away: "Away", busy: "Do not disturb" };
+const statusText = () => ({ online: t("Online"), away: t("Away"), busy: t("Do not disturb") });
 
 /** `presence`: {status, last_seen}, or undefined if it is not known. */
 export function presenceText(presence, now) {
   if (!presence)
     return "";
-  if (STATUS_TEXT[presence.status])
-    return STATUS_TEXT[presence.status];
+  if (statusText()[presence.status])
+    return statusText()[presence.status];
   if (!presence.last_seen)
-    return "Offline";
+    return t("Offline");
   const minutes = Math.floor((now - presence.last_seen) / 60_000);
   if (minutes < 1)
-    return "Last seen just now";
+    return t("Last seen just now");
   if (minutes < 60)
-    return `Last seen ${minutes} min ago`;
+    return t("Last seen {minutesAgo}", { minutesAgo: relativeTimeText(-minutes, "minute") });
   const days = daysBetween(presence.last_seen, now);
-  const when = days === 0 ? `today at ${clockOf(presence.last_seen)}`
-    : days === 1 ? `yesterday at ${clockOf(presence.last_seen)}`
-    : dateOf(presence.last_seen, now);
-  return `Last seen ${when}`;
+  const time = clockOf(presence.last_seen);
+  return days === 0 ? t("Last seen today at {time}", { time })
+    : days === 1 ? t("Last seen yesterday at {time}", { time })
+    : t("Last seen {date}", { date: dateOf(presence.last_seen, now) });
 }
 
 export function nameOf(conversation) {
   if (conversation.kind === "direct")
-    return conversation.peer ?? "Direct conversation";
-  return conversation.title || "Untitled group";
+    return conversation.peer ?? t("Direct conversation");
+  return conversation.title || t("Untitled group");
 }
 
-export const UNSUPPORTED = "Unsupported message";
+export const unsupportedText = () => t("Unsupported message");
 
 /** The text of a message. Messages of other clients may have none. */
 export function textOf({ body, files, deleted }) {
   if (deleted !== undefined)
-    return "Message deleted";
+    return t("Message deleted");
   if (typeof body?.text === "string")
     return body.text;
-  return files?.length ? "" : UNSUPPORTED;
+  return files?.length ? "" : unsupportedText();
+}
+
+/** A message in one line, with its author before it. */
+export function authoredText(name, text) {
+  return t("{name}: {text}", { name, text });
 }
 
 /** Shortens a text for a single line, without cutting a character in half. */
@@ -118,25 +119,23 @@ export function beginningOf(text, length = 200) {
 export function listNames(names) {
   const shown = names.length > 3 ? names.slice(0, 2) : names;
   const rest = names.length - shown.length;
-  const parts = rest > 0 ? [...shown, `${rest} others`] : shown;
-  return parts.length < 2 ? parts.join("")
-    : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`;
+  return listText(rest > 0 ? [...shown, tn("{count} other", "{count} others", rest)] : shown);
 }
 
 export function membersText(count) {
-  return `${count} member${count === 1 ? "" : "s"}`;
+  return tn("{count} member", "{count} members", count);
 }
 
 export function typingText(users, kind) {
   if (users.length === 0)
     return "";
   if (kind === "direct")
-    return "typing";
+    return t("typing");
   if (users.length === 1)
-    return `${users[0]} is typing`;
+    return t("{name} is typing", { name: users[0] });
   if (users.length === 2)
-    return `${users[0]} and ${users[1]} are typing`;
-  return "Several people are typing";
+    return t("{first} and {second} are typing", { first: users[0], second: users[1] });
+  return t("Several people are typing");
 }
 
 /** A number from 0 to 9 for a colour. A name has the same one everywhere. */
@@ -159,5 +158,5 @@ export function durationText(seconds) {
   const [unit, size] = Object.entries(
     { year: 365 * 86_400, day: 86_400, hour: 3600, minute: 60, second: 1 })
     .find(([, length]) => seconds % length === 0);
-  return `${seconds / size} ${unit}${seconds === size ? "" : "s"}`;
+  return intl(Intl.NumberFormat, { style: "unit", unit, unitDisplay: "long" }).format(seconds / size);
 }

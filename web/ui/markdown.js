@@ -7,7 +7,7 @@
 import { replaceEmojiCodes } from "../emoji/table.js";
 import { filesText } from "../files/kinds.js";
 import { orElse } from "./dom.js";
-import { beginningOf, textOf, UNSUPPORTED } from "./format.js";
+import { beginningOf, textOf, unsupportedText } from "./format.js";
 import { hiddenTargetOf, hostAfterLogin, visibleForm } from "./links.js";
 import { BLOCK_MARK } from "./markdown/code_blocks.js";
 import { findMarks, readTokens } from "./markdown/tokens.js";
@@ -222,7 +222,7 @@ export function summaryOf(message, length, nameOf) {
     const source = beginningOf(textOf(message), SUMMARY_SOURCE_MAX);
     return beginningOf(!source && message.files?.length ? filesText(message.files)
       : plainText(parseMessage(message, source), nameOf), length);
-  }, () => UNSUPPORTED);
+  }, () => unsupportedText());
 }
 
 /** A group's topic without its formatting. */

@@ -1,15 +1,17 @@
 // Menus and other small boxes that open beside a button. Escape, or a click
 // elsewhere, closes them.
 
+import { direction } from "../i18n/i18n.js";
 import { arrowKeys } from "./arrow_keys.js";
 import { h, icon } from "./dom.js";
 
 const GAP = 6;
 
-function place(element, { top, right, bottom }) {
+function place(element, { top, left, right, bottom }) {
   const { offsetWidth: width, offsetHeight: height } = element;
   const fitsBelow = bottom + height + 2 * GAP < innerHeight;
-  const end = Math.min(right, innerWidth - GAP);
+  const end = Math.min(direction() === "rtl" ? left + width : right, innerWidth - GAP);
+  element.style.right = "auto"; // in a mirrored layout, it would win over `left`
   element.style.left = `${Math.max(GAP, end - width)}px`;
   element.style.top
     = `${fitsBelow ? bottom + GAP : Math.max(GAP, top - height - GAP)}px`;

@@ -2,6 +2,7 @@
 // them, and the name in a token. Plain functions.
 
 import { claimsOf } from "../client/claims.js";
+import { t } from "../i18n/i18n.js";
 
 const USER = /^(?!\.{1,2}$)[a-z0-9._@|+=~-]{1,64}$/i;
 const LINK = /#\/c\/([^\s/]+)(?:\/(\d{1,15})|\/thread\/(\d{1,15}))?$/;
@@ -14,8 +15,8 @@ const PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d",
                         "\u06CC": "\u064A", "\u0629": "\u0647", "\u06BE": "\u0647", "\u06C1": "\u0647",
                         "\u06C3": "\u0647", "\u06D5": "\u0647" }; // NFKD makes U+06D5 of U+06C0
 
-export const NAME_RULES
-  = "Usernames can only have letters, digits and these characters: . _ - + = ~ @ |";
+export const nameRules = () =>
+  t("Usernames can only have letters, digits and these characters: . _ - + = ~ @ |");
 
 export const isUserId = text => USER.test(text);
 

@@ -1,5 +1,6 @@
 // A list whose rows the node sends in pages, with a button for the next page.
 
+import { isolate, t } from "../i18n/i18n.js";
 import { problemLine, textButton } from "./dialog.js";
 import { h } from "./dom.js";
 import { WindowedList } from "./windowed_list.js";
@@ -16,7 +17,7 @@ export class PagedList {
   #timer = null;
   #problem = problemLine();
   #status = h("p", { class: "hint", role: "status" });
-  #more = textButton("Show more", () => this.#load(this.#next));
+  #more = textButton(t("Show more"), () => this.#load(this.#next));
   #list;
 
   /** `load(after)` resolves with {items, next?}. `rowOf(item)` returns an `li`.
@@ -82,5 +83,5 @@ export class PagedList {
 /** The two lines of a row. `details` are joined; empty ones are left out. */
 export function recordText(title, ...details) {
   return h("span", { class: "person-text" }, h("strong", {}, title),
-           h("span", {}, details.filter(Boolean).join(" · ")));
+           h("span", {}, details.filter(Boolean).map(isolate).join(" · ")));
 }

@@ -1,7 +1,9 @@
 // Tells screen readers about new messages.
 
 import { mentionsUser } from "../client/mentions.js";
+import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
+import { authoredText } from "../ui/format.js";
 
 /** Returns an element that screen readers read aloud: new messages in the open
  * conversation, and mentions of the user in others. */
@@ -15,9 +17,9 @@ export function announcer(store) {
     if (!message || message.from === store.me || store.blocks.hasAuthorOf(message))
       return;
     await store.profiles.load([message.from]);
-    const place = isOpen ? "" : ` mentions you in ${store.titleOf(conversation)}`;
-    region.textContent = `${store.profiles.authorOf(message)}${place}: `
-      + store.summaryOf(message);
+    const [name, text] = [store.profiles.authorOf(message), store.summaryOf(message)];
+    region.textContent = isOpen ? authoredText(name, text)
+      : t("{name} mentions you in {title}: {text}", { name, title: store.titleOf(conversation), text });
   });
   return region;
 }

@@ -1,6 +1,7 @@
 // The bar that says that there is no connection, and what happens
 // next.
 
+import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 
 /** Returns {element, draw}. */
@@ -20,9 +21,9 @@ export function bannerView(store) {
 
   function countDown() {
     const seconds = Math.ceil((retryAt - performance.now()) / 1000);
-    const cause = navigator.onLine ? "No connection." : "You are offline.";
-    text.textContent = seconds > 1 ? `${cause} Next try in ${seconds} s.`
-      : `${cause} Trying again…`;
+    const cause = navigator.onLine ? t("No connection.") : t("You are offline.");
+    text.textContent = `${cause} ${
+      seconds > 1 ? t("Next try in {seconds} s.", { seconds }) : t("Trying again…")}`;
   }
 
   function draw() {
@@ -34,11 +35,11 @@ export function bannerView(store) {
     element.dataset.state = state;
     element.classList.toggle("shown", state !== "online");
     now.hidden = state === "connecting" || state === "online";
-    now.textContent = state === "stopped" ? "Reload" : "Try now";
+    now.textContent = state === "stopped" ? t("Reload") : t("Try now");
     if (state === "connecting")
-      text.textContent = "Connecting…";
+      text.textContent = t("Connecting…");
     else if (state === "stopped")
-      text.textContent = "The server has closed the connection.";
+      text.textContent = t("The server has closed the connection.");
     if (state !== "waiting")
       return;
     retryAt = performance.now() + retryMs;

@@ -1,6 +1,7 @@
 // The open conversation: its header, its pinned messages, its
 // messages, the composer, and the open thread.
 
+import { t, tn } from "../i18n/i18n.js";
 import { aloneBar } from "../invites/first_steps.js";
 import { blockedBar } from "../moderation/blocked_bar.js";
 import { newRepliesBar } from "../reading/new_replies.js";
@@ -13,7 +14,7 @@ import { h, iconButton } from "../ui/dom.js";
 import { membersText, presenceText, typingText } from "../ui/format.js";
 import { logo } from "../ui/logo.js";
 import { plainTopic } from "../ui/markdown.js";
-import { Composer, SENT_BELOW } from "./composer.js";
+import { Composer, sentBelowText } from "./composer.js";
 import { missingView } from "./missing.js";
 import { pinsView } from "./pins.js";
 
@@ -30,15 +31,15 @@ function subtitleOf(one, store) {
   const members = [...store.membersOf(one.conv)?.keys() ?? []];
   const online = members.filter(
     user => store.presenceOf(user)?.status === "online").length;
-  const count = membersText(one.members);
-  return { text: online > 0 ? `${count}, ${online} online` : count };
+  return { text: online === 0 ? membersText(one.members)
+    : tn("{count} member, {online} online", "{count} members, {online} online", one.members, { online }) };
 }
 
 function emptyView(startButton) {
   return h("div", { class: "empty" },
     logo(72),
-    h("h2", {}, "Your conversations"),
-    h("p", {}, "Pick one on the left."), startButton);
+    h("h2", {}, t("Your conversations")),
+    h("p", {}, t("Pick one from the list.")), startButton);
 }
 
 /** Returns {element, draw, redrawDraft(key)}. */
@@ -46,7 +47,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const composer = new Composer(store, {
     written, onLeave: () => list.focus(),
     onSent: () => store.current.unread > 0 && !list.isAtEnd
-      ? store.emit("problem", { text: SENT_BELOW }) : list.goToNewest() });
+      ? store.emit("problem", { text: sentBelowText() }) : list.goToNewest() });
   const list = new Timeline(store, composer);
   const thread = new ThreadPanel(store, {
     written, onClosed: () => list.focus() });
@@ -57,17 +58,17 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const onClick = () => store.current.peer ? store.showPerson(store.current.peer)
     : onMembers();
   const face = h("button", { type: "button", class: "chat-face", onClick,
-                             title: "Details" });
+                             title: t("Details") });
   const title = h("h2", { class: "chat-title" });
   const subtitle = h("p", { class: "chat-subtitle", role: "status" });
   const search = new ConversationSearch(store);
-  const find = iconButton("search", "Find messages and files", () => search.open());
-  const people = iconButton("people", "Group and members", onMembers);
-  const contact = iconButton("contacts", "Keep as a contact", () => store.attempt(
+  const find = iconButton("search", t("Find messages and files"), () => search.open());
+  const people = iconButton("people", t("Group and members"), onMembers);
+  const contact = iconButton("contacts", t("Keep as a contact"), () => store.attempt(
     () => store.toggleContact(store.current.peer)));
-  const chat = h("section", { class: "chat", "aria-label": "Conversation" },
+  const chat = h("section", { class: "chat", "aria-label": t("Conversation") },
     h("header", { class: "chat-head" },
-      iconButton("back", "Back to the list", onBack,
+      iconButton("back", t("Back to the list"), onBack,
                  { class: "icon-button back" }),
       face, h("div", { class: "chat-names", onClick }, title, subtitle), find,
       bell, contact,
@@ -75,7 +76,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     alone.element, pins.element, replies.element, list.element,
     composer.element, blocked.element);
   composer.acceptFilesIn(chat);
-  const start = textButton("New conversation", onNew, "primary");
+  const start = textButton(t("New conversation"), onNew, "primary");
   const empty = emptyView(start);
   const missing = missingView(store, onBack);
   const element = h("div", { class: "main" }, empty, missing.element, chat,

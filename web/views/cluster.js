@@ -1,9 +1,10 @@
 // Shows the nodes of a cluster: how many shards each one leads and
 // stores, its clients and its lag.
 
+import { isolate, t, tn } from "../i18n/i18n.js";
 import { h, reconcile } from "../ui/dom.js";
 
-const plural = (count, word) => `${count} ${word}${count === 1 ? "" : "s"}`;
+const stateTexts = () => ({ active: t("active"), draining: t("draining"), removed: t("removed") });
 
 /** One number with a bar that shows `value` of `max`. */
 function gauge(label, value, max, words) {
@@ -16,39 +17,39 @@ function gauge(label, value, max, words) {
 
 function linkWords(node, cluster) {
   if (node.node === cluster.controller)
-    return "controller";
-  return node.up ? "link up" : "link down";
+    return t("controller");
+  return node.up ? t("link up") : t("link down");
 }
 
 function card(node, cluster, groups) {
   const health = node.state === "removed" ? "gone" : node.up ? "up" : "down";
   return h("li", { class: `node ${health} ${node.state}`,
                    "data-node": node.node },
-           h("h2", {}, `Node ${node.node}`),
+           h("h2", {}, t("Node {node}", { node: node.node })),
            h("p", { class: "node-tags" },
-             h("span", { class: "tag state" }, node.state),
+             h("span", { class: "tag state" }, stateTexts()[node.state]),
              h("span", { class: "tag link" }, linkWords(node, cluster)),
-             node.zone && h("span", { class: "tag" }, `zone ${node.zone}`)),
-           gauge("Leaders", node.leaders, groups, String(node.leaders)),
-           gauge("Replicas", node.replicas, groups,
-                 `${node.replicas} of ${node.placed}`),
+             node.zone && h("span", { class: "tag" }, t("zone {zone}", { zone: node.zone }))),
+           gauge(t("Leaders"), node.leaders, groups, String(node.leaders)),
+           gauge(t("Replicas"), node.replicas, groups,
+                 t("{number} of {total}", { number: node.replicas, total: node.placed })),
            "controller" in cluster && h("p", { class: "node-facts" },
-             `${plural(node.connections, "client")}, lag ${node.lag}`),
+             tn("{count} client, lag {lag}", "{count} clients, lag {lag}", node.connections, { lag: node.lag })),
            h("p", { class: "node-address" }, node.client_url),
            node.cluster_address !== "none" // a node without a cluster port
              && h("p", { class: "node-address" }, node.cluster_address));
 }
 
-const LEVELS = { ok: "OK", warning: "Warning", critical: "Critical" };
+const levels = () => ({ ok: t("OK"), warning: t("Warning"), critical: t("Critical") });
 
 /** What the cluster survives, then why, then what to do. */
 function verdict({ health, summary, problems, advice }) {
-  const items = texts => texts.map(text => h("li", {}, ...text.split("`").map(
+  const items = texts => texts.map(text => h("li", { lang: "en", dir: "ltr" }, ...text.split("`").map(
     (part, i) => i % 2 ? h("code", {}, part) : part)));
   return h("section", { class: `cluster-health ${health}` },
-           h("h2", {}, `${LEVELS[health]}: ${summary}`),
+           h("h2", {}, `${levels()[health]}: ${isolate(summary)}`),
            problems.length > 0 && h("ul", {}, ...items(problems)),
-           advice.length > 0 && h("h3", {}, "To do"),
+           advice.length > 0 && h("h3", {}, t("To do")),
            advice.length > 0 && h("ol", {}, ...items(advice)));
 }
 
@@ -56,7 +57,7 @@ function verdict({ health, summary, problems, advice }) {
  * what the page shows may be out of date. */
 export function clusterView() {
   const health = h("div", {});
-  const summary = h("p", { class: "cluster-summary" }, "Loading…");
+  const summary = h("p", { class: "cluster-summary" }, t("Loading…"));
   const problem = h("p", { class: "problem", role: "alert" });
   const nodes = h("ul", { class: "nodes" });
   // It has no controls, so the keyboard needs something to focus for scrolling.
@@ -66,7 +67,7 @@ export function clusterView() {
     const groups = Math.max(...cluster.nodes.map(
       node => Math.max(node.leaders, node.replicas, node.placed)), 1);
     problem.textContent = "";
-    summary.textContent = `${cluster.cluster}, version ${cluster.cluster_version}`;
+    summary.textContent = t("{name}, version {version}", { name: cluster.cluster, version: cluster.cluster_version });
     reconcile(health, [{
       key: "health",
       version: JSON.stringify([cluster.summary, cluster.problems, cluster.advice]),

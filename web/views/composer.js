@@ -7,6 +7,7 @@ import { emojiSource } from "../emoji/emoji_source.js";
 import { EmojiPicker } from "../emoji/picker.js";
 import { acceptFiles, fileInput, knowsUploads } from "../files/sources.js";
 import { Tray } from "../files/tray.js";
+import { t, tn } from "../i18n/i18n.js";
 import { mentionSource } from "../people/mention_source.js";
 import { quoteOf } from "../reading/quote.js";
 import { h, icon, iconButton } from "../ui/dom.js";
@@ -21,7 +22,7 @@ const TYPING_PAUSE_MS = 5000;
 /** Below the node's limit of 16 KiB for a body. */
 const TEXT_BYTES_MAX = 16_000;
 /** A jump to the new message would mark those before it as read. */
-export const SENT_BELOW = "Your message is below the unread ones.";
+export const sentBelowText = () => t("Your message is below the unread ones.");
 
 export class Composer {
   #store;
@@ -57,10 +58,10 @@ export class Composer {
     this.replyText = h("span", { class: "edit-text", dir: "auto" });
     this.replyBar = h("div", { class: "edit-bar reply-bar", hidden: true },
       icon("reply"), this.replyName, this.replyText,
-      iconButton("close", "Cancel the reply", () => this.reply(null)));
+      iconButton("close", t("Cancel the reply"), () => this.reply(null)));
     this.toRoom = h("input", { type: "checkbox" });
     this.toRoomRow = h("label", { class: "check-row to-room", hidden: true },
-                       this.toRoom, "Also send to the conversation");
+                       this.toRoom, t("Also send to the conversation"));
   }
 
   #buildFiles({ id }) {
@@ -69,12 +70,12 @@ export class Composer {
       onReturn: (draftKey, text) => this.#returnToDraft(draftKey, text) });
     this.fileInput = fileInput({ multiple: true }, files => this.#addFiles(files));
     this.attachButton = iconButton(
-      "attach", "Add files", () => this.#checkUploads() && this.fileInput.click(),
+      "attach", t("Add files"), () => this.#checkUploads() && this.fileInput.click(),
       { class: "icon-button attach" });
   }
 
-  #build({ id = "composer", label = "Message",
-           placeholder = "Write a message" }) {
+  #build({ id = "composer", label = t("Message"),
+           placeholder = t("Write a message") }) {
     this.input = h("textarea", {
       id, rows: 1, placeholder, "aria-label": label, dir: "auto",
       enterkeyhint: isTouchScreen() ? "enter" : "send",
@@ -82,15 +83,15 @@ export class Composer {
     });
     this.#buildSuggestions();
     this.sendButton = h("button", {
-      type: "submit", class: "send", "aria-label": "Send", disabled: true,
+      type: "submit", class: "send", "aria-label": t("Send"), disabled: true,
       // Keeps the focus in the box, so that a phone's keyboard stays open.
       onMousedown: event => event.preventDefault(),
     }, icon("send"));
     this.problem = h("p", { class: "problem", role: "alert" });
     this.editedText = h("span", { class: "edit-text" });
     this.editBar = h("div", { class: "edit-bar", hidden: true }, icon("edit"),
-      h("strong", {}, "Editing"), this.editedText,
-      iconButton("close", "Cancel editing", () => this.#endEdit()));
+      h("strong", {}, t("Editing")), this.editedText,
+      iconButton("close", t("Cancel editing"), () => this.#endEdit()));
     this.element = h("form", {
       class: "composer", onSubmit: event => {
         event.preventDefault();
@@ -111,7 +112,7 @@ export class Composer {
 
   #buildEmojiPicker() {
     const { input } = this;
-    const button = iconButton("smile", "Emoji");
+    const button = iconButton("smile", t("Emoji"));
     const picker = new EmojiPicker(button, { onPick: emoji => {
       input.setRangeText(emoji, input.selectionStart, input.selectionEnd, "end");
       input.focus();
@@ -127,9 +128,9 @@ export class Composer {
 
   /** Returns whether the user can add files, or shows why not. */
   #checkUploads() {
-    const problem = this.#edited ? "An edit cannot add files."
-      : !this.#store.mayHere("upload") ? "You cannot send files here."
-      : knowsUploads(this.#store.client) ? "" : "This server takes no files.";
+    const problem = this.#edited ? t("An edit cannot add files.")
+      : !this.#store.mayHere("upload") ? t("You cannot send files here.")
+      : knowsUploads(this.#store.client) ? "" : t("This server takes no files.");
     this.problem.textContent = problem;
     return !problem;
   }
@@ -325,8 +326,8 @@ export class Composer {
     if (this.#edited)
       return this.#saveEdit(text);
     if (this.#written.isFull) {
-      this.problem.textContent = "Too many messages are waiting to be sent. "
-        + "Please wait for the connection.";
+      this.problem.textContent = t("Too many messages are waiting to be sent. "
+        + "Please wait for the connection.");
       return;
     }
     this.#stopTyping();
@@ -375,7 +376,7 @@ export class Composer {
     input.style.height = "auto";
     input.style.height = `${input.scrollHeight}px`;
     const excess = this.#excessBytes;
-    this.problem.textContent = excess > 0 ? `Too long by ${excess} bytes.` : "";
+    this.problem.textContent = excess > 0 ? tn("Too long by {count} byte.", "Too long by {count} bytes.", excess) : "";
     this.#drawSendButton();
   }
 
@@ -386,7 +387,7 @@ export class Composer {
 
   #drawSendButton() {
     const hasFiles = this.#edited ? this.#edited.files : this.#tray.hasFiles;
-    this.sendButton.ariaLabel = this.#edited ? "Save" : "Send";
+    this.sendButton.ariaLabel = this.#edited ? t("Save") : t("Send");
     this.sendButton.disabled = this.#excessBytes > 0
       || !(hasFiles || this.input.value.trim());
   }

@@ -1,20 +1,22 @@
 // The dialog of the user's contacts: shows who is online, opens
 // conversations with them, adds and removes contacts.
 
+import { errorText } from "../i18n/errors.js";
+import { t } from "../i18n/i18n.js";
 import { PeopleSearch } from "../people/search.js";
 import { personAvatar } from "../ui/avatar.js";
 import { showDialog } from "../ui/dialog.js";
 import { h, iconButton, reconcile } from "../ui/dom.js";
 import { presenceText } from "../ui/format.js";
-import { isUserId, NAME_RULES, namesIn, withNames } from "../ui/names.js";
+import { isUserId, nameRules, namesIn, withNames } from "../ui/names.js";
 import { WindowedList } from "../ui/windowed_list.js";
 
 function textOf(error, user) {
   if (error.code === "user_not_found")
-    return `Nobody here is called ${user}.`;
+    return t("Nobody here is called {name}.", { name: user });
   if (error.code === "too_large")
-    return "Your list of contacts is full.";
-  return error.message;
+    return t("Your list of contacts is full.");
+  return errorText(error);
 }
 
 export class ContactsDialog {
@@ -37,18 +39,18 @@ export class ContactsDialog {
   #build() {
     this.input = h("input", {
       id: "add-contact", autocomplete: "off", spellcheck: "false",
-      autocapitalize: "none", placeholder: "Name",
+      autocapitalize: "none", placeholder: t("Name"),
       onInput: () => this.#draw(),
     });
     this.form = h("form", { class: "field", onSubmit: event => {
       event.preventDefault();
       this.#addTyped();
-    } }, h("label", { for: "add-contact" }, "Add a contact"),
+    } }, h("label", { for: "add-contact" }, t("Add a contact")),
        h("div", { class: "input-row" }, this.input,
-         h("button", { type: "submit", class: "quiet" }, "Add")));
+         h("button", { type: "submit", class: "quiet" }, t("Add"))));
     this.suggestions = h("div", { class: "suggestions" });
     this.problem = h("p", { class: "problem", role: "alert" });
-    this.list = h("ul", { class: "people", "aria-label": "Contacts" });
+    this.list = h("ul", { class: "people", "aria-label": t("Contacts") });
     this.rows = new WindowedList(this.list, { rowOf: user => this.#rowOf(user) });
     this.empty = h("p", { class: "hint" });
   }
@@ -58,7 +60,7 @@ export class ContactsDialog {
     this.input.value = "";
     this.problem.textContent = "";
     // The input gets no focus: a phone's keyboard would hide the list.
-    this.#dialog = showDialog("Contacts", this.form, this.suggestions, this.problem,
+    this.#dialog = showDialog(t("Contacts"), this.form, this.suggestions, this.problem,
                               this.empty, this.list);
     this.#dialog.classList.add("contacts-dialog");
     this.#draw();
@@ -99,7 +101,7 @@ export class ContactsDialog {
   async #addTyped() {
     const { good, bad } = this.#findTyped();
     if (bad.length > 0 || good.includes(this.#store.me)) {
-      this.problem.textContent = bad.length > 0 ? NAME_RULES : "That is you.";
+      this.problem.textContent = bad.length > 0 ? nameRules() : t("That is you.");
       return;
     }
     for (const user of good)
@@ -139,9 +141,9 @@ export class ContactsDialog {
     const { contacts } = this.#store;
     this.rows.draw(contacts.names);
     this.empty.hidden = contacts.names.length > 0;
-    this.empty.textContent = !contacts.loaded ? "Loading…"
-      : "No contacts yet. Add people to see when they are online. Nobody is "
-        + "told about it.";
+    this.empty.textContent = !contacts.loaded ? t("Loading…")
+      : t("No contacts yet. Add people to see when they are online. Nobody is "
+        + "told about it.");
     const others = this.#search.find(this.input.value,
                                      { skip: user => contacts.has(user) });
     reconcile(this.suggestions, others.map(user => this.#suggestionOf(user)));
@@ -151,7 +153,7 @@ export class ContactsDialog {
     const name = this.#store.profiles.nameOf(user);
     return { key: user, version: name, build: () => h("button", {
       type: "button", class: "suggestion",
-      "aria-label": `Add ${name} to your contacts`,
+      "aria-label": t("Add {name} to your contacts", { name }),
       onClick: () => this.#add(user).then(() => this.input.select()),
     }, personAvatar(user, this.#store, { size: "tiny" }), name) };
   }
@@ -162,11 +164,11 @@ export class ContactsDialog {
     const text = presenceText(presence, this.#store.client.nodeTime());
     const build = () => h("li", { "data-user": user },
       h("button", { type: "button", class: "talk",
-                    title: `Talk to ${name}`, onClick: () => this.#talk(user),
+                    title: t("Talk to {name}", { name }), onClick: () => this.#talk(user),
       }, personAvatar(user, this.#store, { status: presence?.status }),
          h("span", { class: "person-text" },
            h("strong", {}, name), h("span", {}, text))),
-      iconButton("close", `Remove ${name}`, () => this.#remove(user)));
+      iconButton("close", t("Remove {name}", { name }), () => this.#remove(user)));
     return { key: user, build, version: `${name} ${presence?.status} ${text}` };
   }
 }

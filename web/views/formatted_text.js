@@ -1,5 +1,6 @@
 // Builds the elements of a message's text from the tree of ui/markdown.js.
 
+import { t } from "../i18n/i18n.js";
 import { copyText } from "../ui/clipboard.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { parseMessage } from "../ui/markdown.js";
@@ -29,11 +30,11 @@ function codeBlock(children) {
     button.replaceChildren(icon(name));
     button.title = button.ariaLabel = label;
   };
-  const button = iconButton("copy", "Copy code", async () => {
+  const button = iconButton("copy", t("Copy code"), async () => {
     if (!await copyText(code.textContent))
       return;
-    showState("check", "Copied");
-    setTimeout(showState, COPIED_MS, "copy", "Copy code");
+    showState("check", t("Copied"));
+    setTimeout(showState, COPIED_MS, "copy", t("Copy code"));
   });
   return h("div", { class: "code-block", dir: "ltr" }, h("pre", {}, code),
            button);

@@ -2,6 +2,7 @@
 
 import { avatarField } from "../files/avatar_field.js";
 import { mayManageHooks, showHooks } from "../hooks/hooks.js";
+import { t } from "../i18n/i18n.js";
 import { isJoinable, mayInviteTo, showInvites } from "../invites/invites.js";
 import { groupPolicy } from "../moderation/group_policy.js";
 import { actingRole } from "../moderation/remove_member.js";
@@ -18,13 +19,13 @@ import { groupRetention } from "./group_retention.js";
 /** How the user could come back after leaving. */
 function describeReturn(group) {
   if (group.members === 1 && !group.conv.startsWith("a:"))
-    return "You are its last member, so the group will be closed.";
+    return t("You are its last member, so the group will be closed.");
   if (!group.open || !isJoinable(group))
-    return "You can only come back if someone in the group invites you.";
+    return t("You can only come back if someone in the group invites you.");
   if (group.mutedUntil)
-    return "You can join again when your mute has ended.";
-  return group.readOnly === "off" ? "You can join again at any time."
-    : "You can join again, but only once a day.";
+    return t("You can join again when your mute has ended.");
+  return group.readOnly === "off" ? t("You can join again at any time.")
+    : t("You can join again, but only once a day.");
 }
 
 /** A form for the group's field `attributes.id`. Returns {element, draw}. */
@@ -68,14 +69,14 @@ export class GroupDialog {
     this.#buildFacts();
     this.leaveButton = h("button", {
       type: "button", class: "quiet danger leave", onClick: () => this.#leave(),
-    }, icon("logout"), "Leave group");
+    }, icon("logout"), t("Leave group"));
   }
 
   #buildFacts() {
     const change = fields => this.#change(fields);
     this.textForms = [
-      textForm("Title", "Save title", { id: "title", maxlength: 80 }, change),
-      textForm("Topic", "Save topic", { id: "topic", maxlength: 250 }, change)];
+      textForm(t("Title"), t("Save title"), { id: "title", maxlength: 80 }, change),
+      textForm(t("Topic"), t("Save topic"), { id: "topic", maxlength: 250 }, change)];
     this.openBox = h("input", {
       type: "checkbox", id: "group-open",
       onChange: () => this.#chooseOpen(this.openBox.checked),
@@ -85,10 +86,10 @@ export class GroupDialog {
                      this.openBox, this.openText);
     this.link = h("button", { type: "button", class: "quiet", onClick: () =>
       showInvites(this.#store, this.#store.current),
-    }, icon("link"), "Invite with a link");
+    }, icon("link"), t("Invite with a link"));
     this.hooks = h("button", { type: "button", class: "quiet", onClick: () =>
       showHooks(this.#store, this.#store.current),
-    }, "Incoming hooks");
+    }, t("Incoming hooks"));
     this.retention = groupRetention(this.#store.client, change);
     this.policy = groupPolicy(this.#store.client, change);
     this.picture = h("div");
@@ -131,7 +132,7 @@ export class GroupDialog {
       this.#choice = null;
     this.openBox.checked = this.#choice?.open ?? one.open;
     this.openText.textContent = isJoinable(one) ? openText(this.#store.client)
-      : "Every member can add people";
+      : t("Every member can add people");
     this.retention.draw(one);
     this.policy.draw(one);
     this.link.hidden = !mayInviteTo(one, this.#store.client);
@@ -160,9 +161,9 @@ export class GroupDialog {
   async #leave() {
     const one = this.#store.current;
     const wanted = await ask({
-      title: `Leave “${nameOf(one)}”?`, button: "Leave",
+      title: t("Leave “{name}”?", { name: nameOf(one) }), button: t("Leave"),
       text: describeReturn(one)
-        + (one.history === "joined" ? " You will not see the earlier messages again." : ""),
+        + (one.history === "joined" ? ` ${t("You will not see the earlier messages again.")}` : ""),
     });
     if (!wanted)
       return;

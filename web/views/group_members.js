@@ -1,6 +1,7 @@
 // The members of a group: a search among them, their rows with what the user may
 // change, and the form that adds people.
 
+import { t } from "../i18n/i18n.js";
 import { muteButton } from "../moderation/mute_button.js";
 import { actingRole, outranks, removeMember } from "../moderation/remove_member.js";
 import { PeoplePicker } from "../people/picker.js";
@@ -11,13 +12,13 @@ import { membersText, presenceText, shortTimeOf } from "../ui/format.js";
 import { foldName, withNames } from "../ui/names.js";
 import { WindowedList } from "../ui/windowed_list.js";
 
-const ROLES = { owner: "Owner", admin: "Admin", member: "Member" };
+const roles = () => ({ owner: t("Owner"), admin: t("Admin"), member: t("Member") });
 const TYPING_PAUSE_MS = 150;
 
 /** Says in the page's words why the last owner cannot go. */
 export function explainConflict(error) {
   throw error.code === "conflict"
-    ? new Error("A group needs an owner. First make somebody else an owner.") : error;
+    ? new Error(t("A group needs an owner. First make somebody else an owner.")) : error;
 }
 
 export class GroupMembers {
@@ -34,9 +35,9 @@ export class GroupMembers {
   #count = h("h3", { class: "people-count" });
   #status = h("p", { class: "hint", role: "status" });
   #filter = h("input", { type: "search", maxlength: 64, autocomplete: "off", dir: "auto",
-                         placeholder: "Search members", "aria-label": "Search members",
+                         placeholder: t("Search members"), "aria-label": t("Search members"),
                          onInput: () => this.draw() });
-  #more = textButton("Show more",
+  #more = textButton(t("Show more"),
     () => this.#problem.attempt(() => this.#store.loadMoreMembers(this.#group.conv)));
 
   /** `onChanged()`: the user has changed the members. */
@@ -44,15 +45,15 @@ export class GroupMembers {
     this.#store = store;
     this.#onChanged = onChanged;
     this.#picker = new PeoplePicker(store, {
-      id: "add-people", label: "Add people",
-      button: h("button", { type: "submit", class: "quiet" }, "Add"),
+      id: "add-people", label: t("Add people"),
+      button: h("button", { type: "submit", class: "quiet" }, t("Add")),
       skip: user => store.membersOf(this.#group.conv)?.has(user),
     });
     this.#addForm = h("form", { onSubmit: event => {
       event.preventDefault();
       this.#add();
     } }, this.#picker.element);
-    const list = h("ul", { class: "people", "aria-label": "Members" });
+    const list = h("ul", { class: "people", "aria-label": t("Members") });
     this.#rows = new WindowedList(list, { keyOf: ([user]) => user,
                                           rowOf: ([user, member]) => this.#rowOf(user, member) });
     this.element = h("div", { class: "group-members" },
@@ -77,8 +78,8 @@ export class GroupMembers {
     this.#rows.draw(shown);
     this.#count.textContent = membersText(group.members);
     this.#more.hidden = !isPartial || asksNode;
-    const status = more ? "Type more letters to find the others."
-      : text && users && shown.length === 0 && this.#more.hidden ? "No members found." : "";
+    const status = more ? t("Type more letters to find the others.")
+      : text && users && shown.length === 0 && this.#more.hidden ? t("No members found.") : "";
     if (this.#status.textContent !== status) // a screen reader would repeat it
       this.#status.textContent = status;
     this.#addForm.hidden = (actingRole(group, store.client) === "member" && !group.open)
@@ -120,9 +121,10 @@ export class GroupMembers {
       throw error;
     });
     const select = h("select", {
-      class: "role-picker", "aria-label": `Role of ${profiles.nameOf(user)}`,
+      class: "role-picker", "aria-label": t("Role of {name}",
+                                            { name: profiles.nameOf(user) }),
       onChange: () => this.#change(give),
-    }, Object.entries(ROLES).map(([value, name]) =>
+    }, Object.entries(roles()).map(([value, name]) =>
       h("option", { value, selected: value === role }, name)));
     return select;
   }
@@ -136,7 +138,7 @@ export class GroupMembers {
     const presence = store.presenceOf(user, { withLastSeen: true });
     const status = presence?.status;
     const isMuted = mutedUntil > client.nodeTime();
-    const text = isMuted ? `Muted until ${shortTimeOf(mutedUntil)}`
+    const text = isMuted ? t("Muted until {time}", { time: shortTimeOf(mutedUntil) })
       : presenceText(presence, client.nodeTime());
     const governs = !own && outranks(this.#group, client, role);
     const givesRoles = outranks(this.#group, client, "owner");
@@ -145,12 +147,12 @@ export class GroupMembers {
       h("button", { type: "button", class: "talk", onClick: () => store.showPerson(user) },
         personAvatar(user, store, { status }),
         h("span", { class: "person-text" },
-          h("strong", {}, own ? `${profiles.bareNameOf(user)} (you)` : name),
+          h("strong", {}, own ? t("{name} (you)", { name: profiles.bareNameOf(user) }) : name),
           h("span", {}, text))),
       givesRoles ? this.#rolePicker(user, role)
-        : role !== "member" && h("span", { class: "role" }, ROLES[role]),
+        : role !== "member" && h("span", { class: "role" }, roles()[role]),
       governs && client.knows("conv.mute") && muteButton(client, { name, isMuted, mute }),
-      governs && iconButton("close", `Remove ${name}`,
+      governs && iconButton("close", t("Remove {name}", { name }),
         () => this.#change(() => removeMember(store, conv, user))));
     return { build, version: [name, role, governs, givesRoles, status, text].join("\n") };
   }

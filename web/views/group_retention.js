@@ -1,5 +1,6 @@
 // How long a group keeps its messages. Members see it, and admins choose it.
 
+import { t } from "../i18n/i18n.js";
 import { actingRole } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";
 import { field } from "../ui/dialog.js";
@@ -11,15 +12,16 @@ const CHOICES_S = [1, 7, 30, 90, 365].map(days => days * 86_400);
 /** Returns {element, draw(conversation)}. `change(fields)` updates the group. */
 export function groupRetention(client, change) {
   const select = h("select", { onChange: () => choose(Number(select.value)) });
-  const element = field("Keep messages", select);
+  const element = field(t("Keep messages"), select);
   let shownS = null;
 
   async function choose(seconds) {
     select.value = shownS; // until the node tells of the change
     const isShorter = seconds > 0 && seconds < (shownS || Infinity);
     if (!isShorter || await ask({
-      title: `Remove messages after ${durationText(seconds)}?`, button: "Remove",
-      text: "Older messages and their files go at once, for everyone and for good.",
+      title: t("Remove messages after {duration}?",
+               { duration: durationText(seconds) }), button: t("Remove"),
+      text: t("Older messages and their files go at once, for everyone and for good."),
     }))
       await change({ keep_messages_s: seconds });
   }
@@ -33,7 +35,8 @@ export function groupRetention(client, change) {
     element.hidden = select.disabled && !ownS && !serverS;
     if (ownS === shownS)
       return;
-    const textOf = seconds => seconds ? `For ${durationText(seconds)}` : "Forever";
+    const textOf = seconds => seconds ? t("For {duration}",
+                                          { duration: durationText(seconds) }) : t("Forever");
     select.replaceChildren(...[...new Set([0, ...CHOICES_S, ownS])].filter(isAllowed)
       .map(seconds => h("option", { value: `${seconds}` }, textOf(seconds || serverS))));
     select.value = shownS = ownS;

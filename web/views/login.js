@@ -4,53 +4,54 @@ import { loginForm, registerForm } from "../entry/account_forms.js";
 import { heading, serverCard } from "../entry/card.js";
 import { inviteHeading } from "../entry/link_cards.js";
 import { goToProvider } from "../entry/sign_on.js";
+import { t } from "../i18n/i18n.js";
 import { actionForm } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
-const WELCOME = ["Welcome back", "Log in to continue your conversations."];
-const SETUP_HINT = "Is this your new server? Open the setup link that it "
-  + "printed when it started, or run “caucus admin setup-link”.";
+const welcomeTexts = () => [t("Welcome back"), t("Log in to continue your conversations.")];
+const setupHint = () => t("Is this your new server? Open the setup link that it "
+  + "printed when it started, or run “caucus admin setup-link”.");
 /** The heading of the other tab, by who may register. */
-const REGISTRATION = {
-  open: ["Create your account", "Others find you by your name."],
-  invite: ["Create your account",
-           "You need an activation link from whoever runs this server."],
-  closed: ["No new accounts", "Nobody can register here. Ask whoever runs this "
-    + "server for an account."],
-};
+const registrationTexts = () => ({
+  open: [t("Create your account"), t("Others find you by your name.")],
+  invite: [t("Create your account"),
+           t("You need an activation link from whoever runs this server.")],
+  closed: [t("No new accounts"), t("Nobody can register here. Ask whoever runs this "
+    + "server for an account.")],
+});
 
 /** Each tab is {label, head, form}. */
 function plainTabs({ server: { registration, oidc }, activation, ...options }) {
   const isClosed = registration === "closed";
-  const login = { label: "Log in", head: heading(...WELCOME),
-                  form: loginForm({ ...options, button: "Log in" }) };
+  const login = { label: t("Log in"), head: heading(...welcomeTexts()),
+                  form: loginForm({ ...options, button: t("Log in") }) };
   if (isClosed && oidc)
     return [login];
   return [login, {
-    label: "Register", head: heading(...REGISTRATION[registration]),
+    label: t("Register"), head: heading(...registrationTexts()[registration]),
     form: isClosed ? "" : registerForm({
-      ...options, button: "Create account",
+      ...options, button: t("Create account"),
       activation: activation || (registration === "invite" ? "" : undefined) }),
   }];
 }
 
 function inviteTabs({ server, invite, onSession }) {
   const head = inviteHeading(invite, invite.may_register || server.oidc ? ""
-    : "This link is for people who have an account here.");
-  const joins = invite.isForGroup ? " and join" : "";
-  const login = { label: "Log in", head,
-                  form: loginForm({ onSession, button: `Log in${joins}` }) };
+    : t("This link is for people who have an account here."));
+  const login = { label: t("Log in"), head,
+                  form: loginForm({ onSession, button: invite.isForGroup ? t("Log in and join") : t("Log in") }) };
   return !invite.may_register ? [login] : [login, {
-    label: "Register", head,
-    form: registerForm({ onSession, button: `Create account${joins}`,
+    label: t("Register"), head,
+    form: registerForm({ onSession,
+                         button: invite.isForGroup ? t("Create account and join") : t("Create account"),
                          link: { invite: invite.code } }),
   }];
 }
 
 function signOnButton({ label }, notice) {
-  return [actionForm({ button: `Continue with ${label}`, style: "secondary",
+  return [actionForm({ button: t("Continue with {name}", { name: label }), style: "secondary",
                        action: goToProvider, notice }),
-          h("p", { class: "login-or" }, "or")];
+          h("p", { class: "login-or" }, t("or"))];
 }
 
 /** `server`: {registration, setup, oidc}. `onSession(session, conv)`: the user has
@@ -76,5 +77,5 @@ export function loginView(options) {
     server, head, server.oidc && signOnButton(server.oidc, signOnProblem),
     tabs.length > 1 && h("div", { class: "segments", role: "tablist" }, buttons),
     panel, server.setup && !server.oidc && !invite && !activation
-      && h("p", { class: "hint setup-hint" }, SETUP_HINT));
+      && h("p", { class: "hint setup-hint" }, setupHint()));
 }

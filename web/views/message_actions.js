@@ -4,6 +4,7 @@
 
 import { usersOf } from "../client/entries.js";
 import { EmojiPicker } from "../emoji/picker.js";
+import { direction, t } from "../i18n/i18n.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
 import { ask } from "../ui/ask.js";
 import { h, iconButton } from "../ui/dom.js";
@@ -11,8 +12,8 @@ import { openMenu } from "../ui/menu.js";
 import { menuItemsOf } from "./message_menu.js";
 
 /** The reactions on offer, with names for screen readers. */
-const PALETTE = [["👍", "Thumbs up"], ["❤️", "Heart"], ["😂", "Laughing"],
-                 ["🎉", "Party"], ["😮", "Surprised"], ["😢", "Sad"]];
+const paletteEmoji = () => [["👍", t("Thumbs up")], ["❤️", t("Heart")], ["😂", t("Laughing")],
+                            ["🎉", t("Party")], ["😮", t("Surprised")], ["😢", t("Sad")]];
 const GAP = 6;
 
 export class MessageActions {
@@ -30,20 +31,20 @@ export class MessageActions {
   }
 
   #build() {
-    this.react = iconButton("smile", "React", () => this.openPalette(),
+    this.react = iconButton("smile", t("React"), () => this.openPalette(),
                             { "aria-haspopup": "true" });
-    this.reply = iconButton("reply", "Reply", () =>
+    this.reply = iconButton("reply", t("Reply"), () =>
       this.#composer.reply(this.#message));
-    this.edit = iconButton("edit", "Edit", () => this.#edit());
-    this.pin = iconButton("pin", "Pin", () =>
+    this.edit = iconButton("edit", t("Edit"), () => this.#edit());
+    this.pin = iconButton("pin", t("Pin"), () =>
       this.#store.togglePin(this.#message));
-    this.erase = iconButton("trash", "Delete", () => this.#delete());
-    this.more = iconButton("more", "More", () => openMenu(
-      this.more, "More", menuItemsOf(this.#message, this.#store, this.more)),
+    this.erase = iconButton("trash", t("Delete"), () => this.#delete());
+    this.more = iconButton("more", t("More"), () => openMenu(
+      this.more, t("More"), menuItemsOf(this.#message, this.#store, this.more)),
                            { "aria-haspopup": "menu" });
     this.element = arrowKeys(h("div", {
       class: "message-actions", role: "toolbar", hidden: true,
-      "aria-label": "Message actions",
+      "aria-label": t("Message actions"),
       onKeydown: event => {
         if (event.key === "Escape")
           this.#node?.focus();
@@ -51,9 +52,9 @@ export class MessageActions {
     }, this.react, this.reply, this.edit, this.pin, this.erase, this.more));
     this.palette = arrowKeys(h("div", {
       class: "palette", popover: "auto", role: "toolbar",
-      "aria-label": "Reactions",
+      "aria-label": t("Reactions"),
     }));
-    this.moreEmoji = iconButton("more", "More emoji");
+    this.moreEmoji = iconButton("more", t("More emoji"));
     this.picker = new EmojiPicker(this.moreEmoji, {
       anchor: this.palette, onPick: emoji => this.#toggleReaction(emoji) });
   }
@@ -73,7 +74,7 @@ export class MessageActions {
       || !this.#store.mayHere("send");
     this.edit.hidden = !this.#store.mayEdit(message);
     this.pin.hidden = !this.#store.mayPin;
-    this.pin.title = this.#store.pins.has(message.seq) ? "Unpin" : "Pin";
+    this.pin.title = this.#store.pins.has(message.seq) ? t("Unpin") : t("Pin");
     this.pin.ariaLabel = this.pin.title;
     this.erase.hidden = !this.#store.mayHere("delete")
       || !(own || (kind === "group" && role !== "member"));
@@ -101,12 +102,12 @@ export class MessageActions {
     const { element } = this;
     const box = element.offsetParent.getBoundingClientRect();
     const edges = bubble.getBoundingClientRect();
-    const own = this.#node.classList.contains("own");
+    const isAtRight = this.#node.classList.contains("own") !== (direction() === "rtl");
     const width = element.offsetWidth;
-    const room = own ? edges.left - box.left : box.right - edges.right;
+    const room = isAtRight ? edges.left - box.left : box.right - edges.right;
     const beside = room > width + 2 * GAP;
-    const left = !beside ? (own ? edges.left : edges.right - width)
-      : own ? edges.left - width - GAP : edges.right + GAP;
+    const left = !beside ? (isAtRight ? edges.left : edges.right - width)
+      : isAtRight ? edges.left - width - GAP : edges.right + GAP;
     const least = box.left + GAP;
     const most = box.right - width - GAP;
     element.style.left
@@ -118,7 +119,7 @@ export class MessageActions {
   openPalette() {
     const { reactions = {}, seq } = this.#message;
     this.#paletteSeq = seq;
-    const names = new Map(PALETTE);
+    const names = new Map(paletteEmoji());
     const shown = new Map(this.#store.blocks.shownReactionsOf(this.#message));
     const all = new Set([...names.keys(), ...shown.keys()]);
     this.palette.replaceChildren(...[...all].map(reaction => h("button", {
@@ -155,9 +156,9 @@ export class MessageActions {
     const node = this.#node;
     const text = this.#store.summaryOf(message, 80);
     const wanted = await ask({
-      title: "Delete this message?", button: "Delete",
-      text: `“${text}” will be deleted for everyone. `
-        + "This cannot be undone.",
+      title: t("Delete this message?"), button: t("Delete"),
+      text: t("“{text}” will be deleted for everyone. "
+        + "This cannot be undone.", { text }),
     });
     if (wanted)
       await this.#store.deleteMessage(message);

@@ -2,8 +2,10 @@
 // (reading/timeline.js), and an open thread another (reading/thread_panel.js).
 
 import { BASE } from "../base_url.js";
+import { t } from "../i18n/i18n.js";
 import { receiptsOf, showReaders } from "../reading/readers.js";
 import { ScrollPosition } from "../reading/scroll_position.js";
+import { uniqueId } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { rowsOf, tickOf } from "../ui/rows.js";
 import { WindowedList } from "../ui/windowed_list.js";
@@ -59,9 +61,9 @@ export class MessageList {
   }
 
   #build(label) {
-    const keys = h("span", { id: `${label.toLowerCase()}-keys`, hidden: true },
-      "Use the arrow keys to move between messages, and Enter to see what "
-      + "you can do with one.");
+    const keys = h("span", { id: uniqueId(), hidden: true },
+      t("Use the arrow keys to move between messages, and Enter to see what "
+      + "you can do with one."));
     this.scroller = h("div", {
       class: "scroller", tabindex: 0, role: "region", "aria-label": label,
       "aria-describedby": keys.id,

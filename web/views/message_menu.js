@@ -1,6 +1,7 @@
 // The menu "More" of a message.
 
 import { BASE } from "../base_url.js";
+import { t } from "../i18n/i18n.js";
 import { removeAuthorItem } from "../moderation/remove_member.js";
 import { reportMessage } from "../people/blocking.js";
 import { showReaders } from "../reading/readers.js";
@@ -10,7 +11,7 @@ import { linkOf } from "../ui/names.js";
 
 async function copy(store, text) {
   if (await copyText(text))
-    store.emit("problem", { text: "Copied." });
+    store.emit("problem", { text: t("Copied.") });
 }
 
 /** The items for `openMenu`. `button`: where the menu opens. */
@@ -20,26 +21,26 @@ export function menuItemsOf(message, store, button) {
   const isInRoom = !message.thread_only;
   return [
     store.client.knows("msg.get") && {
-      icon: "thread", label: "Open thread",
+      icon: "thread", label: t("Open thread"),
       run: () => store.reading.openThread(message.thread ?? seq) },
-    message.reply_to && { icon: "up", label: "Go to the original",
+    message.reply_to && { icon: "up", label: t("Go to the original"),
                           run: () => store.reading.goTo(message.reply_to) },
-    isOwn && isInRoom && { icon: "checks", label: "Who has read it",
+    isOwn && isInRoom && { icon: "checks", label: t("Who has read it"),
                            run: () => showReaders(button, seq, store) },
-    isInRoom && { icon: "unread", label: "Mark as unread",
+    isInRoom && { icon: "unread", label: t("Mark as unread"),
                   run: () => store.attempt(() => store.client.markUnread(conv, seq)) },
     textOf(message) !== "" && {
-      icon: "copy", label: "Copy text",
+      icon: "copy", label: t("Copy text"),
       run: () => copy(store, textOf(message)) },
     // The users of a frame cannot log in at the node's own page.
-    parent === window && { icon: "link", label: "Copy link",
+    parent === window && { icon: "link", label: t("Copy link"),
                            run: () => copy(store, linkOf(conv, BASE, seq)) },
-    !isOwn && !message.hook && { icon: "person", label: "About the author",
+    !isOwn && !message.hook && { icon: "person", label: t("About the author"),
                                  run: () => store.showPerson(message.from) },
-    message.hook_creator && { icon: "person", label: "Who added this program",
+    message.hook_creator && { icon: "person", label: t("Who added this program"),
                               run: () => store.showPerson(message.hook_creator) },
     !isOwn && store.client.knows("msg.report")
-      && { icon: "warning", label: "Report",
+      && { icon: "warning", label: t("Report"),
            run: () => reportMessage(store, message) },
     removeAuthorItem(message, store),
   ];

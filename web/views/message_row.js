@@ -5,6 +5,8 @@ import { mentionsUser } from "../client/mentions.js";
 import { isOpen } from "../client/entries.js";
 import { hasCodes } from "../emoji/table.js";
 import { filesOf } from "../files/message_files.js";
+import { errorText } from "../i18n/errors.js";
+import { t } from "../i18n/i18n.js";
 import { quoteButton, repliesButton } from "../reading/quote.js";
 import { authorAvatar } from "../ui/avatar.js";
 import { h, icon, orElse } from "../ui/dom.js";
@@ -12,13 +14,13 @@ import { clockOf, dayLabel, fullTimeOf, hueOf, listNames,
          textOf } from "../ui/format.js";
 import { formattedText } from "./formatted_text.js";
 
-const TICKS = {
-  waiting: ["clock", "Waiting to be sent"],
-  sent: ["check", "Sent"],
-  delivered: ["checks", "Delivered"],
-  read: ["checks", "Read"],
-};
-const ENDINGS = { cancelled: "(stopped)", failed: "(interrupted)" };
+const tickKinds = () => ({
+  waiting: ["clock", t("Waiting to be sent")],
+  sent: ["check", t("Sent")],
+  delivered: ["checks", t("Delivered")],
+  read: ["checks", t("Read")],
+});
+const endings = () => ({ cancelled: t("(stopped)"), failed: t("(interrupted)") });
 
 function words(message, store) {
   return formattedText(message, user => h("bdi", {
@@ -28,9 +30,9 @@ function words(message, store) {
 }
 
 function folded(message, store) {
-  return h("span", { class: "text gone folded" }, "Blocked message ",
+  return h("span", { class: "text gone folded" }, t("Blocked message"), " ",
     h("button", { type: "button", onClick: () => store.blocks.unfold(message) },
-      "Show"));
+      t("Show")));
 }
 
 /** The people whom the label of a reaction names. It only counts the others. */
@@ -62,12 +64,12 @@ export function peopleVersionOf(message, store) {
 }
 
 function tick(state, seq, actions) {
-  const [name, label] = TICKS[state];
+  const [name, label] = tickKinds()[state];
   if (seq)
     return h("button", {
       // Not reached by Tab: from the keyboard, use the menu "More".
       type: "button", class: `tick ${state}`, tabindex: -1, "aria-label": label,
-      title: `${label}. Click to see who has read it.`,
+      title: t("{state}. Click to see who has read it.", { state: label }),
       onClick: ({ currentTarget }) => actions.showReaders(currentTarget, seq),
     }, icon(name));
   return h("span", { class: `tick ${state}`, role: "img", "aria-label": label,
@@ -76,14 +78,14 @@ function tick(state, seq, actions) {
 
 function failure(entry, actions) {
   return h("div", { class: "failure", role: "alert" }, icon("warning"),
-    h("span", {}, `Not sent. ${entry.outcome.message}`),
+    h("span", {}, t("Not sent. {reason}", { reason: errorText(entry.outcome) })),
     entry.outcome.retry && h("button", {
       type: "button", onClick: () => actions.retry(entry.cid),
-    }, "Try again"),
+    }, t("Try again")),
     h("button", { type: "button", onClick: () => actions.takeBack(entry) },
-      "Edit"),
+      t("Edit")),
     h("button", { type: "button", onClick: () => actions.discard(entry.cid) },
-      "Discard"));
+      t("Discard")));
 }
 
 /** The text of a message, with links and mentions. */
@@ -99,11 +101,12 @@ function meta(row, ticks, actions) {
   const { message, own, entry } = row;
   return h("span", { class: "meta", title: fullTimeOf(message.ts) },
     isOpen(message) && h("span", { class: "writing", role: "img",
-                                   "aria-label": "Still being written" }),
-    message.stream in ENDINGS && h("span", { class: "edited" }, ENDINGS[message.stream]),
+                                   "aria-label": t("Still being written") }),
+    message.stream in endings() && h("span", { class: "edited" }, endings()[message.stream]),
     message.edited !== undefined && h("span", {
-      class: "edited", title: `Edited ${fullTimeOf(message.edited)}`,
-    }, "(edited)"),
+      class: "edited", title: t("Edited {time}",
+                                { time: fullTimeOf(message.edited) }),
+    }, t("(edited)")),
     h("time", {}, clockOf(message.ts)),
     own && message.deleted === undefined && entry?.state !== "failed"
       && tick(ticks, !message.thread_only && message.seq, actions));
@@ -137,13 +140,13 @@ function quoteVersionOf(message, { store, thread }) {
 }
 
 function hookLabel({ hook }) {
-  return [h("bdi", {}, hook), " ", h("span", { class: "role" }, "program")];
+  return [h("bdi", {}, hook), " ", h("span", { class: "role" }, t("program"))];
 }
 
 /** The colour of a hook's attachment tells an alarm from good news. */
 function stripeOf({ hook, body }) {
   return hook && typeof body?.color === "string" && /^#[\da-f]+$/i.test(body.color)
-    && `border-left: 4px solid ${body.color}`;
+    && `border-inline-start: 4px solid ${body.color}`;
 }
 
 function bubble(row, { store, kind, ticks, me, thread, actions, oldRow }) {
@@ -166,7 +169,7 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow }) {
         class: `author hue-text-${hueOf(message.from)}`, onClick,
       }, message.hook ? hookLabel(message) : name),
       h("span", { class: "visually-hidden" },
-        own ? "You: " : `${name}: `),
+        `${own ? t("You") : name}: `),
       hasQuote(message, thread) && !store.blocks.folds(message)
         && quoteButton(message.reply_to, store, actions.goTo),
       filesOf(message, store, oldRow),
@@ -198,7 +201,7 @@ export function stopRows({ message, own }, { store, kind }) {
   };
   return [{ type: "stop", seq: message.seq, version: side,
             build: () => h("li", { class: `stop-row ${side}` },
-              h("button", { type: "button", onClick }, icon("stop"), "Stop")) }];
+              h("button", { type: "button", onClick }, icon("stop"), t("Stop"))) }];
 }
 
 /** An own message keeps its key when it gets its seq. */
@@ -223,10 +226,10 @@ export function drawnRow(row, context) {
   if (row.type === "divider")
     return { version: "",
              build: () => h("li", { class: "divider" },
-                            h("span", {}, "New messages")) };
+                            h("span", {}, t("New messages"))) };
   if (row.type === "notice")
     return { version: row.text,
-             build: () => h("li", { class: "notice", dir: "auto" },
+             build: () => h("li", { class: "notice" },
                             row.text) };
   return guardedRow(row.message, message => messageRow({ ...row, message }, context));
 }

@@ -1,6 +1,7 @@
 // Shown in place of a conversation that is not here: it is still
 // loading, or the user has followed a link to a group or was removed from it.
 
+import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 
 /** Returns {element, draw(conv)}. `conv`: the missing conversation, or null. */
@@ -13,10 +14,10 @@ export function missingView(store, onBack) {
       await store.attempt(() => store.client.join(store.openConv));
       join.disabled = false;
     },
-  }, "Join");
+  }, t("Join"));
   const element = h("div", { class: "empty" }, icon("people"), title, text,
     join, h("button", { type: "button", class: "quiet back",
-                        onClick: onBack }, "Back to the list"));
+                        onClick: onBack }, t("Back to the list")));
 
   function draw(conv) {
     element.hidden = conv === null;
@@ -25,12 +26,12 @@ export function missingView(store, onBack) {
     // They can only try to join. That never works for groups that a product has
     // named.
     const mayJoin = store.may("start") && /^(?![da]:)./.test(conv ?? "");
-    title.textContent = isLoaded ? "You are not in this conversation"
-      : "Loading…";
+    title.textContent = isLoaded ? t("You are not in this conversation")
+      : t("Loading…");
     text.textContent = !isLoaded ? ""
-      : mayJoin ? "If it is open to everyone, you can join. "
-          + "Otherwise, or if you were removed, ask one of its admins to add you."
-        : "The link may be wrong or too old.";
+      : mayJoin ? t("If it is open to everyone, you can join. "
+          + "Otherwise, or if you were removed, ask one of its admins to add you.")
+        : t("The link may be wrong or too old.");
     join.hidden = !isLoaded || !mayJoin;
   }
   return { element, draw };

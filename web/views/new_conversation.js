@@ -2,6 +2,8 @@
 // joins an open group.
 
 import { defaultGroupRow, setDefaultGroup } from "../admin/default_groups.js";
+import { errorText } from "../i18n/errors.js";
+import { t } from "../i18n/i18n.js";
 import { OpenGroups, openText } from "../people/open_groups.js";
 import { PeoplePicker } from "../people/picker.js";
 import { showDialog } from "../ui/dialog.js";
@@ -23,7 +25,7 @@ export class NewConversation {
     this.#store = store;
     this.#onCreated = onCreated;
     this.#picker = new PeoplePicker(store, {
-      id: "people", label: "People",
+      id: "people", label: t("People"),
       // Later suggestions would move the button that the user is about to press.
       suggestsAtOnce: () => this.#people.length === 0,
       onChange: () => this.#draw() });
@@ -36,13 +38,13 @@ export class NewConversation {
   #build() {
     this.title = h("input", { id: "group-title", maxlength: 80,
                               autocomplete: "off",
-                              placeholder: "For example: Lunch on Friday" });
+                              placeholder: t("For example: Lunch on Friday") });
     this.asGroup = h("input", { type: "checkbox", id: "as-group",
                                 onChange: () => this.#draw() });
     this.groupRow = h("label", { class: "check-row", for: "as-group" },
-                      this.asGroup, "Make it a group");
+                      this.asGroup, t("Make it a group"));
     this.titleRow = h("div", { class: "field" },
-                      h("label", { for: "group-title" }, "Group title"),
+                      h("label", { for: "group-title" }, t("Group title")),
                       this.title);
     this.openBox = h("input", { type: "checkbox", id: "new-open" });
     this.openRow = h("label", { class: "check-row", for: "new-open" },
@@ -68,7 +70,7 @@ export class NewConversation {
     this.problem.textContent = "";
     this.#picker.clear();
     this.#groups.open();
-    this.#dialog = showDialog("New conversation", this.form, this.#groups.element);
+    this.#dialog = showDialog(t("New conversation"), this.form, this.#groups.element);
     this.#dialog.id = "new-dialog";
     (asGroup ? this.title : this.#picker.input).focus();
   }
@@ -87,8 +89,8 @@ export class NewConversation {
     this.openRow.hidden = !this.#isGroup || !this.#store.may("invite");
     this.defaultRow.hidden = !this.#isGroup || !this.#store.client.hello.operator;
     this.#groups.element.hidden = this.#isGroup;
-    this.submit.textContent = this.#isGroup ? "Create group"
-      : "Start conversation";
+    this.submit.textContent = this.#isGroup ? t("Create group")
+      : t("Start conversation");
     this.submit.disabled = this.#isCreating
       || (this.#picker.isEmpty && !this.#isGroup);
   }
@@ -102,7 +104,7 @@ export class NewConversation {
     if (!this.#picker.takeTyped())
       return;
     if (this.#people.length === 0 && !this.#isGroup) {
-      this.problem.textContent = "Add at least one other person.";
+      this.problem.textContent = t("Add at least one other person.");
       return;
     }
     const { client } = this.#store;
@@ -126,12 +128,13 @@ export class NewConversation {
     }
   }
 
-  #problemOf({ code, retry, message }) {
+  #problemOf(error) {
+    const { code, retry } = error;
     if (code === "user_not_found" && this.#people.length === 1)
-      return `Nobody here is called ${this.#people[0]}.`;
+      return t("Nobody here is called {name}.", { name: this.#people[0] });
     // A second attempt could create a second group.
     return retry && this.#isGroup && code !== "rate_limited"
-      ? `${message} If the group does not appear in your list, try again.`
-      : message;
+      ? `${errorText(error)} ${t("If the group does not appear in your list, try again.")}`
+      : errorText(error);
   }
 }

@@ -1,5 +1,6 @@
 // The dialog to change the password.
 
+import { t } from "../i18n/i18n.js";
 import { actionForm, field, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
@@ -16,12 +17,12 @@ export function showPasswordDialog(user, change) {
     await change(current.value, wanted.value);
     dialog.close();
   }
-  const dialog = showDialog("Change password", actionForm(
-    { button: "Change password", action },
+  const dialog = showDialog(t("Change password"), actionForm(
+    { button: t("Change password"), action },
     // Tells password managers whose password this is.
     h("input", { type: "text", name: "user", value: user, hidden: true,
                  autocomplete: "username", readonly: true }),
-    field("Current password", current),
-    field("New password", wanted,
-          "At least 8 characters. Your other devices have to log in again.")));
+    field(t("Current password"), current),
+    field(t("New password"), wanted,
+          t("At least 8 characters. Your other devices have to log in again."))));
 }

@@ -2,9 +2,10 @@
 // opens the list of all pinned messages.
 
 import { filesOf } from "../files/message_files.js";
+import { t } from "../i18n/i18n.js";
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, reconcile } from "../ui/dom.js";
-import { fullTimeOf, hueOf } from "../ui/format.js";
+import { authoredText, fullTimeOf, hueOf } from "../ui/format.js";
 import { guardedRow, peopleVersionOf, textVersionOf, wordsOf } from "./message_row.js";
 
 function rowOf(message, store, onGoTo) {
@@ -22,15 +23,15 @@ function rowOf(message, store, onGoTo) {
         wordsOf(message, store)),
       h("div", { class: "pin-actions" },
         h("button", { type: "button", onClick: () => onGoTo(seq) },
-          "Go to message"),
+          t("Go to message")),
         mayPin && h("button", {
-          type: "button", onClick: () => store.togglePin(message) }, "Unpin"))),
+          type: "button", onClick: () => store.togglePin(message) }, t("Unpin")))),
   };
 }
 
 function showPins(store) {
   const list = h("ul", { class: "pins" });
-  const dialog = showDialog("Pinned messages", list);
+  const dialog = showDialog(t("Pinned messages"), list);
   function goTo(seq) {
     dialog.close();
     store.reading.goTo(seq);
@@ -45,10 +46,10 @@ function showPins(store) {
 }
 
 export function pinsView(store) {
-  const newest = h("span", { class: "pin-newest", dir: "auto" });
+  const newest = h("span", { class: "pin-newest" });
   const count = h("span", { class: "badge" });
   const bar = h("button", {
-    type: "button", class: "pin-bar", title: "Pinned messages",
+    type: "button", class: "pin-bar", title: t("Pinned messages"),
     onClick: () => showPins(store),
   }, icon("pin"), newest, count);
 
@@ -56,8 +57,8 @@ export function pinsView(store) {
     const { messages } = store.pins;
     bar.hidden = messages.length === 0;
     if (!bar.hidden)
-      newest.textContent = `${store.profiles.authorOf(messages[0])}: `
-        + store.summaryOf(messages[0]);
+      newest.textContent = authoredText(store.profiles.authorOf(messages[0]),
+                                        store.summaryOf(messages[0]));
     count.textContent = messages.length;
   }
   return { element: h("div", {}, bar), draw };

@@ -1,6 +1,7 @@
 // The list of conversations with its search, and the account menu.
 
 import { reportsLink } from "../admin/report_badge.js";
+import { t } from "../i18n/i18n.js";
 import { firstSteps } from "../invites/first_steps.js";
 import { mentionsButton } from "../mentions/list.js";
 import { ConversationList } from "../list/conversation_list.js";
@@ -15,8 +16,8 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
   const list = new ConversationList(store, { onOpen: onTalk });
   const account = accountDoes && accountMenu(store, accountDoes);
   const filter = h("input", {
-    type: "search", class: "filter", placeholder: "Search",
-    "aria-label": "Search", onInput: () => draw(),
+    type: "search", class: "filter", placeholder: t("Search"),
+    "aria-label": t("Search"), onInput: () => draw(),
     maxlength: 80, // fits the node's 256 bytes in any script
   });
   const results = searchResults(store);
@@ -24,8 +25,8 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
     filter.value = "";
     onTalk(conversation);
   } });
-  const contacts = iconButton("contacts", "Contacts", onContacts);
-  const start = iconButton("compose", "New conversation", onNew,
+  const contacts = iconButton("contacts", t("Contacts"), onContacts);
+  const start = iconButton("compose", t("New conversation"), onNew,
                            { id: "new-conversation" });
   const steps = firstSteps(store, onNew);
   const empty = h("div", { class: "list-empty" });
@@ -33,11 +34,11 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
   const element = h("section", { class: "sidebar", "aria-label": "Caucus" },
     server,
     h("header", { class: "sidebar-head" },
-      account ? [account.button, account.menu] : h("h2", {}, "Conversations"),
+      account ? [account.button, account.menu] : h("h2", {}, t("Conversations")),
       mentionsButton(store), contacts, start),
     h("div", { class: "filter-box" }, icon("search"), filter),
     account && reportsLink(store, signal), list.toolbar,
-    h("nav", { class: "list", "aria-label": "Conversations" }, list.element,
+    h("nav", { class: "list", "aria-label": t("Conversations") }, list.element,
       people.element, empty, results.element, steps.element));
 
   function draw() {
@@ -54,11 +55,11 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
     empty.hidden = !list.isBlank
       || [people, results, steps].some(part => !part.element.hidden);
     empty.textContent = wanted && store.me
-      ? "No names found. This server does not search in messages."
-      : start.hidden ? "No conversations yet."
-      : store.me ? "No conversations yet. Start one with the button above."
+      ? t("No names found. This server does not search in messages.")
+      : start.hidden ? t("No conversations yet.")
+      : store.me ? t("No conversations yet. Start one with the button above.")
       : store.connection.state === "waiting"
-        ? "Your conversations appear when the connection is back." : "Loading…";
+        ? t("Your conversations appear when the connection is back.") : t("Loading…");
   }
   return { element, draw, list };
 }

@@ -1,5 +1,6 @@
 // The form on the status page that asks for a token.
 
+import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 
 /** `onToken(token)`: the operator has entered a token. */
@@ -9,7 +10,7 @@ export function tokenView({ onToken, notice = "" }) {
     autocomplete: "off", spellcheck: "false",
     // The characters that a header can carry.
     pattern: "\\s*[A-Za-z0-9_.\\-]+\\s*",
-    title: "The token that caucus admin token prints",
+    title: t("The token that caucus admin token prints"),
   });
   const form = h("form", {
     class: "card-form",
@@ -19,14 +20,14 @@ export function tokenView({ onToken, notice = "" }) {
     },
   },
   h("div", { class: "field" },
-    h("label", { for: "token" }, "Token"), input,
+    h("label", { for: "token" }, t("Token")), input,
     h("span", { class: "hint" },
-      "To get one, run: caucus admin token --data DIR")),
+      t("To get one, run: caucus admin token --data DIR"))),
   h("p", { class: "problem", role: "alert" }, notice),
-  h("button", { type: "submit", class: "primary" }, "Show the cluster"));
+  h("button", { type: "submit", class: "primary" }, t("Show the cluster")));
   return h("main", { class: "login" },
            h("section", { class: "login-card" },
-             h("h1", {}, "Cluster"),
-             h("p", { class: "lead" }, "For operators of this cluster."),
+             h("h1", {}, t("Cluster")),
+             h("p", { class: "lead" }, t("For operators of this cluster.")),
              form));
 }

@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
 
+import { t, tn } from "../../../web/i18n/i18n.js";
 import { Notifications } from "../../../web/notifications.js";
 
 /** A fake browser with service workers, and the page's `Notifications` in
@@ -91,7 +92,8 @@ function workerHandlers(registration, fetch, clients) {
     registration, clients,
   };
   runInNewContext(readFileSync(
-    new URL("../../../web/push_worker.js", import.meta.url), "utf8"), { self, fetch });
+    new URL("../../../web/push_worker.js", import.meta.url), "utf8"),
+      { self, fetch, t, tn, followPageLanguage: async () => "en" });
   return handlers;
 }
 

@@ -2,7 +2,9 @@
 
 import uPlot from "uplot";
 
+import { t } from "../../i18n/i18n.js";
 import { h } from "../../ui/dom.js";
+import { formatTime } from "../../ui/format.js";
 import { columnsOf } from "./charts.js";
 
 const HEIGHT = 132;
@@ -14,7 +16,7 @@ const TIME_STEPS_MS = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720].map(n => n *
 const MOVES = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1,
                 PageDown: -30, PageUp: 30, Home: -Infinity, End: Infinity };
 
-const timeText = (ts, timeStyle) => new Date(ts).toLocaleTimeString([], { timeStyle });
+const timeText = (ts, timeStyle) => formatTime(ts, { timeStyle });
 
 /** A canvas knows neither CSS variables nor `light-dark()`. */
 const paint = (name, percent = 100) => ({ root }) => {
@@ -66,7 +68,7 @@ export class ChartView {
   constructor(chart) {
     this.#chart = chart;
     this.#slider = h("div", {
-      class: "chart-plot", role: "slider", tabindex: 0, "aria-label": chart.title,
+      class: "chart-plot", dir: "ltr", role: "slider", tabindex: 0, "aria-label": chart.title,
       onKeydown: event => this.#moveCursor(event),
       onBlur: () => this.#placeCursor(-10),
     });
@@ -106,7 +108,7 @@ export class ChartView {
       label && h("span", { class: `chart-key ${colour}` }, ` ${label} `))));
     Object.assign(this.#slider, {
       ariaValueMax: times.length - 1, ariaValueNow: at,
-      ariaValueText: `${this.#values.textContent.trim()} at ${time}`,
+      ariaValueText: t("{values} at {time}", { values: this.#values.textContent.trim(), time }),
     });
   }
 

@@ -1,34 +1,34 @@
 // What the tab "Activity" draws, and the words for its values.
 
 import { sizeText } from "../../files/kinds.js";
+import { intl, t } from "../../i18n/i18n.js";
 
 const WHOLE_STEPS = Array.from({ length: 16 }, (_, power) =>
   [1, 2, 5].map(digit => digit * 10 ** power)).flat();
 const BYTE_STEPS = Array.from({ length: 52 }, (_, power) => 2 ** power);
 
-const numberText = new Intl.NumberFormat(
-  "en", { notation: "compact", maximumSignificantDigits: 3 }).format;
-
-const durationText = ms =>
-  (ms < 1000 ? `${numberText(ms)} ms` : `${numberText(ms / 1000)} s`);
+const compactText = number => intl(Intl.NumberFormat,
+  { notation: "compact", maximumSignificantDigits: 3 }).format(number);
+const durationText = ms => ms < 1000 ? t("{number} ms", { number: compactText(ms) })
+  : t("{number} s", { number: compactText(ms / 1000) });
 
 const perMinute = field => point => point[field] * 60 / point.duration_s;
 
 /** `read(point)` returns a line's value, or undefined. `colour` names a CSS
  * variable. `steps` are the allowed distances between lines of the grid. */
-export const CHARTS = [
-  { title: "Messages per minute", format: numberText,
+export const listCharts = () => [
+  { title: t("Messages per minute"), format: compactText,
     lines: [{ read: perMinute("messages"), colour: "accent" }] },
-  { title: "From send to delivery", format: durationText,
-    lines: [{ label: "median", read: point => point.delivery_ms?.p50, colour: "accent" },
+  { title: t("From send to delivery"), format: durationText,
+    lines: [{ label: t("median"), read: point => point.delivery_ms?.p50, colour: "accent" },
             { label: "p99", read: point => point.delivery_ms?.p99, colour: "warn" }] },
-  { title: "Connections", format: numberText, steps: WHOLE_STEPS,
+  { title: t("Connections"), format: compactText, steps: WHOLE_STEPS,
     lines: [{ read: point => point.connections, colour: "accent" }] },
-  { title: "Server errors per minute", format: numberText,
+  { title: t("Server errors per minute"), format: compactText,
     lines: [{ read: perMinute("errors"), colour: "danger" }] },
-  { title: "Free space on the fullest disk", format: sizeText, steps: BYTE_STEPS,
+  { title: t("Free space on the fullest disk"), format: sizeText, steps: BYTE_STEPS,
     lines: [{ read: point => point.free_bytes, colour: "good" }] },
-  { title: "Nodes up", format: numberText, steps: WHOLE_STEPS,
+  { title: t("Nodes up"), format: compactText, steps: WHOLE_STEPS,
     lines: [{ read: point => point.nodes, colour: "good" }] },
 ];
 

@@ -1,26 +1,28 @@
 // The tab "Activity": curves of the whole cluster, kept up to date.
 
+import { errorText } from "../../i18n/errors.js";
+import { t } from "../../i18n/i18n.js";
 import { h } from "../../ui/dom.js";
 import { ChartView } from "./chart_view.js";
-import { CHARTS } from "./charts.js";
+import { listCharts } from "./charts.js";
 
 const POLL_MS = 5000;
-const PERIODS = { hour: "Last hour", day: "Last 24 hours" };
+const periods = () => ({ hour: t("Last hour"), day: t("Last 24 hours") });
 
 function noteOf({ node, points }) {
   return points.length === 0
-    ? "This node has just started. The first values come within a few seconds."
-    : `All nodes together, as node ${node} has seen them since it started.`;
+    ? t("This node has just started. The first values come within a few seconds.")
+    : t("All nodes together, as node {node} has seen them since it started.", { node });
 }
 
 /** Polls until `signal` aborts. */
 export function activityTab({ operate, signal }) {
-  const views = CHARTS.map(chart => new ChartView(chart));
+  const views = listCharts().map(chart => new ChartView(chart));
   const charts = h("ul", { class: "charts", hidden: true }, views.map(view => view.element));
-  const note = h("p", {}, "Loading…");
+  const note = h("p", {}, t("Loading…"));
   const problem = h("p", { class: "problem", role: "alert" });
-  const period = h("select", { "aria-label": "Period", onChange: refresh },
-    Object.entries(PERIODS).map(([value, label]) => h("option", { value }, label)));
+  const period = h("select", { "aria-label": t("Period"), onChange: refresh },
+    Object.entries(periods()).map(([value, label]) => h("option", { value }, label)));
   let timer, newest;
   async function refresh() {
     clearTimeout(timer);
@@ -29,8 +31,8 @@ export function activityTab({ operate, signal }) {
     if (request !== newest || signal.aborted)
       return;
     timer = setTimeout(refresh, POLL_MS);
-    problem.textContent = reason?.message ?? "";
-    note.textContent = activity ? noteOf(activity) : "Trying again…";
+    problem.textContent = reason ? errorText(reason) : "";
+    note.textContent = activity ? noteOf(activity) : t("Trying again…");
     charts.classList.toggle("stale", !activity);
     if (activity)
       charts.hidden = activity.points.length === 0;
