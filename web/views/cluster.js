@@ -67,7 +67,8 @@ export function clusterView() {
     const groups = Math.max(...cluster.nodes.map(
       node => Math.max(node.leaders, node.replicas, node.placed)), 1);
     problem.textContent = "";
-    summary.textContent = t("{name}, version {version}", { name: cluster.cluster, version: cluster.cluster_version });
+    summary.textContent = t("{name}, version {version}",
+                            { name: cluster.cluster, version: cluster.cluster_version });
     reconcile(health, [{
       key: "health",
       version: JSON.stringify([cluster.summary, cluster.problems, cluster.advice]),

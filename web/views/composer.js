@@ -376,7 +376,8 @@ export class Composer {
     input.style.height = "auto";
     input.style.height = `${input.scrollHeight}px`;
     const excess = this.#excessBytes;
-    this.problem.textContent = excess > 0 ? tn("Too long by {count} byte.", "Too long by {count} bytes.", excess) : "";
+    this.problem.textContent = excess > 0
+      ? tn("Too long by {count} byte.", "Too long by {count} bytes.", excess) : "";
     this.#drawSendButton();
   }
 

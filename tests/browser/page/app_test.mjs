@@ -11,6 +11,7 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const REQUESTS_MAX = 5;
 const BYTES_MAX = 150_000;
+const CATALOGUE_BYTES_MAX = 20_000;
 
 /** The requests of this view that went over the network. */
 function transfersOf(page) {
@@ -57,6 +58,17 @@ withNode("the page as an app", scene => {
     const next = await transfersOf(anna.page);
     assert.ok(next.length <= REQUESTS_MAX);
     assert.deepEqual(next.filter(({ name }) => /\.(js|css)$/.test(name)), []);
+    await anna.leave();
+  });
+
+  it("another language takes one more request", { timeout: LIMIT_MS }, async t => {
+    const anna = await Person.arrive(scene.browser, scene.node.url, "anna", { locale: "ar" });
+    await anna.page.getByLabel("اسم المستخدم").waitFor();
+    const all = await transfersOf(anna.page);
+    const catalogues = all.filter(({ name }) => name.includes("/catalogue."));
+    t.diagnostic(JSON.stringify(catalogues));
+    assert.ok(all.length <= REQUESTS_MAX + 1 && catalogues.length === 1
+              && catalogues[0].bytes < CATALOGUE_BYTES_MAX, JSON.stringify(all));
     await anna.leave();
   });
 
