@@ -1,6 +1,7 @@
 // The bar above a conversation that leads to its threads with unread replies, or
 // else with a draft. Their first messages may be far up.
 
+import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { newRepliesText, quoteOf } from "./quote.js";
 
@@ -13,7 +14,7 @@ function findNextThread(store) {
     return { thread, label: newRepliesText(replies.length), text: quoteOf(thread, store).text };
   }
   const draft = store.drafts.allIn(store.openConv).find(isElsewhere);
-  return draft && { ...draft, label: "Draft" };
+  return draft && { ...draft, label: t("Draft") };
 }
 
 /** Returns {element, draw}. */
