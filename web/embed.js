@@ -31,6 +31,8 @@ import { Written } from "./state/written.js";
 /** The page may not listen yet, or its back end may have failed: ask again. */
 const ASK_AGAIN_MS = 3000;
 const REFUSED_PAUSE_MS = 60_000;
+/** In CSS pixels. An edge of the frame on the screen shows no message. */
+const VISIBLE_HEIGHT_MIN = 200;
 
 let options = optionsOfAddress();
 const IS_ALONE = "conv" in options;
@@ -76,17 +78,17 @@ class FrameStore extends Store {
   }
 
   get hasFocus() {
-    return options.hasFocus === true || super.hasFocus;
+    return options.hasFocus ?? super.hasFocus;
   }
 
   watchView(element, signal) {
     const observer = new IntersectionObserver(changes => {
-      this.#inView = changes.at(-1).isIntersecting;
-      if (this.#inView)
-        this.emit("change");
-      else
+      const { intersectionRect: seen, boundingClientRect: whole } = changes.at(-1);
+      this.#inView = seen.height > Math.min(VISIBLE_HEIGHT_MIN, whole.height / 2);
+      if (!this.#inView)
         this.lookAway();
-    });
+      this.emit("change");
+    }, { threshold: Array.from({ length: 11 }, (_, i) => i / 10) });
     observer.observe(element);
     signal.addEventListener("abort", () => observer.disconnect());
   }

@@ -15,8 +15,9 @@ export interface CaucusChatAttributes {
 }
 
 export class CaucusChatElement extends HTMLElement {
-  /** Called for the first token, before a token expires, and again after a failure. */
-  getToken?: (user: string) => string | Promise<string>;
+  /** Called for the first token, before a token expires, and again after a failure.
+   * A Response must have the token as its text. */
+  getToken?: (user: string) => string | Response | Promise<string | Response>;
 }
 
 declare global {

@@ -20,6 +20,17 @@ function themeOf({ colorScheme }) {
   return !colorScheme.includes("dark") ? "light" : colorScheme.includes("light") ? "auto" : "dark";
 }
 
+/** The text of an error page must not pass for another user's token. */
+function readToken(answer) {
+  if (typeof answer === "string")
+    return answer;
+  if (!(answer instanceof Response))
+    throw new TypeError("getToken must return the token, as a string or a Response");
+  if (!answer.ok)
+    throw new Error(`getToken got the status ${answer.status}`);
+  return answer.text();
+}
+
 export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
   static observedAttributes = ["server", "user", "conv", "lang", "label"];
 
@@ -83,7 +94,8 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
     const options = this.#readOptions();
     const label = this.getAttribute("label") ?? "Chat";
     const key = JSON.stringify([server, label, options.lang, "conv" in options]);
-    if (key !== this.#frameKey) {
+    // At a logout, the frame must stay until it has deleted the drafts.
+    if (key !== this.#frameKey && (!this.#frame || this.getAttribute("user"))) {
       this.#removeFrame();
       this.#frameKey = key;
       const hash = Object.entries(options)
@@ -92,7 +104,10 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
         title: label, allow: "fullscreen; clipboard-write",
         src: `${server.replace(/\/$/, "")}/embed.html#${hash}` }));
     }
-    const message = { caucus: "options", ...options, hasFocus: document.hasFocus() };
+    // A closed pop-up often keeps its place, so the frame cannot see that it is hidden.
+    const hasFocus = document.hasFocus()
+      && this.checkVisibility({ visibilityProperty: true, opacityProperty: true });
+    const message = { caucus: "options", ...options, hasFocus };
     if (this.#sentOptions !== null && this.#sentOptions !== JSON.stringify(message)) {
       this.#sentOptions = JSON.stringify(message);
       this.#post(message);
@@ -126,9 +141,7 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
     const [frame, user] = [this.#frame, this.getAttribute("user")];
     if (!user)
       return this.#post({ caucus: "logout" });
-    const token = await this.getToken?.(user);
-    if (this.getToken && typeof token !== "string")
-      throw new TypeError("getToken must return the token, as a string");
+    const token = this.getToken && await readToken(await this.getToken(user));
     if (frame === this.#frame && user === this.getAttribute("user"))
       this.#post({ caucus: "token", token });
   }

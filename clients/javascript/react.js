@@ -12,8 +12,8 @@ const ClientContext = createContext(null);
 /** A store listens for as long as its client lives, so each client gets only one. */
 const stores = new WeakMap();
 
-/** React 18 gives a custom element neither functions nor `className`. */
-export function CaucusChat({ getToken, onUnread, className, ...attributes }) {
+/** React 18 gives a custom element neither functions nor `className`, and writes `hidden="false"`. */
+export function CaucusChat({ getToken, onUnread, className, hidden, ...attributes }) {
   const ref = useRef(null);
   useEffect(() => {
     const element = ref.current;
@@ -22,7 +22,8 @@ export function CaucusChat({ getToken, onUnread, className, ...attributes }) {
     element.addEventListener("unread", listener);
     return () => element.removeEventListener("unread", listener);
   }, [getToken, onUnread]);
-  return createElement("caucus-chat", { ...attributes, class: className, ref });
+  return createElement("caucus-chat",
+                       { ...attributes, class: className, hidden: hidden || undefined, ref });
 }
 
 export function CaucusProvider({ client, children }) {

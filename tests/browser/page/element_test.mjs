@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, afterEach, it } from "node:test";
 
+import { until } from "../../process/lib/wait.mjs";
 import { button, withClub } from "../support/club.mjs";
 import { Person } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
@@ -82,6 +83,28 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
     await reports(page, "one", 0);
   });
 
+  it("reads nothing and is not active while it is hidden, or only its edge shows", async () => {
+    const conv = await club.group("ben", "Pop-up", ["ann"]);
+    const page = await visit(`<caucus-chat id="one" user="ann" conv="${conv}"></caucus-chat>`);
+    await club.say("ben", conv, "Hello");
+    await until("her mark", async () => (await club.ask("ann", "conv.info", { conv })).unread === 0);
+    await page.frames()[1].evaluate(() => {
+      const { send } = WebSocket.prototype;
+      WebSocket.prototype.send = function (frame) {
+        window.isActive = /"active":(\w+)/.exec(frame)?.[1] ?? window.isActive;
+        send.call(this, frame);
+      };
+    });
+    for (const style of ["opacity: 0", "visibility: hidden", "position: fixed; top: calc(100vh - 20px)"]) {
+      await set(page, "#one", "style", style);
+      await page.frames()[1].waitForFunction(() => window.isActive === "false", null, { polling: 50 });
+      await club.say("ben", conv, "Unseen");
+      await page.waitForFunction(() => unread.one > 0);
+      await set(page, "#one", "style", null);
+      await reports(page, "one", 0);
+    }
+  });
+
   it("follows the page's CSS variables, colour scheme and language", async () => {
     const conv = await club.group("ben", "Order 1234", ["ann"]);
     await club.say("ben", conv, "Your parcel has left.");
@@ -139,12 +162,26 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
     assert.equal((await club.ask("ben", "msg.history", { conv })).messages.at(-1).from, "zola");
 
     await composer.fill("another draft");
-    await set(page, "#one", "user", null);
+    await page.locator("#one").evaluate(chat => {
+      chat.removeAttribute("user");
+      chat.setAttribute("label", "Another frame");
+    });
     await frame.getByText("You are logged out.").waitFor();
     assert.deepEqual(await page.frames()[1].evaluate(
       () => Object.keys(localStorage).filter(key => key.includes("/zola/"))), []);
     await set(page, "#one", "user", "zola");
     await frame.getByText("Who am I?").first().waitFor();
+  });
+
+  it("takes a token from a response, and asks again after an error page", async () => {
+    const page = await visit(`<caucus-chat id="one" conv="a:1"></caucus-chat>`);
+    await page.locator("#one").evaluate((chat, token) => {
+      const answers = [new Response("Bad Gateway", { status: 502 })];
+      chat.getToken = () => answers.pop() ?? new Response(token);
+      chat.setAttribute("user", "ann");
+    }, club.sessions.ann.token);
+    await page.frameLocator("iframe").getByText("You are not in this conversation").waitFor();
+    assert.match(visitor.faults.pop(), /status 502/);
   });
 
   it("answers only its own frame, and only at the node's origin", async () => {
