@@ -15,6 +15,7 @@ import { rollup } from "rollup";
 import { emojiTable } from "./emoji_table.js";
 import { cataloguesPlugin, readCatalogues } from "./catalogues.js";
 import { extractMessages, WEB } from "./messages.js";
+import { trimClient } from "./trim_client.js";
 import { trimMarkdown } from "./trim_markdown.js";
 
 /** cmake/embed.py knows a hashed name by this many hexadecimal digits. */
@@ -49,11 +50,11 @@ async function minify(text, options) {
 
 /** Makes one file of a module and its imports, and one more for each `import()`.
  * Returns their names, the module's own first. */
-async function bundleScript(path, entryFileNames) {
+async function bundleScript(path, entryFileNames, plugins = []) {
   const bundle = await rollup({
     input: join(WEB, path), cache: parsedModules,
     preserveEntrySignatures: "allow-extension",
-    plugins: [emojiTable, trimMarkdown, cataloguesPlugin(catalogues),
+    plugins: [...plugins, emojiTable, trimMarkdown, cataloguesPlugin(catalogues),
               nodeResolve({ browser: true })],
     onwarn(warning) {
       if (warning.code !== "CIRCULAR_DEPENDENCY")
@@ -75,7 +76,7 @@ async function bundleScript(path, entryFileNames) {
  * Returns the names of its files, the script first. */
 async function bundlePage(path) {
   const html = read(path);
-  const scripts = await bundleScript(SCRIPT.exec(html)[1], HASHED_SCRIPT);
+  const scripts = await bundleScript(SCRIPT.exec(html)[1], HASHED_SCRIPT, [trimClient]);
   const css = await minify(
     [...html.matchAll(STYLE)].map(([, href]) => read(href)).join("\n"),
     { loader: "css" });
