@@ -3,8 +3,8 @@
 import type { Account, Ack, Answer, Body, CaucusError, Change, Data, Empty, ErrorCode, Events, Fields,
               FieldsArgument, FileRef, FileUrl, Hello, HistoryMode, InvitePreview, Line, MemberRole,
               Message, Methods, Draft, Folder, Notify, NotifyLevel, Op, OwnStatus, PresenceList, ReadOnly,
-              Registration, Right, StreamOptions, StreamResult, TextSource, Login, UploadOptions,
-              UploadResult } from "./types.js";
+              Registration, ResumableSource, ResumeOptions, Right, StreamOptions, StreamResult,
+              TextSource, Login, UploadOptions, UploadResult } from "./types.js";
 
 export * from "./types.js";
 
@@ -229,6 +229,12 @@ export class CaucusClient<B extends object = Body> {
    * `reply_to`, and `body` with fields other than `text`. */
   stream(conv: string, pieces: TextSource,
          options?: StreamOptions<B>): Promise<StreamResult>;
+  /** The same, for an answer that an earlier call with this `cid` may have begun.
+   * If that answer is done or stopped, only returns how it has ended. Rejects with
+   * `message_not_found` if somebody has deleted it, and with `conflict` if another
+   * writer has taken it over. */
+  stream(conv: string, source: ResumableSource,
+         options: ResumeOptions<B>): Promise<StreamResult>;
   /** Uploads a Blob or a File for one message, or the picture, of `conv`; with
    * null, for the user's own picture. Resolves with {id, name, type, size} once
    * it is durable. Continues after lost connections, and rejects after 10 minutes

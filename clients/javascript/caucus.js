@@ -316,7 +316,8 @@ export class CaucusClient extends Commands {
   }
 
   async stream(conv, pieces, options = {}) {
-    checkedOptions(options, "cid", "body", "mentions", "mentions_all", "reply_to", "thread_only");
+    checkedOptions(options, "cid", "body", "mentions", "mentions_all", "reply_to", "thread_only",
+                   "resume");
     const persist = (op, fields) => this.persist(op, fields);
     return writeStream({ persist, timers: this.#timers }, conv, pieces, options);
   }

@@ -1,8 +1,8 @@
 // The types and the documentation of server.js.
 
 import type { Answer, Body, EventName, FeedEvent, FieldsArgument, FileUrl, ImportedMessage,
-              Methods, Op, StoredEvent, StreamOptions, StreamResult, TextSource, UploadOptions,
-              UploadResult, Webhook, WebhookPutFields, Webhooks } from "./types.js";
+              Methods, Op, ResumableSource, ResumeOptions, StoredEvent, StreamOptions, StreamResult,
+              TextSource, UploadOptions, UploadResult, Webhook, WebhookPutFields, Webhooks } from "./types.js";
 
 export * from "./types.js";
 
@@ -70,6 +70,9 @@ export class CaucusServer<B extends object = Body> {
   stream(conv: string, pieces: TextSource,
          options?: StreamOptions<B> & { from?: string }):
     Promise<StreamResult>;
+  /** Continues or replaces an answer after a restart, like `CaucusClient.stream`. */
+  stream(conv: string, source: ResumableSource,
+         options: ResumeOptions<B> & { from?: string }): Promise<StreamResult>;
   /** Uploads a Blob or a File, like `CaucusClient.upload`. */
   upload(conv: string | null, file: Blob, options?: UploadOptions): Promise<UploadResult>;
   /** Returns {links: [{id, url, path, expires}]} for up to 100 files. */

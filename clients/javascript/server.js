@@ -98,7 +98,7 @@ export class CaucusServer extends Commands {
 
   async stream(conv, pieces, options = {}) {
     checkedOptions(options, "cid", "body", "mentions", "mentions_all", "from", "reply_to",
-                   "thread_only");
+                   "thread_only", "resume");
     const persist = (op, fields) => this._write(op, fields);
     return writeStream({ persist, timers: this.#options.timers }, conv, pieces, options);
   }

@@ -48,6 +48,17 @@ export interface StreamOptions<B = Body> {
   cid?: string;
 }
 
+/** Gets the text that the message has already, and returns the pieces after it. */
+export type ResumableSource = (text: string) => TextSource;
+
+export interface ResumeOptions<B = Body> extends StreamOptions<B> {
+  /** The same after each restart, as the other options must be. */
+  cid: string;
+  /** What to do with half an answer: append to it, or delete it and write a new
+   * message. A message that has failed is always replaced. */
+  resume: "continue" | "replace";
+}
+
 export interface StreamResult {
   seq: number;
   status: ClosedStatus;

@@ -2,7 +2,9 @@
 // a time, and the next one takes all text that has come in the meantime.
 
 import { checkedId } from "../checks.js";
+import { CaucusError } from "../errors.js";
 import { randomId } from "../timers.js";
+import { resumeMessage } from "./stream_resume.js";
 
 /** In UTF-16 units. So an append fits the node's 16 KiB, and a frame even if
  * JSON escapes every character. Beyond it, the iterator must wait. */
@@ -84,42 +86,88 @@ class TextSource {
   }
 }
 
-async function appendAll(source, append) {
+/** The commands for the messages of one call. */
+function commandsFor(persist, conv, options) {
+  const shared = { conv, ...authorOf(options) };
+  return {
+    send: fields => persist("msg.send", {
+      ...options, ...fields, conv, stream: true, body: { ...options.body, text: "" } }),
+    append: (seq, fields) => persist("msg.append", { ...shared, seq, ...fields }),
+    close: (seq, status) => persist("msg.close", { ...shared, seq, status }),
+    delete: seq => persist("msg.delete", { conv, seq }),
+    async readText(seq) {
+      const { messages } = await persist("msg.get", { conv, seqs: [seq], seen: seq });
+      return messages[0]?.body?.text ?? "";
+    },
+  };
+}
+
+const bytesOf = text => new TextEncoder().encode(text).length;
+const otherWriterError = () => new CaucusError("conflict", "Another writer has this message.");
+
+/** Appends the source from `offset` on, and closes the message. `isShared`:
+ * another instance of the back end may be writing to it. */
+async function writeAll(message, seq, source, { offset = 0, isShared = false } = {}) {
+  let isComplete = false;
   source.readAll();
-  const encoder = new TextEncoder();
-  for (let offset = 0, text; (text = await source.take()) !== null;) {
-    await append({ offset, text });
-    offset += encoder.encode(text).length;
+  try {
+    for (let text; (text = await source.take()) !== null;) {
+      const answer = await message.append(seq, { offset, text });
+      offset += bytesOf(text);
+      if (isShared && answer.length > offset)
+        throw otherWriterError();
+    }
+    if (source.failure)
+      throw source.failure.error;
+    isComplete = true;
+  } catch (error) {
+    const code = error === source.failure?.error ? null : error?.code;
+    if (isShared && code === "conflict")
+      throw error; // a close would end the other writer's answer
+    if (code !== "closed") {
+      await message.close(seq, "failed").catch(() => {}); // or else the node closes it later
+      throw error;
+    }
   }
-  if (source.failure)
-    throw source.failure.error;
+  // If it is closed already, this only asks how it has ended.
+  const { status, length } = await message.close(seq, "done");
+  if (isShared && status === "done" && (!isComplete || length !== offset))
+    throw otherWriterError();
+  return { seq, status, length };
+}
+
+function checkArguments(pieces, { body, cid, resume }) {
+  if (body?.text !== undefined)
+    throw new TypeError("body must not have a text: it comes from the iterator");
+  if (resume === undefined)
+    return;
+  if (resume !== "continue" && resume !== "replace")
+    throw new TypeError('resume must be "continue" or "replace"');
+  // An iterator would begin again, and so double the text.
+  if (!cid || typeof pieces !== "function")
+    throw new TypeError("resume needs a cid, and a function that returns the pieces");
 }
 
 /** See `CaucusClient.stream`. `persist(op, fields)` repeats a command until it
  * has an answer. */
 export async function writeStream({ persist, timers }, conv, pieces, options) {
-  if (options.body?.text !== undefined)
-    throw new TypeError("body must not have a text: it comes from the iterator");
-  const shared = { conv, ...authorOf(options) };
-  const source = new TextSource(pieces, timers);
+  checkArguments(pieces, options);
+  const { resume, cid, ...fields } = options;
+  const message = commandsFor(persist, conv, fields);
+  let source;
   try {
-    const { seq } = await persist("msg.send", {
-      ...options, conv, stream: true, cid: options.cid ?? randomId(),
-      body: { ...options.body, text: "" } });
-    const close = status => persist("msg.close", { ...shared, seq, status });
-    try {
-      await appendAll(source, fields => persist("msg.append", { ...shared, seq, ...fields }));
-    } catch (error) {
-      if (error?.code !== "closed" || error === source.failure?.error) {
-        await close("failed").catch(() => {}); // or else the node closes it later
-        throw error;
-      }
+    if (!resume) {
+      source = new TextSource(pieces, timers);
+      const { seq } = await message.send({ cid: cid ?? randomId() });
+      return await writeAll(message, seq, source);
     }
-    // If it is closed already, this only asks how it has ended.
-    const { status, length } = await close("done");
-    return { seq, status, length };
+    const { seq, text, end } = await resumeMessage(message, cid, resume);
+    if (end)
+      return { seq, status: end.status, length: end.length };
+    source = new TextSource(pieces(text), timers);
+    return await writeAll(message, seq, source, { offset: bytesOf(text), isShared: true });
   } finally {
-    source.stop().catch(() => {}); // the outcome of the message matters more
+    source?.stop().catch(() => {}); // the outcome of the message matters more
   }
 }
 
