@@ -47,6 +47,14 @@ describe("the Python package", () => {
       await addKey(node, "shop"), ann.token), /all worked/);
   });
 
+  test("continues or replaces an answer after a restart", async (t) => {
+    const node = await Node.start();
+    t.after(() => node.remove());
+    const [ann] = await node.accounts("ann");
+    assert.match(run(python, join(home, "tests/resume.py"), node.http, node.ws,
+      await addKey(node, "shop"), ann.token), /all worked/);
+  });
+
   test("loses and repeats nothing while its server is killed", async () => {
     const node = await Node.start();
     const [ann, bob] = await node.accounts("ann", "bob");

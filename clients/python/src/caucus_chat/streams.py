@@ -3,13 +3,14 @@
 import asyncio
 import codecs
 import contextlib
-from collections.abc import AsyncGenerator, AsyncIterable, Iterable
+import functools
+from collections.abc import AsyncGenerator, AsyncIterable, Awaitable, Callable, Iterable
 from typing import Any, Literal
 
-from .checks import checked_id
+from .checks import checked_id, checked_list
 from .commands import Commands
 from .errors import CaucusError
-from .types import StreamClosed
+from .types import Ack, StreamClosed
 
 _JOIN_S = 0.05
 """After an append, the pieces of this time are joined."""
@@ -21,8 +22,15 @@ _PIECES_MAX = 1024
 """Pieces that wait for an append. Beyond it, the source waits."""
 _ABORT_S = 5.0
 """If a failed stream cannot be closed in this time, the node closes it later."""
+_UNUSED_SEQ = 2**53 - 1
+"""No message has this seq."""
+_OTHER_WRITER = "another writer has this message"
 
 Source = AsyncIterable[str] | AsyncIterable[bytes]
+ResumableSource = Callable[[str], Source]
+"""Gets the text that the message has already, and returns the pieces after it."""
+Resume = Literal["continue", "replace"]
+_Send = Callable[..., Awaitable[Ack]]
 
 
 class StreamResult(StreamClosed):
@@ -77,15 +85,29 @@ async def _join_pieces(source: Source) -> AsyncGenerator[str, None]:
         await asyncio.gather(reader, return_exceptions=True)
 
 
+async def _is_cid_used(send: _Send, cid: str) -> bool:
+    """No command looks up a `cid`. But the node checks it before `reply_to`, so the
+    error of a send that cannot succeed tells us."""
+    try:
+        await send(cid=cid, reply_to=_UNUSED_SEQ)
+    except CaucusError as error:
+        if error.code == "conflict":
+            return True
+        if error.code != "message_not_found":
+            raise
+    return False
+
+
 class StreamCommands(Commands):
     """Messages that grow while people read them."""
 
-    async def stream(self, conv: str, source: Source, *,
+    async def stream(self, conv: str, source: Source | ResumableSource, *,
                      body: dict[str, Any] | None = None,
                      mentions: Iterable[str] | None = None,
                      mentions_all: Literal["here", "everyone"] | None = None,
                      cid: str | None = None, reply_to: int | None = None,
-                     thread_only: bool = False, author: str | None = None) -> StreamResult:
+                     thread_only: bool = False, author: str | None = None,
+                     resume: Resume | None = None) -> StreamResult:
         """Sends one message whose text comes from an async iterator of str, or of
         UTF-8 bytes. Returns when the message is closed.
 
@@ -96,35 +118,123 @@ class StreamCommands(Commands):
 
         `body` has the message's other fields, and the beginning of its `text`.
         With `author`, a service writes in the name of that user.
+
+        `resume` is for an answer that an earlier call with this `cid` may have begun.
+        "continue" appends to it, and "replace" deletes it and writes a new message. A
+        message that has failed is always replaced. `source` is then a function of the
+        text so far, and `body` has no `text`. If the answer is done or stopped, this
+        only returns how it has ended. It raises `message_not_found` if somebody has
+        deleted it, and `conflict` if another writer has taken it over. Cancelling the
+        task leaves the message open for the next call.
         """
         checked_id(conv, "conv")
-        if not isinstance(source, AsyncIterable):
-            raise TypeError("source must be an async iterator of text")
         body = {"text": "", **(body or {})}
-        seq = (await self.send(conv, body, cid=cid, stream=True, author=author,
-                               mentions=mentions, reply_to=reply_to,
-                               mentions_all=mentions_all, thread_only=thread_only))["seq"]
+        send = functools.partial(
+            self.send, conv, body, stream=True, author=author, reply_to=reply_to,
+            mentions=None if mentions is None else checked_list(mentions, "mentions"),
+            mentions_all=mentions_all, thread_only=thread_only)
+        if resume is None:
+            if not isinstance(source, AsyncIterable):
+                raise TypeError("source must be an async iterator of text")
+            seq = (await send(cid=cid))["seq"]
+            return await self._write_all(conv, seq, body["text"], source, author, is_shared=False)
+        if resume not in ("continue", "replace"):
+            raise TypeError('resume must be "continue" or "replace"')
+        # An iterator would begin again, and so double the text.
+        if not cid or not callable(source) or body["text"]:
+            raise TypeError("resume needs a cid, a function that returns the source, "
+                            "and a body without a text")
+        seq, found = await self._resume_message(conv, send, cid, resume, author)
+        if not isinstance(found, str):
+            return {"seq": seq, "status": found["status"], "length": found["length"]}
+        return await self._write_all(conv, seq, found, source(found), author, is_shared=True)
+
+    async def _resume_message(self, conv: str, send: _Send, cid: str, resume: Resume,
+                              author: str | None) -> tuple[int, str | StreamClosed]:
+        """Returns the answer's seq, with its text if it is open, or else its end.
+
+        A closed message cannot grow again, so a failed one is replaced by a new message.
+        Its `cid` comes from the seq of the failed one. So each instance of a back end,
+        in either package, finds the same replacement.
+        """
+        failed_seq = None
+        while True:
+            seq = (await send(cid=cid))["seq"]
+            # Not before the send: a deleted message without a replacement stays deleted.
+            if failed_seq:
+                await self._delete_if_allowed(conv, failed_seq)
+            cid = f"replaces-{seq}"
+            try:
+                found = await self._continue_or_close(conv, seq, resume, author)
+                if isinstance(found, str) or found["status"] != "failed":
+                    return seq, found
+                failed_seq = seq
+            except CaucusError as error:
+                if error.code != "message_not_found" or not await _is_cid_used(send, cid):
+                    raise
+                failed_seq = None
+
+    async def _delete_if_allowed(self, conv: str, seq: int) -> None:
+        """Without the right `delete`, the reader should still get the new answer."""
         try:
-            await self._append_all(conv, seq, len(body["text"].encode()), source, author)
+            await self.delete_message(conv, seq)
+        except CaucusError as error:
+            if error.code != "forbidden":
+                raise
+
+    async def _continue_or_close(self, conv: str, seq: int, resume: Resume,
+                                 author: str | None) -> str | StreamClosed:
+        try:
+            # The answer to a repeated send does not say what has happened since.
+            if (await self.append(conv, seq, 0, "", author=author))["length"] == 0:
+                return ""
+            if resume == "continue":
+                page = await self._persist("msg.get", conv=conv, seqs=[seq], seen=seq)
+                return "".join(message.get("body", {}).get("text", "")
+                               for message in page["messages"])
+        except CaucusError as error:
+            if error.code != "closed":
+                raise
+        # The first close wins, so this never undoes a reader's "Stop".
+        return await self.close_message(conv, seq, "failed", author=author)
+
+    async def _write_all(self, conv: str, seq: int, text: str, source: Source,
+                         author: str | None, *, is_shared: bool) -> StreamResult:
+        """Appends the source after `text`, and closes the message. `is_shared`: another
+        instance of the back end may be writing to it, or may go on with it later."""
+        try:
+            length = await self._append_all(conv, seq, len(text.encode()), source, author,
+                                            is_shared=is_shared)
         except (Exception, asyncio.CancelledError) as error:
+            is_cancelled = isinstance(error, asyncio.CancelledError)
+            is_conflict = isinstance(error, CaucusError) and error.code == "conflict"
+            # A shutdown must not look like "Stop", and a close would end the other
+            # writer's answer.
+            if is_shared and (is_cancelled or is_conflict):
+                raise
             with contextlib.suppress(CaucusError, TimeoutError):
                 async with asyncio.timeout(_ABORT_S):
                     await self.close_message(
-                        conv, seq, "failed" if isinstance(error, Exception) else "cancelled",
-                        author=author)
+                        conv, seq, "cancelled" if is_cancelled else "failed", author=author)
             raise
         end = await self.close_message(conv, seq, "done", author=author)
+        if is_shared and end["status"] == "done" and end["length"] != length:
+            raise CaucusError("conflict", _OTHER_WRITER)
         return {"seq": seq, "status": end["status"], "length": end["length"]}
 
     async def _append_all(self, conv: str, seq: int, offset: int, source: Source,
-                          author: str | None) -> None:
-        """Returns at the end of the source, or when somebody closes the message."""
+                          author: str | None, *, is_shared: bool) -> int | None:
+        """Returns the length at the end of the source, or None if somebody has closed
+        the message before."""
         async with contextlib.aclosing(_join_pieces(source)) as texts:
             async for text in texts:
                 try:
-                    await self.append(conv, seq, offset, text, author=author)
+                    answer = await self.append(conv, seq, offset, text, author=author)
                 except CaucusError as error:
                     if error.code == "closed":
-                        return
+                        return None
                     raise
                 offset += len(text.encode())
+                if is_shared and answer["length"] > offset:
+                    raise CaucusError("conflict", _OTHER_WRITER)
+        return offset
