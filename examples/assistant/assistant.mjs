@@ -3,13 +3,18 @@
 import { CaucusClient } from "caucus-chat";
 import WebSocket from "ws";
 
-const { CAUCUS_URL = "http://127.0.0.1:8080", CAUCUS_KEY, OPENAI_BASE_URL, OPENAI_API_KEY, MODEL } = process.env;
+const { CAUCUS_URL = "http://127.0.0.1:8080", CAUCUS_KEY, OPENAI_BASE_URL, OPENAI_API_KEY, MODEL,
+        RESUME = "replace" } = process.env;
+/** After a restart, older questions stay as they are. */
+const RECENT_MS = 60 * 60 * 1000;
 const bot = new CaucusClient({ url: `${CAUCUS_URL.replace("http", "ws")}/ws`, token: CAUCUS_KEY, WebSocket });
 
-async function* answer(conv, seq) {
+/** `written`: the beginning of the answer, from before a restart. */
+async function* askModel(conv, seq, written) {
   const page = await bot.history(conv, { before: seq + 1, limit: 20 });
   const messages = page.messages.filter(({ body }) => typeof body?.text === "string" && body.text)
     .map(({ from, body }) => ({ role: from === bot.me ? "assistant" : "user", content: body.text }));
+  if (written) messages.push({ role: "assistant", content: written });
   const response = await fetch(`${OPENAI_BASE_URL}/chat/completions`, {
     method: "POST", body: JSON.stringify({ model: MODEL, messages, stream: true }),
     headers: { "Content-Type": "application/json", Authorization: `Bearer ${OPENAI_API_KEY}` } });
@@ -26,10 +31,28 @@ async function* answer(conv, seq) {
   }
 }
 
-bot.on("messages", ({ conversation: { conv }, messages }) => {
-  for (const { seq, from, stream, mentions } of messages) // `stream`: another assistant
-    if (from !== bot.me && !stream && (conv.startsWith("d:") || mentions?.includes(bot.me)))
-      bot.stream(conv, answer(conv, seq)).catch(console.error);
+// The `cid` names the question, so a second call never makes a second answer.
+function answerQuestions(conv, messages) {
+  for (const { seq, from, body, stream, mentions } of messages) // `stream`: another assistant
+    if (from !== bot.me && body && !stream && (conv.startsWith("d:") || mentions?.includes(bot.me)))
+      bot.stream(conv, written => askModel(conv, seq, written), { cid: `answer-${seq}`, resume: RESUME })
+        .catch(console.error);
+}
+
+async function answerRecentQuestions() {
+  const since = bot.nodeTime() - RECENT_MS;
+  const recent = [...bot.conversations.values()].filter(({ activeAt }) => activeAt > since);
+  // Later messages come as events, so note the heads before the first wait.
+  for (const [conv, head] of recent.map(({ conv, log }) => [conv, log.head])) {
+    const { messages } = await bot.history(conv, { before: head + 1, limit: 20 });
+    answerQuestions(conv, messages.filter(({ ts }) => ts > since));
+  }
+}
+
+bot.on("messages", ({ conversation, messages }) => answerQuestions(conversation.conv, messages));
+const stopListening = bot.on("ready", () => {
+  stopListening(); // after a reconnect, our answers are still running
+  answerRecentQuestions().catch(console.error);
 });
 bot.on("state", ({ state, error }) => console.log(state, error?.message ?? ""));
 bot.connect();

@@ -20,33 +20,43 @@ import { Site } from "../support/site.mjs";
 const here = path => fileURLToPath(new URL(path, import.meta.url));
 const site = process.env.CAUCUSD && await Site.start();
 
-/** Returns the server that gets its questions. */
-async function startAssistant(t, { base, node }) {
+/** Returns the server that gets its questions, and `restart(env)`, which kills it first. */
+async function startAssistant(t, { base, node }, user = "assistant") {
   const model = createServer().listen(0, "127.0.0.1");
   await once(model, "listening");
-  const folder = join(node.folder, "example");
+  const folder = join(node.folder, `example-${user}`);
   await mkdir(join(folder, "node_modules"), { recursive: true });
   await copyFile(here("../../../examples/assistant/assistant.mjs"), join(folder, "assistant.mjs"));
   await symlink(here("../../../clients/javascript"), join(folder, "node_modules/caucus-chat"));
   await symlink(here("../node_modules/ws"), join(folder, "node_modules/ws"));
-  const assistant = spawn(process.execPath, ["assistant.mjs"], { cwd: folder, env: {
+  const key = await addKey({ http: base, data: node.folder }, user);
+  const start = env => spawn(process.execPath, ["assistant.mjs"], { cwd: folder, env: {
     ...process.env, CAUCUS_URL: base, OPENAI_BASE_URL: `http://127.0.0.1:${model.address().port}`,
-    CAUCUS_KEY: await addKey({ http: base, data: node.folder }, "assistant") } });
+    CAUCUS_KEY: key, ...env } });
+  let assistant = start();
   t.after(() => {
     assistant.kill();
     model.close();
   });
   await until("the assistant to connect", () => assistant.stdout.read()?.includes("online"));
-  return model;
+  return { model, async restart(env) {
+    assistant.kill("SIGKILL");
+    await once(assistant, "exit");
+    assistant = start(env);
+  } };
+}
+
+/** Returns the model's side of the request that `cause` leads to. */
+async function takeRequest(model, cause, lastMessage) {
+  const [[request, response]] = await Promise.all([once(model, "request"), cause()]);
+  assert.deepEqual((await json(request)).messages.at(-1), lastMessage);
+  return { response, write: content =>
+    response.write(`data: ${JSON.stringify({ choices: [{ delta: { content } }] })}\r\n\r\n`) };
 }
 
 /** Returns the model's side of the answer to Ann's question. */
-async function ask(club, model, conv, text) {
-  const [[request, response]] = await Promise.all(
-    [once(model, "request"), club.say("ann", conv, text)]);
-  assert.deepEqual((await json(request)).messages.at(-1), { role: "user", content: text });
-  return { response, write: content =>
-    response.write(`data: ${JSON.stringify({ choices: [{ delta: { content } }] })}\r\n\r\n`) };
+function ask(club, model, conv, text) {
+  return takeRequest(model, () => club.say("ann", conv, text), { role: "user", content: text });
 }
 
 async function openFrame(club, page, conv) {
@@ -63,7 +73,7 @@ withClub("the assistant", ["--allow-origin", site?.origin], club => {
   after(() => site.stop());
 
   it("writes through a crash, for a late reader too, until somebody stops it", async t => {
-    const model = await startAssistant(t, club);
+    const { model } = await startAssistant(t, club);
     const { conv } = await club.ask("ann", "conv.create", { kind: "direct", members: ["assistant"] });
     const { page } = await club.visit("ann", `#/c/${conv}`);
     const first = await ask(club, model, conv, "Which tea?");
@@ -96,5 +106,26 @@ withClub("the assistant", ["--allow-origin", site?.origin], club => {
       third.write(" more");
       return third.response.destroyed;
     });
+  });
+
+  it("continues or replaces its answer after it was killed", async t => {
+    const { model, restart } = await startAssistant(t, club, "helper");
+    const { conv } = await club.ask("ann", "conv.create", { kind: "direct", members: ["helper"] });
+    const answersAre = expected => until(expected, async () => expected ===
+      (await club.ask("ann", "msg.history", { conv })).messages
+        .filter(({ from, body }) => from === "helper" && body)
+        .map(({ body, stream }) => `${body.text} (${stream})`).join());
+    (await ask(club, model, conv, "Which tea?")).write("🍵 Sen");
+    await answersAre("🍵 Sen (open)");
+
+    const continued = await takeRequest(model, () => restart({ RESUME: "continue" }),
+                                        { role: "assistant", content: "🍵 Sen" });
+    continued.write("cha, or");
+    await answersAre("🍵 Sencha, or (open)");
+
+    const replaced = await takeRequest(model, restart, { role: "user", content: "Which tea?" });
+    replaced.write("Assam.");
+    replaced.response.end("data: [DONE]\n\n");
+    await answersAre("Assam. (done)");
   });
 });
