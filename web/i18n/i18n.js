@@ -47,7 +47,7 @@ export async function setLanguage(tags) {
 /** A formatter in the reader's language, for example `intl(Intl.PluralRules)`. */
 export function intl(Formatter, options, tag = current.tag) {
   // A formatter keeps its time zone, and people travel.
-  const key = JSON.stringify([Formatter.name, tag, options, new Date().getTimezoneOffset()]);
+  const key = JSON.stringify([Formatter.name, tag, options, new Date(0).getTimezoneOffset()]);
   if (!formatters.has(key))
     formatters.set(key, new Formatter(tag, options));
   return formatters.get(key);

@@ -33,6 +33,7 @@ export class Composer {
   #thread; // the seq of the thread that the box belongs to, if any
   #draftKey = null;
   #replyTo; // the seq of the message that the draft answers, if any
+  #hasTyped = false; // since the draft was loaded
   #toldAt = -Infinity;
   #pauseTimer = null;
   #edited = null; // the message that is being edited
@@ -180,13 +181,14 @@ export class Composer {
 
   /** Another tab has changed a draft. Ignored while the user writes here. */
   redrawDraft(draftKey) {
-    if (draftKey === this.#draftKey && !(document.hasFocus() && this.input.value))
+    if (draftKey === this.#draftKey && !(document.hasFocus() && this.#hasTyped))
       this.#load();
   }
 
   #load() {
     const { text, edited, replyTo } = this.#store.drafts.get(this.#draftKey);
     this.#replyTo = replyTo;
+    this.#hasTyped = false;
     this.#suggestions.close();
     this.#show(text, edited);
   }
@@ -298,6 +300,7 @@ export class Composer {
   }
 
   #onInput() {
+    this.#hasTyped = true;
     this.#fit();
     this.#keep();
     this.#suggestions.update({ mayReplace: true });

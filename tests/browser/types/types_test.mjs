@@ -22,6 +22,8 @@ const GIVEN = `
 declare const caucus: import("caucus-chat/server").CaucusServer;
 declare const client: import("caucus-chat").CaucusClient;
 declare const conv: string, token: string;
+declare const question: import("caucus-chat").Message;
+declare function askModel(asked: typeof question, written: string): AsyncIterable<string>;
 declare const readFile: typeof import("node:fs/promises").readFile;
 `;
 
@@ -52,7 +54,8 @@ function compile(project) {
   return ts.createProgram([...files.keys()].map(name => join(project, name)), options);
 }
 
-/** Returns {name, position, options} for each of these functions that takes options. */
+/** Returns {name, position, options} for each of these functions that takes options. Of
+ * several overloads, the last one must have all. */
 function optionsOf(checker, functions) {
   return functions.flatMap(({ name, parameters = [] }) => {
     const position = parameters.findIndex(({ type }) =>
@@ -97,7 +100,7 @@ describe("the types of the package", () => {
   /** The members of a class, with those that it inherits. */
   const membersOf = ({ name }) => program.getTypeChecker()
     .getTypeAtLocation(declarations().find(node => node.name?.text === name))
-    .getProperties().map(member => member.declarations[0]);
+    .getProperties().map(member => member.declarations.at(-1));
 
   it("have a docstring for each method and function", () => {
     const functions = declarations().flatMap(node => node.members ?? node).filter(ts.isFunctionLike);
