@@ -9,7 +9,6 @@ import { closeOnBack } from "../ui/history.js";
 import { logicalKey } from "../ui/keys.js";
 import { fileNameOf, kindOf } from "./kinds.js";
 import { downloadLink, linkedImage } from "./linked.js";
-import { Zoom } from "./zoom.js";
 
 const SWIPE_PIXELS = 50;
 const KEY_STEPS = { ArrowLeft: -1, ArrowRight: 1 };
@@ -52,20 +51,29 @@ class Viewer {
     this.#dialog = showDialog(this.#title, h("div", { class: "viewer-frame" }, this.#stage),
       h("div", { class: "viewer-bar" }, this.#previous, this.#caption, this.#next));
     this.#dialog.classList.add("viewer");
-    this.#zoom = new Zoom(this.#stage, this.#dialog);
-    this.#title.parentElement.after(...this.#zoom.buttons, this.#download);
+    this.#title.parentElement.after(this.#download);
+    this.#addZoom();
     this.#dialog.addEventListener("keydown", event =>
-      this.#zoom.isZoomed || this.#walk(KEY_STEPS[logicalKey(event)]));
+      this.#zoom?.isZoomed || this.#walk(KEY_STEPS[logicalKey(event)]));
     this.#followSwipes();
     closeOnBack(this.#dialog);
     drawWhileOpen(this.#dialog, this.#store, () => this.#draw());
+  }
+
+  /** Its library is too large for the first view. The viewer also works without it. */
+  async #addZoom() {
+    const { Zoom } = await import("./zoom.js").catch(() => ({}));
+    if (!Zoom || !this.#dialog.open)
+      return;
+    this.#zoom = new Zoom(this.#stage, this.#dialog);
+    this.#download.before(...this.#zoom.buttons);
   }
 
   #followSwipes() {
     let startX;
     this.#stage.addEventListener("pointerdown", ({ clientX, isPrimary }) => {
       // A second finger zooms, and a drag moves a zoomed picture.
-      startX = isPrimary && !this.#zoom.isZoomed ? clientX : NaN;
+      startX = isPrimary && !this.#zoom?.isZoomed ? clientX : NaN;
     });
     this.#stage.addEventListener("pointerup", ({ clientX }) => {
       if (Math.abs(startX - clientX) > SWIPE_PIXELS)
@@ -108,7 +116,7 @@ class Viewer {
   #drawFile(file) {
     const hadFocus = this.#download.contains(document.activeElement);
     this.#drawnId = file.id;
-    this.#zoom.reset();
+    this.#zoom?.reset();
     this.#title.textContent = fileNameOf(file);
     this.#stage.replaceChildren(linkedImage(file.id, this.#store, fileNameOf(file)),
                                 h("p", {}, t("This picture cannot be loaded.")));
