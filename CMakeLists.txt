@@ -40,7 +40,7 @@ caucus_library(files PUBLIC caucus_model
                PRIVATE PkgConfig::libcurl OpenSSL::Crypto)
 caucus_library(outbound PUBLIC caucus_model
                PRIVATE PkgConfig::libcurl OpenSSL::Crypto Threads::Threads
-                       nlohmann_json::nlohmann_json)
+                       nlohmann_json::nlohmann_json PkgConfig::libxml)
 caucus_library(search PUBLIC caucus_storage
                PRIVATE PkgConfig::sqlite unistring)
 caucus_library(backup PUBLIC caucus_storage caucus_files PRIVATE PkgConfig::sodium)

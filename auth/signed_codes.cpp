@@ -2,6 +2,7 @@
 #include "auth/signed_codes.hpp"
 
 #include "model/limits.hpp"
+#include "model/limits/files.hpp"
 #include "model/limits/transfers.hpp"
 #include "support/codec.hpp"
 
@@ -11,6 +12,7 @@ namespace {
 
 constexpr std::string_view reset_purpose = "reset";
 constexpr std::string_view file_purpose = "file";
+constexpr std::string_view card_purpose = "link preview";
 
 std::string_view purpose_of(setup_source source) {
   return source == setup_source::log ? "setup" : "setup on demand";
@@ -20,11 +22,17 @@ struct setup_claims {
   unix_ms expires_ms = 0;
 };
 
+struct card_claims {
+  link_card card{};
+  unix_ms expires_ms = 0;
+};
+
 template <class Claims>
 errc verify_sealed(const token_authority& tokens, std::string_view purpose,
                    std::string_view code, unix_ms now, Claims& out) {
-  // The code of a file is longer, because it has the name.
-  if (purpose != file_purpose && code.size() > limits::access_code_bytes_max)
+  // The codes of files and cards are longer, because they have texts.
+  if (purpose != file_purpose && purpose != card_purpose
+      && code.size() > limits::access_code_bytes_max)
     return errc::bad_token;
   const auto bytes = tokens.unseal(purpose, code, now);
   if (!bytes || !from_bytes(*bytes, out))
@@ -67,6 +75,20 @@ file_address sign_file_address(const token_authority& tokens,
 errc verify_file_code(const token_authority& tokens, std::string_view code,
                       unix_ms now, file_claims& out) {
   return verify_sealed(tokens, file_purpose, code, now, out);
+}
+
+std::string make_card_code(const token_authority& tokens, const link_card& card,
+                           unix_ms now) {
+  const card_claims content{card, now + in_ms(limits::upload_lifetime)};
+  return tokens.seal(card_purpose, to_bytes(content));
+}
+
+errc verify_card_code(const token_authority& tokens, std::string_view code,
+                      unix_ms now, link_card& out) {
+  card_claims content;
+  const auto error = verify_sealed(tokens, card_purpose, code, now, content);
+  out = std::move(content.card);
+  return error;
 }
 
 } // namespace caucus::auth

@@ -1,9 +1,10 @@
-// The signed codes in URLs: of setup links, reset links and files. A code
-// proves only that this cluster has made it. Stored rows say whether it has
-// been used.
+// The signed codes of setup links, reset links, files and link previews. A code
+// proves only that this cluster has made it. For setup links and reset links, a
+// stored row says whether it has been used.
 #pragma once
 
 #include "auth/token.hpp"
+#include "model/link_preview.hpp"
 #include "model/password_reset.hpp"
 
 namespace caucus::auth {
@@ -58,5 +59,14 @@ struct file_claims {
 [[nodiscard]] errc verify_file_code(const token_authority& tokens,
                                     std::string_view code, unix_ms now,
                                     file_claims& out);
+
+/// It is valid for as long as the card's picture waits to be sent.
+[[nodiscard]] std::string make_card_code(const token_authority& tokens,
+                                         const link_card& card, unix_ms now);
+
+/// Returns errc::none and fills `out`, or returns bad_token or token_expired.
+[[nodiscard]] errc verify_card_code(const token_authority& tokens,
+                                    std::string_view code, unix_ms now,
+                                    link_card& out);
 
 } // namespace caucus::auth

@@ -8,6 +8,7 @@
 #include "model/limits.hpp"
 #include "support/encoding/base64.hpp"
 #include "support/file.hpp"
+#include "support/text.hpp"
 
 #include <sys/stat.h>
 
@@ -94,6 +95,8 @@ struct token_authority::grants {
   unix_ms issued_ms = 0;
   unix_ms login_ms = 0;
   unix_ms key_id = 0;
+  std::uint64_t login_id = 0; // only with a `serial`
+  std::uint64_t serial = 0;
 };
 
 token_authority::token_authority(std::string secret_bytes,
@@ -128,7 +131,9 @@ std::string token_authority::issue(const claims& who, unix_ms now) const {
                .role = {},
                .expires_ms = who.expires_ms,
                .epoch = who.token.epoch,
-               .login_ms = who.login_ms},
+               .login_ms = who.login_ms,
+               .login_id = who.token.hash,
+               .serial = who.token.serial},
               now);
 }
 
@@ -161,7 +166,8 @@ errc token_authority::verify(std::string_view token, unix_ms now,
                 "an operator's token or an activation link opens no session");
   out = claims{user_id{found.user},
                found.expires_ms,
-               {hash_of(token), found.epoch, found.issued_ms, 0}};
+               {found.serial != 0 ? found.login_id : hash_of(token),
+                found.epoch, found.issued_ms, 0, found.serial}};
   out.login_ms = found.login_ms;
   out.key_id = found.key_id;
   return errc::none;
@@ -348,6 +354,10 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
   if (grants.login_ms != 0)
     jwt_add_grant_int(raw, "auth_time",
                       static_cast<long>(grants.login_ms / 1000));
+  if (grants.serial != 0) {
+    jwt_add_grant(raw, "sid", std::to_string(grants.login_id).c_str());
+    jwt_add_grant_int(raw, "serial", static_cast<long>(grants.serial));
+  }
   // Seconds cannot tell whether it was made before a reset or after it.
   if (grants.role == activation_role)
     jwt_add_grant_int(raw, "iat_ms", static_cast<long>(now % 1000));
@@ -398,7 +408,9 @@ errc token_authority::open(std::string_view token, unix_ms now,
          static_cast<std::uint64_t>(number("epoch")),
          unix_ms{number("iat")} * 1000 + number("iat_ms"),
          unix_ms{number("auth_time")} * 1000,
-         signer->id};
+         signer->id,
+         leading_number(text_in(found, "sid")),
+         static_cast<std::uint64_t>(number("serial"))};
   return out.expires_ms <= now ? errc::token_expired : errc::none;
 }
 

@@ -90,7 +90,8 @@ public:
                                    unix_ms now) const;
 
   /// Creates a token for `who.user` and the epoch `who.token.epoch`. Expires at
-  /// `who.expires_ms`, rounded down to seconds. Each token is unique.
+  /// `who.expires_ms`, rounded down to seconds. Each token is unique. With
+  /// `who.token.serial`, it belongs to the login `who.token.hash`.
   [[nodiscard]] std::string issue(const claims& who, unix_ms now) const;
 
   /// Checks form, algorithm, signature, user and expiry, but not whether the

@@ -82,6 +82,7 @@ function(caucus_fuzz_programs)
   target_link_libraries(search_fuzz PRIVATE caucus_search)
   target_link_libraries(setting_fuzz PRIVATE caucus_node)
   target_link_libraries(store_fuzz PRIVATE caucus_files)
+  target_link_libraries(web_page_fuzz PRIVATE caucus_outbound)
   target_link_libraries(zip_fuzz PRIVATE caucus_cli)
 endfunction()
 

@@ -5,6 +5,8 @@
 // struct and has a default (support/codec.hpp).
 #pragma once
 
+#include "model/buttons.hpp"
+#include "model/link_preview.hpp"
 #include "model/message.hpp"
 #include "model/streams/stream.hpp"
 #include "support/large_variant.hpp"
@@ -82,11 +84,15 @@ struct message_entry {
   std::optional<mention_scope> mentions_all{};
   user_id
     reply_to_user{}; // empty: no reply, or one to the author's own message
+  std::optional<button_set> buttons{};
+  std::optional<link_card> card{}; // only while the text has its link
 
   static constexpr std::tuple added_fields{
+    added_field{&message_entry::card, 3},
     added_field{&message_entry::mentions_all, 3},
     added_field{&message_entry::reply_to_user, 3},
-    added_field{&message_entry::hook_creator, 3}};
+    added_field{&message_entry::hook_creator, 3},
+    added_field{&message_entry::buttons, 3}};
 
   /// Its text is still in rows of its own. Apply and the store fill it in.
   [[nodiscard]] bool is_open() const noexcept {
@@ -121,8 +127,10 @@ struct edit_entry {
   /// Present: the edit has replaced the message's mentions with these two.
   std::optional<std::vector<user_id>> mentions{};
   std::optional<mention_scope> mentions_all{};
+  bool removes_card = false; // the link has left the text
 
   static constexpr std::tuple added_fields{
+    added_field{&edit_entry::removes_card, 3},
     added_field{&edit_entry::mentions, 3},
     added_field{&edit_entry::mentions_all, 3}};
 
@@ -155,6 +163,21 @@ struct pin_entry {
   bool pinned = true; // false: taken off
 
   bool operator==(const pin_entry&) const = default;
+};
+
+/// `from` has clicked a button of the message `target`.
+struct click_entry {
+  static constexpr unsigned wire_id = 180;
+  static constexpr version_number added_in = 3;
+
+  message_seq target{};
+  std::string action{}; // empty: the vote was taken back, or erased
+  bool is_once = false; // the message has `once`, and this click has won
+  /// The counts that the poll has now. Never on disk, where they would reveal
+  /// an erased vote: apply and readers fill them in.
+  std::vector<std::uint32_t> counts{};
+
+  bool operator==(const click_entry&) const = default;
 };
 
 /// Whoever joins a group is both `from` and the only one of `users`.
@@ -218,17 +241,16 @@ struct settings_entry {
   bool operator==(const settings_entry&) const = default;
 };
 
-using entry_content = large_variant<
-  std::variant<message_entry, tombstone_entry, edit_entry, deletion_entry,
-               reaction_entry, pin_entry, members_added_entry,
-               members_removed_entry, roles_entry, settings_entry, mute_entry>>;
+using entry_content = large_variant<std::variant<
+  message_entry, tombstone_entry, edit_entry, deletion_entry, reaction_entry,
+  pin_entry, members_added_entry, members_removed_entry, roles_entry,
+  settings_entry, mute_entry, click_entry>>;
 
 /// The kinds that change a message, their `target`. Pages fold them into it.
 template <class Kind>
 concept is_change
-  = std::same_as<Kind, edit_entry> || std::same_as<Kind,
-                                                   deletion_entry> || std::
-    same_as<Kind, reaction_entry> || std::same_as<Kind, pin_entry>;
+  = is_alternative<Kind, std::variant<edit_entry, deletion_entry,
+                                      reaction_entry, pin_entry, click_entry>>;
 
 /// An entry of a conversation's log.
 struct conv_entry {
@@ -276,8 +298,17 @@ struct conv_entry {
     return message != nullptr && message->is_open();
   }
 
-  /// The message that an edit, a deletion, a reaction or a pin changes. Empty
-  /// for messages and notices.
+  /// Null: the entry is no poll, or nobody has voted in it yet.
+  [[nodiscard]] const button_set* poll_with_votes() const noexcept {
+    const auto* message = as<message_entry>();
+    return message != nullptr && message->buttons
+               && !message->buttons->counts.empty()
+             ? &*message->buttons
+             : nullptr;
+  }
+
+  /// The message that an edit, a deletion, a reaction, a pin or a click
+  /// changes. Empty for messages and notices.
   [[nodiscard]] std::optional<message_seq> target() const {
     return std::visit(
       []<class Kind>(const Kind& kind) -> std::optional<message_seq> {
@@ -334,11 +365,13 @@ struct imported_message {
   user_id hook_creator{};                // only with `hook`
   bool is_thread_only = false;           // only with `reply_to`
   std::optional<mention_scope> mentions_all{};
+  std::optional<button_set> buttons{};
 
   static constexpr std::tuple added_fields{
     added_field{&imported_message::mentions_all, 3},
     added_field{&imported_message::hook_creator, 3},
-    added_field{&imported_message::is_thread_only, 3}};
+    added_field{&imported_message::is_thread_only, 3},
+    added_field{&imported_message::buttons, 3}};
 };
 
 } // namespace caucus

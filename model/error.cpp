@@ -60,6 +60,11 @@ constexpr std::array<entry, errc_max + 1> entries{{
   {"refused", false, "This message is not allowed here."},
   {"gap", false, "Text before this offset is missing; go on from `length`."},
   {"closed", false, "This message is closed, and takes no more text."},
+  {"otp_required", false,
+   "This account needs a code from its authenticator app, or a recovery code."},
+  {"bad_otp", false, "The code is wrong, or was used before."},
+  {"second_factor_required", false,
+   "This server requires a second factor. Set one up to log in."},
 }};
 
 const entry& entry_of(errc code) noexcept {

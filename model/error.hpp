@@ -50,7 +50,10 @@ enum class errc : std::uint8_t {
   refused = 35, // by a conversation's check; the text is its reason
   gap = 36,     // an append begins after the end of the text
   closed = 37,  // the streamed message has ended
-  last = closed,
+  otp_required = 38,
+  bad_otp = 39,
+  second_factor_required = 40,
+  last = second_factor_required,
 };
 
 /// Returns bad_token for one of its reasons, and any other code as it is.

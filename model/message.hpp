@@ -380,11 +380,17 @@ struct push_device {
   bool is_encrypted = false;
   /// It wants to hear when a notification is out of date.
   bool clears = false;
+  /// fcm, apns: what the phone shows, in the app's language. Empty: English.
+  std::string notification_body{};
+  /// The id of the login that has registered it. 0: no listed one.
+  std::uint64_t login = 0;
 
   static constexpr version_number encrypted_since = 3;
   static constexpr std::tuple added_fields{
     added_field{&push_device::is_encrypted, encrypted_since},
-    added_field{&push_device::clears, 3}};
+    added_field{&push_device::clears, 3},
+    added_field{&push_device::notification_body, 3},
+    added_field{&push_device::login, 3}};
 
   bool operator==(const push_device&) const = default;
 };

@@ -3,6 +3,7 @@
 
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "support/version_marks.hpp"
 
 #include <algorithm>
 
@@ -10,7 +11,8 @@ namespace caucus {
 
 /// The facts of a token that decide whether it is valid, besides the signature.
 struct token_facts {
-  /// Tells the token from the user's other tokens.
+  /// Tells the token from the user's other tokens. With a `serial`, it is the
+  /// id of the login, and so the same after a renewal.
   std::uint64_t hash = 0;
   /// The user's epoch when the token was made. Unused for external issuers.
   std::uint64_t epoch = 0;
@@ -18,6 +20,12 @@ struct token_facts {
   /// Who made the token: `issuer_hash`; 0: this cluster. External issuers do
   /// not know epochs, so `issued_ms` counts for their tokens.
   std::uint64_t issuer = 0;
+  /// `token_rule::last_serial` once the login was listed. 0: the token belongs
+  /// to no login, or is from before the list.
+  std::uint64_t serial = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&token_facts::serial, 3}};
 
   bool operator==(const token_facts&) const = default;
 };
@@ -56,6 +64,20 @@ struct token_rule {
   std::uint64_t issuer = 0;
   /// The user cannot log in: no token is valid.
   bool disabled = false;
+  /// The ids of the listed logins. A token with a serial needs its own here.
+  std::vector<std::uint64_t> login_ids{};
+  std::uint64_t last_serial = 0; // counts the logins that were ever listed
+  /// The logins from before the list were ended: every token needs its id here.
+  bool only_listed = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&token_rule::login_ids, 3},
+    added_field{&token_rule::last_serial, 3},
+    added_field{&token_rule::only_listed, 3}};
+
+  [[nodiscard]] bool lists(const token_facts& token) const {
+    return std::ranges::count(login_ids, token.hash) > 0;
+  }
 
   /// False if all of the user's tokens were revoked after `token` was made.
   [[nodiscard]] bool is_current(const token_facts& token) const {
@@ -65,14 +87,17 @@ struct token_rule {
 
   [[nodiscard]] bool allows(const token_facts& token) const {
     return !disabled && token.issuer == issuer && is_current(token)
-           && std::ranges::count(ended, token.hash, &ended_token::hash) == 0;
+           && std::ranges::count(ended, token.hash, &ended_token::hash) == 0
+           && ((token.serial == 0 && !only_listed) || lists(token));
   }
 
   /// Like `allows`, but this rule may be out of date. Also accepts a token of a
-  /// newer epoch, because the shard that allowed it has a newer rule.
+  /// newer epoch or login, because the shard that allowed it has a newer rule.
   [[nodiscard]] bool may_allow(const token_facts& token) const {
     return allows(token)
-           || (token.issuer == 0 && issuer == 0 && token.epoch > epoch);
+           || (token.issuer == 0 && issuer == 0
+               && (token.epoch > epoch
+                   || (token.epoch == epoch && token.serial > last_serial)));
   }
 
   bool operator==(const token_rule&) const = default;

@@ -3,18 +3,19 @@
 
 namespace caucus {
 
-task<storage::credentials_row> account_steps::read_login(const user_id& user) {
+task<storage::credentials_row>
+account_steps::require_credentials(const user_id& user) {
   return ask_router(read_credentials{user});
 }
 
 task<std::optional<storage::credentials_row>>
-account_steps::find_login(user_id user) {
-  const auto login = AWAIT_RESULT(read_login(user));
-  if (login)
-    co_return *login;
-  if (code_of(login) == errc::user_not_found)
+account_steps::find_credentials(user_id user) {
+  const auto credentials = AWAIT_RESULT(require_credentials(user));
+  if (credentials)
+    co_return *credentials;
+  if (code_of(credentials) == errc::user_not_found)
     co_return std::nullopt;
-  co_return login.error();
+  co_return credentials.error();
 }
 
 task<user_row> account_steps::read_user(user_id user) {
@@ -38,7 +39,7 @@ task<bool> account_steps::create_account(create_user row) {
     co_return created.error();
   // A retry finds the name taken by its own first try. The hash shows that,
   // because each hash has a salt of its own.
-  const auto owner = AWAIT_RESULT(find_login(row.user));
+  const auto owner = AWAIT_RESULT(find_credentials(row.user));
   if (!owner) // any other code would say that nothing was done
     co_return error_with(errc::timeout);
   co_return owner->has_value() && (*owner)->password_hash == row.password_hash;
@@ -63,26 +64,9 @@ task<> account_steps::check_sessions_after_commit(user_id user) {
 }
 
 task<storage::credentials_row> account_steps::check_sessions(user_id user) {
-  auto login = AWAIT(read_login(user));
-  end_sessions(self_, services_->actors, login);
-  co_return login;
-}
-
-net::account_answer
-account_steps::issue_token(const storage::credentials_row& row,
-                           std::optional<unix_ms> login_ms) const {
-  const auto now = services_->now();
-  auto ok = account_success(row.user);
-  ok.expires_ms = now + in_ms(limits::token_lifetime);
-  ok.expires_ms -= ok.expires_ms % 1000; // a token stores whole seconds
-  token_facts facts;
-  facts.epoch = row.tokens.epoch;
-  ok.token = tokens_->issue({.user = row.user,
-                             .expires_ms = ok.expires_ms,
-                             .token = facts,
-                             .login_ms = login_ms.value_or(now)},
-                            now);
-  return ok.token.empty() ? account_refusal(errc::internal) : ok;
+  auto credentials = AWAIT(require_credentials(user));
+  end_sessions(self_, services_->actors, credentials);
+  co_return credentials;
 }
 
 /// After an error, clients read the name again when they reconnect.

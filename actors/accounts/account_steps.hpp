@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/accounts/password_queue.hpp"
+#include "actors/accounts/second_factor/gate.hpp"
 #include "actors/services/retries.hpp"
 #include "actors/services/services.hpp"
 #include "auth/token.hpp"
@@ -47,9 +48,9 @@ public:
 
   /// Reads the user's password hash and token rule, or fails with
   /// errc::user_not_found.
-  task<storage::credentials_row> read_login(const user_id& user);
+  task<storage::credentials_row> require_credentials(const user_id& user);
   /// The same, but empty if there is no such user.
-  task<std::optional<storage::credentials_row>> find_login(user_id user);
+  task<std::optional<storage::credentials_row>> find_credentials(user_id user);
   task<user_row> read_user(user_id user);
 
   /// Fails if apply refuses the command.
@@ -69,10 +70,11 @@ public:
   /// again.
   task<storage::credentials_row> check_sessions(user_id user);
 
-  /// Makes a token. `login_ms`: when the user proved who they are. Empty: now.
-  [[nodiscard]] net::account_answer
-  issue_token(const storage::credentials_row& row,
-              std::optional<unix_ms> login_ms = {}) const;
+  /// Makes a token, unless the second factor forbids it. It belongs to the
+  /// login of the token `renewed`, or else to a new one.
+  account_task issue_token(storage::credentials_row row,
+                           second_factor_check check, net::caller from,
+                           std::optional<auth::claims> renewed = {});
 
   /// Sends the event `profile`. Whoever claims an account may rename it.
   void announce_profile(const user_id& user);

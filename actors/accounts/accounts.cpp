@@ -2,7 +2,9 @@
 #include "actors/accounts/accounts.hpp"
 
 #include "actors/accounts/invite_link.hpp"
+#include "actors/accounts/logins.hpp"
 #include "actors/accounts/reset_link.hpp"
+#include "actors/accounts/second_factor/enrollment.hpp"
 #include "actors/accounts/setup_link.hpp"
 #include "actors/accounts/sign_on/sign_on_account.hpp"
 #include "actors/messages/type_ids.hpp"
@@ -11,6 +13,7 @@
 #include "auth/password.hpp"
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
+#include "storage/apply/access_rules.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -75,11 +78,14 @@ public:
       steps_(self, deps.services, deps.tokens, std::move(deps.hashers)) {}
 
   accounts_actor::behavior_type make_behavior() {
-    return {handler<register_account>(), handler<login_account>(),
-            handler<sign_on_account>(),  handler<logout_account>(),
-            handler<refresh_token>(),    handler<open_invite_link>(),
-            handler<open_reset_link>(),  handler<identify_operator>(),
-            handler<change_password>()};
+    return {
+      handler<register_account>(),     handler<login_account>(),
+      handler<sign_on_account>(),      handler<logout_account>(),
+      handler<refresh_token>(),        handler<open_invite_link>(),
+      handler<open_reset_link>(),      handler<identify_operator>(),
+      handler<change_password>(),      handler<list_logins>(),
+      handler<end_logins>(),           handler<read_second_factor>(),
+      handler<change_second_factor>(), handler<remove_users_second_factor>()};
   }
 
 private:
@@ -120,7 +126,7 @@ private:
                              : "This activation link has expired, or it is for "
                                "another user name.");
     // Looks for a taken name before the slow hash. Apply makes the final check.
-    const auto owner = AWAIT(steps_.find_login(user));
+    const auto owner = AWAIT(steps_.find_credentials(user));
     if (owner && !(row.claims && owner->password_hash.empty()))
       co_return error_with(errc::user_exists);
     row.password_hash
@@ -131,24 +137,49 @@ private:
                          : account_refusal(errc::user_exists);
   }
 
+  struct password_holder {
+    storage::credentials_row credentials;
+    password_queue::verdict checked;
+  };
+
   /// Unknown and disabled users, and users without a password here, take the
   /// same path. So neither the answer nor its timing reveals which users exist.
-  account_task on(login_account request) {
-    const auto& who = request.who;
+  task<password_holder> check_password(net::credentials who) {
     if (!valid_user_id(who.user)
         || who.password.size() > limits::password_typed_bytes_max)
       co_return error_with(errc::bad_credentials);
-    const auto found = AWAIT(steps_.find_login(user_id{who.user}));
+    const auto found = AWAIT(steps_.find_credentials(user_id{who.user}));
     const auto row = found.value_or(storage::credentials_row{});
     const auto checked = AWAIT(steps_.passwords().check(
       {who.from, who.user}, row.tokens.disabled ? "" : row.password_hash,
       who.password));
-    if (!checked.is_right)
-      co_return refuse_password(checked);
+    co_return password_holder{row, checked};
+  }
+
+  account_task on(login_account request) {
+    const auto& who = request.who;
+    const auto holder = AWAIT(check_password(who));
+    if (!holder.checked.is_right)
+      co_return refuse_password(holder.checked);
+    const auto& row = holder.credentials;
     if (auth::needs_rehash(row.password_hash)
         && services_->settings.cluster_version() >= rehash_password::added_in)
       renew_hash(row, who).detach(); // after an error, the next login does it
-    co_return steps_.issue_token(row);
+    const auto check = AWAIT(second_factor_check::of_code(
+      steps_, row, who.otp, first_factor::password));
+    co_return AWAIT(steps_.issue_token(row, check, who.from));
+  }
+
+  account_task on(change_second_factor message) {
+    const auto holder = AWAIT(check_password(message.request));
+    if (!holder.checked.is_right)
+      co_return refuse_password(holder.checked);
+    co_return AWAIT(
+      change_own_second_factor(steps_, holder.credentials, message.request));
+  }
+
+  account_task on(const remove_users_second_factor& request) {
+    return remove_second_factor_of(steps_, request.user);
   }
 
   /// Gives an imported hash our own cost.
@@ -174,7 +205,7 @@ private:
   // -- users with a token -----------------------------------------------------
 
   struct token_holder : auth::claims {
-    storage::credentials_row login;
+    storage::credentials_row credentials;
   };
 
   /// Fails unless both this node and the user's shard accept the token.
@@ -187,14 +218,22 @@ private:
     if (who.role != user_role::member)
       co_return error_with(errc::forbidden,
                            "A service key is no login: operators remove it.");
-    const auto login = AWAIT_RESULT(steps_.read_login(who.user));
-    if (!login)
-      co_return error_with(tokens.refuse(code_of(login)));
-    if (!login->tokens.allows(who.token))
+    const auto credentials = AWAIT_RESULT(steps_.require_credentials(who.user));
+    if (!credentials)
+      co_return error_with(tokens.refuse(code_of(credentials)));
+    if (!credentials->tokens.allows(who.token))
       co_return error_with(tokens.refuse(
-        login->tokens.issuer == who.token.issuer ? errc::bad_token
-                                                 : errc::forbidden));
-    co_return token_holder{who, *login};
+        credentials->tokens.issuer == who.token.issuer ? errc::bad_token
+                                                       : errc::forbidden));
+    const bool must_enroll = AWAIT(lacks_second_factor(steps_, *credentials));
+    if (must_enroll)
+      co_return error_with(errc::bad_token, storage::token_lacks_second_factor);
+    co_return token_holder{who, *credentials};
+  }
+
+  account_task on(read_second_factor request) {
+    const auto who = AWAIT(authenticate(request.token));
+    co_return AWAIT(describe_second_factor(steps_, who.credentials));
   }
 
   /// A retry is harmless: it revokes whatever tokens exist by then.
@@ -206,19 +245,31 @@ private:
     if (request.everywhere)
       AWAIT(steps_.revoke(who.user, end_all_tokens{who.user, now_ms}));
     else
-      AWAIT(steps_.revoke(
-        who.user, end_token{who.user, who.token.hash, who.expires_ms, now_ms}));
+      AWAIT(end_own_login(steps_, who, who.credentials));
     co_return account_success(who.user);
+  }
+
+  account_task on(list_logins request) {
+    const auto who = AWAIT(authenticate(request.token));
+    co_return AWAIT(read_logins(steps_, who, who.credentials, request.from));
+  }
+
+  account_task on(end_logins request) {
+    const auto who = AWAIT(authenticate(request.token));
+    co_return AWAIT(end_listed_logins(steps_, who, who.credentials,
+                                      request.from, request.id));
   }
 
   account_task on(refresh_token request) {
     const auto who = AWAIT(authenticate(request.token));
     // Only a password gives a right to further tokens. Otherwise the back end
     // or the external issuer decides how long its users stay logged in.
-    if (who.token.issuer != 0 || who.login.password_hash.empty())
+    if (who.token.issuer != 0 || who.credentials.password_hash.empty())
       co_return error_with(errc::forbidden,
                            "ask whoever made this token for the next one");
-    auto answer = steps_.issue_token(who.login, who.login_ms);
+    const auto check = second_factor_check::of_token(who.credentials, who);
+    auto answer
+      = AWAIT(steps_.issue_token(who.credentials, check, request.from, who));
     // Checked last, or a thief could trade a forged token for one of a new key.
     if (steps_.tokens().has_key_ended(who.key_id, services_->now()))
       co_return error_with(errc::bad_token);
@@ -234,18 +285,20 @@ private:
                            "the issuer of this token has the password");
     const password_queue::requester user{request.from, who.user.value(), true};
     const auto checked = AWAIT(steps_.passwords().check(
-      user, who.login.password_hash, request.password));
+      user, who.credentials.password_hash, request.password));
     if (!checked.is_right)
       co_return refuse_password(checked);
     const auto hash
       = AWAIT(steps_.passwords().hash(user, request.new_password));
     // Retried only if nothing was done. If the first try had succeeded
     // unnoticed, a second one would find that the epoch has changed.
-    const auto changed = AWAIT(steps_.revoke(
-      who.user,
-      set_password{who.user, hash, who.login.tokens.epoch, services_->now()},
-      retry_kind::once));
-    co_return steps_.issue_token(changed);
+    const auto changed = AWAIT(
+      steps_.revoke(who.user,
+                    set_password{who.user, hash, who.credentials.tokens.epoch,
+                                 services_->now()},
+                    retry_kind::once));
+    const auto check = second_factor_check::of_token(who.credentials, who);
+    co_return AWAIT(steps_.issue_token(changed, check, request.from));
   }
 
   account_task on(identify_operator request) {

@@ -90,7 +90,7 @@ account_task register_by_invite(account_steps& steps, net::credentials who) {
     row.restricted = passes_on_restriction(info.creator);
   }
   // Looks for a taken name before the slow hash. Apply makes the final check.
-  const auto owner = AWAIT(steps.find_login(user));
+  const auto owner = AWAIT(steps.find_credentials(user));
   if (owner)
     co_return error_with(errc::user_exists);
   row.password_hash

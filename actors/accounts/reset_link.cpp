@@ -30,19 +30,19 @@ caf::error reset_is_gone() {
 /// Returns whether the link's maker is an operator. Fails if the link has
 /// ended.
 task<bool> check_reset_maker(account_steps& steps, reset_link link,
-                             storage::credentials_row login) {
-  if (!login.reset || login.reset->link != link)
+                             storage::credentials_row credentials) {
+  if (!credentials.reset || credentials.reset->link != link)
     co_return reset_is_gone();
   if (link.by.value().empty())
     co_return true;
-  if (has_key(login.reset->provenance, link.by.value())) {
-    if (!has_valid_key(steps.services(), login.reset->provenance))
+  if (has_key(credentials.reset->provenance, link.by.value())) {
+    if (!has_valid_key(steps.services(), credentials.reset->provenance))
       co_return reset_is_gone();
     co_return false;
   }
   // Ending a person's sessions also ends the links that a thief made in one.
-  const auto maker_login = AWAIT(steps.read_login(link.by));
-  if (!maker_login.tokens.is_current(login.reset->by_token))
+  const auto maker_login = AWAIT(steps.require_credentials(link.by));
+  if (!maker_login.tokens.is_current(credentials.reset->by_token))
     co_return reset_is_gone();
   const auto maker = AWAIT(steps.read_user(link.by));
   if (maker.disabled || maker.role == user_role::member)
@@ -64,23 +64,27 @@ account_task follow_reset_link(account_steps& steps,
                            : "This link is not valid. Did you copy all of it?");
   if (request.password && !auth::is_acceptable(*request.password))
     co_return error_with(errc::bad_request, "password: 8 to 256 bytes");
-  const auto login = AWAIT(steps.read_login(link.user));
-  const bool by_operator = AWAIT(check_reset_maker(steps, link, login));
+  const auto credentials = AWAIT(steps.require_credentials(link.user));
+  const bool by_operator = AWAIT(check_reset_maker(steps, link, credentials));
   const auto row = AWAIT(steps.read_user(link.user));
-  if (!storage::refusal_of_reset(row, login, by_operator).empty())
+  if (!storage::refusal_of_reset(row, credentials, by_operator).empty())
     co_return reset_is_gone();
   if (!request.password) {
     auto answer = account_success(link.user);
     answer.reset_by = link.by;
     co_return answer;
   }
+  const auto check = AWAIT(second_factor_check::of_code(
+    steps, credentials, request.otp, first_factor::reset_link));
+  if (!check.has_passed())
+    co_return check.answer();
   const auto hash = AWAIT(steps.passwords().hash(
     {request.from, link.user.value()}, *request.password));
   steps.services().audit.add(link.by.value(), "link",
                              "op=password.reset user=" + link.user.value());
   const auto changed = AWAIT(steps.revoke(
     link.user, finish_reset{link, hash, by_operator, steps.services().now()}));
-  co_return steps.issue_token(changed);
+  co_return AWAIT(steps.issue_token(changed, check, request.from));
 }
 
 } // namespace caucus

@@ -32,7 +32,7 @@ account_task create_first_operator(account_steps& steps, net::credentials who,
                   .name = who.name.empty() ? who.user : who.name,
                   .role = user_role::admin,
                   .uses_setup = true};
-  auto owner = AWAIT(steps.find_login(row.user));
+  auto owner = AWAIT(steps.find_credentials(row.user));
   if (!owner) {
     row.password_hash
       = AWAIT(steps.passwords().hash({who.from, who.user}, who.password));
@@ -48,7 +48,7 @@ account_task create_first_operator(account_steps& steps, net::credentials who,
       AWAIT(finish_setup(steps, who.user));
       co_return account_success(row.user);
     }
-    owner = AWAIT(steps.find_login(row.user));
+    owner = AWAIT(steps.find_credentials(row.user));
   }
   if (!owner || !owner->used_setup)
     co_return error_with(errc::user_exists);
@@ -82,7 +82,7 @@ account_task register_first_operator(account_steps& steps,
                          "admin setup-link` makes a new one.");
   if (!state.empty() && state != setup_on_demand && state != who.user) {
     // Goes on only if this reservation can no longer lead to an operator.
-    const auto holder = AWAIT(steps.find_login(user_id{state}));
+    const auto holder = AWAIT(steps.find_credentials(user_id{state}));
     if (!holder)
       co_return error_with(errc::forbidden,
                            "This setup link is being used for the name " + state

@@ -95,7 +95,8 @@ bool client_session::wants_events() const {
 
 caf::message client_session::make_token_check(const user_id& user) const {
   return caf::make_message(
-    check_token{user, client_.token, wants_events(), client_.has_key});
+    check_token{user, client_.token, wants_events(), client_.has_key,
+                client_.node().settings.second_factor()});
 }
 
 /// Comes before the reply, so that frames begin where the client's `sync` ends.
@@ -324,6 +325,13 @@ std::uint32_t client_session::set_expiry(unix_ms expires_ms) {
     std::min<unix_ms>(left / 1000, std::numeric_limits<std::uint32_t>::max()));
 }
 
+void client_session::renew_key(command_ref ref, auth::claims key) {
+  client_.token = key.token;
+  client_.role = key.role;
+  client_.provenance = std::move(key.keys);
+  commands_.answer(ref, frame::token_renewed{set_expiry(key.expires_ms)});
+}
+
 void client_session::on_renew(command_ref ref,
                               const frame::token_renew& request) {
   auth::claims claims;
@@ -336,13 +344,8 @@ void client_session::on_renew(command_ref ref,
     code = errc::forbidden;
   if (code != errc::none)
     return commands_.fail(ref, {code, {}});
-  if (is_key) {
-    client_.token = claims.token;
-    client_.role = claims.role;
-    client_.provenance = std::move(claims.keys);
-    return commands_.answer(
-      ref, frame::token_renewed{set_expiry(claims.expires_ms)});
-  }
+  if (is_key)
+    return renew_key(ref, std::move(claims));
   renewal_ = std::make_unique<token_facts>(claims.token);
   auto then = [this, ref, expires_ms = claims.expires_ms,
                key_id = claims.key_id, login_ms = claims.login_ms](
@@ -363,8 +366,11 @@ void client_session::on_renew(command_ref ref,
       merge_keys(client_.provenance, keys_behind_rights(own->row.grants));
     commands_.answer(ref, frame::token_renewed{set_expiry(expires_ms)});
   };
-  calls_.begin({}, {caf::make_message(check_token{client_.user, claims.token}),
-                    ref, then});
+  const check_token check{.user = client_.user,
+                          .token = claims.token,
+                          .second_factor
+                          = client_.node().settings.second_factor()};
+  calls_.begin({}, {caf::make_message(check), ref, then});
 }
 
 /// Also checks the token of a pending `token.renew`: the shard may have

@@ -53,6 +53,7 @@ private:
   struct pending_hello;
 
   [[nodiscard]] bool wants_events() const;
+  void renew_key(command_ref ref, auth::claims key);
   [[nodiscard]] caf::message make_token_check(const user_id& user) const;
   void subscribe(expect_session request, void (client_session::*next)());
   void follow_groups(const frame::reply* reply);

@@ -8,6 +8,7 @@
 #include "actors/connection/commands/file_commands.hpp"
 #include "actors/connection/commands/hook_commands.hpp"
 #include "actors/connection/commands/invite_commands.hpp"
+#include "actors/connection/commands/link_commands.hpp"
 #include "actors/connection/commands/report_commands.hpp"
 #include "actors/connection/daily_bytes.hpp"
 #include "actors/connection/rights.hpp"
@@ -518,6 +519,15 @@ private:
     commands_.answer(ref, frame::done{});
   }
 
+  void on(command_ref ref, const person& by, frame::msg_send& request) {
+    if (!request.card_code.empty() && !open_card_code(client_, by, request))
+      return commands_.fail(
+        ref, {errc::bad_request,
+              "`link_preview` must be a `code` from `link.preview`"});
+    auto conv = request.conv;
+    calls_.call_conversation(ref, by, std::move(conv), std::move(request));
+  }
+
   /// Typing is the first work that an overloaded node leaves out.
   void on(command_ref ref, const person& by, frame::typing_set& request) {
     if (request.on && client_.is_node_overloaded())
@@ -534,6 +544,9 @@ private:
                                >= push_device::encrypted_since;
     if (device.is_encrypted)
       device.key = client_.services->tokens->encrypt(device.key);
+    if (by.user == client_.user && !client_.has_key
+        && client_.node().settings.cluster_version() >= record_login::added_in)
+      request.by_token = client_.token;
     calls_.call_own_user(ref, by, std::move(request));
   }
 

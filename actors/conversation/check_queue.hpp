@@ -66,8 +66,11 @@ private:
     command.checked = check_mark{storage::content_hash(command), is_refused};
     command.body = is_refused ? "{}" : verdict.body;
     if constexpr (std::is_same_v<Command, append_message>) {
-      if (is_refused)
+      if (is_refused) {
+        command.buttons.reset();
+        command.card.reset();
         skip_message(command);
+      }
     }
   }
 

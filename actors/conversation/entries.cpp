@@ -22,7 +22,9 @@ command make_command(const conv_call& call, const frame::msg_send& request) {
                         .hook = request.hook,
                         .stream = request.stream,
                         .is_thread_only = request.is_thread_only,
-                        .mentions_all = request.mentions_all};
+                        .mentions_all = request.mentions_all,
+                        .buttons = request.buttons,
+                        .card = request.card};
 }
 
 command make_command(const conv_call& call, const frame::msg_edit& request) {
@@ -67,6 +69,16 @@ command make_command(const conv_call& call, const frame::msg_pin& request) {
                      .target = request.seq,
                      .on = request.on,
                      .privileged = call.privileged};
+}
+
+command make_command(const conv_call& call, const frame::msg_act& request) {
+  return click_button{.conv = call.conv,
+                      .from = call.user,
+                      .target = request.seq,
+                      .action = request.action,
+                      .edited_ms = request.edited_ms,
+                      .cid = request.cid,
+                      .privileged = call.privileged};
 }
 
 command make_command(const conv_call& call, const frame::conv_add& request) {

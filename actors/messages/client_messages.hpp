@@ -87,6 +87,10 @@ struct check_token {
   token_facts token;
   bool lists_groups = false; // fills `user_reply::large_groups`
   bool is_key = false; // does only that, because each node checks keys itself
+  second_factor_rule second_factor{}; // the setting, as the sender knows it
+
+  static constexpr std::tuple added_fields{
+    added_field{&check_token::second_factor, 3}};
 };
 
 /// Some of the user's tokens were revoked. Sessions end if `rule` does not
@@ -321,7 +325,7 @@ struct outbox_ready {
   }
 };
 
-/// The result of one request to a push service. `job` is the pusher's number.
+/// The result of one outbound request. `job` is the caller's number for it.
 struct push_done {
   std::uint64_t job = 0;
   outbound::answer answer;
@@ -372,9 +376,10 @@ struct sign_on_account {
   std::string invite{};
   std::string activation{};
   std::optional<user_role> role{};
+  net::caller from{};
 };
 
-/// Ends this token, or all tokens of its user.
+/// Ends this token's login, or all tokens of its user.
 struct logout_account {
   std::string token;
   bool everywhere = false;
@@ -383,6 +388,18 @@ struct logout_account {
 /// Exchanges a valid token for a new one.
 struct refresh_token {
   std::string token;
+  net::caller from{};
+};
+
+/// `from` describes the caller's own login, if the list lacks it.
+struct list_logins {
+  std::string token;
+  net::caller from{};
+};
+struct end_logins {
+  std::string token;
+  net::caller from{};
+  std::string id{}; // or `net::other_logins`
 };
 
 /// Also ends all tokens of the user, and answers with a new one.
@@ -391,6 +408,19 @@ struct change_password {
   std::string password;
   std::string new_password;
   net::caller from{};
+};
+
+struct read_second_factor {
+  std::string token;
+};
+
+struct change_second_factor {
+  net::second_factor_change request;
+};
+
+/// An operator takes it off.
+struct remove_users_second_factor {
+  user_id user;
 };
 
 struct open_reset_link {

@@ -119,6 +119,10 @@ struct read_users {
 /// Answers the user's credentials, or errc::user_not_found.
 struct read_credentials {
   user_id user;
+  bool with_logins = false; // fills `credentials_row::logins`
+
+  static constexpr std::tuple added_fields{
+    added_field{&read_credentials::with_logins, 3}};
 };
 
 /// Answers the members of those conversations that `member` is in: sorted,

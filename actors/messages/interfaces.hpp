@@ -55,6 +55,9 @@
 // The checker asks a webhook whether a message may be stored.
 #include "actors/messages/interfaces/checker.hpp"
 
+// PREVIEWER fetches the cards of links.
+#include "actors/messages/interfaces/previewer.hpp"
+
 // CONTROLLER admits nodes and plans where replicas go. REBALANCER moves them.
 // BACKUP copies the cluster, which it reads from each BACKUP SOURCE.
 #include "actors/messages/interfaces/control.hpp"

@@ -3,6 +3,7 @@
 
 #include "actors/messages/interfaces/checker.hpp"
 #include "actors/messages/interfaces/link.hpp"
+#include "actors/messages/interfaces/previewer.hpp"
 #include "actors/messages/interfaces/relay.hpp"
 #include "actors/messages/interfaces/replica.hpp"
 #include "actors/messages/interfaces/transfers.hpp"
@@ -102,13 +103,20 @@ CAF_BEGIN_TYPE_ID_BLOCK(caucus, caucus::wire_ids_end)
   CAF_ADD_TYPE_ID(caucus, (caucus::watch_group))
   CAF_ADD_TYPE_ID(caucus, (caucus::logout_account))
   CAF_ADD_TYPE_ID(caucus, (caucus::refresh_token))
+  CAF_ADD_TYPE_ID(caucus, (caucus::list_logins))
+  CAF_ADD_TYPE_ID(caucus, (caucus::end_logins))
   CAF_ADD_TYPE_ID(caucus, (caucus::change_password))
+  CAF_ADD_TYPE_ID(caucus, (caucus::read_second_factor))
+  CAF_ADD_TYPE_ID(caucus, (caucus::change_second_factor))
+  CAF_ADD_TYPE_ID(caucus, (caucus::remove_users_second_factor))
   CAF_ADD_TYPE_ID(caucus, (caucus::open_reset_link))
   CAF_ADD_TYPE_ID(caucus, (caucus::open_invite_link))
   CAF_ADD_TYPE_ID(caucus, (caucus::identify_operator))
   CAF_ADD_TYPE_ID(caucus, (caucus::push_done))
   CAF_ADD_TYPE_ID(caucus, (caucus::check_call))
   CAF_ADD_TYPE_ID(caucus, (caucus::check_verdict))
+  CAF_ADD_TYPE_ID(caucus, (caucus::fetch_link))
+  CAF_ADD_TYPE_ID(caucus, (caucus::fetched_link))
   CAF_ADD_TYPE_ID(caucus, (caucus::upload_step))
   CAF_ADD_TYPE_ID(caucus, (caucus::download_step))
   CAF_ADD_TYPE_ID(caucus, (caucus::file_work))
@@ -130,6 +138,9 @@ CAF_ERROR_CODE_ENUM(caucus::errc)
 // state of a socket, which the codec cannot write.
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::apply_job)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::change_password)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::read_second_factor)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::change_second_factor)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::remove_users_second_factor)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::upload_step)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::download_step)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::file_work)

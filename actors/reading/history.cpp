@@ -26,6 +26,21 @@ void fill_edit_body(storage::state_store& store, const conversation_row& conv,
     *edit = {.target = edit->target, .stream = edit->stream};
 }
 
+/// Gives a change the fields that only its message has on disk. Returns the
+/// number of rows that it has read.
+std::size_t fill_change(storage::state_store& store,
+                        const conversation_row& conv, conv_entry& entry) {
+  auto* click = entry.as<click_entry>();
+  if (click == nullptr || click->is_once) {
+    fill_edit_body(store, conv, entry);
+    return entry.as<edit_entry>() != nullptr ? 1 : 0;
+  }
+  const auto target = store.message(conv, click->target);
+  if (const auto* poll = target ? target->poll_with_votes() : nullptr)
+    click->counts = poll->counts;
+  return 1;
+}
+
 /// Narrows the range of a full page to its messages, and puts them in rising
 /// order. `newest`: they were added backwards.
 void finish_page(frame::history_page& page, bool newest) {
@@ -94,7 +109,7 @@ void history_reader::add_messages(frame::history_page& page,
     ++work_.rows;
     if (!message || !message->is_message() || seq > conv_.head)
       continue;
-    page.more = !fits(page, *message, limit);
+    page.more = !complete_and_fit(page, *message, limit);
     if (page.more)
       return;
     page.messages.push_back(std::move(*message));
@@ -121,7 +136,7 @@ frame::history_page history_reader::read_after(message_seq after,
     const auto target = entry.target();
     page.more = target
                   ? !(budget_.take_change() && add_target(page, *target, limit))
-                  : !fits(page, entry, limit);
+                  : !complete_and_fit(page, entry, limit);
     if (page.more) {
       page.range->to = previous_seq(entry.seq);
       break;
@@ -199,9 +214,8 @@ void history_reader::fill(frame::history_page& page,
   if (newest)
     std::ranges::reverse(entries);
   for (auto& entry : entries) {
-    work_.rows += entry.as<edit_entry>() != nullptr ? 1 : 0;
-    fill_edit_body(store_, conv_, entry);
-    page.more = !fits(page, entry, limit);
+    work_.rows += fill_change(store_, conv_, entry);
+    page.more = !complete_and_fit(page, entry, limit);
     if (page.more)
       break;
     page.messages.push_back(std::move(entry));
@@ -238,21 +252,32 @@ bool history_reader::add_target(frame::history_page& page, message_seq target,
   if (!message)
     return true; // it is before `first_seq`
   ++work_.rows;
-  if (!fits(page, *message, limit))
+  if (!complete_and_fit(page, *message, limit))
     return false;
   changed.insert(at, std::move(*message));
   return true;
 }
 
-/// Takes room for one more entry from the budget.
-bool history_reader::fits(const frame::history_page& page,
-                          const conv_entry& entry, std::size_t limit) {
+/// Completes an entry, and takes room for it from the budget. False: it does
+/// not fit.
+bool history_reader::complete_and_fit(const frame::history_page& page,
+                                      conv_entry& entry, std::size_t limit) {
+  work_.rows += fill_own_vote(store_, conv_.conv, user_, entry);
   if (const auto* message = entry.as<message_entry>();
       message != nullptr && message->is_open())
     work_.rows += 1 + message->body.size() / limits::stream_chunk_bytes;
   return page.messages.size() + (page.changed ? page.changed->size() : 0)
            < limit
          && budget_.take(net::encoded_size(conv_.conv, entry), 1);
+}
+
+std::size_t fill_own_vote(storage::state_store& store, const conv_id& conv,
+                          const user_id& user, conv_entry& entry) {
+  if (entry.poll_with_votes() == nullptr)
+    return 0;
+  entry.as<message_entry>()->buttons->chosen
+    = store.vote(conv, entry.seq, user);
+  return 1;
 }
 
 std::optional<conv_entry> load_entry(storage::state_store& store,
@@ -262,7 +287,7 @@ std::optional<conv_entry> load_entry(storage::state_store& store,
     return std::nullopt;
   auto entry = store.entry(*row, seq);
   if (entry)
-    fill_edit_body(store, *row, *entry);
+    fill_change(store, *row, *entry);
   return entry;
 }
 

@@ -16,10 +16,10 @@ namespace caucus {
 /// to its `head`, and end early when the budget is used up.
 class history_reader {
 public:
-  /// All three must outlive the reader.
+  /// The first three must outlive the reader. Polls get the vote of `user`.
   history_reader(storage::state_store& store, const conversation_row& conv,
-                 page_budget& budget)
-    : store_(store), conv_(conv), budget_(budget) {}
+                 page_budget& budget, user_id user = {})
+    : store_(store), conv_(conv), budget_(budget), user_(std::move(user)) {}
 
   [[nodiscard]] frame::history_page read(const frame::msg_history& request);
   [[nodiscard]] frame::history_page read(const frame::conv_pins& request);
@@ -57,14 +57,20 @@ private:
             std::size_t limit, bool newest);
   [[nodiscard]] bool add_target(frame::history_page& page, message_seq target,
                                 std::size_t limit);
-  [[nodiscard]] bool fits(const frame::history_page& page,
-                          const conv_entry& entry, std::size_t limit);
+  [[nodiscard]] bool complete_and_fit(const frame::history_page& page,
+                                      conv_entry& entry, std::size_t limit);
 
   storage::state_store& store_;
   const conversation_row& conv_;
   page_budget& budget_;
+  user_id user_;
   reading work_;
 };
+
+/// Gives a poll the vote of `user`. Returns the number of rows that it has
+/// read.
+std::size_t fill_own_vote(storage::state_store& store, const conv_id& conv,
+                          const user_id& user, conv_entry& entry);
 
 /// The entry at `seq`, as clients get it. Empty: there is none.
 [[nodiscard]] std::optional<conv_entry>

@@ -34,8 +34,8 @@ public:
     return true;
   }
 
-  /// Counts an edit, a deletion, a reaction or a pin that the page catches up
-  /// over. False: the page must end before it.
+  /// Counts an edit, a deletion, a reaction, a pin or a click that the page
+  /// catches up over. False: the page must end before it.
   bool take_change() noexcept {
     if (changes_ == 0)
       return false;

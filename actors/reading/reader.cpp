@@ -12,6 +12,7 @@
 #include "actors/runtime/fair_queue.hpp"
 #include "actors/runtime/mailbox.hpp"
 #include "model/limits.hpp"
+#include "storage/apply/access_rules.hpp"
 #include "storage/search/node_index.hpp"
 
 #include <algorithm>
@@ -38,7 +39,7 @@ caf::expected<frame::reply> answer_history(storage::state_store& store,
       > row->head)
     return caf::make_error(errc::unavailable);
   page_budget budget;
-  history_reader reader{store, *row, budget};
+  history_reader reader{store, *row, budget, query.user};
   auto page = std::visit(
     [&reader](const auto& request) { return reader.read(request); },
     query.request);
@@ -178,8 +179,22 @@ caf::result<frame::reply> judge_token(storage::state_store& store,
     return refuse_removed_user(*user.removal);
   if (!row->tokens.allows(request.token))
     return refuse_ended_token(user, request.token);
+  if (!row->second_factor
+      && storage::needs_second_factor(request.second_factor, user, *row))
+    return caf::make_error(errc::bad_token,
+                           std::string{storage::token_lacks_second_factor});
   user.data.clear(); // not for the user
   return make_token_reply(store, request, std::move(user));
+}
+
+caf::result<storage::credentials_row>
+load_credentials(storage::state_store& store, const read_credentials& query) {
+  auto row = store.credentials(query.user);
+  if (!row)
+    return caf::make_error(errc::user_not_found);
+  if (query.with_logins)
+    row->logins = store.logins_of(query.user);
+  return std::move(*row);
 }
 
 class reader_state {
@@ -215,9 +230,7 @@ public:
       },
       [this](const read_credentials& query)
         -> caf::result<storage::credentials_row> {
-        if (auto row = state_->credentials(query.user))
-          return std::move(*row);
-        return caf::make_error(errc::user_not_found);
+        return load_credentials(*state_, query);
       },
       [this](const check_token& request) -> caf::result<frame::reply> {
         if (is_outdated(request))

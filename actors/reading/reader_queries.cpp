@@ -120,6 +120,15 @@ load_summary(storage::state_store& store, const user_id& user,
     *self, membership);
 }
 
+std::optional<conv_entry> load_last(storage::state_store& store,
+                                    const conversation_row& conv,
+                                    const user_id& user) {
+  auto last = store.message(conv, conv.last_message);
+  if (last)
+    fill_own_vote(store, conv.conv, user, *last);
+  return last;
+}
+
 std::optional<frame::conv_summary>
 load_alert(storage::state_store& store, const read_summaries& query,
            const membership_row& membership) {
@@ -150,7 +159,7 @@ std::vector<frame::conv_summary> load_summaries(storage::state_store& store,
     if (!row)
       continue;
     if (!row->news)
-      row->last = store.message(row->conv, row->conv.last_message);
+      row->last = load_last(store, row->conv, query.user);
     out.push_back(std::move(*row));
     if (!budget.take(net::encoded_size(out.back())))
       break;
@@ -312,7 +321,7 @@ private:
     if (!known.seq && known.position) {
       after = find_head_at(conv, *known.position);
       // The client may not have listed the conversation yet.
-      row.summary.last = store_.message(conv, conv.last_message);
+      row.summary.last = load_last(store_, conv, query_.user);
     }
     if (!budget_.take(net::encoded_size(row)))
       return true;
@@ -334,7 +343,7 @@ private:
   void fill(frame::sync_row& row, std::optional<message_seq> after,
             std::size_t messages_max) {
     const auto& conv = row.summary.conv;
-    history_reader reader{store_, conv, budget_};
+    history_reader reader{store_, conv, budget_, query_.user};
     const auto limit = std::min(budget_.messages(), messages_max);
     auto page = after ? reader.read_after(*after, limit)
                       : reader.read_before(next_seq(conv.head), limit);

@@ -17,15 +17,20 @@ using std::chrono::milliseconds;
 
 namespace {
 
-/// Clients take a reaction off with a `cid`, for which a full disk has no room.
-/// It only keeps a late retry from undoing a newer reaction, and a full disk
-/// takes no new ones.
-shared_bytes drop_reaction_cid(const shared_bytes& encoded) {
+/// Clients take a reaction or a vote back with a `cid`, for which a full disk
+/// has no room. It only keeps a late retry from undoing a newer one, and a full
+/// disk takes no new ones.
+shared_bytes drop_retry_cid(const shared_bytes& encoded) {
   auto command = decode_command(*encoded);
-  auto* reaction = command ? std::get_if<react_message>(&*command) : nullptr;
-  if (reaction == nullptr)
+  if (!command)
     return encoded;
-  reaction->cid.clear();
+  if (auto* reaction = std::get_if<react_message>(&*command))
+    reaction->cid.clear();
+  else if (auto* click = std::get_if<click_button>(&*command);
+           click != nullptr && click->action.empty())
+    click->cid.clear();
+  else
+    return encoded;
   return std::make_shared<const std::string>(encode_command(*command));
 }
 
@@ -62,9 +67,8 @@ caf::result<apply_result> live_replica::accept(const propose& proposal) {
   if (proposal.needs > services_->settings.cluster_version())
     return caf::make_error(errc::upgrade_pending);
   const auto room = room_of_raft_group();
-  auto command = room == disk_room::enough
-                   ? proposal.command
-                   : drop_reaction_cid(proposal.command);
+  auto command = room == disk_room::enough ? proposal.command
+                                           : drop_retry_cid(proposal.command);
   if (auto why = full_disk_.accept(room, *command, alone(), mono_now(self_)))
     return why;
   auto answer = self_->make_response_promise<apply_result>();

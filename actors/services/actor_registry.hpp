@@ -7,6 +7,7 @@
 #include "actors/messages/interfaces/conversation.hpp"
 #include "actors/messages/interfaces/maintenance.hpp"
 #include "actors/messages/interfaces/outbox.hpp"
+#include "actors/messages/interfaces/previewer.hpp"
 #include "actors/messages/interfaces/push.hpp"
 #include "actors/messages/interfaces/reader.hpp"
 #include "actors/messages/interfaces/relay.hpp"
@@ -32,6 +33,7 @@ struct actor_handles {
   pusher_actor pusher;
   webhooks_actor webhooks;
   checker_actor checker;
+  previewer_actor previewer;
   snapshot_source_actor snapshot_source;
   snapshot_fetch_actor snapshot_fetch;
   controller_actor controller;

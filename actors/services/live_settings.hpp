@@ -55,6 +55,13 @@ struct live_settings : synchronized<server_settings> {
     return time < map_lease_end;
   }
 
+  /// Requires nothing during an upgrade, because nobody could enroll.
+  [[nodiscard]] second_factor_rule second_factor() const noexcept {
+    return cluster_version() < second_factor_row::added_in
+             ? second_factor_rule::optional
+             : get().second_factor;
+  }
+
   [[nodiscard]] bool has_search() const noexcept { return get().has_search; }
 };
 

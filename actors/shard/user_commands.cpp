@@ -130,7 +130,7 @@ task<frame::reply> user_commands::on(caller call,
       co_return error_with(errc::bad_request, "`url` " + fault);
   co_return AWAIT(commit_and_confirm(
     call, register_device{call.user, request.device, call.provenance,
-                          services_->now()}));
+                          services_->now(), request.by_token}));
 }
 
 task<frame::reply> user_commands::on(caller call,

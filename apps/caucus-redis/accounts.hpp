@@ -33,6 +33,10 @@ public:
       return register_user(*who, call->from, respond);
     if (const auto* who = std::get_if<http_ops::account_login>(&op))
       return login(*who, call->from, respond);
+    if (call->declared.name.starts_with("second_factor.")
+        && !is_privileged(call->declared.sender))
+      return done(
+        net::http_error(errc::forbidden, "This server has no second factor."));
     if (call->declared.sender == http_ops::access::user)
       return respond(use_token(*call));
     if (std::holds_alternative<http_ops::registration_info>(op))
@@ -97,7 +101,8 @@ private:
     if (std::holds_alternative<http_ops::token_refresh>(call.op))
       return issue(who.user);
     return account_failure(
-      errc::forbidden, "This server cannot end tokens or change passwords.");
+      errc::forbidden,
+      "This server cannot list or end logins, or change passwords.");
   }
 
   /// Answers with the result of `work`, which runs on a worker's thread.

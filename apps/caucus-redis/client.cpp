@@ -287,7 +287,7 @@ private:
   /// Steps 1 and 2. Alice gets the message from the topic (hub.cpp).
   void on(rid_type rid, const frame::msg_send& message) {
     if (message.reply_to != message_seq{} || !message.files.empty()
-        || message.stream)
+        || !message.card_code.empty() || message.buttons || message.stream)
       return fail(rid, errc::unknown_op);
     const auto room = room_of(message.conv);
     ask(rid, load::light, script_send,

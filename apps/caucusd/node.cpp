@@ -23,6 +23,7 @@
 #include "actors/maintenance/jobs/purger.hpp"
 #include "actors/maintenance/maintenance.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/previews/previewer.hpp"
 #include "actors/reading/reader.hpp"
 #include "actors/replica/disk_writers.hpp"
 #include "actors/replica/replica.hpp"
@@ -349,6 +350,9 @@ void node::start_webhooks() {
   services_->actors.webhooks = keep(
     spawn_webhooks(*system_, {services_, sender, tokens_, random_seed()}));
   services_->actors.checker = keep(spawn_checker(*system_, services_, sender));
+  // Its sender knows neither the proxy nor any option for private addresses.
+  services_->actors.previewer = keep(spawn_previewer(
+    *system_, outbound::start_sender({.allows_plain_http = true})));
 }
 
 /// The shards must end before their replicas, so they are registered last.
@@ -455,7 +459,8 @@ void node::obey(const parsed_settings& values, const setting_rows& changed) {
     user_quotas_->reopen_bytes();
   if (find_row(changed, "feed-days"))
     caf::anon_send(services_->actors.outbox_worker, caf::tick_atom_v);
-  if (find_row(changed, "deny")) // silent sessions must lose their rights too
+  // Silent sessions must lose their rights too.
+  if (find_row(changed, "deny") || find_row(changed, "second-factor"))
     for (const auto& relay : services_->actors.relays)
       caf::anon_send(relay, resync_clients{});
   if (find_row(changed, "registration") && !net::is_loopback(options_.host)

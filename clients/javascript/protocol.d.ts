@@ -26,8 +26,36 @@ export interface UploadedFile {
   thumbnail?: string;
 }
 
+/** What a node has read from the page of a link. */
+export interface LinkCard {
+  url: string;
+  /** Where the page was, after all redirects. Always show it. */
+  host: string;
+  title: string;
+  description?: string;
+  /** A file, for `file.link`. */
+  picture?: string;
+}
+
 /** Only streamed messages have it. */
 export type StreamStatus = "open" | "done" | "cancelled" | "failed";
+
+/** A button of a message. */
+export interface Action {
+  /** Clicks keep it even after the message is deleted. */
+  id: string;
+  label: string;
+}
+
+/** The click that has won. */
+export interface Decision {
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  by: string;
+  /** The `id` of a button. An empty one takes the vote back. */
+  action: string;
+  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  ts: number;
+}
 
 /** A message. */
 export interface MessageEvent<B = Body> {
@@ -53,6 +81,8 @@ export interface MessageEvent<B = Body> {
   /** The message mentions all members. `here` causes no push. */
   mentions_all?: MentionScope;
   files?: UploadedFile[];
+  /** What a node has read from the page of a link. */
+  link_preview?: LinkCard;
   /** An incoming hook has posted the message, under this name. Show it as a program. */
   hook?: string;
   /** A user's id. Case matters. `.` and `..` are not allowed. */
@@ -63,11 +93,23 @@ export interface MessageEvent<B = Body> {
   stream?: StreamStatus;
   /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
   edited?: number;
-  /** A deleted message has no body, mentions, reactions or pin. */
+  /** A deleted message has no body, mentions, reactions, pin, buttons or card. */
   deleted?: number;
   /** Who put each reaction on the message. At most 20 different ones. */
   reactions?: Record<string, string[]>;
   pinned?: true;
+  /** Buttons for `msg.act`. Without `once`, they are a poll. */
+  actions?: Action[];
+  /** Only the first click succeeds. */
+  once?: true;
+  /** Who may click. Absent: every member. */
+  for?: string[];
+  /** The votes for each of `actions`. Absent before the first one. */
+  counts?: number[];
+  /** The click that has won. */
+  decided?: Decision;
+  /** The caller's vote. Lists of search results, mentions and reports leave it out. */
+  chosen?: string;
   /** An entry's position in its conversation's log. */
   reply_to?: number;
   /** Who wrote `reply_to`, unless it was `from`. It counts as a mention. */
@@ -105,6 +147,8 @@ export interface MessageEditedEvent<B = Body> {
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
   mentions_all?: MentionScope;
+  /** The message has lost its card, because its link has gone. */
+  link_preview_removed?: true;
 }
 
 /** A message was deleted. */
@@ -210,7 +254,7 @@ export interface ConvMemberRemovedEvent {
 export type MemberRole = "owner" | "admin" | "member";
 
 /** A named right. See rights.md. */
-export type Right = "start" | "find" | "profile" | "account" | "send" | "invite" | "leave" | "edit" | "delete" | "react" | "pin" | "upload" | "custom" | "stream" | "cancel" | "mention_all";
+export type Right = "start" | "find" | "profile" | "account" | "send" | "invite" | "leave" | "edit" | "delete" | "react" | "pin" | "upload" | "custom" | "stream" | "cancel" | "mention_all" | "link_preview";
 
 /** The rights that a back end has given or taken. */
 export type RightsOverrides = Partial<Record<Right, boolean>>;
@@ -284,6 +328,31 @@ export interface ConvMemberMutedEvent {
   until: number;
 }
 
+/** Somebody has clicked a button of a message. */
+export interface MessageActedEvent {
+  ev: "message.acted";
+  /** A position in the event feed. Events that come from there have it, others do not. */
+  cursor?: string;
+  /** A conversation's id, opaque to clients. */
+  conv: string;
+  /** An entry's position in its conversation's log. */
+  seq: number;
+  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  id: string;
+  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  ts: number;
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  from: string;
+  /** An entry's position in its conversation's log. */
+  target: number;
+  /** The `id` of a button. An empty one takes the vote back. */
+  action: string;
+  /** This click has decided. */
+  once?: true;
+  /** The counts that the poll has now. Absent if it is gone. */
+  counts?: number[];
+}
+
 /** How a streamed message has ended. */
 export type ClosedStatus = "done" | "cancelled" | "failed";
 
@@ -312,6 +381,8 @@ export interface MessageClosedEvent<B = Body> {
   mentions?: string[];
   /** The message mentions all members. `here` causes no push. */
   mentions_all?: MentionScope;
+  /** The message has lost its card, because its link has gone. */
+  link_preview_removed?: true;
 }
 
 /** A member's marks have moved. */
@@ -428,7 +499,7 @@ export interface GoawayEvent {
 }
 
 /** Why a request was refused. */
-export type ErrorCode = "bad_request" | "unknown_op" | "hello_required" | "already_hello" | "bad_token" | "token_expired" | "bad_credentials" | "user_exists" | "user_not_found" | "conv_not_found" | "not_member" | "conflict" | "too_large" | "rate_limited" | "too_many_in_flight" | "timeout" | "unavailable" | "internal" | "shutting_down" | "too_many_members" | "forbidden" | "node_not_found" | "message_not_found" | "quota_exceeded" | "cursor_expired" | "upgrade_pending" | "refused" | "gap" | "closed";
+export type ErrorCode = "bad_request" | "unknown_op" | "hello_required" | "already_hello" | "bad_token" | "token_expired" | "bad_credentials" | "user_exists" | "user_not_found" | "conv_not_found" | "not_member" | "conflict" | "too_large" | "rate_limited" | "too_many_in_flight" | "timeout" | "unavailable" | "internal" | "shutting_down" | "too_many_members" | "forbidden" | "node_not_found" | "message_not_found" | "quota_exceeded" | "cursor_expired" | "upgrade_pending" | "refused" | "gap" | "closed" | "otp_required" | "bad_otp" | "second_factor_required";
 
 /** Only with `bad_token`, if the text has news for the person. */
 export type TokenReason = "password_reset" | "removal_pending" | "account_removed";
@@ -664,7 +735,7 @@ export interface ConvJoinedEvent {
 }
 
 /** Any event. `ev` says which one. */
-export type Event<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageClosedEvent<B> | MarkEvent | RightsChangedEvent | PresenceEvent | TypingEvent | ConvAddedEvent | HeadsEvent | ResyncEvent | GoawayEvent | ErrorEvent | ConvRemovedEvent | PresenceBatchEvent | UserChangedEvent | ConvPreferencesEvent | BlockEvent | ProfileEvent | ConvExpiredEvent | MsgAppendedEvent | ConvJoinedEvent;
+export type Event<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageActedEvent | MessageClosedEvent<B> | MarkEvent | RightsChangedEvent | PresenceEvent | TypingEvent | ConvAddedEvent | HeadsEvent | ResyncEvent | GoawayEvent | ErrorEvent | ConvRemovedEvent | PresenceBatchEvent | UserChangedEvent | ConvPreferencesEvent | BlockEvent | ProfileEvent | ConvExpiredEvent | MsgAppendedEvent | ConvJoinedEvent;
 
 /** The status that a user chooses. Others see `invisible` as `offline`. */
 export type OwnStatus = "online" | "away" | "busy" | "invisible";
@@ -837,6 +908,8 @@ export interface Message<B = Body> {
   /** The message mentions all members. `here` causes no push. */
   mentions_all?: MentionScope;
   files?: UploadedFile[];
+  /** What a node has read from the page of a link. */
+  link_preview?: LinkCard;
   /** An incoming hook has posted the message, under this name. Show it as a program. */
   hook?: string;
   /** A user's id. Case matters. `.` and `..` are not allowed. */
@@ -847,11 +920,23 @@ export interface Message<B = Body> {
   stream?: StreamStatus;
   /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
   edited?: number;
-  /** A deleted message has no body, mentions, reactions or pin. */
+  /** A deleted message has no body, mentions, reactions, pin, buttons or card. */
   deleted?: number;
   /** Who put each reaction on the message. At most 20 different ones. */
   reactions?: Record<string, string[]>;
   pinned?: true;
+  /** Buttons for `msg.act`. Without `once`, they are a poll. */
+  actions?: Action[];
+  /** Only the first click succeeds. */
+  once?: true;
+  /** Who may click. Absent: every member. */
+  for?: string[];
+  /** The votes for each of `actions`. Absent before the first one. */
+  counts?: number[];
+  /** The click that has won. */
+  decided?: Decision;
+  /** The caller's vote. Lists of search results, mentions and reports leave it out. */
+  chosen?: string;
   /** An entry's position in its conversation's log. */
   reply_to?: number;
   /** Who wrote `reply_to`, unless it was `from`. It counts as a mention. */
@@ -868,7 +953,7 @@ export interface Message<B = Body> {
 
 /** A row of `messages`. Without `ev`, it is a message as it is now. With `ev`, it is another
  * entry: that event again. */
-export type Entry<B = Body> = Message<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageClosedEvent<B>;
+export type Entry<B = Body> = Message<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageActedEvent | MessageClosedEvent<B>;
 
 /** A conversation that changed. It covers the entries from `from_seq` to `to_seq`. */
 export interface SyncRow<B = Body> {
@@ -1020,6 +1105,9 @@ export interface PushRegisterFields {
   /** Also sends the device a silent push of the type `clear` when a notification's messages
    * have been read. */
   clears?: boolean;
+  /** For `fcm` and `apns`: what the phone shows instead of our English text. The node replaces
+   * `{unread}` with the number of unread messages. */
+  notification_body?: string;
 }
 
 /** Ends a device's pushes. */
@@ -1068,8 +1156,17 @@ export interface MsgSendFields<B = Body> {
   thread_only?: boolean;
   /** Finished uploads for this conversation. */
   files?: FileRef[];
+  /** The `code` from `link.preview`. The message gets no card if `body.text` lacks the link, or
+   * with `stream`. */
+  link_preview?: string;
   /** The message stays open for `msg.append`. */
   stream?: boolean;
+  /** Buttons for `msg.act`. Without `once`, they are a poll. */
+  actions?: Action[];
+  /** Only the first click succeeds. */
+  once?: boolean;
+  /** Who may click. Absent: every member. */
+  for?: string[];
 }
 
 /** The answer to `msg.send`. */
@@ -1161,7 +1258,7 @@ export interface MsgHistoryFields {
   seen?: number;
   /** The page has everything that any node confirmed before the question. */
   linearizable?: boolean;
-  /** Returns the log itself, with each edit, deletion, reaction and pin. */
+  /** Returns the log itself, with each edit, deletion, reaction, pin and click. */
   entries?: boolean;
   /** Only the replies in the thread that begins with this message. */
   thread?: number;
@@ -1172,7 +1269,7 @@ export interface Page<B = Body> {
   /** A conversation's id, opaque to clients. */
   conv: string;
   /** Messages as they are now, and notices, in rising seq. With `entries`, also edits,
-   * deletions, reactions and pins. */
+   * deletions, reactions, pins and clicks. */
   messages: Entry<B>[];
   /** Only when catching up. Messages before `from_seq` that changed in the page's range, as
    * they are now, in rising seq. */
@@ -1275,6 +1372,20 @@ export interface StreamClosed {
   status: ClosedStatus;
   /** Of the text, in bytes of UTF-8. */
   length: number;
+}
+
+/** Clicks a button of a message. */
+export interface MsgActFields {
+  /** A conversation's id, opaque to clients. */
+  conv: string;
+  /** An entry's position in its conversation's log. */
+  seq: number;
+  /** The `id` of a button. An empty one takes the vote back. */
+  action: string;
+  /** The client's own id of a message. */
+  cid: string;
+  /** The `edited` of the message that the caller saw. Absent: it had none. */
+  edited?: number;
 }
 
 /** Creates a conversation. */
@@ -1771,6 +1882,8 @@ export interface MatchedMessage<B = Body> {
   /** The message mentions all members. `here` causes no push. */
   mentions_all?: MentionScope;
   files?: UploadedFile[];
+  /** What a node has read from the page of a link. */
+  link_preview?: LinkCard;
   /** An incoming hook has posted the message, under this name. Show it as a program. */
   hook?: string;
   /** A user's id. Case matters. `.` and `..` are not allowed. */
@@ -1781,11 +1894,23 @@ export interface MatchedMessage<B = Body> {
   stream?: StreamStatus;
   /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
   edited?: number;
-  /** A deleted message has no body, mentions, reactions or pin. */
+  /** A deleted message has no body, mentions, reactions, pin, buttons or card. */
   deleted?: number;
   /** Who put each reaction on the message. At most 20 different ones. */
   reactions?: Record<string, string[]>;
   pinned?: true;
+  /** Buttons for `msg.act`. Without `once`, they are a poll. */
+  actions?: Action[];
+  /** Only the first click succeeds. */
+  once?: true;
+  /** Who may click. Absent: every member. */
+  for?: string[];
+  /** The votes for each of `actions`. Absent before the first one. */
+  counts?: number[];
+  /** The click that has won. */
+  decided?: Decision;
+  /** The caller's vote. Lists of search results, mentions and reports leave it out. */
+  chosen?: string;
   /** An entry's position in its conversation's log. */
   reply_to?: number;
   /** Who wrote `reply_to`, unless it was `from`. It counts as a mention. */
@@ -1841,6 +1966,8 @@ export interface ListedMessage<B = Body> {
   /** The message mentions all members. `here` causes no push. */
   mentions_all?: MentionScope;
   files?: UploadedFile[];
+  /** What a node has read from the page of a link. */
+  link_preview?: LinkCard;
   /** An incoming hook has posted the message, under this name. Show it as a program. */
   hook?: string;
   /** A user's id. Case matters. `.` and `..` are not allowed. */
@@ -1851,11 +1978,23 @@ export interface ListedMessage<B = Body> {
   stream?: StreamStatus;
   /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
   edited?: number;
-  /** A deleted message has no body, mentions, reactions or pin. */
+  /** A deleted message has no body, mentions, reactions, pin, buttons or card. */
   deleted?: number;
   /** Who put each reaction on the message. At most 20 different ones. */
   reactions?: Record<string, string[]>;
   pinned?: true;
+  /** Buttons for `msg.act`. Without `once`, they are a poll. */
+  actions?: Action[];
+  /** Only the first click succeeds. */
+  once?: true;
+  /** Who may click. Absent: every member. */
+  for?: string[];
+  /** The votes for each of `actions`. Absent before the first one. */
+  counts?: number[];
+  /** The click that has won. */
+  decided?: Decision;
+  /** The caller's vote. Lists of search results, mentions and reports leave it out. */
+  chosen?: string;
   /** An entry's position in its conversation's log. */
   reply_to?: number;
   /** Who wrote `reply_to`, unless it was `from`. It counts as a mention. */
@@ -2401,6 +2540,16 @@ export interface ImportedMessage<B = Body> {
   stream?: ClosedStatus;
   /** A user's id. Case matters. `.` and `..` are not allowed. */
   hook_creator?: string;
+  /** Buttons for `msg.act`. Without `once`, they are a poll. */
+  actions?: Action[];
+  /** Only the first click succeeds. */
+  once?: boolean;
+  /** Who may click. Absent: every member. */
+  for?: string[];
+  /** The votes for each of `actions`. Absent before the first one. */
+  counts?: number[];
+  /** The click that has won. */
+  decided?: Decision;
 }
 
 /** Adds messages of the past. */
@@ -2416,6 +2565,23 @@ export interface ImportResult {
   conv: string;
   /** How many messages were new. */
   added: number;
+}
+
+/** Fetches the card of a link, for `msg.send`. */
+export interface LinkPreviewFields {
+  /** Where the message will go. */
+  conv: string;
+  url: string;
+  /** A repeat with the same one stores no second picture. */
+  cid?: string;
+}
+
+/** The answer to `link.preview`. Empty if the link has no card. */
+export interface LinkPreviewed {
+  /** What a node has read from the page of a link. */
+  card?: LinkCard;
+  /** The signed card: `link_preview` of `msg.send`. */
+  code?: string;
 }
 
 /** Says who may register. */
@@ -2471,6 +2637,8 @@ export interface Account {
 export interface AccountLoginFields {
   user: string;
   password: string;
+  /** The code from the authenticator app, or a recovery code. Each works once. */
+  otp?: string;
 }
 
 /** A token, and when it expires. */
@@ -2489,10 +2657,45 @@ export interface Login {
 export interface TokenRefreshFields {
 }
 
-/** Revokes this token, and closes its sessions. */
+/** Ends this token's login, with its sessions and pushes. */
 export interface AccountLogoutFields {
   /** Revokes all tokens of the user. */
   everywhere?: boolean;
+}
+
+/** Lists the caller's logins. */
+export interface LoginListFields {
+}
+
+/** One login, with all its tokens. */
+export interface ListedLogin {
+  /** A decimal number. `0` stands for any logins from before the server kept this list. */
+  id: string;
+  /** The caller's token belongs to it. */
+  current?: true;
+  /** Milliseconds since 1970-01-01 UTC. */
+  began_ms?: number;
+  /** When it got its newest token. */
+  renewed_ms?: number;
+  /** An expired login is listed only while it has `pushes`. */
+  expires_ms: number;
+  /** Who asked for the newest token: an IPv4 address, or an IPv6 /64. */
+  address?: string;
+  /** The `User-Agent` of that request. A client can send any text. */
+  agent?: string;
+  /** It has registered a push device. */
+  pushes?: true;
+}
+
+/** The last renewed login comes first. */
+export interface LoginList {
+  logins: ListedLogin[];
+}
+
+/** Ends a login of the caller, with its sessions and pushes. */
+export interface LoginEndFields {
+  /** The `id` in the list, or `others` for all but the current one. */
+  id: string;
 }
 
 /** Changes the password, and revokes all older tokens. */
@@ -2512,6 +2715,8 @@ export interface PasswordResetFields {
   code: string;
   /** 8 to 256 bytes. */
   password: string;
+  /** The code from the authenticator app, or a recovery code. Each works once. */
+  otp?: string;
 }
 
 /** Says who invites, and where to. */
@@ -3178,8 +3383,98 @@ export interface WebhookRewindFields {
   to: number;
 }
 
+/** Says whether the caller has a second factor. */
+export interface SecondFactorInfoFields {
+}
+
+/** Whether a login needs a one-time code. */
+export interface SecondFactor {
+  enabled: boolean;
+  /** False: the account has no password here. */
+  available: boolean;
+  /** The user cannot turn it off. */
+  required: boolean;
+  recovery_codes_left: number;
+}
+
+/** Makes a random secret for `second_factor.enable`. */
+export interface SecondFactorStartFields {
+  /** The name that the app shows. */
+  user: string;
+}
+
+/** What an authenticator app needs. */
+export interface TotpSecret {
+  /** In base32, for typing. */
+  secret: string;
+  /** The `otpauth:` address, for a QR code. */
+  url: string;
+}
+
+/** Turns the second factor on, revokes all tokens, and logs in. */
+export interface SecondFactorEnableFields {
+  user: string;
+  password: string;
+  /** The code from the authenticator app, or a recovery code. Each works once. */
+  otp?: string;
+  /** From `second_factor.start`. */
+  secret: string;
+  /** The app's code for `secret`. */
+  new_otp: string;
+}
+
+/** A token, and the recovery codes. */
+export interface Enrollment {
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  user: string;
+  /** The group that an invite link has led to. */
+  conv?: string;
+  /** From `POST /api/v1/login`, or from a trusted issuer. */
+  token: string;
+  /** Milliseconds since 1970-01-01 UTC. */
+  expires_ms: number;
+  /** Each works once, as `otp`. */
+  recovery_codes: string[];
+}
+
+/** Turns the second factor off. */
+export interface SecondFactorDisableFields {
+  user: string;
+  password: string;
+  /** The code from the authenticator app, or a recovery code. Each works once. */
+  otp?: string;
+}
+
+/** Replaces all recovery codes. */
+export interface SecondFactorRenewFields {
+  user: string;
+  password: string;
+  /** The code from the authenticator app, or a recovery code. Each works once. */
+  otp?: string;
+}
+
+/** Only this answer shows them. */
+export interface RecoveryCodes {
+  /** Each works once, as `otp`. */
+  recovery_codes: string[];
+}
+
+/** Removes the second factor of an account, and revokes its tokens. */
+export interface SecondFactorRemoveFields {
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  user: string;
+}
+
+/** The user has no second factor now. */
+export interface RemovedSecondFactor {
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  user: string;
+  /** False: there was none. */
+  removed: boolean;
+}
+
 /** The events that the feed can have. */
-export type EventOfFeed<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageClosedEvent<B> | MarkEvent | PresenceEvent | TypingEvent | ConvAddedEvent | ConvRemovedEvent | UserChangedEvent | ConvJoinedEvent;
+export type EventOfFeed<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageActedEvent | MessageClosedEvent<B> | MarkEvent | PresenceEvent | TypingEvent | ConvAddedEvent | ConvRemovedEvent | UserChangedEvent | ConvJoinedEvent;
 
 /** name -> [fields, answer] */
 export interface Commands<B = Body> {
@@ -3205,6 +3500,7 @@ export interface Commands<B = Body> {
   "typing": [TypingFields, Empty];
   "msg.append": [MsgAppendFields, StreamLength];
   "msg.close": [MsgCloseFields, StreamClosed];
+  "msg.act": [MsgActFields, Entered];
   "conv.create": [ConvCreateFields, ConvCreated];
   "conv.add": [ConvAddFields, Entered];
   "conv.remove": [ConvRemoveFields, Entered];
@@ -3264,6 +3560,7 @@ export interface Commands<B = Body> {
   "conv.delete": [ConvDeleteFields, Empty];
   "event.list": [EventListFields, EventPage<B>];
   "msg.import": [MsgImportFields<B>, ImportResult];
+  "link.preview": [LinkPreviewFields, LinkPreviewed];
 }
 
 /** name -> event */
@@ -3277,6 +3574,7 @@ export interface Events<B = Body> {
   "conv.member_removed": ConvMemberRemovedEvent;
   "conv.updated": ConvUpdatedEvent;
   "conv.member_muted": ConvMemberMutedEvent;
+  "message.acted": MessageActedEvent;
   "message.closed": MessageClosedEvent<B>;
   "mark": MarkEvent;
   "rights.changed": RightsChangedEvent;
@@ -3327,7 +3625,8 @@ export interface Methods<B = Body> {
   }): Promise<Empty>;
   /** Registers a device for pushes.
    *
-   * Replaces a device with the same name.
+   * Replaces a device with the same name. A logout of the login that has registered a device
+   * removes it.
    *
    * Fails with `too_large`: The caller has too many devices.
    * Fails with `forbidden`: The operator has no account at that service. */
@@ -3349,6 +3648,9 @@ export interface Methods<B = Body> {
     /** Also sends the device a silent push of the type `clear` when a notification's messages
      * have been read. */
     clears?: boolean;
+    /** For `fcm` and `apns`: what the phone shows instead of our English text. The node replaces
+     * `{unread}` with the number of unread messages. */
+    notification_body?: string;
   }): Promise<Empty>;
   /** Ends a device's pushes. */
   unregisterPush(device: string): Promise<Empty>;
@@ -3388,8 +3690,17 @@ export interface Methods<B = Body> {
     thread_only?: boolean;
     /** Finished uploads for this conversation. */
     files?: FileRef[];
+    /** The `code` from `link.preview`. The message gets no card if `body.text` lacks the link, or
+     * with `stream`. */
+    link_preview?: string;
     /** The message stays open for `msg.append`. */
     stream?: boolean;
+    /** Buttons for `msg.act`. Without `once`, they are a poll. */
+    actions?: Action[];
+    /** Only the first click succeeds. */
+    once?: boolean;
+    /** Who may click. Absent: every member. */
+    for?: string[];
   }): Promise<Ack>;
   /** Replaces a message's body.
    *
@@ -3455,7 +3766,7 @@ export interface Methods<B = Body> {
     seen?: number;
     /** The page has everything that any node confirmed before the question. */
     linearizable?: boolean;
-    /** Returns the log itself, with each edit, deletion, reaction and pin. */
+    /** Returns the log itself, with each edit, deletion, reaction, pin and click. */
     entries?: boolean;
     /** Only the replies in the thread that begins with this message. */
     thread?: number;
@@ -3522,6 +3833,23 @@ export interface Methods<B = Body> {
     /** In whose name a service writes. The user need not be a member. Others may not use it. */
     from?: string;
   }): Promise<StreamClosed>;
+  /** Clicks a button of a message.
+   *
+   * With `once`, only the first click succeeds. Otherwise the click replaces the caller's
+   * vote. A retry with the same `cid` gets the first answer.
+   *
+   * Fails with `message_not_found`: There is no such message.
+   * Fails with `conflict`: Another click has won, the message was edited since, its stream is
+   * not `done`, or the `cid` was used for something else.
+   * @param conv A conversation's id, opaque to clients.
+   * @param seq An entry's position in its conversation's log.
+   * @param action The `id` of a button. An empty one takes the vote back. */
+  act(conv: string, seq: number, action: string, options?: {
+    /** The client's own id of a message. */
+    cid?: string;
+    /** The `edited` of the message that the caller saw. Absent: it had none. */
+    edited?: number;
+  }): Promise<Entered>;
   /** Creates a conversation.
    *
    * The caller is always a member. A direct conversation exists once for each pair of users. A
@@ -4029,4 +4357,14 @@ export interface Methods<B = Body> {
    * use.
    * @param conv A conversation's id, opaque to clients. */
   importMessages(conv: string, messages: ImportedMessage<B>[]): Promise<ImportResult>;
+  /** Fetches the card of a link, for `msg.send`.
+   *
+   * The picture becomes an upload of the caller.
+   *
+   * Fails with `forbidden`: The setting `link-previews` excludes the caller.
+   * @param conv Where the message will go. */
+  previewLink(conv: string, url: string, options?: {
+    /** A repeat with the same one stores no second picture. */
+    cid?: string;
+  }): Promise<LinkPreviewed>;
 }

@@ -175,6 +175,10 @@ channels:
         $ref: "#/components/messages/command.msg.close"
       reply.msg.close:
         $ref: "#/components/messages/reply.msg.close"
+      command.msg.act:
+        $ref: "#/components/messages/command.msg.act"
+      reply.msg.act:
+        $ref: "#/components/messages/reply.msg.act"
       command.conv.create:
         $ref: "#/components/messages/command.conv.create"
       reply.conv.create:
@@ -411,6 +415,10 @@ channels:
         $ref: "#/components/messages/command.msg.import"
       reply.msg.import:
         $ref: "#/components/messages/reply.msg.import"
+      command.link.preview:
+        $ref: "#/components/messages/command.link.preview"
+      reply.link.preview:
+        $ref: "#/components/messages/reply.link.preview"
       event.message:
         $ref: "#/components/messages/event.message"
       event.message.edited:
@@ -429,6 +437,8 @@ channels:
         $ref: "#/components/messages/event.conv.updated"
       event.conv.member_muted:
         $ref: "#/components/messages/event.conv.member_muted"
+      event.message.acted:
+        $ref: "#/components/messages/event.message.acted"
       event.message.closed:
         $ref: "#/components/messages/event.message.closed"
       event.mark:
@@ -483,6 +493,7 @@ operations:
       - $ref: "#/channels/client/messages/event.conv.member_removed"
       - $ref: "#/channels/client/messages/event.conv.updated"
       - $ref: "#/channels/client/messages/event.conv.member_muted"
+      - $ref: "#/channels/client/messages/event.message.acted"
       - $ref: "#/channels/client/messages/event.message.closed"
       - $ref: "#/channels/client/messages/event.mark"
       - $ref: "#/channels/client/messages/event.rights.changed"
@@ -615,7 +626,7 @@ operations:
       $ref: "#/channels/client"
     summary: Registers a device for pushes.
     description: |-
-      Replaces a device with the same name.
+      Replaces a device with the same name. A logout of the login that has registered a device removes it.
 
       - `too_large`: The caller has too many devices.
       - `forbidden`: The operator has no account at that service.
@@ -904,6 +915,27 @@ operations:
         $ref: "#/channels/client"
       messages:
         - $ref: "#/channels/client/messages/reply.msg.close"
+        - $ref: "#/channels/client/messages/reply.error"
+  msg.act:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Clicks a button of a message.
+    description: |-
+      With `once`, only the first click succeeds. Otherwise the click replaces the caller's vote. A retry with the same `cid` gets the first answer.
+
+      - `message_not_found`: There is no such message.
+      - `conflict`: Another click has won, the message was edited since, its stream is not `done`, or the `cid` was used for something else.
+    x-errors:
+      - message_not_found
+      - conflict
+    messages:
+      - $ref: "#/channels/client/messages/command.msg.act"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.msg.act"
         - $ref: "#/channels/client/messages/reply.error"
   conv.create:
     action: receive
@@ -1883,6 +1915,25 @@ operations:
       messages:
         - $ref: "#/channels/client/messages/reply.msg.import"
         - $ref: "#/channels/client/messages/reply.error"
+  link.preview:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Fetches the card of a link, for `msg.send`.
+    description: |-
+      The picture becomes an upload of the caller.
+
+      - `forbidden`: The setting `link-previews` excludes the caller.
+    x-errors:
+      - forbidden
+    messages:
+      - $ref: "#/channels/client/messages/command.link.preview"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.link.preview"
+        - $ref: "#/channels/client/messages/reply.error"
 components:
   correlationIds:
     rid:
@@ -2115,6 +2166,16 @@ components:
     reply.msg.close:
       payload:
         $ref: "#/components/schemas/MsgCloseReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
+    command.msg.act:
+      payload:
+        $ref: "#/components/schemas/MsgActCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.msg.act:
+      payload:
+        $ref: "#/components/schemas/MsgActReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
     command.conv.create:
@@ -2707,6 +2768,16 @@ components:
         $ref: "#/components/schemas/MsgImportReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.link.preview:
+      payload:
+        $ref: "#/components/schemas/LinkPreviewCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.link.preview:
+      payload:
+        $ref: "#/components/schemas/LinkPreviewReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     event.message:
       summary: A message.
       description: If it directly follows its author's read mark and is not `thread_only`, the mark moves to it.
@@ -2747,6 +2818,10 @@ components:
       summary: A member was muted or unmuted.
       payload:
         $ref: "#/components/schemas/ConvMemberMutedEvent"
+    event.message.acted:
+      summary: Somebody has clicked a button of a message.
+      payload:
+        $ref: "#/components/schemas/MessageActedEvent"
     event.message.closed:
       summary: A streamed message has ended.
       payload:
@@ -2895,6 +2970,28 @@ components:
           type: boolean
           const: true
           description: A check may have replaced the body.
+    Action:
+      type: object
+      description: A button of a message.
+      required:
+        - id
+        - label
+      properties:
+        id:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: Clicks keep it even after the message is deleted.
+        label:
+          type: string
+          minLength: 1
+          maxLength: 80
+    ActionId:
+      type: string
+      maxLength: 64
+      pattern: ^[^\u0000-\u001f\u007f]*$
+      description: The `id` of a button. An empty one takes the vote back.
     As:
       type: string
       minLength: 1
@@ -3070,6 +3167,7 @@ components:
         - $ref: "#/components/schemas/TypingCommand"
         - $ref: "#/components/schemas/MsgAppendCommand"
         - $ref: "#/components/schemas/MsgCloseCommand"
+        - $ref: "#/components/schemas/MsgActCommand"
         - $ref: "#/components/schemas/ConvCreateCommand"
         - $ref: "#/components/schemas/ConvAddCommand"
         - $ref: "#/components/schemas/ConvRemoveCommand"
@@ -3129,6 +3227,7 @@ components:
         - $ref: "#/components/schemas/ConvDeleteCommand"
         - $ref: "#/components/schemas/EventListCommand"
         - $ref: "#/components/schemas/MsgImportCommand"
+        - $ref: "#/components/schemas/LinkPreviewCommand"
     ContactAddCommand:
       type: object
       description: Adds a contact.
@@ -4332,6 +4431,20 @@ components:
       type: object
       additionalProperties: true
       description: The product's own object, of at most 4 KiB.
+    Decision:
+      type: object
+      description: The click that has won.
+      required:
+        - by
+        - action
+        - ts
+      properties:
+        by:
+          $ref: "#/components/schemas/UserId"
+        action:
+          $ref: "#/components/schemas/ActionId"
+        ts:
+          $ref: "#/components/schemas/SentTime"
     DirectoryMode:
       type: string
       enum:
@@ -4378,6 +4491,7 @@ components:
         - $ref: "#/components/schemas/ConvMemberRemovedEvent"
         - $ref: "#/components/schemas/ConvUpdatedEvent"
         - $ref: "#/components/schemas/ConvMemberMutedEvent"
+        - $ref: "#/components/schemas/MessageActedEvent"
         - $ref: "#/components/schemas/MessageClosedEvent"
     ErrorCode:
       type: string
@@ -4411,6 +4525,9 @@ components:
         - refused
         - gap
         - closed
+        - otp_required
+        - bad_otp
+        - second_factor_required
       description: Why a request was refused.
     ErrorEvent:
       type: object
@@ -4528,6 +4645,7 @@ components:
         - $ref: "#/components/schemas/ConvMemberRemovedEvent"
         - $ref: "#/components/schemas/ConvUpdatedEvent"
         - $ref: "#/components/schemas/ConvMemberMutedEvent"
+        - $ref: "#/components/schemas/MessageActedEvent"
         - $ref: "#/components/schemas/MessageClosedEvent"
         - $ref: "#/components/schemas/MarkEvent"
         - $ref: "#/components/schemas/RightsChangedEvent"
@@ -5328,6 +5446,34 @@ components:
           $ref: "#/components/schemas/ClosedStatus"
         hook_creator:
           $ref: "#/components/schemas/UserId"
+        actions:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/Action"
+          description: Buttons for `msg.act`. Without `once`, they are a poll.
+        once:
+          type: boolean
+          default: false
+          description: Only the first click succeeds.
+        for:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Who may click. Absent: every member."
+        counts:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            type: integer
+            minimum: 0
+          description: The votes for each of `actions`. Absent before the first one.
+        decided:
+          $ref: "#/components/schemas/Decision"
     ImportedReaction:
       type: object
       description: Who put one reaction on an imported message.
@@ -5638,6 +5784,76 @@ components:
         stream_body_bytes:
           type: integer
           minimum: 0
+    LinkCard:
+      type: object
+      description: What a node has read from the page of a link.
+      required:
+        - url
+        - host
+        - title
+      properties:
+        url:
+          type: string
+          minLength: 1
+          maxLength: 2048
+          pattern: ^https?://
+        host:
+          type: string
+          description: Where the page was, after all redirects. Always show it.
+        title:
+          type: string
+        description:
+          type: string
+        picture:
+          $ref: "#/components/schemas/FileId"
+          description: A file, for `file.link`.
+    LinkPreviewCommand:
+      type: object
+      description: Fetches the card of a link, for `msg.send`.
+      required:
+        - op
+        - conv
+        - url
+      properties:
+        op:
+          type: string
+          const: link.preview
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+          description: Where the message will go.
+        url:
+          type: string
+          minLength: 1
+          maxLength: 2048
+          pattern: ^https?://
+        cid:
+          type: string
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: A repeat with the same one stores no second picture.
+    LinkPreviewReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/LinkPreviewed"
+    LinkPreviewed:
+      type: object
+      description: The answer to `link.preview`. Empty if the link has no card.
+      properties:
+        card:
+          $ref: "#/components/schemas/LinkCard"
+        code:
+          type: string
+          description: "The signed card: `link_preview` of `msg.send`."
     ListOrder:
       type: string
       enum:
@@ -5705,6 +5921,8 @@ components:
           maxItems: 10
           items:
             $ref: "#/components/schemas/UploadedFile"
+        link_preview:
+          $ref: "#/components/schemas/LinkCard"
         hook:
           type: string
           description: An incoming hook has posted the message, under this name. Show it as a program.
@@ -5720,7 +5938,7 @@ components:
           $ref: "#/components/schemas/SentTime"
         deleted:
           $ref: "#/components/schemas/SentTime"
-          description: A deleted message has no body, mentions, reactions or pin.
+          description: A deleted message has no body, mentions, reactions, pin, buttons or card.
         reactions:
           type: object
           minProperties: 1
@@ -5735,6 +5953,37 @@ components:
         pinned:
           type: boolean
           const: true
+        actions:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/Action"
+          description: Buttons for `msg.act`. Without `once`, they are a poll.
+        once:
+          type: boolean
+          const: true
+          description: Only the first click succeeds.
+        for:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Who may click. Absent: every member."
+        counts:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            type: integer
+            minimum: 0
+          description: The votes for each of `actions`. Absent before the first one.
+        decided:
+          $ref: "#/components/schemas/Decision"
+        chosen:
+          $ref: "#/components/schemas/ActionId"
+          description: The caller's vote. Lists of search results, mentions and reports leave it out.
         reply_to:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
@@ -5997,6 +6246,8 @@ components:
           maxItems: 10
           items:
             $ref: "#/components/schemas/UploadedFile"
+        link_preview:
+          $ref: "#/components/schemas/LinkCard"
         hook:
           type: string
           description: An incoming hook has posted the message, under this name. Show it as a program.
@@ -6012,7 +6263,7 @@ components:
           $ref: "#/components/schemas/SentTime"
         deleted:
           $ref: "#/components/schemas/SentTime"
-          description: A deleted message has no body, mentions, reactions or pin.
+          description: A deleted message has no body, mentions, reactions, pin, buttons or card.
         reactions:
           type: object
           minProperties: 1
@@ -6027,6 +6278,37 @@ components:
         pinned:
           type: boolean
           const: true
+        actions:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/Action"
+          description: Buttons for `msg.act`. Without `once`, they are a poll.
+        once:
+          type: boolean
+          const: true
+          description: Only the first click succeeds.
+        for:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Who may click. Absent: every member."
+        counts:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            type: integer
+            minimum: 0
+          description: The votes for each of `actions`. Absent before the first one.
+        decided:
+          $ref: "#/components/schemas/Decision"
+        chosen:
+          $ref: "#/components/schemas/ActionId"
+          description: The caller's vote. Lists of search results, mentions and reports leave it out.
         reply_to:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
@@ -6232,6 +6514,8 @@ components:
           maxItems: 10
           items:
             $ref: "#/components/schemas/UploadedFile"
+        link_preview:
+          $ref: "#/components/schemas/LinkCard"
         hook:
           type: string
           description: An incoming hook has posted the message, under this name. Show it as a program.
@@ -6247,7 +6531,7 @@ components:
           $ref: "#/components/schemas/SentTime"
         deleted:
           $ref: "#/components/schemas/SentTime"
-          description: A deleted message has no body, mentions, reactions or pin.
+          description: A deleted message has no body, mentions, reactions, pin, buttons or card.
         reactions:
           type: object
           minProperties: 1
@@ -6262,6 +6546,37 @@ components:
         pinned:
           type: boolean
           const: true
+        actions:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/Action"
+          description: Buttons for `msg.act`. Without `once`, they are a poll.
+        once:
+          type: boolean
+          const: true
+          description: Only the first click succeeds.
+        for:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Who may click. Absent: every member."
+        counts:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            type: integer
+            minimum: 0
+          description: The votes for each of `actions`. Absent before the first one.
+        decided:
+          $ref: "#/components/schemas/Decision"
+        chosen:
+          $ref: "#/components/schemas/ActionId"
+          description: The caller's vote. Lists of search results, mentions and reports leave it out.
         reply_to:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
@@ -6308,6 +6623,50 @@ components:
                     - reactions
                 - required:
                     - pinned
+    MessageActedEvent:
+      type: object
+      description: Somebody has clicked a button of a message.
+      required:
+        - ev
+        - conv
+        - seq
+        - id
+        - ts
+        - from
+        - target
+        - action
+      properties:
+        ev:
+          type: string
+          const: message.acted
+        cursor:
+          $ref: "#/components/schemas/Cursor"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        seq:
+          $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+        ts:
+          $ref: "#/components/schemas/SentTime"
+        from:
+          $ref: "#/components/schemas/UserId"
+        target:
+          $ref: "#/components/schemas/Seq"
+        action:
+          $ref: "#/components/schemas/ActionId"
+        once:
+          type: boolean
+          const: true
+          description: This click has decided.
+        counts:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            type: integer
+            minimum: 0
+          description: The counts that the poll has now. Absent if it is gone.
     MessageClosedEvent:
       type: object
       description: A streamed message has ended.
@@ -6351,6 +6710,10 @@ components:
           description: If present, this and `mentions_all` replace those of the message.
         mentions_all:
           $ref: "#/components/schemas/MentionScope"
+        link_preview_removed:
+          type: boolean
+          const: true
+          description: The message has lost its card, because its link has gone.
     MessageDeletedEvent:
       type: object
       description: A message was deleted.
@@ -6420,6 +6783,10 @@ components:
           description: If present, this and `mentions_all` replace those of the message.
         mentions_all:
           $ref: "#/components/schemas/MentionScope"
+        link_preview_removed:
+          type: boolean
+          const: true
+          description: The message has lost its card, because its link has gone.
     MessageEvent:
       type: object
       description: A message.
@@ -6463,6 +6830,8 @@ components:
           maxItems: 10
           items:
             $ref: "#/components/schemas/UploadedFile"
+        link_preview:
+          $ref: "#/components/schemas/LinkCard"
         hook:
           type: string
           description: An incoming hook has posted the message, under this name. Show it as a program.
@@ -6478,7 +6847,7 @@ components:
           $ref: "#/components/schemas/SentTime"
         deleted:
           $ref: "#/components/schemas/SentTime"
-          description: A deleted message has no body, mentions, reactions or pin.
+          description: A deleted message has no body, mentions, reactions, pin, buttons or card.
         reactions:
           type: object
           minProperties: 1
@@ -6493,6 +6862,37 @@ components:
         pinned:
           type: boolean
           const: true
+        actions:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/Action"
+          description: Buttons for `msg.act`. Without `once`, they are a poll.
+        once:
+          type: boolean
+          const: true
+          description: Only the first click succeeds.
+        for:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Who may click. Absent: every member."
+        counts:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            type: integer
+            minimum: 0
+          description: The votes for each of `actions`. Absent before the first one.
+        decided:
+          $ref: "#/components/schemas/Decision"
+        chosen:
+          $ref: "#/components/schemas/ActionId"
+          description: The caller's vote. Lists of search results, mentions and reports leave it out.
         reply_to:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
@@ -6624,6 +7024,44 @@ components:
           $ref: "#/components/schemas/Reaction"
         "on":
           type: boolean
+    MsgActCommand:
+      type: object
+      description: Clicks a button of a message.
+      required:
+        - op
+        - conv
+        - seq
+        - action
+        - cid
+      properties:
+        op:
+          type: string
+          const: msg.act
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        seq:
+          $ref: "#/components/schemas/Seq"
+        action:
+          $ref: "#/components/schemas/ActionId"
+        cid:
+          $ref: "#/components/schemas/Cid"
+        edited:
+          $ref: "#/components/schemas/SentTime"
+          description: "The `edited` of the message that the caller saw. Absent: it had none."
+    MsgActReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Entered"
     MsgAppendCommand:
       type: object
       description: Adds text to an open message.
@@ -6863,7 +7301,7 @@ components:
         entries:
           type: boolean
           default: false
-          description: Returns the log itself, with each edit, deletion, reaction and pin.
+          description: Returns the log itself, with each edit, deletion, reaction, pin and click.
         thread:
           $ref: "#/components/schemas/Head"
           description: Only the replies in the thread that begins with this message.
@@ -7115,10 +7553,34 @@ components:
           items:
             $ref: "#/components/schemas/FileRef"
           description: Finished uploads for this conversation.
+        link_preview:
+          type: string
+          minLength: 1
+          maxLength: 8192
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The `code` from `link.preview`. The message gets no card if `body.text` lacks the link, or with `stream`.
         stream:
           type: boolean
           default: false
           description: The message stays open for `msg.append`.
+        actions:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/Action"
+          description: Buttons for `msg.act`. Without `once`, they are a poll.
+        once:
+          type: boolean
+          default: false
+          description: Only the first click succeeds.
+        for:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Who may click. Absent: every member."
     MsgSendReply:
       type: object
       required:
@@ -7268,7 +7730,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Entry"
-          description: Messages as they are now, and notices, in rising seq. With `entries`, also edits, deletions, reactions and pins.
+          description: Messages as they are now, and notices, in rising seq. With `entries`, also edits, deletions, reactions, pins and clicks.
         changed:
           type: array
           items:
@@ -7705,6 +8167,12 @@ components:
           type: boolean
           default: false
           description: Also sends the device a silent push of the type `clear` when a notification's messages have been read.
+        notification_body:
+          type: string
+          minLength: 1
+          maxLength: 200
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: "For `fcm` and `apns`: what the phone shows instead of our English text. The node replaces `{unread}` with the number of unread messages."
       allOf:
         - oneOf:
             - anyOf:
@@ -8088,6 +8556,7 @@ components:
         - stream
         - cancel
         - mention_all
+        - link_preview
       description: A named right. See rights.md.
     RightsChangedEvent:
       type: object

@@ -631,11 +631,11 @@ paths:
         - name: entries
           in: query
           required: false
-          description: Returns the log itself, with each edit, deletion, reaction and pin.
+          description: Returns the log itself, with each edit, deletion, reaction, pin and click.
           schema:
             type: boolean
             default: false
-            description: Returns the log itself, with each edit, deletion, reaction and pin.
+            description: Returns the log itself, with each edit, deletion, reaction, pin and click.
         - name: thread
           in: query
           required: false
@@ -1314,7 +1314,10 @@ paths:
       summary: Logs in, and returns a token for `hello`.
       description: |-
         - `bad_credentials`: The user or the password is wrong.
-        - `rate_limited`: There were several wrong passwords.
+        - `rate_limited`: There were several wrong passwords or codes.
+        - `otp_required`: The user has a second factor: send `otp` too.
+        - `bad_otp`: The code is wrong, or was used before.
+        - `second_factor_required`: The user must log in with `second_factor.enable`.
       x-caucus:
         name: account.login
         sender: visitor
@@ -1407,7 +1410,7 @@ paths:
       operationId: logout
       tags:
         - accounts
-      summary: Revokes this token, and closes its sessions.
+      summary: Ends this token's login, with its sessions and pushes.
       security:
         - session: []
       x-caucus:
@@ -1423,6 +1426,108 @@ paths:
           application/json:
             schema:
               $ref: "#/components/schemas/LogoutRequest"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Account"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/logins:
+    get:
+      operationId: logins
+      tags:
+        - accounts
+      summary: Lists the caller's logins.
+      description: "- `forbidden`: A back end or another issuer made the token."
+      security:
+        - session: []
+      x-caucus:
+        name: login.list
+        sender: user
+        effect: reads
+        price: request
+        audit: "no"
+      parameters: []
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/LoginList"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/logins/{id}:
+    delete:
+      operationId: endLogin
+      tags:
+        - accounts
+      summary: Ends a login of the caller, with its sessions and pushes.
+      description: |-
+        A login that has ended already is no error.
+
+        - `forbidden`: A back end or another issuer made the token.
+      security:
+        - session: []
+      x-caucus:
+        name: login.end
+        sender: user
+        effect: takes_away
+        price: request
+        audit: "no"
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 20
+            pattern: ^[^\u0000-\u001f\u007f]*$
+            description: The `id` in the list, or `others` for all but the current one.
       responses:
         "200":
           description: Done.
@@ -1560,7 +1665,12 @@ paths:
       tags:
         - accounts
       summary: Sets a new password, revokes all tokens, and logs in.
-      description: "- `forbidden`: The link no longer works."
+      description: |-
+        - `otp_required`: The user has a second factor: send `otp` too.
+        - `bad_otp`: The code is wrong, or was used before.
+        - `forbidden`: The link no longer works.
+        - `rate_limited`: There were several wrong codes.
+        - `second_factor_required`: The password is set. Log in with `second_factor.enable`.
       x-caucus:
         name: password.reset
         sender: visitor
@@ -3487,6 +3597,316 @@ paths:
           $ref: "#/components/responses/TryAgain"
         "504":
           $ref: "#/components/responses/Problem"
+  /api/v1/second-factor:
+    get:
+      operationId: secondFactor
+      tags:
+        - accounts
+      summary: Says whether the caller has a second factor.
+      security:
+        - session: []
+      x-caucus:
+        name: second_factor.info
+        sender: user
+        effect: reads
+        price: request
+        audit: "no"
+      parameters: []
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SecondFactor"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/second-factor/start:
+    post:
+      operationId: startSecondFactor
+      tags:
+        - accounts
+      summary: Makes a random secret for `second_factor.enable`.
+      description: The node does not keep it.
+      x-caucus:
+        name: second_factor.start
+        sender: visitor
+        effect: reads
+        price: request
+        audit: "no"
+      parameters: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/StartSecondFactorRequest"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TotpSecret"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/second-factor/enable:
+    post:
+      operationId: enableSecondFactor
+      tags:
+        - accounts
+      summary: Turns the second factor on, revokes all tokens, and logs in.
+      description: |-
+        With `otp`, it replaces the one that the user has.
+
+        - `bad_credentials`: The user or the password is wrong.
+        - `rate_limited`: There were several wrong passwords or codes.
+        - `otp_required`: The user has a second factor: send `otp` too.
+        - `bad_otp`: The code is wrong, or was used before.
+        - `conflict`: The account has changed in the meantime, or has no second factor.
+      x-caucus:
+        name: second_factor.enable
+        sender: visitor
+        effect: takes_away
+        price: login
+        audit: "no"
+      parameters: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/EnableSecondFactorRequest"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Enrollment"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/second-factor/disable:
+    post:
+      operationId: disableSecondFactor
+      tags:
+        - accounts
+      summary: Turns the second factor off.
+      description: |-
+        - `bad_credentials`: The user or the password is wrong.
+        - `rate_limited`: There were several wrong passwords or codes.
+        - `otp_required`: The user has a second factor: send `otp` too.
+        - `bad_otp`: The code is wrong, or was used before.
+        - `conflict`: The account has changed in the meantime, or has no second factor.
+        - `forbidden`: The server requires one of this user.
+      x-caucus:
+        name: second_factor.disable
+        sender: visitor
+        effect: takes_away
+        price: login
+        audit: "no"
+      parameters: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DisableSecondFactorRequest"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Account"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/second-factor/renew:
+    post:
+      operationId: renewRecoveryCodes
+      tags:
+        - accounts
+      summary: Replaces all recovery codes.
+      description: |-
+        - `bad_credentials`: The user or the password is wrong.
+        - `rate_limited`: There were several wrong passwords or codes.
+        - `otp_required`: The user has a second factor: send `otp` too.
+        - `bad_otp`: The code is wrong, or was used before.
+        - `conflict`: The account has changed in the meantime, or has no second factor.
+      x-caucus:
+        name: second_factor.renew
+        sender: visitor
+        effect: takes_away
+        price: login
+        audit: "no"
+      parameters: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RenewRecoveryCodesRequest"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RecoveryCodes"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/admin/users/{user}/second-factor:
+    delete:
+      operationId: removeSecondFactor
+      tags:
+        - operators
+      summary: Removes the second factor of an account, and revokes its tokens.
+      description: |-
+        - `user_not_found`: There is no such user.
+        - `forbidden`: It is the caller's own account.
+      security:
+        - operator: []
+      x-caucus:
+        name: second_factor.remove
+        sender: operators
+        effect: takes_away
+        price: request
+        audit: "yes"
+      parameters:
+        - name: user
+          in: path
+          required: true
+          schema:
+            $ref: "#/components/schemas/UserId"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RemovedSecondFactor"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
 components:
   securitySchemes:
     session:
@@ -3628,6 +4048,28 @@ components:
         checked:
           type: boolean
           description: A check may have replaced the body.
+    Action:
+      type: object
+      description: A button of a message.
+      required:
+        - id
+        - label
+      properties:
+        id:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: Clicks keep it even after the message is deleted.
+        label:
+          type: string
+          minLength: 1
+          maxLength: 80
+    ActionId:
+      type: string
+      maxLength: 64
+      pattern: ^[^\u0000-\u001f\u007f]*$
+      description: The `id` of a button. An empty one takes the vote back.
     Activity:
       type: object
       description: The oldest point first. A time without samples has no point.
@@ -4026,6 +4468,7 @@ components:
         - $ref: "#/components/schemas/TypingCommand"
         - $ref: "#/components/schemas/MsgAppendCommand"
         - $ref: "#/components/schemas/MsgCloseCommand"
+        - $ref: "#/components/schemas/MsgActCommand"
         - $ref: "#/components/schemas/ConvCreateCommand"
         - $ref: "#/components/schemas/ConvAddCommand"
         - $ref: "#/components/schemas/ConvRemoveCommand"
@@ -4083,6 +4526,7 @@ components:
         - $ref: "#/components/schemas/ConvDeleteCommand"
         - $ref: "#/components/schemas/EventListCommand"
         - $ref: "#/components/schemas/MsgImportCommand"
+        - $ref: "#/components/schemas/LinkPreviewCommand"
       discriminator:
         propertyName: op
         mapping:
@@ -4105,6 +4549,7 @@ components:
           typing: "#/components/schemas/TypingCommand"
           msg.append: "#/components/schemas/MsgAppendCommand"
           msg.close: "#/components/schemas/MsgCloseCommand"
+          msg.act: "#/components/schemas/MsgActCommand"
           conv.create: "#/components/schemas/ConvCreateCommand"
           conv.add: "#/components/schemas/ConvAddCommand"
           conv.remove: "#/components/schemas/ConvRemoveCommand"
@@ -4162,6 +4607,7 @@ components:
           conv.delete: "#/components/schemas/ConvDeleteCommand"
           event.list: "#/components/schemas/EventListCommand"
           msg.import: "#/components/schemas/MsgImportCommand"
+          link.preview: "#/components/schemas/LinkPreviewCommand"
     Commands:
       description: One command, or an array of them.
       oneOf:
@@ -5069,6 +5515,20 @@ components:
           maxItems: 100
           items:
             $ref: "#/components/schemas/DeadPush"
+    Decision:
+      type: object
+      description: The click that has won.
+      required:
+        - by
+        - action
+        - ts
+      properties:
+        by:
+          $ref: "#/components/schemas/UserId"
+        action:
+          $ref: "#/components/schemas/ActionId"
+        ts:
+          $ref: "#/components/schemas/SentTime"
     Delivery:
       type: object
       description: A message, and a page of up to 100 members, by id.
@@ -5128,6 +5588,24 @@ components:
           type: number
         p99:
           type: number
+    DisableSecondFactorRequest:
+      type: object
+      required:
+        - user
+        - password
+      properties:
+        user:
+          type: string
+          minLength: 1
+          maxLength: 131072
+        password:
+          type: string
+          minLength: 1
+          maxLength: 131072
+        otp:
+          type: string
+          maxLength: 64
+          description: The code from the authenticator app, or a recovery code. Each works once.
     Draft:
       type: object
       additionalProperties: true
@@ -5136,6 +5614,60 @@ components:
       type: object
       description: Done. There is nothing to report.
       properties: {}
+    EnableSecondFactorRequest:
+      type: object
+      required:
+        - user
+        - password
+        - secret
+        - new_otp
+      properties:
+        user:
+          type: string
+          minLength: 1
+          maxLength: 131072
+        password:
+          type: string
+          minLength: 1
+          maxLength: 131072
+        otp:
+          type: string
+          maxLength: 64
+          description: The code from the authenticator app, or a recovery code. Each works once.
+        secret:
+          type: string
+          minLength: 32
+          maxLength: 32
+          pattern: ^[A-Z2-7]+$
+          description: From `second_factor.start`.
+        new_otp:
+          type: string
+          minLength: 1
+          maxLength: 64
+          description: The app's code for `secret`.
+    Enrollment:
+      type: object
+      description: A token, and the recovery codes.
+      required:
+        - user
+        - token
+        - expires_ms
+        - recovery_codes
+      properties:
+        user:
+          $ref: "#/components/schemas/UserId"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+          description: The group that an invite link has led to.
+        token:
+          $ref: "#/components/schemas/AccessToken"
+        expires_ms:
+          $ref: "#/components/schemas/Time"
+        recovery_codes:
+          type: array
+          items:
+            type: string
+          description: Each works once, as `otp`.
     Entered:
       type: object
       description: The answer to a command that adds an entry to the conversation.
@@ -5185,6 +5717,8 @@ components:
           maxItems: 10
           items:
             $ref: "#/components/schemas/UploadedFile"
+        link_preview:
+          $ref: "#/components/schemas/LinkCard"
         hook:
           type: string
           description: An incoming hook has posted the message, under this name. Show it as a program.
@@ -5199,7 +5733,7 @@ components:
           $ref: "#/components/schemas/SentTime"
         deleted:
           $ref: "#/components/schemas/SentTime"
-          description: A deleted message has no body, mentions, reactions or pin.
+          description: A deleted message has no body, mentions, reactions, pin, buttons or card.
         reactions:
           type: object
           minProperties: 1
@@ -5213,6 +5747,37 @@ components:
           description: Who put each reaction on the message. At most 20 different ones.
         pinned:
           type: boolean
+        actions:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/Action"
+          description: Buttons for `msg.act`. Without `once`, they are a poll.
+        once:
+          type: boolean
+          description: Only the first click succeeds.
+        for:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Who may click. Absent: every member."
+        counts:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            type: integer
+            minimum: 0
+            format: int64
+          description: The votes for each of `actions`. Absent before the first one.
+        decided:
+          $ref: "#/components/schemas/Decision"
+        chosen:
+          $ref: "#/components/schemas/ActionId"
+          description: The caller's vote. Lists of search results, mentions and reports leave it out.
         reply_to:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
@@ -5243,6 +5808,9 @@ components:
           $ref: "#/components/schemas/Cursor"
         target:
           $ref: "#/components/schemas/Seq"
+        link_preview_removed:
+          type: boolean
+          description: The message has lost its card, because its link has gone.
         reaction:
           $ref: "#/components/schemas/Reaction"
         "on":
@@ -5282,6 +5850,8 @@ components:
           $ref: "#/components/schemas/Data"
         until:
           $ref: "#/components/schemas/MuteEnd"
+        action:
+          $ref: "#/components/schemas/ActionId"
       required:
         - conv
         - seq
@@ -5359,6 +5929,9 @@ components:
         - refused
         - gap
         - closed
+        - otp_required
+        - bad_otp
+        - second_factor_required
       description: Why a request was refused.
     ErrorEvent:
       type: object
@@ -5409,6 +5982,7 @@ components:
         - $ref: "#/components/schemas/ConvMemberRemovedEvent"
         - $ref: "#/components/schemas/ConvUpdatedEvent"
         - $ref: "#/components/schemas/ConvMemberMutedEvent"
+        - $ref: "#/components/schemas/MessageActedEvent"
         - $ref: "#/components/schemas/MessageClosedEvent"
         - $ref: "#/components/schemas/MarkEvent"
         - $ref: "#/components/schemas/RightsChangedEvent"
@@ -5440,6 +6014,7 @@ components:
           conv.member_removed: "#/components/schemas/ConvMemberRemovedEvent"
           conv.updated: "#/components/schemas/ConvUpdatedEvent"
           conv.member_muted: "#/components/schemas/ConvMemberMutedEvent"
+          message.acted: "#/components/schemas/MessageActedEvent"
           message.closed: "#/components/schemas/MessageClosedEvent"
           mark: "#/components/schemas/MarkEvent"
           rights.changed: "#/components/schemas/RightsChangedEvent"
@@ -5975,6 +6550,35 @@ components:
           $ref: "#/components/schemas/ClosedStatus"
         hook_creator:
           $ref: "#/components/schemas/UserId"
+        actions:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/Action"
+          description: Buttons for `msg.act`. Without `once`, they are a poll.
+        once:
+          type: boolean
+          default: false
+          description: Only the first click succeeds.
+        for:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Who may click. Absent: every member."
+        counts:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            type: integer
+            minimum: 0
+            format: int64
+          description: The votes for each of `actions`. Absent before the first one.
+        decided:
+          $ref: "#/components/schemas/Decision"
     ImportedReaction:
       type: object
       description: Who put one reaction on an imported message.
@@ -6178,12 +6782,93 @@ components:
       minimum: 0
       description: Rows of a page. 0 means the default. Values above 100 count as 100.
       format: int64
+    LinkCard:
+      type: object
+      description: What a node has read from the page of a link.
+      required:
+        - url
+        - host
+        - title
+      properties:
+        url:
+          type: string
+          minLength: 1
+          maxLength: 2048
+          pattern: ^https?://
+        host:
+          type: string
+          description: Where the page was, after all redirects. Always show it.
+        title:
+          type: string
+        description:
+          type: string
+        picture:
+          $ref: "#/components/schemas/FileId"
+          description: A file, for `file.link`.
+    LinkPreviewCommand:
+      type: object
+      description: Fetches the card of a link, for `msg.send`.
+      required:
+        - op
+        - conv
+        - url
+      properties:
+        op:
+          type: string
+          const: link.preview
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+          description: Where the message will go.
+        url:
+          type: string
+          minLength: 1
+          maxLength: 2048
+          pattern: ^https?://
+        cid:
+          type: string
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: A repeat with the same one stores no second picture.
     ListOrder:
       type: string
       enum:
         - id
         - recent
       description: "`id` is the default. `recent` begins with the newest message, and its first page has a `cursor`."
+    ListedLogin:
+      type: object
+      description: One login, with all its tokens.
+      required:
+        - id
+        - expires_ms
+      properties:
+        id:
+          type: string
+          description: A decimal number. `0` stands for any logins from before the server kept this list.
+        current:
+          type: boolean
+          description: The caller's token belongs to it.
+        began_ms:
+          $ref: "#/components/schemas/Time"
+        renewed_ms:
+          $ref: "#/components/schemas/Time"
+          description: When it got its newest token.
+        expires_ms:
+          $ref: "#/components/schemas/Time"
+          description: An expired login is listed only while it has `pushes`.
+        address:
+          type: string
+          description: "Who asked for the newest token: an IPv4 address, or an IPv6 /64."
+        agent:
+          type: string
+          description: The `User-Agent` of that request. A client can send any text.
+        pushes:
+          type: boolean
+          description: It has registered a push device.
     Login:
       type: object
       description: A token, and when it expires.
@@ -6201,6 +6886,16 @@ components:
           $ref: "#/components/schemas/AccessToken"
         expires_ms:
           $ref: "#/components/schemas/Time"
+    LoginList:
+      type: object
+      description: The last renewed login comes first.
+      required:
+        - logins
+      properties:
+        logins:
+          type: array
+          items:
+            $ref: "#/components/schemas/ListedLogin"
     LoginRequest:
       type: object
       required:
@@ -6215,6 +6910,10 @@ components:
           type: string
           minLength: 1
           maxLength: 131072
+        otp:
+          type: string
+          maxLength: 64
+          description: The code from the authenticator app, or a recovery code. Each works once.
     LogoutRequest:
       type: object
       properties:
@@ -6474,6 +7173,8 @@ components:
           maxItems: 10
           items:
             $ref: "#/components/schemas/UploadedFile"
+        link_preview:
+          $ref: "#/components/schemas/LinkCard"
         hook:
           type: string
           description: An incoming hook has posted the message, under this name. Show it as a program.
@@ -6488,7 +7189,7 @@ components:
           $ref: "#/components/schemas/SentTime"
         deleted:
           $ref: "#/components/schemas/SentTime"
-          description: A deleted message has no body, mentions, reactions or pin.
+          description: A deleted message has no body, mentions, reactions, pin, buttons or card.
         reactions:
           type: object
           minProperties: 1
@@ -6502,6 +7203,37 @@ components:
           description: Who put each reaction on the message. At most 20 different ones.
         pinned:
           type: boolean
+        actions:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/Action"
+          description: Buttons for `msg.act`. Without `once`, they are a poll.
+        once:
+          type: boolean
+          description: Only the first click succeeds.
+        for:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Who may click. Absent: every member."
+        counts:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            type: integer
+            minimum: 0
+            format: int64
+          description: The votes for each of `actions`. Absent before the first one.
+        decided:
+          $ref: "#/components/schemas/Decision"
+        chosen:
+          $ref: "#/components/schemas/ActionId"
+          description: The caller's vote. Lists of search results, mentions and reports leave it out.
         reply_to:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
@@ -6526,6 +7258,50 @@ components:
           type: integer
           minimum: 1
           format: int64
+    MessageActedEvent:
+      type: object
+      description: Somebody has clicked a button of a message.
+      required:
+        - ev
+        - conv
+        - seq
+        - id
+        - ts
+        - from
+        - target
+        - action
+      properties:
+        ev:
+          type: string
+          const: message.acted
+        cursor:
+          $ref: "#/components/schemas/Cursor"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        seq:
+          $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+        ts:
+          $ref: "#/components/schemas/SentTime"
+        from:
+          $ref: "#/components/schemas/UserId"
+        target:
+          $ref: "#/components/schemas/Seq"
+        action:
+          $ref: "#/components/schemas/ActionId"
+        once:
+          type: boolean
+          description: This click has decided.
+        counts:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            type: integer
+            minimum: 0
+            format: int64
+          description: The counts that the poll has now. Absent if it is gone.
     MessageClosedEvent:
       type: object
       description: A streamed message has ended.
@@ -6569,6 +7345,9 @@ components:
           description: If present, this and `mentions_all` replace those of the message.
         mentions_all:
           $ref: "#/components/schemas/MentionScope"
+        link_preview_removed:
+          type: boolean
+          description: The message has lost its card, because its link has gone.
     MessageDeletedEvent:
       type: object
       description: A message was deleted.
@@ -6638,6 +7417,9 @@ components:
           description: If present, this and `mentions_all` replace those of the message.
         mentions_all:
           $ref: "#/components/schemas/MentionScope"
+        link_preview_removed:
+          type: boolean
+          description: The message has lost its card, because its link has gone.
     MessageEvent:
       type: object
       description: A message.
@@ -6681,6 +7463,8 @@ components:
           maxItems: 10
           items:
             $ref: "#/components/schemas/UploadedFile"
+        link_preview:
+          $ref: "#/components/schemas/LinkCard"
         hook:
           type: string
           description: An incoming hook has posted the message, under this name. Show it as a program.
@@ -6695,7 +7479,7 @@ components:
           $ref: "#/components/schemas/SentTime"
         deleted:
           $ref: "#/components/schemas/SentTime"
-          description: A deleted message has no body, mentions, reactions or pin.
+          description: A deleted message has no body, mentions, reactions, pin, buttons or card.
         reactions:
           type: object
           minProperties: 1
@@ -6709,6 +7493,37 @@ components:
           description: Who put each reaction on the message. At most 20 different ones.
         pinned:
           type: boolean
+        actions:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/Action"
+          description: Buttons for `msg.act`. Without `once`, they are a poll.
+        once:
+          type: boolean
+          description: Only the first click succeeds.
+        for:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Who may click. Absent: every member."
+        counts:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            type: integer
+            minimum: 0
+            format: int64
+          description: The votes for each of `actions`. Absent before the first one.
+        decided:
+          $ref: "#/components/schemas/Decision"
+        chosen:
+          $ref: "#/components/schemas/ActionId"
+          description: The caller's vote. Lists of search results, mentions and reports leave it out.
         reply_to:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
@@ -6827,6 +7642,34 @@ components:
           type: boolean
           default: false
           description: Use the store although it is a copy, or belongs to another cluster.
+    MsgActCommand:
+      type: object
+      description: Clicks a button of a message.
+      required:
+        - op
+        - conv
+        - seq
+        - action
+        - cid
+      properties:
+        op:
+          type: string
+          const: msg.act
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        seq:
+          $ref: "#/components/schemas/Seq"
+        action:
+          $ref: "#/components/schemas/ActionId"
+        cid:
+          $ref: "#/components/schemas/Cid"
+        edited:
+          $ref: "#/components/schemas/SentTime"
+          description: "The `edited` of the message that the caller saw. Absent: it had none."
     MsgAppendCommand:
       type: object
       description: Adds text to an open message.
@@ -7019,7 +7862,7 @@ components:
         entries:
           type: boolean
           default: false
-          description: Returns the log itself, with each edit, deletion, reaction and pin.
+          description: Returns the log itself, with each edit, deletion, reaction, pin and click.
         thread:
           $ref: "#/components/schemas/Head"
           description: Only the replies in the thread that begins with this message.
@@ -7206,10 +8049,34 @@ components:
           items:
             $ref: "#/components/schemas/FileRef"
           description: Finished uploads for this conversation.
+        link_preview:
+          type: string
+          minLength: 1
+          maxLength: 8192
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The `code` from `link.preview`. The message gets no card if `body.text` lacks the link, or with `stream`.
         stream:
           type: boolean
           default: false
           description: The message stays open for `msg.append`.
+        actions:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/Action"
+          description: Buttons for `msg.act`. Without `once`, they are a poll.
+        once:
+          type: boolean
+          default: false
+          description: Only the first click succeeds.
+        for:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Who may click. Absent: every member."
     MuteEnd:
       type: integer
       minimum: 0
@@ -7478,7 +8345,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Entry"
-          description: Messages as they are now, and notices, in rising seq. With `entries`, also edits, deletions, reactions and pins.
+          description: Messages as they are now, and notices, in rising seq. With `entries`, also edits, deletions, reactions, pins and clicks.
         changed:
           type: array
           items:
@@ -7804,6 +8671,12 @@ components:
           type: boolean
           default: false
           description: Also sends the device a silent push of the type `clear` when a notification's messages have been read.
+        notification_body:
+          type: string
+          minLength: 1
+          maxLength: 200
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: "For `fcm` and `apns`: what the phone shows instead of our English text. The node replaces `{unread}` with the number of unread messages."
     PushTestCommand:
       type: object
       description: Sends a test to the caller's devices.
@@ -7987,6 +8860,17 @@ components:
         - members
         - all
       description: Who cannot write. Services always can.
+    RecoveryCodes:
+      type: object
+      description: Only this answer shows them.
+      required:
+        - recovery_codes
+      properties:
+        recovery_codes:
+          type: array
+          items:
+            type: string
+          description: Each works once, as `otp`.
     RegisterRequest:
       type: object
       required:
@@ -8066,6 +8950,36 @@ components:
         - keep
         - erase
       description: What becomes of the messages of a removed person.
+    RemovedSecondFactor:
+      type: object
+      description: The user has no second factor now.
+      required:
+        - user
+        - removed
+      properties:
+        user:
+          $ref: "#/components/schemas/UserId"
+        removed:
+          type: boolean
+          description: "False: there was none."
+    RenewRecoveryCodesRequest:
+      type: object
+      required:
+        - user
+        - password
+      properties:
+        user:
+          type: string
+          minLength: 1
+          maxLength: 131072
+        password:
+          type: string
+          minLength: 1
+          maxLength: 131072
+        otp:
+          type: string
+          maxLength: 64
+          description: The code from the authenticator app, or a recovery code. Each works once.
     Replica:
       type: object
       description: A copy of the conversation's shard.
@@ -8167,6 +9081,10 @@ components:
           minLength: 1
           maxLength: 1024
           description: 8 to 256 bytes.
+        otp:
+          type: string
+          maxLength: 64
+          description: The code from the authenticator app, or a recovery code. Each works once.
     ResyncEvent:
       type: object
       description: Something may have been missed.
@@ -8230,6 +9148,7 @@ components:
         - stream
         - cancel
         - mention_all
+        - link_preview
       description: A named right. See rights.md.
     RightsChangedEvent:
       type: object
@@ -8284,6 +9203,27 @@ components:
       maxLength: 256
       pattern: ^[^\u0000-\u001f\u007f]*$
       description: The beginning of an id, or of a word of a name. Case and accents do not matter.
+    SecondFactor:
+      type: object
+      description: Whether a login needs a one-time code.
+      required:
+        - enabled
+        - available
+        - required
+        - recovery_codes_left
+      properties:
+        enabled:
+          type: boolean
+        available:
+          type: boolean
+          description: "False: the account has no password here."
+        required:
+          type: boolean
+          description: The user cannot turn it off.
+        recovery_codes_left:
+          type: integer
+          minimum: 0
+          format: int64
     Seen:
       type: integer
       minimum: 0
@@ -8322,10 +9262,34 @@ components:
           items:
             $ref: "#/components/schemas/FileRef"
           description: Finished uploads for this conversation.
+        link_preview:
+          type: string
+          minLength: 1
+          maxLength: 8192
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The `code` from `link.preview`. The message gets no card if `body.text` lacks the link, or with `stream`.
         stream:
           type: boolean
           default: false
           description: The message stays open for `msg.append`.
+        actions:
+          type: array
+          minItems: 1
+          maxItems: 10
+          items:
+            $ref: "#/components/schemas/Action"
+          description: Buttons for `msg.act`. Without `once`, they are a poll.
+        once:
+          type: boolean
+          default: false
+          description: Only the first click succeeds.
+        for:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: "Who may click. Absent: every member."
     SentTime:
       type: integer
       minimum: 1
@@ -8446,6 +9410,14 @@ components:
       properties:
         label:
           type: string
+    StartSecondFactorRequest:
+      type: object
+      required:
+        - user
+      properties:
+        user:
+          $ref: "#/components/schemas/UserId"
+          description: The name that the app shows.
     StartSignOnRequest:
       type: object
       required:
@@ -8760,6 +9732,19 @@ components:
       type: string
       maxLength: 250
       description: What a group is about. In a command or in `conv.updated`, an empty one removes the topic.
+    TotpSecret:
+      type: object
+      description: What an authenticator app needs.
+      required:
+        - secret
+        - url
+      properties:
+        secret:
+          type: string
+          description: In base32, for typing.
+        url:
+          type: string
+          description: The `otpauth:` address, for a QR code.
     TracedAccount:
       type: object
       description: The ways into an account that a key has made.

@@ -34,6 +34,7 @@ void describe(auto& d, const conv_entry& entry) {
   d.optional("mentions", message.mentions, api::list(1));
   d.optional("mentions_all", message.mentions_all, api::mentions_all);
   d.optional("files", message.files, api::files);
+  d.optional("link_preview", message.card);
   d.optional("hook", message.hook,
              "An incoming hook has posted the message, under this name. Show "
              "it as a program.");
@@ -45,12 +46,14 @@ void describe(auto& d, const conv_entry& entry) {
     api::by_type.named("StreamStatus", "Only streamed messages have it."));
   d.optional("edited", message.edited_ms, api::sent_time);
   d.optional("deleted", unix_ms{}, api::sent_time,
-             "A deleted message has no body, mentions, reactions or pin.");
+             "A deleted message has no body, mentions, reactions, pin, buttons "
+             "or card.");
   d.optional(
     "reactions", std::vector<std::pair<std::string, std::vector<user_id>>>{},
     api::list(1),
     "Who put each reaction on the message. At most 20 different ones.");
   d.optional("pinned", message.pinned);
+  d.include(button_set{});
   d.optional("reply_to", thread.reply_to);
   d.optional(
     "reply_to_user", message.reply_to_user,
@@ -82,6 +85,8 @@ void describe_entry(auto& d, entry_header header, const edit_entry& edit) {
     "mentions", edit.mentions, api::mentions,
     "If present, this and `mentions_all` replace those of the message.");
   d.optional("mentions_all", edit.mentions_all, api::mentions_all);
+  d.optional("link_preview_removed", edit.removes_card,
+             "The message has lost its card, because its link has gone.");
 }
 
 void describe_entry(auto& d, entry_header header,
@@ -105,6 +110,16 @@ void describe_entry(auto& d, entry_header header, const pin_entry& pin) {
   d.include(header);
   d.required("target", pin.target);
   d.required("on", pin.pinned);
+}
+
+void describe_entry(auto& d, entry_header header, const click_entry& click) {
+  d.event("message.acted", "Somebody has clicked a button of a message.");
+  d.include(header);
+  d.required("target", click.target);
+  d.required("action", click.action, api::clicked_action);
+  d.optional("once", click.is_once, "This click has decided.");
+  d.optional("counts", click.counts, api::vote_counts,
+             "The counts that the poll has now. Absent if it is gone.");
 }
 
 void describe_entry(auto& d, entry_header header,

@@ -2,8 +2,10 @@
 // so that the rows' own headers know nothing of JSON.
 #pragma once
 
+#include "model/contract/buttons.hpp"
 #include "model/contract/schemas.hpp"
 #include "model/entry.hpp"
+#include "model/limits/link_previews.hpp"
 
 namespace caucus {
 
@@ -55,13 +57,17 @@ void describe(auto& d, imported_message& message) {
   // The content would stay in the log, with no purge to follow.
   d.check(message.deleted_ms == 0
             || (message.body == "{}" && !d.has("files") && !d.has("reactions")
-                && !d.has("mentions") && !d.has("pinned")),
+                && !d.has("mentions") && !d.has("pinned") && !d.has("actions")),
           "a deleted message has only the body {}");
   d.optional("files", message.files, api::files);
   d.optional("hook", message.hook, api::display_name,
              "The name of the incoming hook that has posted it.");
   d.optional("stream", message.stream, api::closed_status);
   d.optional("hook_creator", message.hook_creator);
+  button_set buttons;
+  describe_buttons(d, buttons);
+  describe_clicks(d, buttons);
+  message.buttons = take_buttons(d, std::move(buttons));
 }
 
 // -- in answers and events ----------------------------------------------------
@@ -75,6 +81,16 @@ void describe(auto& d, const attachment& file) {
   d.required("size", file.size, "In bytes.");
   d.required("sha256", file.sha256, api::by_type.matching("^[0-9a-f]{64}$"));
   describe_picture(d, file);
+}
+
+void describe(auto& d, const link_card& card) {
+  d.object("LinkCard", "What a node has read from the page of a link.");
+  d.required("url", card.url, api::url(1, limits::link_url_bytes_max));
+  d.required("host", card.host,
+             "Where the page was, after all redirects. Always show it.");
+  d.required("title", card.title);
+  d.optional("description", card.description);
+  d.optional("picture", card.picture, "A file, for `file.link`.");
 }
 
 void describe(auto& d, const conv_policy& policy) {

@@ -3,6 +3,7 @@
 
 #include "model/contract/schema.hpp"
 #include "model/limits.hpp"
+#include "model/limits/buttons.hpp"
 #include "model/limits/directory.hpp"
 #include "model/limits/files.hpp"
 #include "model/limits/retention.hpp"
@@ -114,6 +115,11 @@ inline constexpr auto reaction
   = label(1, limits::reaction_bytes_max)
       .named("Reaction",
              "Usually an emoji. A text that shows nothing is refused.");
+inline constexpr auto clicked_action
+  = text(0, limits::action_id_bytes_max)
+      .named("ActionId", "The `id` of a button. An empty one takes the vote "
+                         "back.");
+inline constexpr auto vote_counts = number(0).list(1, limits::actions_max);
 inline constexpr auto closed_status
   = all_but({stream_status::open})
       .named("ClosedStatus", "How a streamed message has ended.");

@@ -85,7 +85,7 @@ struct file_row {
   /// When it is released, if it is `begun`, `stored` or `collected`.
   unix_ms expires_ms = 0;
   file_state state = file_state::begun;
-  std::string sha256{};     // empty: no put has started
+  std::string sha256{};     // empty: unknown, and no put has started
   unix_ms put_until_ms = 0; // 0: no put is under way
   message_seq seq{};        // the entry of `conv` that has attached it
   log_index released_by{};

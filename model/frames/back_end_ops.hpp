@@ -400,7 +400,7 @@ struct msg_import {
     for (const auto& one : messages) {
       bytes += row_bytes + one.cid.size() + one.body.size() + one.hook.size()
                + one.hook_creator.value().size() + name_bytes(one.mentions)
-               + one.files.size() * row_bytes;
+               + one.files.size() * row_bytes + button_bytes(one.buttons);
       for (const auto& reaction : one.reactions)
         bytes += reaction.text.size() + name_bytes(reaction.users);
     }

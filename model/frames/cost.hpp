@@ -1,6 +1,7 @@
 // The price of work, in the units that a user's quotas count.
 #pragma once
 
+#include "model/buttons.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/message.hpp"
@@ -60,6 +61,16 @@ name_bytes(const std::vector<user_id>& users) noexcept {
   std::size_t bytes = 0;
   for (const auto& user : users)
     bytes += user.value().size();
+  return bytes;
+}
+
+[[nodiscard]] inline std::size_t
+button_bytes(const std::optional<button_set>& buttons) noexcept {
+  if (!buttons)
+    return 0;
+  auto bytes = name_bytes(buttons->allowed);
+  for (const auto& action : buttons->actions)
+    bytes += action.id.size() + action.label.size();
   return bytes;
 }
 

@@ -8,6 +8,7 @@
 #include "model/entry.hpp"
 #include "model/error.hpp"
 #include "model/frames/back_end_ops.hpp"
+#include "model/frames/button_ops.hpp"
 #include "model/frames/conversation_ops.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
@@ -15,6 +16,7 @@
 #include "model/frames/file_ops.hpp"
 #include "model/frames/hook_ops.hpp"
 #include "model/frames/invite_ops.hpp"
+#include "model/frames/link_ops.hpp"
 #include "model/frames/message_ops.hpp"
 #include "model/frames/moderation_ops.hpp"
 #include "model/frames/preference_ops.hpp"
@@ -34,10 +36,11 @@
 namespace caucus::frame {
 
 /// The decoder's search is linear, so frequent commands come first.
-using op = large_variant<joined_variant<
-  session_ops, message_ops, stream_ops, conversation_ops, moderation_ops,
-  presence_ops, preference_ops, directory_ops, search_ops, file_ops, invite_ops,
-  hook_ops, report_ops, removal_ops, back_end_ops>::type>;
+using op = large_variant<
+  joined_variant<session_ops, message_ops, stream_ops, button_ops,
+                 conversation_ops, moderation_ops, presence_ops, preference_ops,
+                 directory_ops, search_ops, file_ops, invite_ops, hook_ops,
+                 report_ops, removal_ops, back_end_ops, link_ops>::type>;
 
 [[nodiscard]] const declaration& declaration_of(const op& command);
 [[nodiscard]] quota_cost cost_of(const op& command);

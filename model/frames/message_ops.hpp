@@ -1,8 +1,11 @@
 // The commands that send, change and read messages.
 #pragma once
 
+#include "model/contract/buttons.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
+#include "model/limits/link_previews.hpp"
+#include "model/link_preview.hpp"
 
 #include <variant>
 
@@ -31,11 +34,17 @@ struct msg_send {
   bool is_thread_only = false;
   std::optional<mention_scope> mentions_all{};
   bool mentions_nobody = false; // `mentions` is empty, and not absent
+  std::optional<button_set> buttons{};
+  std::string card_code{};
+  std::optional<link_card> card{}; // INTERNAL: from a valid `card_code`
 
   static constexpr std::tuple added_fields{
+    added_field{&msg_send::card_code, 3},
+    added_field{&msg_send::card, 3},
     added_field{&msg_send::mentions_nobody, 3},
     added_field{&msg_send::mentions_all, 3},
-    added_field{&msg_send::is_thread_only, 3}};
+    added_field{&msg_send::is_thread_only, 3},
+    added_field{&msg_send::buttons, 3}};
 
   static constexpr declaration declared{.name = "msg.send",
                                         .site = runs_at::conversation,
@@ -70,11 +79,18 @@ struct msg_send {
             "`thread_only` needs `reply_to`");
     d.optional("files", files, api::files,
                "Finished uploads for this conversation.");
+    d.optional("link_preview", card_code,
+               api::text(1, limits::card_code_bytes_max),
+               "The `code` from `link.preview`. The message gets no card if "
+               "`body.text` lacks the link, or with `stream`.");
     bool is_streamed = false;
     d.optional("stream", is_streamed,
                "The message stays open for `msg.append`.");
     if (is_streamed)
       stream = stream_start{};
+    button_set wanted;
+    describe_buttons(d, wanted);
+    buttons = take_buttons(d, std::move(wanted));
     d.error(errc::conflict, "The `cid` was used for other content, or a file "
                             "is unfinished or in use.");
     d.error(errc::message_not_found, "`reply_to` or a file is unknown.");
@@ -87,6 +103,7 @@ struct msg_send {
     if (!hook.empty()) // the node has made the body
       return;
     need.in_conversation(right::upload, !files.empty(), "with files");
+    need.in_conversation(right::custom, buttons.has_value(), "with `actions`");
     need.in_conversation(right::stream, stream.has_value(),
                          "that begins a stream");
     need.in_conversation(right::mention_all, mentions_all.has_value(),
@@ -100,6 +117,12 @@ struct msg_send {
                      entry_bytes(conv) + cid.size() + body.size() + hook.size()
                        + mentions_cost(mentions).bytes
                        + (reply_to == message_seq{} ? 0 : row_bytes)};
+    price.units += button_bytes(buttons) / bytes_per_unit;
+    price.bytes += button_bytes(buttons);
+    if (!card_code.empty()) {
+      price.units += 2;
+      price.bytes += card_code.size();
+    }
     if (stream) { // also for the entry that closes it
       price.units += 1 + chunk_units(stream->text.size());
       price.bytes += entry_bytes(conv) + stream->text.size();
@@ -318,9 +341,9 @@ struct msg_history {
     d.optional(
       "linearizable", linearizable,
       "The page has everything that any node confirmed before the question.");
-    d.optional(
-      "entries", entries,
-      "Returns the log itself, with each edit, deletion, reaction and pin.");
+    d.optional("entries", entries,
+               "Returns the log itself, with each edit, deletion, reaction, "
+               "pin and click.");
     d.optional("thread", thread, api::head,
                "Only the replies in the thread that begins with this message.");
     d.check(!thread || !entries, "`thread` and `entries` exclude each other");

@@ -211,9 +211,10 @@ struct history_page {
     if (range) {
       d.object("Page", "The answer to `msg.history`. It covers the entries "
                        "from `from_seq` to `to_seq`.");
-      d.required("messages", messages, api::entries,
-                 "Messages as they are now, and notices, in rising seq. With "
-                 "`entries`, also edits, deletions, reactions and pins.");
+      d.required(
+        "messages", messages, api::entries,
+        "Messages as they are now, and notices, in rising seq. With "
+        "`entries`, also edits, deletions, reactions, pins and clicks.");
       d.optional(
         "changed", changed,
         "Only when catching up. Messages before `from_seq` that changed in the "
@@ -583,7 +584,7 @@ using reply_content = large_variant<std::variant<
   import_done, reset_made, block_page, notification_state, profile,
   profile_page, search_page, match_page, mention_page, group_page, invite_info,
   invite_page, invite_accepted, file_status, file_page, file_links, report_page,
-  report_total, hook_info, hook_page, stream_reply>>;
+  report_total, hook_info, hook_page, stream_reply, link_previewed>>;
 
 struct reply : reply_content {
   using reply_content::reply_content;

@@ -3,6 +3,7 @@
 
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
+#include "model/token_rule.hpp"
 
 #include <variant>
 
@@ -210,6 +211,11 @@ struct push_register {
   static constexpr unsigned wire_id = 20;
 
   push_device device;
+  // INTERNAL: the connection sets it, as `register_device::by`.
+  std::optional<token_facts> by_token{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&push_register::by_token, 3}};
 
   static constexpr declaration declared{.name = "push.register",
                                         .site = runs_at::own_user,
@@ -223,7 +229,8 @@ struct push_register {
 
   void describe(auto& d) {
     d.about("Registers a device for pushes.",
-            "Replaces a device with the same name.");
+            "Replaces a device with the same name. A logout of the login that "
+            "has registered a device removes it.");
     d.method("registerPush()");
     d.required("device", device.device, api::text(1, limits::device_bytes_max));
     d.required(
@@ -249,6 +256,11 @@ struct push_register {
     d.optional("clears", device.clears,
                "Also sends the device a silent push of the type `clear` when a "
                "notification's messages have been read.");
+    d.optional("notification_body", device.notification_body,
+               api::text(1, limits::push_body_bytes_max),
+               "For `fcm` and `apns`: what the phone shows instead of our "
+               "English text. The node replaces `{unread}` with the number of "
+               "unread messages.");
     d.either({"url"}, {"token"});
     d.present_if("kind", {"webhook"}, {"secret"});
     d.present_if("kind", {"webpush"}, {"p256dh", "auth"});

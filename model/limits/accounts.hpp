@@ -1,6 +1,8 @@
 // Limits of passwords, tokens and activation links.
 #pragma once
 
+#include "support/version_marks.hpp"
+
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -25,6 +27,18 @@ inline constexpr std::size_t revocations_kept_max = 1024;
 /// Tokens of one user that were revoked one by one. Beyond: all are revoked.
 /// Never change this once data exists: all replicas must count alike.
 inline constexpr std::size_t ended_tokens_max = 64;
+/// Logins of one user. Beyond: an old one is ended, if possible one of the same
+/// program, and without a push device.
+inline constexpr changed_limit logins_max{0, 3, 100};
+/// How long a token is valid if the disk had no room to list its login. Beyond:
+/// the client renews it, which lists the login if there is room by then.
+inline constexpr auto unlisted_token_lifetime = 15min;
+/// Bytes of a login's `User-Agent`. Beyond: the rest is cut off.
+inline constexpr std::size_t login_agent_bytes_max = 200;
+/// Users whom one step checks for expired logins, and the pause after a shard's
+/// last one.
+inline constexpr std::size_t login_step_users = 64;
+inline constexpr auto login_expiry_pause = 6h;
 /// Passwords of strangers, and of logged-in users, that wait to be hashed.
 /// Beyond: whoever has most of them gets `unavailable` for the newest one.
 inline constexpr std::size_t passwords_waiting_max = 256;

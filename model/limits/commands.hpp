@@ -65,8 +65,8 @@ inline constexpr std::size_t list_page_max = 100;
 /// Bytes of the rows of one page, as JSON. Beyond: the page ends early, but it
 /// has at least one row.
 inline constexpr std::size_t page_bytes_max = 256 * 1024;
-/// Edits, deletions, reactions and pins that one read catches up over. Beyond:
-/// the page ends early.
+/// Edits, deletions, reactions, pins and clicks that one read catches up over.
+/// Beyond: the page ends early.
 inline constexpr std::size_t page_changes_max = 1000;
 inline constexpr std::size_t sync_messages_max = 500;
 inline constexpr std::size_t sync_bytes_max = 512 * 1024;

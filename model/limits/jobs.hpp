@@ -12,7 +12,8 @@ namespace caucus::limits {
 /// Entries or members of a deleted conversation that one step deletes. Apply
 /// reads it, so all nodes must have the same value.
 inline constexpr std::uint64_t job_step_entries = 1000;
-/// Reactions to deleted messages that one step empties. Beyond: another step.
+/// Reactions to deleted messages that one step empties, and votes that it
+/// deletes. Beyond: another step.
 inline constexpr changed_limit job_step_reactions{0, 3, 256};
 /// Hooks, and invite links, that one step checks for a secret in the clear.
 inline constexpr std::size_t secret_step_rows = 32;

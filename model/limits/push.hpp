@@ -17,6 +17,11 @@ inline constexpr std::size_t push_devices_max = 20;
 inline constexpr std::size_t push_target_bytes_max = 2048;
 inline constexpr std::size_t push_secret_bytes_max = 128;
 inline constexpr std::size_t push_secret_bytes_min = 16;
+/// Bytes of an outbound request's answer, with all headers and framing, beyond
+/// twice the limit of its body. Beyond: the request fails.
+inline constexpr std::size_t answer_framing_bytes_max = 256 << 10;
+/// Bytes of a device's `notification_body`. Beyond: `bad_request`.
+inline constexpr std::size_t push_body_bytes_max = 200;
 /// Time from a message to the check for whom it is meant. Messages in a row
 /// become one push.
 inline constexpr auto push_delay = 1s;

@@ -86,6 +86,16 @@ struct grant_result {
   bool operator==(const grant_result&) const = default;
 };
 
+struct login_result {
+  static constexpr unsigned wire_id = 197;
+  static constexpr version_number added_in = 3;
+
+  std::uint64_t serial = 0;  // for the login's tokens
+  bool is_list_full = false; // so another login may have ended
+
+  bool operator==(const login_result&) const = default;
+};
+
 struct block_result {
   static constexpr unsigned wire_id = 16;
 
@@ -134,10 +144,21 @@ struct stream_result {
   bool operator==(const stream_result&) const = default;
 };
 
-using result_content = large_variant<std::variant<
-  no_result, written_rows, entry_result, duplicate_result, import_result,
-  kept_result, new_user_result, grant_result, purge_result, admission_result,
-  identity_result, block_result, file_result, stream_result>>;
+struct otp_result {
+  static constexpr unsigned wire_id = 190;
+  static constexpr version_number added_in = 3;
+
+  bool is_accepted = false;
+  std::uint32_t wait_ms = 0; // not 0: the code came during a pause
+
+  bool operator==(const otp_result&) const = default;
+};
+
+using result_content = large_variant<
+  std::variant<no_result, written_rows, entry_result, duplicate_result,
+               import_result, kept_result, new_user_result, grant_result,
+               purge_result, admission_result, identity_result, block_result,
+               file_result, stream_result, login_result, otp_result>>;
 
 /// The result of applying one command. It is the same on every replica.
 struct apply_result {

@@ -13,13 +13,16 @@
 #include "model/feed.hpp"
 #include "model/ids.hpp"
 #include "model/log/apply_result.hpp"
+#include "model/log/button_commands.hpp"
 #include "model/log/file_commands.hpp"
 #include "model/log/hook_commands.hpp"
 #include "model/log/invite_commands.hpp"
+#include "model/log/login_commands.hpp"
 #include "model/log/moderation_commands.hpp"
 #include "model/log/preference_commands.hpp"
 #include "model/log/removal_commands.hpp"
 #include "model/log/report_commands.hpp"
+#include "model/log/second_factor_commands.hpp"
 #include "model/log/stream_commands.hpp"
 #include "model/message.hpp"
 #include "model/rights/user_rights.hpp"
@@ -167,11 +170,17 @@ struct append_message {
   bool is_thread_only = false; // only with `reply_to`
   std::optional<mention_scope> mentions_all{};
   text_mentions from_text{};
+  std::optional<button_set> buttons{};
+  /// Apply leaves it out if the text lacks its link, and its picture if that is
+  /// no unused upload of `from`.
+  std::optional<link_card> card{};
 
   static constexpr std::tuple added_fields{
+    added_field{&append_message::card, 3},
     added_field{&append_message::from_text, 3},
     added_field{&append_message::mentions_all, 3},
-    added_field{&append_message::is_thread_only, 3}};
+    added_field{&append_message::is_thread_only, 3},
+    added_field{&append_message::buttons, 3}};
 };
 
 /// Moves a member's marks, as `advance_marks` says. Result: `written_rows` with
@@ -587,7 +596,7 @@ struct revoke_grants {
 
 /// Registers a device under its name, in the user's shard. `fresh` is false if
 /// nothing changes. The first device writes an outbox row. `user_not_found`;
-/// `too_large`: too many devices.
+/// `too_large`: too many devices; `forbidden`: `by` was revoked.
 struct register_device {
   static constexpr unsigned wire_id = 21;
 
@@ -595,6 +604,11 @@ struct register_device {
   push_device device{};
   key_list provenance{};
   unix_ms now_ms = 0;
+  /// The user's own token. The device then ends with that token's login.
+  std::optional<token_facts> by{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&register_device::by, 3}};
 };
 
 /// The opposite of `register_device`. The last device writes an outbox row.
@@ -833,7 +847,8 @@ using commands_of_accounts
   = std::variant<create_user, put_user, grant_tokens, end_all_tokens, end_token,
                  set_password, rehash_password, log_out_user, start_reset,
                  finish_reset, sign_on, bind_identity, register_device,
-                 unregister_device, fence_key, revoke_grants, reserve_names>;
+                 unregister_device, fence_key, revoke_grants, reserve_names,
+                 try_code, set_second_factor, remove_second_factor>;
 using commands_of_control
   = std::variant<admit_node, set_node_state, set_node_address, place_shards,
                  set_setting, raise_version, forget_node>;
@@ -854,11 +869,12 @@ using commands_of_users
                  queue_push, finish_unpushed, finish_push, note_notification>;
 
 using command = large_variant<joined_variant<
-  commands_of_accounts, commands_of_control, commands_of_conversations,
-  commands_of_directory, commands_of_files, commands_of_hooks,
-  commands_of_invites, commands_of_jobs, commands_of_messages,
-  commands_of_preferences, commands_of_removals, commands_of_reports,
-  commands_of_retention, commands_of_streams, commands_of_users>::type>;
+  commands_of_accounts, commands_of_buttons, commands_of_control,
+  commands_of_conversations, commands_of_directory, commands_of_files,
+  commands_of_hooks, commands_of_invites, commands_of_jobs, commands_of_logins,
+  commands_of_messages, commands_of_preferences, commands_of_removals,
+  commands_of_reports, commands_of_retention, commands_of_streams,
+  commands_of_users>::type>;
 
 /// Whether a replica takes the command although its disk is nearly full. These
 /// take access or data away, or replace a small row.

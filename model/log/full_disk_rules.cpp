@@ -80,7 +80,17 @@ struct full_disk_rules {
   bool operator()(const rehash_password&) const { return true; }
   bool operator()(const reserve_names&) const { return false; }
 
-  // People who have an account can still log in.
+  // These replace a small row. A login may need the first two.
+  bool operator()(const one_of<try_code, set_second_factor,
+                               remove_second_factor> auto&) const {
+    return true;
+  }
+
+  // People who have an account can still log in. Each has one bounded list.
+  bool
+  operator()(const one_of<record_login, end_login, expire_logins> auto&) const {
+    return true;
+  }
   bool operator()(const sign_on& command) const { return !command.creates; }
   bool operator()(const bind_identity& command) const {
     return command.user.value().empty();
@@ -107,6 +117,9 @@ struct full_disk_rules {
   }
   bool operator()(const react_message& command) const {
     return !command.on && command.cid.empty(); // each `cid` is a row
+  }
+  bool operator()(const click_button& command) const {
+    return command.action.empty() && command.cid.empty();
   }
   bool operator()(const put_membership& command) const {
     return command.membership.gone;

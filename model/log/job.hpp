@@ -65,7 +65,8 @@ struct release_files_job {
 };
 
 /// Takes the text out of the reactions to the messages in [begin, end), which
-/// were deleted or have expired. The job's `total` grows while it finds more.
+/// were deleted or have expired, and deletes their votes. The job's `total`
+/// grows while it finds more.
 struct blank_reactions_job {
   static constexpr unsigned wire_id = 8;
   static constexpr version_number added_in = 3;

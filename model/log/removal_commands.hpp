@@ -41,7 +41,8 @@ struct start_sweep {
 /// Not empty, because clients may rely on that.
 inline constexpr const char* blank_reaction_text = "-";
 
-/// Replaces the text of the `reaction_entry` at `seq`.
+/// Replaces the text of the `reaction_entry` at `seq`, or empties the action of
+/// the `click_entry` there.
 struct blank_reaction {
   static constexpr unsigned wire_id = 84;
 

@@ -8,7 +8,7 @@ namespace caucus {
 std::string_view to_string(right value) noexcept {
   return name_in({"start", "find", "profile", "account", "send", "invite",
                   "leave", "edit", "delete", "react", "pin", "upload", "custom",
-                  "stream", "cancel", "mention_all"},
+                  "stream", "cancel", "mention_all", "link_preview"},
                  value);
 }
 

@@ -29,7 +29,8 @@ enum class right : std::uint8_t {
   stream = 13,
   cancel = 14,
   mention_all = 15,
-  last = mention_all,
+  link_preview = 16,
+  last = link_preview,
 };
 
 [[nodiscard]] std::string_view to_string(right value) noexcept;
@@ -75,7 +76,8 @@ inline constexpr right_set no_rights{};
 inline constexpr right_set all_rights(2 * right_set(right::last).value() - 1);
 /// No conversation can give or take these.
 inline constexpr right_set personal_rights{right::start, right::find,
-                                           right::profile, right::account};
+                                           right::profile, right::account,
+                                           right::link_preview};
 inline constexpr right_set conversation_rights = all_rights - personal_rights;
 
 /// What a back end has set for one user or one conversation.

@@ -7,6 +7,8 @@
 #include "model/limits/feed.hpp"
 #include "model/limits/files.hpp"
 #include "model/limits/jobs.hpp"
+#include "model/link_preview.hpp"
+#include "model/second_factor.hpp"
 
 #include <chrono>
 
@@ -23,11 +25,13 @@ struct server_settings {
   std::chrono::seconds replace_after // 0: healing is paused
     = limits::replace_after_default;
   bool has_search = true;
+  link_preview_mode link_previews = link_preview_mode::people;
   std::uint64_t max_file = limits::max_file_default;     // 0: no uploads
   std::uint64_t file_quota = limits::file_quota_default; // 0: no limit
   invite_policy invites{};
   directory_mode directory = directory_mode::all;
   right_set denied_rights{};
+  second_factor_rule second_factor = second_factor_rule::optional;
   bool restricts_provider_users = false;
   bool has_issuers = false;
   client_limits clients{};

@@ -81,6 +81,7 @@ private:
 struct caller {
   address_key address = 0;
   cancel_token client{};
+  std::string agent{}; // the start of `User-Agent`, for the list of logins
 };
 
 } // namespace caucus::net

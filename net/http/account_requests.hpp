@@ -3,10 +3,12 @@
 
 #include "model/error.hpp"
 #include "model/invite.hpp"
+#include "model/logins.hpp"
 #include "net/admission/client_address.hpp"
 
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace caucus::net {
 
@@ -18,6 +20,17 @@ struct credentials {
   caller from{};
   std::string setup{};  // only to register: the code of the setup link
   std::string invite{}; // only to register: the code of an invite link
+  std::string otp{};    // from the authenticator app, or a recovery code
+};
+
+/// The owner of an account changes its second factor.
+struct second_factor_change : credentials {
+  enum class kind : std::uint8_t { enable, disable, renew };
+
+  kind action = kind::enable;
+  // Only to enable: the new secret, and a code of it.
+  std::string secret{};
+  std::string new_otp{};
 };
 
 /// Somebody has opened a reset link.
@@ -25,6 +38,7 @@ struct reset_request {
   std::string code;
   std::optional<std::string> password{}; // absent: only checks the link
   caller from{};
+  std::string otp{}; // as in `credentials`
 };
 
 /// A program posts to an incoming hook.
@@ -44,7 +58,11 @@ struct sign_on_request {
   // Only at the end, and as in `credentials`.
   std::string invite{};
   std::string activation{};
+  caller from{};
 };
+
+/// In place of a login's id: all logins but the caller's own.
+inline constexpr std::string_view other_logins = "others";
 
 /// What anybody who has an invite link may know.
 struct invite_preview {
@@ -53,6 +71,14 @@ struct invite_preview {
   std::string title{};
   std::optional<std::uint32_t> members{};
   bool may_register = false;
+};
+
+struct second_factor_facts {
+  bool is_enabled = false;
+  bool is_available = false;
+  bool is_required = false;
+  std::uint32_t recovery_codes_left = 0;
+  std::vector<std::string> recovery_codes{}; // only when they are new
 };
 
 /// The answer to any of these. A refusal is a value too, because it may say
@@ -68,6 +94,9 @@ struct account_answer {
   std::string url{};                // only at the start of a single sign-on
   conv_id conv{};                   // the group that a new user has joined
   invite_preview invite{}; // only for an invite link: `user` has made it
+  std::vector<login_info> logins{};
+  std::uint64_t own_login = 0; // the id of the caller's, among `logins`
+  second_factor_facts second_factor{};
 };
 
 } // namespace caucus::net

@@ -237,7 +237,10 @@ unsigned http_status_of(errc code) noexcept {
     case errc::removal_pending:
     case errc::account_removed:
     case errc::token_expired:
+    case errc::otp_required:
+    case errc::bad_otp:
     case errc::bad_credentials: return 401;
+    case errc::second_factor_required:
     case errc::not_member:
     case errc::refused:
     case errc::forbidden: return 403;

@@ -134,6 +134,28 @@ std::string url_fault(const std::string& url, bool private_addresses) {
   return {};
 }
 
+std::optional<web_address> resolve_link(const std::string& link,
+                                        const std::string& base) {
+  constexpr std::size_t host_bytes_max = 253; // as in DNS
+  const url_handle parsed{curl_url(), curl_url_cleanup};
+  if (!base.empty())
+    curl_url_set(parsed.get(), CURLUPART_URL, base.c_str(), 0);
+  if (curl_url_set(parsed.get(), CURLUPART_URL, link.c_str(),
+                   CURLU_DISALLOW_USER | CURLU_URLENCODE | CURLU_ALLOW_SPACE)
+      != CURLUE_OK)
+    return std::nullopt;
+  curl_url_set(parsed.get(), CURLUPART_FRAGMENT, nullptr, 0);
+  const auto scheme = url_part(parsed, CURLUPART_SCHEME);
+  const auto host = ascii_lowercase(url_part(parsed, CURLUPART_HOST));
+  // The card shows the host, so it must not have letters that look like others.
+  const bool is_readable = is_plain_name(host) || host.starts_with('[');
+  if ((scheme != "http" && scheme != "https") || !is_readable
+      || host.size() > host_bytes_max
+      || !url_part(parsed, CURLUPART_PORT).empty())
+    return std::nullopt;
+  return web_address{url_part(parsed, CURLUPART_URL), host};
+}
+
 bool uses_proxy(const sender_options& options, const std::string& url) {
   if (options.proxy.url.empty()
       || !url_fault(url, options.private_addresses()).empty())

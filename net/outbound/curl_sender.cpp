@@ -29,8 +29,10 @@ struct transfer {
   request http_request;
   on_answer done;
   bool private_addresses = false;
+  bool allows_plain_http = false;
   std::string proxy{}; // empty: none
   answer result{};
+  std::size_t wire_bytes = 0; // received, with headers and framing
   std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> handle{curl_easy_init(),
                                                              curl_easy_cleanup};
   std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers{
@@ -58,6 +60,20 @@ std::size_t keep_body(char* bytes, std::size_t, std::size_t count, void* data) {
     return 0;
   text.append(bytes, count);
   return count;
+}
+
+int count_wire_bytes(CURL*, curl_infotype kind, char*, std::size_t count,
+                     void* data) {
+  if (kind == CURLINFO_HEADER_IN || kind == CURLINFO_DATA_IN)
+    static_cast<transfer*>(data)->wire_bytes += count;
+  return 0;
+}
+
+int abort_if_flooded(void* data, curl_off_t, curl_off_t, curl_off_t,
+                     curl_off_t) {
+  const auto& call = *static_cast<transfer*>(data);
+  return call.wire_bytes > 2 * call.http_request.answer_bytes_max
+                             + limits::answer_framing_bytes_max;
 }
 
 /// Throws if libcurl refuses an option, for example because it was built
@@ -99,12 +115,25 @@ void set_trusted_authorities(transfer& call) {
     set(call, CURLOPT_CAPATH, folder);
 }
 
+/// libcurl keeps any number of trailers, and skips chunk extensions of any
+/// length. Only its debug callback sees all bytes, but cannot end a transfer.
+void limit_answer(transfer& call) {
+  set(call, CURLOPT_WRITEFUNCTION, keep_body);
+  set(call, CURLOPT_WRITEDATA, &call);
+  set(call, CURLOPT_DEBUGFUNCTION, count_wire_bytes);
+  set(call, CURLOPT_DEBUGDATA, &call);
+  set(call, CURLOPT_VERBOSE, 1L);
+  set(call, CURLOPT_XFERINFOFUNCTION, abort_if_flooded);
+  set(call, CURLOPT_XFERINFODATA, &call);
+  set(call, CURLOPT_NOPROGRESS, 0L);
+}
+
 void prepare(transfer& call) {
   if (!call.handle)
     throw std::bad_alloc{};
   set(call, CURLOPT_URL, call.http_request.url.c_str());
   set(call, CURLOPT_PROTOCOLS_STR,
-      call.private_addresses ? "http,https" : "https");
+      call.allows_plain_http ? "http,https" : "https");
   if (!call.http_request.is_get) {
     set(call, CURLOPT_POSTFIELDSIZE_LARGE,
         static_cast<curl_off_t>(call.http_request.body.size()));
@@ -123,10 +152,17 @@ void prepare(transfer& call) {
       static_cast<long>(http_version(call.http_request)));
   set(call, CURLOPT_OPENSOCKETFUNCTION, open_socket);
   set(call, CURLOPT_OPENSOCKETDATA, &call);
-  set(call, CURLOPT_WRITEFUNCTION, keep_body);
-  set(call, CURLOPT_WRITEDATA, &call);
+  limit_answer(call);
   set_trusted_authorities(call);
   set_headers(call);
+}
+
+std::string read_header(transfer& call, const char* name) {
+  curl_header* header = nullptr;
+  return curl_easy_header(call.handle.get(), name, 0, CURLH_HEADER, -1, &header)
+             == CURLHE_OK
+           ? header->value
+           : "";
 }
 
 void read_result(transfer& call, CURLcode code) {
@@ -137,6 +173,9 @@ void read_result(transfer& call, CURLcode code) {
   // The status counts even if the text was too long, but not after a timeout.
   const bool whole = code == CURLE_OK || code == CURLE_WRITE_ERROR;
   call.result.status = whole ? static_cast<int>(status) : 0;
+  call.result.is_cut = code == CURLE_WRITE_ERROR;
+  call.result.content_type = read_header(call, "Content-Type");
+  call.result.location = read_header(call, "Location");
   if (!whole)
     call.result.text.clear(); // half an answer does not say why it failed
   constexpr curl_off_t day_s = 24 * 60 * 60;
@@ -185,6 +224,8 @@ public:
     call->http_request = std::move(request);
     call->done = std::move(done);
     call->private_addresses = options_.private_addresses();
+    call->allows_plain_http
+      = call->private_addresses || options_.allows_plain_http;
     if (uses_proxy(options_, call->http_request.url))
       call->proxy = options_.proxy.url;
     {

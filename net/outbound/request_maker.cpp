@@ -46,22 +46,32 @@ std::string to_json(const notice& notice, bool is_encrypted = false) {
   return dump_mended(out);
 }
 
-/// For push services that show the notification themselves.
+/// May be empty, as for a test. Phones then show only the app's name.
 std::string title_of(const notice& notice) {
-  if (notice.type == notice_type::test)
-    return "Test";
   if (!notice.title.empty())
     return notice.title;
-  if (!notice.from_name.empty())
-    return notice.from_name;
-  return notice.from.value().empty() ? "Group" : notice.from.value();
+  return notice.from_name.empty() ? notice.from.value() : notice.from_name;
 }
 
-std::string words_of(const notice& notice) {
+std::string body_of(const push_device& device, const notice& notice) {
+  const auto unread = std::to_string(notice.unread);
+  if (auto body = device.notification_body; !body.empty()) {
+    constexpr std::string_view placeholder = "{unread}";
+    if (const auto at = body.find(placeholder); at != std::string::npos)
+      body.replace(at, placeholder.size(), unread);
+    return body;
+  }
   if (notice.type == notice_type::test)
     return "Notifications work on this device.";
-  return notice.unread == 1 ? "1 new message"
-                            : std::to_string(notice.unread) + " new messages";
+  return notice.unread == 1 ? "1 new message" : unread + " new messages";
+}
+
+/// For push services that show the notification themselves.
+json notification_for(const push_device& device, const notice& notice) {
+  json notification{{"body", body_of(device, notice)}};
+  if (const auto title = title_of(notice); !title.empty())
+    notification["title"] = title;
+  return notification;
 }
 
 /// A push service keeps only the newest notification of each topic while a
@@ -91,8 +101,7 @@ request to_fcm(const fcm_account& account, const push_device& device,
                {"data", {{"caucus", to_json(notice)}}},
                {"android", {{"collapse_key", tag}}}};
   if (notice.type != notice_type::clear) {
-    message["notification"]
-      = {{"title", title_of(notice)}, {"body", words_of(notice)}};
+    message["notification"] = notification_for(device, notice);
     message["android"]["priority"] = "high";
     message["android"]["notification"]["tag"] = tag;
   }
@@ -118,12 +127,11 @@ request apns_maker::make(const push_device& device, const notice& notice,
                          unix_ms now) {
   constexpr unix_ms day_s = 24 * 60 * 60;
   const bool is_silent = notice.type == notice_type::clear;
-  json body{
-    {"aps",
-     {{"alert", {{"title", title_of(notice)}, {"body", words_of(notice)}}},
-      {"sound", "default"},
-      {"thread-id", notice.conv.value()}}},
-    {"caucus", json::parse(to_json(notice))}};
+  json body{{"aps",
+             {{"alert", notification_for(device, notice)},
+              {"sound", "default"},
+              {"thread-id", notice.conv.value()}}},
+            {"caucus", json::parse(to_json(notice))}};
   if (is_silent)
     body["aps"] = {{"content-available", 1}};
   request out{

@@ -1,4 +1,5 @@
-// Sends requests to push services. Includes no header of libcurl.
+// Sends HTTP requests to push services, webhooks, identity providers and linked
+// sites. Includes no header of libcurl.
 #pragma once
 
 #include "model/limits/push.hpp"
@@ -9,6 +10,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,7 +38,10 @@ struct answer {
   std::uint32_t retry_after_s = 0;
   /// Requests to this address are not allowed, so do not retry.
   bool forbidden = false;
-  std::string text; // the beginning of the body
+  std::string text;    // the beginning of the body
+  bool is_cut = false; // the body was longer than `answer_bytes_max`
+  std::string content_type{};
+  std::string location{}; // of a redirect, which the sender never follows
 };
 
 using on_answer = std::function<void(answer)>;
@@ -57,6 +62,8 @@ struct sender_options {
   outbound_proxy proxy{};
   /// No user can choose a URL.
   bool has_operator_urls = false;
+  /// Allows http:// at public addresses too.
+  bool allows_plain_http = false;
 };
 
 /// Whether a request goes through the proxy. A proxy resolves names itself, so
@@ -74,6 +81,17 @@ struct sender_options {
 /// that.
 [[nodiscard]] std::string url_fault(const std::string& url,
                                     bool private_addresses);
+
+struct web_address {
+  std::string url{};
+  std::string host{}; // in lower case
+};
+
+/// Where a link leads, which may be relative to the URL `base`. Nothing unless
+/// that is HTTP or HTTPS at its standard port, without a login. The port keeps
+/// members away from other services, even at this machine's public address.
+[[nodiscard]] std::optional<web_address>
+resolve_link(const std::string& link, const std::string& base = {});
 
 /// Returns a sender with its own thread. Its destructor drops pending requests.
 [[nodiscard]] std::unique_ptr<sender> start_sender(sender_options options);

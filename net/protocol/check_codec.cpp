@@ -2,6 +2,7 @@
 #include "net/protocol/check_codec.hpp"
 
 #include "model/limits/checks.hpp"
+#include "net/protocol/field_encoder.hpp"
 #include "net/protocol/field_reader.hpp"
 #include "support/encoding/json_writer.hpp"
 
@@ -44,6 +45,14 @@ std::string encode_check_request(const append_message& command,
       put("mentions_all", to_string(*command.mentions_all));
     if (!command.files.empty())
       put.list("files", command.files, write_file);
+    if (command.card)
+      put("link_preview", raw_json{encode_object(*command.card)});
+    if (command.buttons)
+      put.list("actions", command.buttons->actions,
+               [](json_fields& put_action, const button& action) {
+                 put_action("id", action.id);
+                 put_action("label", action.label);
+               });
     if (command.reply_to != message_seq{})
       put("reply_to", command.reply_to);
     if (!command.hook.empty())

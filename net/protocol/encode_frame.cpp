@@ -35,6 +35,8 @@ void write(std::string& out, const message_entry& message) {
     put("reply_to_user", message.reply_to_user);
   if (!message.files.empty())
     field_encoder{out}.required("files", message.files);
+  if (message.card)
+    field_encoder{out}.required("link_preview", *message.card);
   if (!message.hook.empty())
     put("hook", message.hook);
   if (!message.hook_creator.value().empty())
@@ -52,6 +54,8 @@ void write(std::string& out, const message_entry& message) {
     });
   if (message.pinned)
     put("pinned", true);
+  if (message.buttons)
+    field_encoder{out}.include(*message.buttons);
   if (message.thread)
     write(put, *message.thread);
 }

@@ -23,10 +23,10 @@ bool printable(std::string_view text) noexcept {
 
 /// Fields that decide who may do what. `null` is an error there, not an absent
 /// field: a program with a bug would get or give more rights than it meant to.
-constexpr std::string_view access_fields[]
-  = {"as",     "conversations", "disabled",      "expires_s", "from",
-     "open",   "origin",        "password_hash", "role",      "ttl_s",
-     "rights", "restricted",    "read_only",     "history",   "check"};
+constexpr std::string_view access_fields[] = {
+  "as",        "conversations", "disabled", "expires_s", "from",   "open",
+  "origin",    "password_hash", "role",     "ttl_s",     "rights", "restricted",
+  "read_only", "history",       "check",    "for"};
 
 } // namespace
 

@@ -307,29 +307,31 @@ private:
       return done({});
     if (declared_price(request) != http_ops::price::request)
       return change_account(request, std::move(done));
-    if (request.target.starts_with(hooks_prefix))
-      request.from.address
-        = context_.guard.origin(stream_.address(), forwarded_for());
     auto asked = read_http_command(request);
     if (asked.refusal)
-      done(std::move(*asked.refusal));
-    else if (asked.command)
-      command(std::move(*asked.command), std::move(done));
-    else
-      context_.router.route(request, std::move(done));
+      return done(std::move(*asked.refusal));
+    if (asked.command)
+      return command(std::move(*asked.command), std::move(done));
+    request.from = find_caller();
+    context_.router.route(request, std::move(done));
+  }
+
+  caller find_caller() {
+    const auto agent = parser_->get()[http::field::user_agent];
+    return {context_.guard.origin(stream_.address(), forwarded_for()), client_,
+            std::string{agent.substr(0, limits::login_agent_bytes_max)}};
   }
 
   /// Counts the request against its address's limit of logins, then routes it.
   void change_account(http_request& request, http_call::on_response done) {
-    const auto address = stream_.address();
-    const auto forwarded = forwarded_for();
-    const auto wait = context_.guard.login(address, forwarded, now());
+    const auto wait
+      = context_.guard.login(stream_.address(), forwarded_for(), now());
     if (wait != 0) {
       context_.io.counters().limited.add();
       return done(http_limited(wait));
     }
     client_ = cancel_token::of_client();
-    request.from = {context_.guard.origin(address, forwarded), client_};
+    request.from = find_caller();
     context_.router.route(request, std::move(done));
     watch();
   }

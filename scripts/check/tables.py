@@ -14,7 +14,7 @@ HEAD = "| table | key after the head | row | when an owner goes | notes |\n|---|
 
 
 def describe_rule(owner, rule):
-    rule = re.sub(r"\.since\(\w+\)", "", rule)
+    rule = re.sub(r"\.since\([\w:]+\)", "", rule)
     rule = re.sub(r"with\(data_table::(\w+)\)", r"with `\1`", rule)
     rule = re.sub(r"^by_(handler|command)", "by apply", rule).replace("by_sweep", "by the sweep")
     rule = re.sub(r'\.except\("(.*)"\)', r" (stays: \1)", rule)

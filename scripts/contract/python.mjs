@@ -57,7 +57,7 @@ ${names.map((name) => declaration(contract, name)).join("\n")}`;
 
 /// Returns a field's `parameter` in the signature, and its `item` in the command.
 function argumentOf(contract, { name: key, schema, isRequired, description }) {
-  const name = key === "from" ? "author" : key;
+  const name = { from: "author", for: "for_" }[key] ?? key; // these two are keywords
   let type = typeOf(contract, schema, "types.");
   let value = key === "cid" ? "cid_or_new(cid)" : name;
   if (type.startsWith("list[")) {
@@ -67,8 +67,9 @@ function argumentOf(contract, { name: key, schema, isRequired, description }) {
   const result = (annotation, item) => ({ name, description, item, parameter: `${name}: ${annotation}` });
   if (isRequired) return result(type, `"${key}": ${value}`);
   if (key === "conv") return result("str | EllipsisType = ...", "**scope(conv)");
+  const argument = key === "for" ? `**{"for": ${value}}` : `${key}=${value}`;
   return result(`${type.replace(/ \| None$/, "")} | None = None`,
-    key === "from" ? "**author_field(author)" : `**given(${key}=${value})`);
+    key === "from" ? "**author_field(author)" : `**given(${argument})`);
 }
 
 /// Returns the field with the rows, if the answer is a page of a plain list.

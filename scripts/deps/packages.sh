@@ -13,7 +13,7 @@ packages_of() {
       echo librocksdb-dev nlohmann-json3-dev doctest-dev libbenchmark-dev
       echo libsodium-dev libssl-dev libjwt-dev libcli11-dev libspdlog-dev libfmt-dev libncurses-dev liburing-dev
       echo libcurl4-openssl-dev libunistring-dev libzip-dev libhiredis-dev libsqlite3-dev
-      echo libmimalloc-dev libcctz-dev tzdata
+      echo libxml2-dev libmimalloc-dev libcctz-dev tzdata
       # They bundle the page, and run the process and browser tests.
       has_node 18.20 || echo nodejs
       command -v npm >/dev/null || echo npm
@@ -41,6 +41,8 @@ packages_of() {
       command -v sst_dump >/dev/null || echo rocksdb-tools
       # One test posts to an incoming hook with Apprise.
       echo apprise
+      # It plays the authenticator app in the tests of the second factor.
+      echo oathtool
       # The test data of releases is compressed with it.
       echo xz-utils
       ;;

@@ -1,30 +1,31 @@
-// Decides who may reset a password, and who may be promoted or demoted.
+// Decides who may reset a password, who may be promoted or demoted, and which
+// one-time code is accepted.
 #include "storage/apply/access_rules.hpp"
 
 namespace caucus::storage {
 
 std::string_view refusal_of_reset(const user_row& row,
-                                  const credentials_row& login,
+                                  const credentials_row& credentials,
                                   bool by_operator) {
   // Nobody has a way into such an account, so nobody would notice a thief.
-  const bool awaits_owner = row.unclaimed || login.reset_ms != 0;
+  const bool awaits_owner = row.unclaimed || credentials.reset_ms != 0;
   if (awaits_owner && !by_operator)
     return "only operators may open an account that has no login";
   // Keys, identity providers and back ends have accounts without a password.
-  if (!awaits_owner && login.password_hash.empty())
+  if (!awaits_owner && credentials.password_hash.empty())
     return "this user does not log in with a password";
   if (row.disabled)
     return "this user is disabled";
-  if (!by_operator && (row.role != user_role::member || login.was_admin))
+  if (!by_operator && (row.role != user_role::member || credentials.was_admin))
     return "only operators may reset the password of an admin, or of a former "
            "admin";
   return {};
 }
 
 std::string_view refusal_of_logout(const user_row& row,
-                                   const credentials_row& login,
+                                   const credentials_row& credentials,
                                    bool by_operator) {
-  if (login.tokens.issuer == key_issuer())
+  if (credentials.tokens.issuer == key_issuer())
     return "a service key is no login: operators remove it";
   if (row.is_operator && !by_operator)
     return "only operators may end the sessions of an operator";
@@ -32,11 +33,11 @@ std::string_view refusal_of_logout(const user_row& row,
 }
 
 std::string_view refusal_of_put(const user_row& row,
-                                const credentials_row& login,
+                                const credentials_row& credentials,
                                 const put_user& command, bool sets_password) {
   const bool promotes
     = command.role == user_role::admin || command.is_operator == true;
-  if (promotes && login.reset_by_admin)
+  if (promotes && credentials.reset_by_admin)
     return "the admin who has reset this password may know it: an operator "
            "must send this person a reset link first";
   if (!command.by_operator) {
@@ -54,12 +55,45 @@ std::string_view refusal_of_put(const user_row& row,
   if (command.role.value_or(user_role::admin) != user_role::admin)
     return "an operator is always an admin";
   // Otherwise a back end or an identity provider could log in as an operator.
-  if (login.password_hash.empty())
+  if (credentials.password_hash.empty())
     return "only a person who logs in with a password can be an operator";
   if (!keys_behind_login(row.grants, command.now_ms).empty())
     return "this password goes back to a service key: send this person a reset "
            "link first";
   return {};
+}
+
+otp_result use_code(second_factor_row& factor, const try_code& command) {
+  if (command.attempt == factor.last_attempt)
+    return {.is_accepted = true};
+  // Nobody can guess a recovery code, so it needs no pause. That also keeps a
+  // thief of the password from locking the owner out.
+  if (!command.recovery_hash.empty()) {
+    if (std::erase(factor.recovery_hashes, command.recovery_hash) == 0)
+      return {};
+  } else {
+    auto& wrong
+      = command.with_reset_link ? factor.with_reset_link : factor.with_password;
+    if (const auto wait = wrong.wait_ms(command.now_ms); wait > 0)
+      return {.wait_ms = static_cast<std::uint32_t>(wait)};
+    if (command.step <= factor.last_step) {
+      wrong = {wrong.count + 1, command.now_ms};
+      return {};
+    }
+    factor.last_step = command.step;
+  }
+  factor.last_attempt = command.attempt;
+  factor.with_password = factor.with_reset_link = {};
+  return {.is_accepted = true};
+}
+
+bool needs_second_factor(second_factor_rule rule, const user_row& row,
+                         const credentials_row& credentials) {
+  // Whoever vouches for an account without a password must ask for the code.
+  return !credentials.password_hash.empty()
+         && (rule == second_factor_rule::all
+             || (rule == second_factor_rule::admins
+                 && row.role == user_role::admin));
 }
 
 } // namespace caucus::storage

@@ -19,10 +19,12 @@ namespace {
 /// The rows of a user that say who can log in, and with which rights.
 struct account_rows {
   user_row row;
-  credentials_row login;
+  credentials_row credentials;
   /// Set by `end_all_tokens`. The devices go too, because an intruder may have
   /// registered one.
   bool loses_devices = false;
+  /// Set by `end_all_tokens`, if the list of logins has a row to erase.
+  bool had_logins = false;
   /// No token has its epoch yet: it is new, or has ended all tokens.
   bool has_new_epoch = true;
   /// Somebody could log in before this command.
@@ -32,8 +34,11 @@ struct account_rows {
   /// single revoked tokens stays: clocks differ, so one of them may have a
   /// later time than `now_ms`.
   void end_all_tokens(unix_ms now_ms) {
-    auto& tokens = login.tokens;
+    auto& tokens = credentials.tokens;
     ++tokens.epoch;
+    had_logins = had_logins || !tokens.login_ids.empty();
+    tokens.login_ids.clear();
+    tokens.only_listed = false;
     has_new_epoch = true;
     tokens.since_ms = std::max(tokens.since_ms, now_ms);
     if (tokens.issuer == 0)
@@ -45,26 +50,27 @@ struct account_rows {
   }
 
   void drop_reset_link() {
-    login.reset.reset();
+    credentials.reset.reset();
     erase_grants(row.grants, grant_kind::reset);
   }
 
   /// A back end that sends the imported hash again must not end all tokens.
   [[nodiscard]] bool has_password(const std::string& hash) const {
-    return hash == login.password_hash
-           || (login.rehash_mark != 0 && login.rehash_mark == mark_of(hash));
+    return hash == credentials.password_hash
+           || (credentials.rehash_mark != 0
+               && credentials.rehash_mark == mark_of(hash));
   }
 
   /// Helps nobody to guess, because the salt of `old_hash` is not kept.
   [[nodiscard]] std::uint64_t mark_of(const std::string& old_hash) const {
-    return stable_hash(old_hash + login.password_hash);
+    return stable_hash(old_hash + credentials.password_hash);
   }
 
   /// An empty hash removes the password.
   void replace_password(const std::string& hash, unix_ms now_ms) {
-    login.password_hash = hash;
-    login.reset_by_admin = false;
-    login.reset_ms = hash.empty() ? now_ms : 0;
+    credentials.password_hash = hash;
+    credentials.reset_by_admin = false;
+    credentials.reset_ms = hash.empty() ? now_ms : 0;
     erase_grants(row.grants, grant_kind::password);
   }
 
@@ -92,7 +98,7 @@ struct account_rows {
   }
 
   void set_disabled(bool disabled) {
-    row.disabled = login.tokens.disabled = disabled;
+    row.disabled = credentials.tokens.disabled = disabled;
     erase_grants(row.grants, grant_kind::enabled);
   }
 
@@ -106,7 +112,7 @@ struct account_rows {
   /// False: there are too many records.
   [[nodiscard]] bool grant_login(const key_list& provenance, grant_kind kind,
                                  unix_ms now_ms) {
-    login.reset_ms = 0;
+    credentials.reset_ms = 0;
     if (std::exchange(row.unclaimed, false)
         && !add_grants(row.grants, provenance, grant_kind::claim, now_ms))
       return false;
@@ -117,8 +123,12 @@ struct account_rows {
   /// activation opens it: an old one may have been used, or have leaked.
   [[nodiscard]] bool is_open_to(const create_user& command) const {
     const bool is_invited_again
-      = login.reset_ms != 0
-        && command.invited_ms > std::max(login.reset_ms, login.invited_ms);
+      = credentials.reset_ms != 0
+        && command.invited_ms
+             > std::max(credentials.reset_ms, credentials.invited_ms);
+    // A provider would log in without a code.
+    if (credentials.second_factor && command.password_hash.empty())
+      return false;
     return command.claims && !row.disabled
            && (row.unclaimed || is_invited_again);
   }
@@ -137,8 +147,9 @@ apply_result too_many_grants() {
 
 struct account_commands : state_machine {
   bool load(const user_id& user, account_rows& account) {
-    const bool exists = view_.read(keys_.user(user), account.row)
-                        && view_.read(keys_.credentials(user), account.login);
+    const bool exists
+      = view_.read(keys_.user(user), account.row)
+        && view_.read(keys_.credentials(user), account.credentials);
     account.has_new_epoch = !exists;
     account.was_claimed = exists && !account.row.unclaimed;
     return exists;
@@ -146,13 +157,20 @@ struct account_commands : state_machine {
 
   /// Returns the number of outbox rows.
   std::uint32_t store(const user_id& user, account_rows& account) {
-    auto& epoch = account.login.tokens.epoch;
+    auto& epoch = account.credentials.tokens.epoch;
     if (setting_record first;
         account.has_new_epoch
         && view_.read(keys_.setting(setting_first_epoch), first))
       epoch = std::max<std::uint64_t>(epoch, leading_number(first.value));
+    if (version_ >= record_login::added_in
+        && (account.has_new_epoch || !account.was_claimed))
+      account.credentials.lists_all_logins = true; // no older token is valid
+    if (account.had_logins) {
+      view_.erase(keys_.logins(user));
+      note_removed_text(account.credentials.tokens.since_ms);
+    }
     view_.put(keys_.user(user), account.row);
-    view_.put(keys_.credentials(user), account.login);
+    view_.put(keys_.credentials(user), account.credentials);
     index_user(user, account.row);
     const auto rows = note_newcomer(user, account);
     return rows + (account.loses_devices ? store_devices(user, {}) : 0);
@@ -164,7 +182,7 @@ struct account_commands : state_machine {
     const auto& row = account.row;
     if (version_ < newcomer::added_in || account.was_claimed || row.unclaimed
         || row.restricted || row.disabled
-        || account.login.tokens.issuer == key_issuer())
+        || account.credentials.tokens.issuer == key_issuer())
       return 0;
     return put_outbox({{.user = user, .work = newcomer{}}});
   }
@@ -218,16 +236,16 @@ struct account_commands : state_machine {
     account.row.unclaimed = false;
     account.drop_reset_link();
     erase_grants(account.row.grants, grant_kind::claim);
-    account.login.password_hash = command.password_hash;
-    account.login.tokens.issuer = command.issuer;
-    account.login.reset_ms = 0;
-    account.login.invited_ms = command.invited_ms;
+    account.credentials.password_hash = command.password_hash;
+    account.credentials.tokens.issuer = command.issuer;
+    account.credentials.reset_ms = 0;
+    account.credentials.invited_ms = command.invited_ms;
     if (!account.grant_login(command.provenance, grant_kind::password,
                              command.now_ms))
       return too_many_grants();
     if (command.uses_setup) {
       account.make_operator();
-      account.login.used_setup = true;
+      account.credentials.used_setup = true;
     }
     const auto outbox_rows = store(user, account);
     put_user_event(user, command.now_ms);
@@ -258,7 +276,7 @@ struct account_commands : state_machine {
     if (!change_account(command, hash, account))
       return too_many_grants();
     if (before.role > account.row.role)
-      account.login.was_admin = !command.by_operator;
+      account.credentials.was_admin = !command.by_operator;
     if (!created && account.row == before && !account.loses_devices)
       return {};
     note_event(feed_kind::user_changed, user.value(), {}, command.now_ms);
@@ -278,7 +296,8 @@ struct account_commands : state_machine {
                    .origin = command.origin};
     if (command.role == user_role::service) {
       account.row.role = user_role::service;
-      account.login.tokens.issuer = key_issuer(); // its key can come later
+      account.credentials.tokens.issuer
+        = key_issuer(); // its key can come later
     } else {
       account.row.unclaimed = true;
       account.row.restricted = command.by_service && command.origin.empty();
@@ -290,14 +309,14 @@ struct account_commands : state_machine {
                                 const account_rows& account,
                                 bool sets_password) {
     const auto& row = account.row;
-    const auto issuer = account.login.tokens.issuer;
+    const auto issuer = account.credentials.tokens.issuer;
     const auto role = command.role.value_or(row.role);
     const bool is_service = role == user_role::service;
     if (row.removal)
       return refused(errc::conflict,
                      "this user was removed, and the id is never used again");
     if (const auto why
-        = refusal_of_put(row, account.login, command, sets_password);
+        = refusal_of_put(row, account.credentials, command, sets_password);
         !why.empty())
       return refused(errc::forbidden, std::string{why});
     // The name of a program's key must not become the name of a person.
@@ -306,7 +325,7 @@ struct account_commands : state_machine {
         errc::conflict,
         "a person cannot become a service, nor a service a person");
     if (sets_password
-        && (issuer != 0 || is_service || !account.login.identity.empty()))
+        && (issuer != 0 || is_service || !account.credentials.identity.empty()))
       return no_password_here();
     // Only the key decides what its user may do. To stop it, remove the key.
     const bool other_rights
@@ -361,16 +380,21 @@ struct account_commands : state_machine {
     account_rows account;
     if (!load(command.user, account))
       return {.error = errc::user_not_found};
-    const auto& rule = account.login.tokens;
+    const auto& rule = account.credentials.tokens;
     if (account.row.role == user_role::service)
       return refused(errc::forbidden,
                      "this user is a service, which needs a key");
     // Somebody may have taken the name before the back end did.
-    if (!account.login.password_hash.empty())
+    if (!account.credentials.password_hash.empty())
       return refused(errc::forbidden, "this user logs in with a password");
+    // Otherwise removing the password would be a way around the code.
+    if (account.credentials.second_factor)
+      return refused(
+        errc::forbidden,
+        "this user has a second factor; an operator can remove it");
     if (rule.disabled)
       return refused(errc::forbidden, "this user is disabled");
-    if (rule.issuer != 0 || !account.login.identity.empty())
+    if (rule.issuer != 0 || !account.credentials.identity.empty())
       return refused(errc::forbidden,
                      "the tokens of this user come from another issuer");
     if (!account.grant_login(command.provenance, grant_kind::tokens,
@@ -393,7 +417,7 @@ struct account_commands : state_machine {
     account_rows account;
     if (!load(command.user, account))
       return {.error = errc::user_not_found};
-    auto& tokens = account.login.tokens;
+    auto& tokens = account.credentials.tokens;
     std::erase_if(tokens.ended, [&](const ended_token& one) {
       return one.hash == command.hash;
     });
@@ -416,13 +440,13 @@ struct account_commands : state_machine {
     account_rows account;
     if (!load(command.user, account))
       return {.error = errc::user_not_found};
-    if (account.login.tokens.issuer != 0)
+    if (account.credentials.tokens.issuer != 0)
       return no_password_here();
-    if (account.login.tokens.epoch != command.epoch)
+    if (account.credentials.tokens.epoch != command.epoch)
       return refused(
         errc::conflict,
         "the user's tokens were revoked in the meantime; log in again");
-    account.login.password_hash = command.password_hash;
+    account.credentials.password_hash = command.password_hash;
     account.end_all_tokens(command.now_ms);
     return {.fresh = true, .outbox_rows = store(command.user, account)};
   }
@@ -430,12 +454,70 @@ struct account_commands : state_machine {
   apply_result on(const rehash_password& command) {
     account_rows account;
     if (!load(command.user, account)
-        || account.login.password_hash != command.before)
+        || account.credentials.password_hash != command.before)
       return {};
-    account.login.password_hash = command.after;
-    account.login.rehash_mark = account.mark_of(command.before);
+    account.credentials.password_hash = command.after;
+    account.credentials.rehash_mark = account.mark_of(command.before);
     store(command.user, account);
     return {.fresh = true};
+  }
+
+  // -- the second factor ------------------------------------------------------
+
+  apply_result on(const try_code& command) {
+    account_rows account;
+    if (!load(command.user, account))
+      return {.error = errc::user_not_found};
+    auto& factor = account.credentials.second_factor;
+    if (!factor || factor->secret != command.secret)
+      return refused(errc::conflict, std::string{second_factor_has_changed});
+    const auto before = *factor;
+    const auto result = use_code(*factor, command);
+    if (*factor != before)
+      store(command.user, account);
+    return {.fresh = *factor != before, .content = result};
+  }
+
+  apply_result on(const set_second_factor& command) {
+    account_rows account;
+    if (!load(command.user, account))
+      return {.error = errc::user_not_found};
+    auto& factor = account.credentials.second_factor;
+    auto next = factor.value_or(second_factor_row{});
+    if (next.secret == command.after
+        && next.recovery_hashes == command.recovery_hashes)
+      return {}; // a retry, because the codes are random
+    if (account.credentials.tokens.epoch != command.epoch
+        || next.secret != command.before)
+      return refused(errc::conflict, std::string{second_factor_has_changed});
+    if (!factor)
+      next.follows_key
+        = std::ranges::count(account.row.grants, grant_kind::password,
+                             &key_grant::kind)
+          > 0;
+    next.secret = command.after;
+    next.recovery_hashes = command.recovery_hashes;
+    if (command.step != 0) {
+      // Another app has codes of its own, which nobody has used.
+      next.last_step = command.after == command.before
+                         ? std::max(next.last_step, command.step)
+                         : command.step;
+      account.end_all_tokens(command.now_ms);
+    }
+    factor = command.after.empty() ? std::nullopt : std::optional{next};
+    return {.fresh = true, .outbox_rows = store(command.user, account)};
+  }
+
+  /// The lost phone may have a token.
+  apply_result on(const remove_second_factor& command) {
+    account_rows account;
+    if (!load(command.user, account))
+      return {.error = errc::user_not_found};
+    if (!account.credentials.second_factor)
+      return {};
+    account.credentials.second_factor.reset();
+    account.end_all_tokens(command.now_ms);
+    return {.fresh = true, .outbox_rows = store(command.user, account)};
   }
 
   // -- an admin helps somebody ------------------------------------------------
@@ -444,8 +526,8 @@ struct account_commands : state_machine {
     account_rows account;
     if (!load(command.user, account))
       return {.error = errc::user_not_found};
-    if (const auto why
-        = refusal_of_logout(account.row, account.login, command.by_operator);
+    if (const auto why = refusal_of_logout(account.row, account.credentials,
+                                           command.by_operator);
         !why.empty())
       return refused(errc::forbidden, std::string{why});
     auto result = on(end_all_tokens{command.user, command.now_ms});
@@ -459,12 +541,12 @@ struct account_commands : state_machine {
     account_rows account;
     if (!load(link.user, account))
       return {.error = errc::user_not_found};
-    if (const auto why
-        = refusal_of_reset(account.row, account.login, command.by_operator);
+    if (const auto why = refusal_of_reset(account.row, account.credentials,
+                                          command.by_operator);
         !why.empty())
       return refused(errc::forbidden, std::string{why});
     account.drop_reset_link();
-    account.login.reset = command.reset;
+    account.credentials.reset = command.reset;
     if (!add_grants(account.row.grants, provenance, grant_kind::reset,
                     command.now_ms))
       return too_many_grants();
@@ -477,20 +559,21 @@ struct account_commands : state_machine {
     account_rows account;
     if (!load(link.user, account))
       return {.error = errc::user_not_found};
-    if (account.login.password_hash == command.password_hash)
+    if (account.credentials.password_hash == command.password_hash)
       return {}; // a retry, because each hash has a salt of its own
-    const auto reset = account.login.reset;
+    const auto reset = account.credentials.reset;
     if (!reset || reset->link != link || is_fenced(reset->provenance)
-        || !refusal_of_reset(account.row, account.login, command.by_operator)
+        || !refusal_of_reset(account.row, account.credentials,
+                             command.by_operator)
               .empty())
       return refused(errc::forbidden, std::string{reset_link_is_gone});
     if (!account.row.unclaimed) // a first password replaces none
-      account.row.last_reset
-        = password_reset{link.by, command.now_ms, account.login.tokens.epoch};
+      account.row.last_reset = password_reset{link.by, command.now_ms,
+                                              account.credentials.tokens.epoch};
     account.end_all_tokens(command.now_ms);
     account.replace_password(command.password_hash, command.now_ms);
     // Whoever made the link may have used it.
-    account.login.reset_by_admin = !command.by_operator;
+    account.credentials.reset_by_admin = !command.by_operator;
     if (!account.grant_login(reset->provenance, grant_kind::password,
                              command.now_ms))
       return too_many_grants();
@@ -505,7 +588,8 @@ struct account_commands : state_machine {
       return {.error = errc::bad_request};
     account_rows account;
     const bool exists = load(command.user, account);
-    const bool is_own = exists && account.login.identity == command.identity;
+    const bool is_own
+      = exists && account.credentials.identity == command.identity;
     if (!is_own)
       return command.creates ? create_for_identity(command)
                              : apply_result{.error = errc::user_not_found};
@@ -533,7 +617,7 @@ struct account_commands : state_machine {
       if (!add_grants(account.row.grants, command.provenance,
                       grant_kind::enabled, command.now_ms))
         account.set_disabled(true);
-      account.login.identity = command.identity;
+      account.credentials.identity = command.identity;
       store(user, account);
     }
     return result;
@@ -607,6 +691,9 @@ struct account_commands : state_machine {
 
   apply_result add_device(const register_device& command, account_rows& account,
                           devices_row& devices) {
+    const auto& rule = account.credentials.tokens;
+    if (command.by && !rule.allows(*command.by))
+      return refused(errc::forbidden, "this login has ended");
     const auto limit = limits::push_devices_max;
     if (devices.all.size() >= limit)
       return too_many(limit, "push devices of a user");
@@ -623,6 +710,8 @@ struct account_commands : state_machine {
     if (devices.since_ms == 0 && version_ >= pushed_row::added_in)
       devices.since_ms = command.now_ms;
     devices.all.push_back(command.device);
+    if (command.by && rule.lists(*command.by))
+      devices.all.back().login = command.by->hash;
     return {};
   }
 
@@ -667,8 +756,12 @@ struct account_commands : state_machine {
       = made(grant_kind::tokens) || made(grant_kind::password);
     if (made_login || made(grant_kind::enabled))
       account.end_all_tokens(command.now_ms);
-    if (made(grant_kind::password))
+    if (made(grant_kind::password)) {
       account.replace_password({}, command.now_ms);
+      if (auto& factor = account.credentials.second_factor;
+          factor && factor->follows_key)
+        factor.reset();
+    }
     if (made(grant_kind::reset))
       account.drop_reset_link();
     if (made(grant_kind::role))
@@ -683,11 +776,11 @@ struct account_commands : state_machine {
     const auto is_of_other_key = [&](const key_grant& grant) {
       return grant.kind == grant_kind::tokens && grant.key.name != command.key;
     };
-    if (!account.login.password_hash.empty()
+    if (!account.credentials.password_hash.empty()
         || std::ranges::any_of(grants, is_of_other_key))
       return;
     if (made_login)
-      account.login.reset_ms = command.now_ms;
+      account.credentials.reset_ms = command.now_ms;
     if (made(grant_kind::claim)) {
       account.row.unclaimed = true;
       erase_grants(account.row.grants, grant_kind::claim);

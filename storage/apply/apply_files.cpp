@@ -307,6 +307,25 @@ void state_machine::release_files(const std::vector<attachment>& files) {
       commands.release(*file, index_);
 }
 
+std::optional<link_card>
+state_machine::attach_card(const append_message& command, message_seq seq) {
+  auto card = command.card;
+  if (!card || !has_link(command.body, card->url))
+    return std::nullopt;
+  const std::vector files{file_ref{card->picture}};
+  if (card->picture != file_id{}
+      && check_files(files, {command.conv, command.from}).error == errc::none)
+    attach_files(files, seq);
+  else
+    card->picture = {};
+  return card;
+}
+
+void state_machine::release_card(const message_entry& message) {
+  if (message.card && message.card->picture != file_id{})
+    release_files({attachment{message.card->picture}});
+}
+
 apply_result state_machine::set_avatar(file_id& avatar,
                                        const std::optional<file_id>& wanted,
                                        const file_use& use, message_seq seq,

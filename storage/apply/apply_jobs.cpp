@@ -66,12 +66,18 @@ struct job_commands : state_machine {
     const auto keys = view_.keys_in(keys_.reaction(work.conv, work.begin),
                                     keys_.reaction(work.conv, work.end), limit);
     for (const auto& key : keys) {
-      erase_reaction_text(work.conv, message_seq{last_number_of(key)},
-                          job.started_ms);
+      blank_entry(work.conv, message_seq{last_number_of(key)}, job.started_ms);
       view_.erase(key);
     }
-    job.done += keys.size();
-    job.total = job.done + (keys.size() == limit ? 1 : 0);
+    auto votes = view_.keys_in(keys_.vote(work.conv, work.begin),
+                               keys_.vote(work.conv, work.end), limit);
+    for (auto& key : votes)
+      view_.erase(std::move(key));
+    if (!votes.empty())
+      note_removed_text(job.started_ms);
+    job.done += keys.size() + votes.size();
+    job.total
+      = job.done + (keys.size() == limit || votes.size() == limit ? 1 : 0);
   }
 
   void step(purge_job&, job_row& job, bool is_first) {

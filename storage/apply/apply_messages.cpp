@@ -13,21 +13,12 @@
 #include "storage/format/content_hash.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <map>
 #include <utility>
 
 namespace caucus::storage {
 
 namespace {
-
-// Uses the time of the log, not a clock: all replicas must agree, and a wrong
-// clock must not let a message in twice.
-bool too_old(const dedupe_row& row, std::uint32_t now) {
-  constexpr std::chrono::seconds age_max{limits::dedupe_age_max};
-  // Signed, because a repaired log starts its time again from zero.
-  return std::chrono::seconds{std::int64_t{now} - row.log_seconds} > age_max;
-}
 
 std::size_t users_of(const std::vector<reaction_row>& reactions) {
   std::size_t count = 0;
@@ -64,11 +55,14 @@ apply_result take_off(message_entry& target, const react_message& command) {
   return {.fresh = was_there};
 }
 
-/// Makes `change` later than the message's last edit, and returns its time.
-/// Clients compare the times of two changes, and the nodes' clocks differ.
+/// Makes `change` later than the message's last edit and its decision, and
+/// returns its time. Clients compare these times, and the nodes' clocks differ.
 unix_ms date_after_edits(conv_entry& change, const message_entry& message) {
-  if (snowflake::display_time(change.id, change.ts) <= message.edited_ms)
-    change.ts = *message.edited_ms + 1;
+  auto latest = message.edited_ms;
+  if (message.buttons && message.buttons->decision)
+    latest = std::max(latest.value_or(0), message.buttons->decision->at_ms);
+  if (snowflake::display_time(change.id, change.ts) <= latest)
+    change.ts = *latest + 1;
   return snowflake::display_time(change.id, change.ts);
 }
 
@@ -99,6 +93,7 @@ message_entry content_of(const imported_message& message) {
                         .imported = true};
   content.mentions_all = message.mentions_all;
   content.hook = message.hook;
+  content.buttons = message.buttons;
   if (!message.hook.empty())
     content.hook_creator = message.hook_creator;
   if (message.stream)
@@ -171,11 +166,13 @@ struct message_commands : state_machine {
       .files = attach_files(command.files, next_seq(conv.head)),
       .hook = command.hook,
       .mentions_all = command.mentions_all};
+    message.card = attach_card(command, next_seq(conv.head));
     target_bytes
       += bytes_per_unit
          * take_text_mentions(command.conv, message, command.from_text);
     if (!command.hook.empty() && has_sanctions())
       message.hook_creator = find_hook_creator(command);
+    message.buttons = command.buttons;
     if (command.stream)
       message.stream.emplace();
     const bool is_thread_only = command.is_thread_only && !message.mentions_all;
@@ -422,21 +419,6 @@ struct message_commands : state_machine {
     return put_outbox(std::move(memberships));
   }
 
-  /// The result of the first command with this `cid`, or the error `conflict`
-  /// if its content was different. Empty if the `cid` is new.
-  std::optional<apply_result>
-  first_result(const row_key<dedupe_row>& dedupe_key, std::uint64_t hash,
-               std::uint32_t now) {
-    dedupe_row before;
-    if (!view_.read(dedupe_key, before) || too_old(before, now))
-      return std::nullopt;
-    if (before.body_hash != hash)
-      return refused(errc::conflict,
-                     "this cid was used before for something else");
-    return apply_result{.content
-                        = duplicate_result{before.seq, before.id, before.ts}};
-  }
-
   apply_result on(const advance_mark& command) {
     const auto at = find_context(command.conv, command.user);
     if (at.error != errc::none)
@@ -487,32 +469,13 @@ struct message_commands : state_machine {
 
   // -- edits, reactions and pins ---------------------------------------------
 
-  /// Calls `f` unless the same `cid` was applied before: a late retry must not
-  /// undo newer changes. Commands that changed nothing are remembered too.
-  template <class Entry, class F>
-  apply_result once(const Entry& entry, F f) {
-    if (entry.cid.empty())
-      return f();
-    const auto key = keys_.dedupe(entry.conv, entry.from, entry.cid);
-    const auto hash = content_hash(entry);
-    const auto now = log_seconds(snowflake::display_time(entry.id, entry.ts));
-    if (const auto first = first_result(key, hash, now))
-      return *first;
-    apply_result result = f();
-    const auto* written = result.as<entry_result>();
-    const auto seq = written != nullptr ? written->entry.seq : message_seq{};
-    if (result.error == errc::none)
-      view_.put(key, dedupe_row{seq, entry.id, hash, now, entry.ts});
-    return result;
-  }
-
   apply_result on(const edit_message& command) {
     const auto at
       = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    auto result
-      = once(command, [&] { return charge_target(edit(at, command)); });
+    auto result = apply_once(command, content_hash(command),
+                             [&] { return charge_target(edit(at, command)); });
     // A late edit changes nothing, but may have put old text into the log.
     if (result.error != errc::forbidden && result.error != errc::refused)
       note_removed_text(snowflake::display_time(command.id, command.ts));
@@ -554,6 +517,12 @@ struct message_commands : state_machine {
                                          command.from_text, old_body);
     if (target == before)
       return {};
+    change.removes_card
+      = message.card && !has_link(message.body, message.card->url);
+    if (change.removes_card) {
+      release_card(message);
+      message.card.reset();
+    }
     auto& conv = at.conv->row;
     const bool adds_mentions = change_mentions(conv, before, target, change);
     auto entry = entry_of(command, change);
@@ -625,7 +594,8 @@ struct message_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    return once(command, [&] { return charge_target(react(at, command)); });
+    return apply_once(command, content_hash(command),
+                      [&] { return charge_target(react(at, command)); });
   }
 
   apply_result react(const context& at, const react_message& command) {

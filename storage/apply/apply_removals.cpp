@@ -94,7 +94,7 @@ struct removal_commands : state_machine {
 
   apply_result on(const blank_reaction& command) {
     conv_entry entry;
-    if (!erase_reaction_text(command.conv, command.seq, command.now_ms)
+    if (!blank_entry(command.conv, command.seq, command.now_ms)
         || !view_.read(keys_.change(command.conv, command.seq), entry))
       return {};
     // Older versions of the message have the reaction too, and a purge looks
@@ -132,15 +132,18 @@ struct removal_commands : state_machine {
 
 } // namespace
 
-bool state_machine::erase_reaction_text(const conv_id& conv, message_seq seq,
-                                        unix_ms now_ms) {
+bool state_machine::blank_entry(const conv_id& conv, message_seq seq,
+                                unix_ms now_ms) {
   const auto key = keys_.change(conv, seq);
   conv_entry entry;
-  auto* reaction
-    = view_.read(key, entry) ? entry.as<reaction_entry>() : nullptr;
-  if (reaction == nullptr)
+  if (!view_.read(key, entry))
     return false;
-  *reaction = {reaction->target, blank_reaction_text, false};
+  if (auto* reaction = entry.as<reaction_entry>())
+    *reaction = {reaction->target, blank_reaction_text, false};
+  else if (auto* click = entry.as<click_entry>())
+    click->action.clear();
+  else
+    return false;
   view_.put(key, entry);
   note_removed_text(now_ms);
   return true;

@@ -179,11 +179,14 @@ struct owner_cascade : state_machine {
   }
 
   void on(rows_of<data_table::held_file>, const gone_messages& gone) {
-    for (const auto& entry : gone.messages)
-      if (const auto* message = entry.as<message_entry>();
-          message != nullptr && !message->files.empty()
-          && !is_evidence(gone.row.conv, entry.seq))
+    for (const auto& entry : gone.messages) {
+      const auto* message = entry.as<message_entry>();
+      if (message == nullptr)
+        continue;
+      release_card(*message);
+      if (!message->files.empty() && !is_evidence(gone.row.conv, entry.seq))
         release_files(message->files);
+    }
   }
 
   void on(rows_of<data_table::report>, const expired_messages& gone) {

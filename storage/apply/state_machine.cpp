@@ -83,6 +83,25 @@ void state_machine::append_entry(apply_view::cached_conversation& conv,
   view_.put(keys_.entry(table_for(entry), row.conv, entry.seq), entry);
 }
 
+std::optional<apply_result>
+state_machine::first_result(const row_key<dedupe_row>& dedupe_key,
+                            std::uint64_t hash, std::uint32_t now) {
+  dedupe_row before;
+  if (!view_.read(dedupe_key, before))
+    return std::nullopt;
+  // Uses the time of the log, not a clock: all replicas must agree, and a wrong
+  // clock must not let a message in twice. Signed, because a repaired log
+  // starts its time again from zero.
+  if (std::chrono::seconds{std::int64_t{now} - before.log_seconds}
+      > limits::dedupe_age_max)
+    return std::nullopt;
+  if (before.body_hash != hash)
+    return refused(errc::conflict,
+                   "this cid was used before for something else");
+  return apply_result{.content
+                      = duplicate_result{before.seq, before.id, before.ts}};
+}
+
 std::uint32_t state_machine::log_seconds(unix_ms at_ms) {
   auto& clock = view_.clock(shard_, keys_);
   if (clock.advance(at_ms))

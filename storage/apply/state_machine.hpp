@@ -161,6 +161,29 @@ protected:
   /// Advances the shard's log time to this entry's time, and returns it.
   std::uint32_t log_seconds(unix_ms at_ms);
 
+  /// The result of the first command with this `cid`, or the error `conflict`
+  /// if its content was different. Empty if the `cid` is new.
+  std::optional<apply_result>
+  first_result(const row_key<dedupe_row>& dedupe_key, std::uint64_t hash,
+               std::uint32_t now);
+  /// Calls `change` unless the same `cid` was applied before: a late retry must
+  /// not undo newer changes. Commands that changed nothing are remembered too.
+  apply_result apply_once(const auto& command, std::uint64_t hash,
+                          auto change) {
+    if (command.cid.empty())
+      return change();
+    const auto key = keys_.dedupe(command.conv, command.from, command.cid);
+    const auto now = log_seconds(time_of_entry(command));
+    if (const auto first = first_result(key, hash, now))
+      return *first;
+    apply_result result = change();
+    const auto* written = result.as<entry_result>();
+    const auto seq = written != nullptr ? written->entry.seq : message_seq{};
+    if (result.error == errc::none)
+      view_.put(key, dedupe_row{seq, command.id, hash, now, command.ts});
+    return result;
+  }
+
   /// Adds a row to the shard's event feed. A command may do this once.
   void note_event(feed_kind kind, const std::string& name, message_seq seq,
                   unix_ms at_ms);
@@ -255,9 +278,8 @@ protected:
   bool erase_reports(const conv_id& conv, message_seq seq);
   /// Whether a report holds the files of this message.
   bool is_evidence(const conv_id& conv, message_seq seq);
-  /// Takes the text out of the entry `seq`. False: it is no reaction.
-  bool erase_reaction_text(const conv_id& conv, message_seq seq,
-                           unix_ms now_ms);
+  /// Takes the text out of the entry `seq`. False: it is no reaction or click.
+  bool blank_entry(const conv_id& conv, message_seq seq, unix_ms now_ms);
 
   apply_result check_new_stream(const append_message& command,
                                 const conversation_row& conv);
@@ -283,6 +305,11 @@ protected:
   /// Hands files to the collector. Call `note_removed_text` too.
   void release_files(const std::vector<attachment>& files);
   void release_held_files(const release_files_job& work, job_row& job);
+  /// The card of the new message `seq`, with its picture attached.
+  std::optional<link_card> attach_card(const append_message& command,
+                                       message_seq seq);
+  /// Hands the card's picture to the collector, even if a report has a copy.
+  void release_card(const message_entry& message);
   /// Attaches `wanted` in place of `avatar`. If the result is `fresh`, the
   /// caller must store `avatar`. `seq` is 0 for a person.
   apply_result set_avatar(file_id& avatar, const std::optional<file_id>& wanted,
@@ -336,6 +363,7 @@ protected:
 private:
   // One function in each apply_*.cpp.
   apply_result handle(command_view<commands_of_accounts> command);
+  apply_result handle(command_view<commands_of_buttons> command);
   apply_result handle(command_view<commands_of_control> command);
   apply_result handle(command_view<commands_of_conversations> command);
   apply_result handle(command_view<commands_of_directory> command);
@@ -343,6 +371,7 @@ private:
   apply_result handle(command_view<commands_of_hooks> command);
   apply_result handle(command_view<commands_of_invites> command);
   apply_result handle(command_view<commands_of_jobs> command);
+  apply_result handle(command_view<commands_of_logins> command);
   apply_result handle(command_view<commands_of_messages> command);
   apply_result handle(command_view<commands_of_preferences> command);
   apply_result handle(command_view<commands_of_removals> command);

@@ -11,12 +11,22 @@ scope_hash(std::optional<mention_scope> all) {
   return all ? stable_hash(to_string(*all)) : 0;
 }
 
+[[nodiscard]] inline std::uint64_t
+buttons_hash(const std::optional<button_set>& buttons) {
+  if (!buttons)
+    return 0;
+  std::string text = buttons->is_once ? "once" : "poll";
+  for (const auto& action : buttons->actions) // they have no line breaks
+    text += '\n' + action.id + '\n' + action.label;
+  return message_hash(text, buttons->allowed);
+}
+
 [[nodiscard]] inline std::uint64_t content_hash(const append_message& command) {
   if (command.checked)
     return command.checked->sent_hash;
   return message_hash(command.body, command.mentions, command.reply_to,
                       command.files)
-         + scope_hash(command.mentions_all)
+         + scope_hash(command.mentions_all) + buttons_hash(command.buttons)
          + (command.stream ? stable_hash("stream " + command.stream->text) : 0)
          + (command.is_thread_only ? stable_hash("thread_only") : 0);
 }
@@ -34,6 +44,13 @@ scope_hash(std::optional<mention_scope> all) {
   return stable_hash((command.on ? "react " : "unreact ")
                      + std::to_string(command.target.value()) + ' '
                      + command.text);
+}
+
+/// Without `edited_ms`, because a client may learn of an edit before it
+/// retries.
+[[nodiscard]] inline std::uint64_t content_hash(const click_button& command) {
+  return stable_hash("click " + std::to_string(command.target.value()) + ' '
+                     + command.action);
 }
 
 } // namespace caucus::storage

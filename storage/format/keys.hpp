@@ -36,9 +36,11 @@ enum class data_table : std::uint8_t {
 constexpr auto added_values(data_table) {
   return std::array{added_value{data_table::reserved_name, 3},
                     added_value{data_table::reaction, 3},
+                    added_value{data_table::vote, 3},
                     added_value{data_table::pushed, 3},
                     added_value{data_table::mention, 3},
                     added_value{data_table::draft, 3},
+                    added_value{data_table::logins, 3},
                     added_value{data_table::large_group, 3}};
 }
 

@@ -10,6 +10,7 @@
 #include "model/log/job.hpp"
 #include "model/log/log.hpp"
 #include "model/message.hpp"
+#include "model/second_factor.hpp"
 #include "model/token_rule.hpp"
 #include "storage/format/stream_text.hpp"
 
@@ -50,9 +51,25 @@ struct credentials_row {
   bool reset_by_admin = false;
   /// Recognises the imported hash that `password_hash` has replaced.
   std::uint64_t rehash_mark = 0;
+  /// The list covers every login. False: the account may have tokens from
+  /// before the list, and has had no login since.
+  bool lists_all_logins = false;
+  /// Never stored here: only for `read_credentials::with_logins`.
+  std::vector<login_info> logins{};
+  /// With one, every valid token was issued after a one-time code.
+  std::optional<second_factor_row> second_factor{};
 
   static constexpr std::tuple added_fields{
-    added_field{&credentials_row::rehash_mark, 3}};
+    added_field{&credentials_row::rehash_mark, 3},
+    added_field{&credentials_row::lists_all_logins, 3},
+    added_field{&credentials_row::logins, 3},
+    added_field{&credentials_row::second_factor, 3}};
+};
+
+struct logins_row {
+  static constexpr version_number added_in = 3;
+
+  std::vector<login_info> all{}; // the last renewed one last
 };
 
 /// Strangers cannot register this name.
@@ -229,6 +246,13 @@ struct reaction_index_row {
   static constexpr version_number added_in = 3;
 };
 
+/// The button that one person has chosen in a poll.
+struct vote_row {
+  static constexpr version_number added_in = 3;
+
+  std::string action{};
+};
+
 /// A message mentions a member.
 struct mention_row {
   static constexpr version_number added_in = 3;
@@ -333,6 +357,10 @@ struct devices_row {
 
   static constexpr std::tuple added_fields{
     added_field{&devices_row::since_ms, 3}};
+
+  [[nodiscard]] bool has_login(std::uint64_t id) const {
+    return std::ranges::count(all, id, &push_device::login) > 0;
+  }
 
   bool operator==(const devices_row&) const = default;
 };

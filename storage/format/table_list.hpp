@@ -39,13 +39,19 @@ CAUCUS_TABLE(32, change, conv_entry, (conv_id conv, message_seq seq),
   .conversation = with(data_table::message),
   .deleted_message = with(data_table::reaction).except("entries without text"),
   .expired_message = erased,
-  .person = by_sweep.except("the id, and with `keep` the reactions"))
+  .person = by_sweep.except("the id, decisions, and with `keep` the reactions and votes"))
 CAUCUS_TABLE(76, reaction, reaction_index_row,
   (conv_id conv, message_seq target, message_seq seq),
   .conversation = erased,
   .deleted_message = by_handler.since(cascade_version),
   .expired_message = by_handler.since(cascade_version),
   .purge = purged::never)
+CAUCUS_TABLE(95, vote, vote_row,
+  (conv_id conv, message_seq target, user_id user),
+  .conversation = erased.since(vote_row::added_in),
+  .deleted_message = with(data_table::reaction),
+  .expired_message = with(data_table::reaction),
+  .person = by_sweep.except("with `keep`"))
 CAUCUS_TABLE(33, reply, reply_row,
   (conv_id conv, message_seq root, message_seq seq),
   .conversation = erased,
@@ -86,6 +92,8 @@ CAUCUS_TABLE(7, user, user_row, (user_id user),
   .person = by_command.except("an empty row, so that the id stays taken"))
 CAUCUS_TABLE(8, credentials, credentials_row, (user_id user),
   .person = by_command.except("a row that refuses all tokens"))
+CAUCUS_TABLE(101, logins, logins_row, (user_id user),
+  .person = erased)
 CAUCUS_TABLE(45, identity, identity_row, (key_text hash),
   .person = kept("a new account would be free of all sanctions"))
 CAUCUS_TABLE(72, reserved_name, reserved_name_row, (user_id user),

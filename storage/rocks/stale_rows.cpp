@@ -19,7 +19,8 @@ bool may_replace_text(data_table table, std::string_view value) {
   if (table != data_table::change)
     return owners_of(table).purge == purged::with_text;
   conv_entry entry;
-  return !decode(value, entry) || entry.as<reaction_entry>() != nullptr;
+  return !decode(value, entry) || entry.as<reaction_entry>() != nullptr
+         || entry.as<click_entry>() != nullptr;
 }
 
 /// The key of the conversation whose id follows the head of `key`.

@@ -207,6 +207,13 @@ std::optional<member_row> state_store::member(const conv_id& conv,
                  &member_row::user, user);
 }
 
+std::string state_store::vote(const conv_id& conv, message_seq poll,
+                              const user_id& user) {
+  return find<data_table::vote>(shard_of(conv), conv, poll, user)
+    .value_or(vote_row{})
+    .action;
+}
+
 std::string state_store::draft(const conv_id& conv, const user_id& user) {
   return find<data_table::draft>(shard_of(conv), user, conv)
     .value_or(draft_row{})
@@ -336,6 +343,15 @@ std::optional<sweep_row> state_store::sweep(shard_id shard,
 std::optional<credentials_row> state_store::credentials(const user_id& user) {
   return with_id(find<data_table::credentials>(shard_of(user), user),
                  &credentials_row::user, user);
+}
+
+std::vector<login_info> state_store::logins_of(const user_id& user) {
+  const auto shard = shard_of(user);
+  auto row = find<data_table::logins>(shard, user).value_or(logins_row{});
+  if (const auto devices = find<data_table::devices>(shard, user))
+    for (auto& login : row.all)
+      login.has_pushes = devices->has_login(login.id);
+  return std::move(row.all);
 }
 
 std::vector<membership_row>

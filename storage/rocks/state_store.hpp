@@ -85,6 +85,8 @@ public:
   std::optional<member_row> member(const conv_id& conv, const user_id& user);
   /// Empty: there is none.
   std::string draft(const conv_id& conv, const user_id& user);
+  /// The action that the user has chosen in a poll. Empty: none.
+  std::string vote(const conv_id& conv, message_seq poll, const user_id& user);
   /// Members sorted by name, starting after `after`, at most `limit`.
   std::vector<member_row> members(const conv_id& conv, std::string_view after,
                                   std::size_t limit);
@@ -96,7 +98,8 @@ public:
                                    message_seq before, std::size_t limit,
                                    bool newest,
                                    std::size_t bytes_max = SIZE_MAX);
-  /// The first `limit` edits, deletions, reactions and pins in (after, before).
+  /// The first `limit` edits, deletions, reactions, pins and clicks in (after,
+  /// before).
   std::vector<conv_entry> changes(const conv_id& conv, message_seq after,
                                   message_seq before, std::size_t limit);
   /// Up to `limit` seqs in [begin, end) of the replies in the thread `root`:
@@ -119,6 +122,8 @@ public:
                                    std::size_t limit);
   std::optional<user_row> user(const user_id& user);
   std::optional<credentials_row> credentials(const user_id& user);
+  /// The last renewed one last, and with `has_pushes`.
+  std::vector<login_info> logins_of(const user_id& user);
   std::optional<sweep_row> sweep(shard_id shard, const user_id& user);
   /// The conversations that a user is in, sorted by id, starting after `after`.
   std::vector<membership_row> conversations_of(const user_id& user,

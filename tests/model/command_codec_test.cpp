@@ -24,6 +24,13 @@ std::vector<command> commands_about_people(const user_id& ann,
     sign_on{ann, "1f", "Ann", user_role::admin, true, true, 5},
     bind_identity{"1f", ann},
     rehash_password{ann, "old", "new"},
+    try_code{ann, "box", 7, "hash", true, 9, 5},
+    set_second_factor{ann, 2, "old", "new", {"hash"}, 7, 5},
+    remove_second_factor{ann, 5},
+    record_login{
+      ann, {7, 4, 5, 6, "192.0.2.1", "curl"}, 1, token_facts{7, 1, 4, 0, 2}},
+    end_login{ann, 7, 5, true},
+    expire_logins{ann, 5},
     reserve_names{{ann, bob}},
     log_out_user{ann, true, 5},
     start_reset{{{ann, bob, 9}, {{"shop", 4}}}, true, 5},
@@ -94,6 +101,7 @@ std::vector<command> one_of_each() {
     set_setting{"name", std::string("v\0", 2)},
     edit_message{conv, ann, message_seq{1}, "{}", message_id{2}},
     react_message{conv, ann, message_seq{1}, "+1", true, message_id{2}},
+    click_button{conv, ann, message_seq{1}, "yes", 5, "c", message_id{2}},
     add_people{conv, ann, {ann, bob}, message_id{2}},
     set_roles{conv, ann, {bob}, member_role::admin, message_id{2}},
     update_conversation{conv, ann, "title", false, message_id{2}},
@@ -165,7 +173,7 @@ TEST_CASE("the encoding of a command never changes") {
                             12});
   // Fails too if a struct's fields change their order. After adding a field at
   // the end, put the new number here.
-  CHECK(stable_hash(batch_of(one_of_each())) == 0xd3ce96ea46f0b507);
+  CHECK(stable_hash(batch_of(one_of_each())) == 0x9f9f1b28b0cc161f);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {

@@ -125,6 +125,7 @@ private:
     sign_on_account account{oidc::identity_of(settings, known),
                             oidc::describe_newcomer(settings, known),
                             known.name, request.invite, request.activation};
+    account.from = request.from;
     if (!settings.admin_value.empty())
       account.role
         = known.is_admin.value_or(false) ? user_role::admin : user_role::member;
@@ -177,11 +178,11 @@ private:
 
   void end_fetch(const std::string& fault) {
     next_fetch_at_ = mono_now(self_) + in_ms(limits::oidc_fetch_pause);
-    for (const auto& login : std::exchange(waiting_, {})) {
+    for (const auto& credentials : std::exchange(waiting_, {})) {
       if (fault.empty())
-        login.succeed();
+        credentials.succeed();
       else
-        login.fail(refuse(errc::unavailable, fault));
+        credentials.fail(refuse(errc::unavailable, fault));
     }
   }
 

@@ -141,11 +141,11 @@ task<user_id> find_bound_account(account_steps& steps, sign_on_account person,
 task<user_id> enter_account(account_steps& steps, sign_on_account person,
                             user_id removed) {
   const auto user = AWAIT(find_bound_account(steps, person, removed));
-  const sign_on login{.user = user,
-                      .identity = person.identity,
-                      .role = person.role,
-                      .now_ms = steps.services().now()};
-  const auto result = AWAIT_RESULT(steps.commit(shard_of(user), login));
+  const sign_on credentials{.user = user,
+                            .identity = person.identity,
+                            .role = person.role,
+                            .now_ms = steps.services().now()};
+  const auto result = AWAIT_RESULT(steps.commit(shard_of(user), credentials));
   if (code_of(result) == errc::user_not_found) {
     if (person.activation.empty() || user == removed)
       co_return error_with(
@@ -178,9 +178,12 @@ account_task open_sign_on_account(account_steps& steps,
     co_return refuse_sign_on(steps.services(), text_of(user.error()));
   if (!user)
     co_return user.error();
-  const auto login = AWAIT(steps.check_sessions(*user));
-  co_return login.tokens.disabled ? account_refusal(errc::forbidden)
-                                  : steps.issue_token(login);
+  const auto credentials = AWAIT(steps.check_sessions(*user));
+  if (credentials.tokens.disabled)
+    co_return account_refusal(errc::forbidden);
+  const auto check = AWAIT(second_factor_check::of_code(
+    steps, credentials, {}, first_factor::provider));
+  co_return AWAIT(steps.issue_token(credentials, check, person.from));
 }
 
 } // namespace caucus

@@ -66,6 +66,11 @@ frame::upload_terms find_upload_terms(const node_services& node,
 
 reply_task run_in_connection(command_context context,
                              frame::file_begin request) {
+  return begin_upload(std::move(context), std::move(request), {});
+}
+
+reply_task begin_upload(command_context context, frame::file_begin request,
+                        std::string sha256) {
   const auto terms = find_upload_terms(context.client.node(), context.by.role);
   if (!terms.off.empty())
     co_return error_with(errc::forbidden, terms.off);
@@ -94,6 +99,7 @@ reply_task run_in_connection(command_context context,
                       .type = request.type,
                       .expires_ms
                       = context.now() + in_ms(limits::upload_lifetime),
+                      .sha256 = sha256,
                       .cid = request.cid};
   const auto make = [file, rights = context.by.rights](bool privileged) {
     return begin_file{file, privileged, rights};

@@ -10,6 +10,10 @@ namespace caucus {
 [[nodiscard]] frame::upload_terms find_upload_terms(const node_services& node,
                                                     user_role role);
 
+/// Runs `file.begin`. If `sha256` is set, a new upload takes only these bytes.
+reply_task begin_upload(command_context context, frame::file_begin request,
+                        std::string sha256);
+
 reply_task run_in_connection(command_context context,
                              frame::file_begin request);
 reply_task run_in_connection(command_context context, frame::file_info request);

@@ -9,6 +9,19 @@
 
 namespace caucus {
 
+namespace {
+
+/// Whether the entry still has a reaction or a vote. A decision is neither: it
+/// stays, because others have acted on it.
+bool has_opinion(const conv_entry& entry) {
+  if (const auto* click = entry.as<click_entry>())
+    return !click->is_once && !click->action.empty();
+  const auto* reaction = entry.as<reaction_entry>();
+  return reaction != nullptr && reaction->text != blank_reaction_text;
+}
+
+} // namespace
+
 shard_sweep::shard_sweep(storage::state_store& store, shard_id shard,
                          const user_id& after)
   : store_(&store), shard_(shard) {
@@ -162,6 +175,8 @@ void shard_sweep::sweep_messages(sweep_work& work) {
       add_call(work, author, frame::msg_delete{conv_, seq_});
       continue;
     }
+    if (entry.poll_with_votes() != nullptr)
+      sweep_votes(work);
     for (const auto& reaction : message->reactions)
       for (const auto& user : reaction.users)
         if (erases(user))
@@ -174,8 +189,16 @@ void shard_sweep::sweep_messages(sweep_work& work) {
   }
 }
 
+/// Takes the votes out of the poll `seq_`.
+void shard_sweep::sweep_votes(sweep_work& work) const {
+  work.rows += people_.size();
+  for (const auto& [user, row] : people_)
+    if (erases(user) && !store_->vote(conv_, seq_, user).empty())
+      add_call(work, user, frame::msg_act{conv_, seq_});
+}
+
 /// A reaction may be any short text. The entries that added it and took it off
-/// still have that.
+/// still have that, as those of a vote have its action.
 void shard_sweep::sweep_reactions(sweep_work& work) {
   const auto entries
     = store_->changes(conv_, seq_, end_, limits::sweep_step_rows);
@@ -186,9 +209,7 @@ void shard_sweep::sweep_reactions(sweep_work& work) {
     if (work.size() >= limits::sweep_step_commands)
       return;
     seq_ = entry.seq;
-    if (const auto* reaction = entry.as<reaction_entry>();
-        reaction != nullptr && reaction->text != blank_reaction_text
-        && erases(entry.from))
+    if (has_opinion(entry) && erases(entry.from))
       work.commits.emplace_back(shard_, blank_reaction{conv_, seq_, now_});
   }
 }

@@ -71,6 +71,7 @@ private:
   void sweep_hook(sweep_work& work);
   void conclude(sweep_work& work);
 
+  void sweep_votes(sweep_work& work) const;
   void begin_phase(phase next);
   std::optional<user_id> find_heir(sweep_work& work) const;
   void add_call(sweep_work& work, const user_id& user, frame::op op) const;

@@ -41,10 +41,18 @@ using accounts_actor = caf::typed_actor<
   caf::result<net::account_answer>(logout_account),
   // Answers with a token, or why not.
   caf::result<net::account_answer>(refresh_token),
+  // Answers with the user's logins, or why not.
+  caf::result<net::account_answer>(list_logins),
+  // Answers like `logout_account`.
+  caf::result<net::account_answer>(end_logins),
   // Answers with the link's user and maker, or with a token, or why not.
   caf::result<net::account_answer>(open_reset_link),
   // Answers with who invites, and where to.
   caf::result<net::account_answer>(open_invite_link),
+  // These answer with `second_factor`, and the second one perhaps with a token.
+  caf::result<net::account_answer>(read_second_factor),
+  caf::result<net::account_answer>(change_second_factor),
+  caf::result<net::account_answer>(remove_users_second_factor),
   // Answers with the operator, or why not.
   caf::result<net::account_answer>(identify_operator),
   // Answers with a new token, or why not. errc::bad_credentials: the old

@@ -107,12 +107,16 @@ int print_setup_link(const admin_options& options) {
   return 0;
 }
 
-int print_reset_link(const admin_options& options) {
+std::string user_path(const admin_options& options) {
   if (!valid_user_id(options.user))
     throw wrong_options{
       "a user name consists of 1 to 64 letters, digits and ._@|+=~-"};
-  const auto answer = json::parse(
-    ask(options, "POST", "/api/v1/admin/users/" + options.user + "/reset"));
+  return "/api/v1/admin/users/" + options.user;
+}
+
+int print_reset_link(const admin_options& options) {
+  const auto answer
+    = json::parse(ask(options, "POST", user_path(options) + "/reset"));
   // Behind a proxy, the node may not know the address that people use.
   const auto& page = options.url;
   std::cout << (page.empty()
@@ -122,6 +126,16 @@ int print_reset_link(const admin_options& options) {
             << std::endl;
   std::cerr << "  send this link to " << options.user
             << ": it works once, for a day\n";
+  return 0;
+}
+
+int remove_second_factor(const admin_options& options) {
+  const auto answer = json::parse(
+    ask(options, "DELETE", user_path(options) + "/second-factor"));
+  std::cout << options.user
+            << (answer.at("removed").get<bool>()
+                  ? " is logged out, and has no second factor any more\n"
+                  : " has no second factor\n");
   return 0;
 }
 
@@ -536,6 +550,10 @@ void add_tokens(CLI::App& admin, admin_options& into) {
     "http(s)://... of the page; default: the node's address on this machine");
   add_request(admin, into, "reset-link", print_reset_link,
               "Prints a link with which a user chooses a new password")
+    .add_option("user", into.user, "Name of the user")
+    ->required();
+  add_request(admin, into, "remove-second-factor", remove_second_factor,
+              "Removes the second factor of an account, and logs its user out")
     .add_option("user", into.user, "Name of the user")
     ->required();
 }

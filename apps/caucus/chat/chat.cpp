@@ -56,6 +56,7 @@ struct options {
   std::vector<std::string> urls{"http://127.0.0.1:8080"};
   std::string user{};
   std::string open{};       // conversation to open first; empty: none
+  std::string otp{};        // empty: ask for it, if the node wants one
   std::string token_file{}; // empty: log in with a password
   std::string ca_file{};    // certificates to trust; empty: the system's
   bool registers = false;
@@ -68,12 +69,22 @@ struct options {
 
 constexpr std::chrono::seconds login_time{15};
 
+struct missing_otp : std::runtime_error {
+  missing_otp() : runtime_error{"a new login needs a code: start again"} {}
+};
+
 json post_json(http_client& client, const char* path, const json& body,
                unsigned wanted) {
   const auto reply = client.post(path, body.dump());
   auto answer = json::parse(reply.body, nullptr, false);
   if (reply.status == wanted && answer.is_object())
     return answer;
+  const auto code = answer.is_object() ? answer["code"] : json{};
+  if (code == "otp_required")
+    throw missing_otp{};
+  if (code == "second_factor_required")
+    throw std::domain_error{"this server requires a second factor: log in to "
+                            "its web page once to set one up"};
   const auto problem = "the node refuses: " + reply.problem();
   if (reply.status >= 500) // another node may do better
     throw std::runtime_error{problem};
@@ -84,9 +95,11 @@ std::string log_in_at(const target& where, const options& flags,
                       const std::string& password) {
   http_client client{
     where, http_client::clock::now() + login_time, {}, flags.ca_file};
-  const json who{{"user", flags.user}, {"password", password}};
+  json who{{"user", flags.user}, {"password", password}};
   if (flags.registers)
     (void)post_json(client, "/api/v1/register", who, 201);
+  if (!flags.otp.empty())
+    who["otp"] = flags.otp;
   const auto answer = post_json(client, "/api/v1/login", who, 200);
   return answer.value("token", "");
 }
@@ -146,6 +159,8 @@ std::string log_in(const options& flags, const std::string& password) {
   for (const auto& url : flags.urls)
     try {
       return log_in_at(parse_url(url).value(), flags, password);
+    } catch (const missing_otp&) {
+      throw;
     } catch (const std::domain_error& refused) {
       throw std::runtime_error{refused.what()};
     } catch (const std::runtime_error& unreachable) {
@@ -154,23 +169,38 @@ std::string log_in(const options& flags, const std::string& password) {
   throw std::runtime_error{why};
 }
 
-/// Returns CAUCUS_PASSWORD, or asks for the password at the terminal. Throws
-/// std::runtime_error if there is no terminal or the user presses Ctrl-C.
-std::string read_password(const std::string& user) {
-  if (const auto* given = std::getenv("CAUCUS_PASSWORD"))
-    return given;
+/// Asks at the terminal. Throws std::runtime_error if the user presses Ctrl-C,
+/// and with `advice` if there is no terminal.
+std::string read_secret(const std::string& prompt, const std::string& advice) {
   const fd tty{::open("/dev/tty", O_RDWR | O_CLOEXEC | O_NOCTTY)};
   if (tty.raw() < 0)
-    throw std::runtime_error{"there is no terminal to ask for the password: "
-                             "set CAUCUS_PASSWORD, or give --token-file"};
+    throw std::runtime_error{"there is no terminal to ask for " + advice};
   const auto say = [&tty](std::string_view text) {
     return ::write(tty.raw(), text.data(), text.size());
   };
   const silent_terminal silent{tty.raw()};
-  (void)say("Password of " + user + ": ");
+  (void)say(prompt);
   auto typed = silent.read_line();
   (void)say("\n");
   return typed;
+}
+
+std::string read_password(const std::string& user) {
+  if (const auto* given = std::getenv("CAUCUS_PASSWORD"))
+    return given;
+  return read_secret("Password of " + user + ": ",
+                     "the password: set CAUCUS_PASSWORD, or give --token-file");
+}
+
+/// Asks for a code if the node wants one.
+std::string log_in_first(options flags, const std::string& password) {
+  try {
+    return log_in(flags, password);
+  } catch (const missing_otp&) {
+    flags.otp = read_secret("Code from your app, or a recovery code: ",
+                            "a one-time code: give --otp");
+    return log_in(flags, password);
+  }
 }
 
 // -- the loop -----------------------------------------------------------------
@@ -472,13 +502,14 @@ int run_chat(options flags) {
     = flags.token_file.empty() ? read_password(flags.user) : std::string{};
   std::random_device chance;
   const client_options who{.user = flags.user,
-                           .token = log_in(flags, password),
+                           .token = log_in_first(flags, password),
                            .urls = flags.urls,
                            .cid_prefix = std::to_string(chance())
                                          + std::to_string(chance()),
                            .random = random_share,
                            .shows_ids = flags.shows_ids};
   flags.registers = false; // a later login needs no new account
+  flags.otp.clear();       // it is used up
   std::vector<std::string> problems;
   if (!flags.plain && ::isatty(STDIN_FILENO) && ::isatty(STDOUT_FILENO)) {
     screen_view screen; // its end restores the terminal
@@ -507,6 +538,8 @@ runner add_chat(CLI::App& app) {
   chat.add_option("--user", into.user, "Your user name");
   chat.add_flag("--register", into.registers,
                 "Register first, with a new password");
+  chat.add_option("--otp", into.otp,
+                  "The code from your authenticator app, or a recovery code");
   chat.add_option("--token-file", into.token_file,
                   "Use the token in this file instead of a password");
   chat.add_option("--open", into.open,

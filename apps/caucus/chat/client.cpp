@@ -366,8 +366,8 @@ void client::take_row(const row& from) {
   take_first_seq(conversation, from.first_seq);
   plan_fill(conversation, 0ms);
   load_open_texts(conversation);
-  // A row leaves out edits, reactions and pins. They are holes, which the
-  // client fills from the log, because it shows each of them.
+  // A row leaves out edits, reactions, pins and clicks. They are holes, which
+  // the client fills from the log, because it shows each of them.
   deliver(conversation, from.messages);
 }
 

@@ -20,6 +20,8 @@ void detail_loader::load_entries(const std::vector<entry>& entries,
     if (entry.reply_to != 0)
       lines.originals.insert(entry.reply_to);
     lines.users.insert(entry.from);
+    if (!entry.decided.by.empty())
+      lines.users.insert(entry.decided.by);
     lines.users.insert(entry.members.begin(), entry.members.end());
     for (const auto& [reaction, users] : entry.reactions)
       lines.users.insert(users.begin(), users.end());

@@ -11,7 +11,7 @@ namespace {
 bool is_change(const entry& one) noexcept {
   return one.kind == entry_kind::edited || one.kind == entry_kind::deleted
          || one.kind == entry_kind::reaction || one.kind == entry_kind::pinned
-         || one.kind == entry_kind::closed;
+         || one.kind == entry_kind::closed || one.kind == entry_kind::acted;
 }
 
 void react(reaction_table& on, const entry& change) {
@@ -33,11 +33,16 @@ void apply_change(entry& message, const entry& change) {
     message.text.clear();
     message.files.clear();
     message.reactions.clear();
+    message.actions.clear();
     message.pinned = false;
   } else if (change.kind == entry_kind::pinned) {
     message.pinned = change.on;
   } else if (change.kind == entry_kind::reaction) {
     react(message.reactions, change);
+  } else if (change.kind == entry_kind::acted) {
+    message.counts = change.counts;
+    if (change.once)
+      message.decided = {change.from, change.action};
   } else if (change.kind == entry_kind::closed) {
     if (is_open(message) && change.has_body)
       message.text = change.text;

@@ -12,8 +12,8 @@
 namespace caucus::cli::chat {
 
 /// Puts entries in order, without gaps or duplicates. Makes the lines to show
-/// from them: messages with their edits, reactions and pins, and changes of the
-/// group.
+/// from them: messages with their edits, reactions, pins and clicks, and
+/// changes of the group.
 class message_log {
 public:
   /// Entries that wait for a missing one before them. Further ones are dropped,
@@ -50,7 +50,7 @@ public:
   std::vector<entry> offer(entry one);
 
   /// Adds an older page at the start, if it leaves no gap. Its messages already
-  /// include their edits, reactions and pins.
+  /// include their edits, reactions, pins and clicks.
   void prepend(const row& page);
 
   /// Adds the new part of `text`, which begins at the byte `offset`, to the
@@ -81,7 +81,7 @@ private:
 };
 
 /// Whether an entry is shown as a line: messages and changes of the group are.
-/// Edits, deletions, reactions and pins change another line.
+/// Edits, deletions, reactions, pins and clicks change another line.
 [[nodiscard]] bool is_line(const entry& one) noexcept;
 
 } // namespace caucus::cli::chat

@@ -47,6 +47,7 @@ entry_kind entry_kind_of(const std::string& ev) {
     {"message.reaction", entry_kind::reaction},
     {"message.pinned", entry_kind::pinned},
     {"message.closed", entry_kind::closed},
+    {"message.acted", entry_kind::acted},
     {"conv.member_added", entry_kind::member_added},
     {"conv.member_removed", entry_kind::member_removed},
     {"conv.member_muted", entry_kind::member_muted},
@@ -69,6 +70,16 @@ static void from_json(const json& in, attached_file& into) {
   CAUCUS_COPY_FIELDS(name, size)
 }
 
+static void from_json(const json& in, message_button& into) {
+  const fields copy{in};
+  CAUCUS_COPY_FIELDS(id, label)
+}
+
+static void from_json(const json& in, winning_click& into) {
+  const fields copy{in};
+  CAUCUS_COPY_FIELDS(by, action)
+}
+
 static void from_json(const json& in, entry& into) {
   const fields copy{in};
   std::string ev;
@@ -79,6 +90,7 @@ static void from_json(const json& in, entry& into) {
                      reactions, target, reaction, on, members, role, title,
                      open, pinned, reply_to, until, stream, files, remaining,
                      thread_only, participants, topic)
+  CAUCUS_COPY_FIELDS(actions, decided, once, counts, action)
   const auto body = in.find("body");
   if (body == in.end() || !body->is_object())
     return;

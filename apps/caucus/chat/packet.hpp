@@ -22,6 +22,7 @@ enum class entry_kind : std::uint8_t {
   reaction,
   pinned,
   closed,
+  acted,
   member_added,
   member_removed,
   member_muted,
@@ -34,6 +35,16 @@ using reaction_table = std::map<std::string, std::vector<std::string>>;
 struct attached_file {
   std::string name{};
   std::uint64_t size = 0; // bytes
+};
+
+struct message_button {
+  std::string id{};
+  std::string label{};
+};
+
+struct winning_click {
+  std::string by{}; // empty: nobody has decided
+  std::string action{};
 };
 
 struct entry {
@@ -58,9 +69,15 @@ struct entry {
   std::vector<std::string> participants{};
   /// Of a streamed message and its close: open, done, cancelled or failed.
   std::string stream{};
+  std::vector<message_button> actions{};
+  winning_click decided{};
+  // -- messages with buttons, and clicks
+  bool once = false;
+  std::vector<std::uint64_t> counts{};
   // -- changes of the message `target`
   std::uint64_t target = 0;
   std::string reaction{};
+  std::string action{}; // empty: a vote was taken back
   bool on = false;
   // -- changes of the group
   std::vector<std::string> members{};

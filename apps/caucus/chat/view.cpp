@@ -42,10 +42,25 @@ std::string author_label(const entry& message, const name_book& book) {
                               : "(program) " + safe_text(message.hook);
 }
 
+/// ` <Tea: 2> <Coffee: 0>` for a poll, and ` <Yes: Ann> <No>` after a decision.
+std::string buttons_text(const entry& message, const name_book& book) {
+  std::string text;
+  for (std::size_t i = 0; i < message.actions.size(); ++i) {
+    text += " <" + safe_text(message.actions[i].label);
+    if (message.actions[i].id == message.decided.action)
+      text += ": " + book.label(message.decided.by);
+    else if (i < message.counts.size())
+      text += ": " + std::to_string(message.counts[i]);
+    text += '>';
+  }
+  return text;
+}
+
 std::string message_text(const entry& one, const name_book& book) {
   if (one.removed != 0)
     return book.label(one.from) + ": (deleted)";
   auto text = author_label(one, book) + ": " + safe_text(text_with_files(one));
+  text += buttons_text(one, book);
   if (!one.stream.empty() && one.stream != "done")
     text += is_open(one) ? " (writing)" : " (" + safe_text(one.stream) + ')';
   if (one.edited != 0)
@@ -73,6 +88,10 @@ std::string event_text(const entry& one, const name_book& book) {
     case entry_kind::reaction:
       return one.on ? " reacted " + reaction + " to " + target
                     : " took " + reaction + " off " + target;
+    case entry_kind::acted:
+      return one.action.empty()
+               ? " took a vote in " + target + " back"
+               : " chose " + safe_text(one.action) + " in " + target;
     case entry_kind::pinned:
       return (one.on ? " pinned " : " unpinned ") + target;
     case entry_kind::member_added:

@@ -474,7 +474,8 @@ private:
   std::string write_message(json_view message) {
     auto fields = json_object{}.copy(
       message, {"from", "ts", "cid", "mentions", "mentions_all", "edited",
-                "deleted", "pinned", "hook", "hook_creator", "thread_only"});
+                "deleted", "pinned", "hook", "hook_creator", "thread_only",
+                "actions", "once", "for", "counts", "decided"});
     auto body = choose_body(message["body"]);
     // The writer of an open message does not come along.
     if (const auto status = message["stream"].text(); !status.empty())

@@ -187,10 +187,12 @@ private:
       while (!cids.insert(stable_hash(from + ' ' + cid)).second)
         cid = "export-" + std::to_string(stable_hash(cid) + seqs.size());
       auto row = json_object{}.set("number", seqs.size()).set("cid", cid);
-      row.copy(message, {"from", "ts", "body", "stream", "mentions",
-                         "mentions_all", "edited", "deleted"});
+      row.copy(message,
+               {"from", "ts", "body", "stream", "mentions", "mentions_all",
+                "edited", "deleted", "actions", "once", "for"});
       if (user_.empty())
-        row.copy(message, {"reactions", "pinned", "hook", "hook_creator"});
+        row.copy(message, {"reactions", "pinned", "hook", "hook_creator",
+                           "counts", "decided"});
       const auto original = std::ranges::equal_range(
         seqs, message["reply_to"].number().value_or(0));
       if (!original.empty())

@@ -34,13 +34,24 @@ task<net::account_answer> serve(const api_context& at,
 }
 
 task<net::account_answer> serve(const api_context& at, const token_refresh&) {
-  return ask(at.self, at.parts->accounts, refresh_token{at.request->token});
+  return ask(at.self, at.parts->accounts,
+             refresh_token{at.request->token, at.request->from});
 }
 
 task<net::account_answer> serve(const api_context& at,
                                 const account_logout& op) {
   return ask(at.self, at.parts->accounts,
              logout_account{at.request->token, op.everywhere});
+}
+
+task<net::account_answer> serve(const api_context& at, const login_list&) {
+  return ask(at.self, at.parts->accounts,
+             list_logins{at.request->token, at.request->from});
+}
+
+task<net::account_answer> serve(const api_context& at, const login_end& op) {
+  return ask(at.self, at.parts->accounts,
+             end_logins{at.request->token, at.request->from, op.id});
 }
 
 task<net::account_answer> serve(const api_context& at,
@@ -65,7 +76,7 @@ task<net::account_answer> serve(const api_context& at,
 task<net::account_answer> serve(const api_context& at,
                                 const net::sign_on_request& op) {
   if (const auto relying_party = at.frontend->sign_on().relying_party)
-    return ask(at.self, relying_party, op);
+    return ask(at.self, relying_party, with_sender(at, op));
   return failed_task<net::account_answer>(
     at.services().status.stopping
       ? error_with(errc::shutting_down)

@@ -49,6 +49,8 @@ task<net::account_answer> serve(const api_context&, const account_register&);
 task<net::account_answer> serve(const api_context&, const account_login&);
 task<net::account_answer> serve(const api_context&, const token_refresh&);
 task<net::account_answer> serve(const api_context&, const account_logout&);
+task<net::account_answer> serve(const api_context&, const login_list&);
+task<net::account_answer> serve(const api_context&, const login_end&);
 task<net::account_answer> serve(const api_context&, const password_change&);
 task<net::account_answer> serve(const api_context&, const net::reset_request&);
 task<net::account_answer> serve(const api_context&, const invite_preview&);
@@ -89,6 +91,14 @@ task<erasure_page> serve(api_context, erasure_list);
 activity_curves serve(const api_context&, const cluster_activity&);
 task<explained_delivery> serve(api_context, msg_explain);
 dead_pushes serve(const api_context&, const push_list&);
+
+// second_factor_handlers.cpp
+task<net::account_answer> serve(const api_context&, const second_factor_info&);
+totp_secret serve(const api_context&, const second_factor_start&);
+task<net::account_answer> serve(const api_context&,
+                                const net::second_factor_change&);
+task<net::account_answer> serve(const api_context&,
+                                const second_factor_remove&);
 
 // setting_handlers.cpp
 task<shown_settings> serve(api_context, setting_list);

@@ -81,6 +81,8 @@ void send_result(task<Result> work, const api_context& at,
     else if (at.services().status.stopping && retryable(code_of(result))
              && !is_privileged(at.request->declared.sender))
       done(net::http_error(errc::shutting_down, {}));
+    else if (code_of(result) == errc::overloaded) // no client knows that code
+      done(net::http_error(errc::unavailable, text_of(result.error())));
     else
       done(net::http_error(code_of(result), text_of(result.error())));
   });

@@ -327,6 +327,12 @@ const std::vector<setting> setting_table = {
    choice_type(&invite_policy::mode,
                {registration_names.begin(), registration_names.end()},
                strictest::last)},
+  {"second-factor",
+   "who must give a one-time code with the password: optional (those who "
+   "choose to), admins or all; whoever lacks a second factor is logged out at "
+   "once, and sets one up at the next login",
+   choice_type(&server_settings::second_factor, {"optional", "admins", "all"},
+               strictest::last)},
   {"server-name",
    "the name that the page shows, also before a login",
    {.read = read_server_name}},
@@ -379,6 +385,11 @@ const std::vector<setting> setting_table = {
              limits::purge_interval_max)},
   {"search", "keep an index, so that people can search their messages",
    switch_type(&server_settings::has_search, setting_form::word)},
+  {"link-previews",
+   "for whom the node fetches the title and picture of a link from the "
+   "internet: off, people, or all (also services and keys)",
+   choice_type(&server_settings::link_previews, {"off", "people", "all"},
+               strictest::first)},
   {"push-text",
    "show the beginning of a message in its Web Push, which is encrypted",
    switch_type(&server_settings::has_push_text, setting_form::word)},

@@ -25,7 +25,7 @@ export class Commands {
 
   async registerPush(options = {}) {
     return this._write("push.register", {},
-      checkedOptions(options, "device", "kind", "url", "secret", "p256dh", "auth", "token", "clears"));
+      checkedOptions(options, "device", "kind", "url", "secret", "p256dh", "auth", "token", "clears", "notification_body"));
   }
 
   async unregisterPush(device) {
@@ -39,7 +39,7 @@ export class Commands {
 
   async send(conv, body, options = {}) {
     return this._write("msg.send", { conv, body },
-      withCid(checkedOptions(options, "cid", "mentions", "mentions_all", "from", "reply_to", "thread_only", "files", "stream")));
+      withCid(checkedOptions(options, "cid", "mentions", "mentions_all", "from", "reply_to", "thread_only", "files", "link_preview", "stream", "actions", "once", "for")));
   }
 
   async edit(conv, seq, body, options = {}) {
@@ -95,6 +95,11 @@ export class Commands {
   async closeMessage(conv, seq, status, options = {}) {
     return this._write("msg.close", { conv, seq, status },
       checkedOptions(options, "from"));
+  }
+
+  async act(conv, seq, action, options = {}) {
+    return this._write("msg.act", { conv, seq, action },
+      withCid(checkedOptions(options, "cid", "edited")));
   }
 
   async create(options = {}) {
@@ -349,5 +354,10 @@ export class Commands {
 
   async importMessages(conv, messages) {
     return this._write("msg.import", { conv, messages });
+  }
+
+  async previewLink(conv, url, options = {}) {
+    return this._read("link.preview", { conv, url },
+      withCid(checkedOptions(options, "cid")));
   }
 }

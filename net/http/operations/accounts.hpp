@@ -1,6 +1,7 @@
 // What people do before they have a session, and with their tokens.
 #pragma once
 
+#include "model/limits/second_factor.hpp"
 #include "model/limits/sign_on.hpp"
 #include "model/registration.hpp"
 #include "net/http/account_requests.hpp"
@@ -10,7 +11,7 @@ namespace caucus::http_ops {
 
 /// Users and passwords that are malformed fail later, like wrong ones.
 inline constexpr auto typed_text = api::opaque(1, limits::http_body_bytes_max);
-inline constexpr auto link_code = api::opaque(0, limits::token_bytes_max);
+inline constexpr auto card_code = api::opaque(0, limits::token_bytes_max);
 inline constexpr auto oidc_text = api::text(1, limits::oidc_field_bytes_max);
 
 // -- answers ------------------------------------------------------------------
@@ -104,6 +105,22 @@ struct public_push_key {
 
 // -- operations ---------------------------------------------------------------
 
+void describe_otp(auto& d, std::string& otp) {
+  d.optional("otp", otp, api::opaque(0, limits::otp_bytes_max),
+             "The code from the authenticator app, or a recovery code. Each "
+             "works once.");
+  d.error(errc::otp_required, "The user has a second factor: send `otp` too.");
+  d.error(errc::bad_otp, "The code is wrong, or was used before.");
+}
+
+void describe_credentials(auto& d, net::credentials& who) {
+  d.required("user", who.user, typed_text);
+  d.required("password", who.password, typed_text);
+  d.error(errc::bad_credentials, "The user or the password is wrong.");
+  d.error(errc::rate_limited, "There were several wrong passwords or codes.");
+  describe_otp(d, who.otp);
+}
+
 struct registration_info {
   static constexpr declaration declared{"registration.info", access::anybody,
                                         effect::reads, price::request,
@@ -130,14 +147,14 @@ struct account_register : net::credentials {
                "With an activation link, any id.");
     d.required("password", password, typed_text, "8 to 256 bytes.");
     d.optional("name", name, api::display_name);
-    d.optional("setup", setup, link_code,
+    d.optional("setup", setup, card_code,
                "The code of the setup link. It makes this user an operator, "
                "whoever may register.");
     d.optional(
-      "invite", invite, link_code,
+      "invite", invite, card_code,
       "The code of an invite link. It never claims an existing account.");
     d.optional(
-      "activation", activation, link_code,
+      "activation", activation, card_code,
       "An operator's activation link for this user name. It also claims an "
       "unclaimed account.");
     d.check(activation.empty() ? valid_own_name(user) : valid_user_id(user),
@@ -154,6 +171,8 @@ struct account_register : net::credentials {
   }
 };
 
+/// This and `token_refresh` rewrite the user's list of logins. They are
+/// declared as reads, because they work on a full disk.
 struct account_login : net::credentials {
   static constexpr declaration declared{
     "account.login", access::visitor, effect::reads, price::login, logged::no};
@@ -162,10 +181,9 @@ struct account_login : net::credentials {
   void describe(auto& d) {
     d.about("Logs in, and returns a token for `hello`.");
     d.route("POST", "/api/v1/login", "login");
-    d.required("user", user, typed_text);
-    d.required("password", password, typed_text);
-    d.error(errc::bad_credentials, "The user or the password is wrong.");
-    d.error(errc::rate_limited, "There were several wrong passwords.");
+    describe_credentials(d, *this);
+    d.error(errc::second_factor_required,
+            "The user must log in with `second_factor.enable`.");
   }
 };
 
@@ -192,7 +210,7 @@ struct account_logout {
   using answer = account;
 
   void describe(auto& d) {
-    d.about("Revokes this token, and closes its sessions.");
+    d.about("Ends this token's login, with its sessions and pushes.");
     d.route("POST", "/api/v1/logout", "logout");
     d.optional("everywhere", everywhere, "Revokes all tokens of the user.");
   }
@@ -243,7 +261,11 @@ struct password_reset : net::reset_request {
     d.required("password", password,
                api::opaque(1, limits::password_typed_bytes_max),
                "8 to 256 bytes.");
+    describe_otp(d, otp);
     d.error(errc::forbidden, "The link no longer works.");
+    d.error(errc::rate_limited, "There were several wrong codes.");
+    d.error(errc::second_factor_required,
+            "The password is set. Log in with `second_factor.enable`.");
   }
 };
 
@@ -297,8 +319,8 @@ struct sign_on_finish : sign_on_step {
     d.route("POST", "/api/v1/oidc/finish", "finishSignOn");
     sign_on_step::describe(d);
     d.required("code", code, oidc_text);
-    d.optional("invite", invite, link_code, "The code of an invite link.");
-    d.optional("activation", activation, link_code,
+    d.optional("invite", invite, card_code, "The code of an invite link.");
+    d.optional("activation", activation, card_code,
                "Names the account for a first login.");
     d.error(errc::forbidden, "The provider does not confirm the login, or the "
                              "person may not get in. `detail` says why.");

@@ -5,19 +5,23 @@
 #include "net/http/operations/access.hpp"
 #include "net/http/operations/accounts.hpp"
 #include "net/http/operations/cluster.hpp"
+#include "net/http/operations/logins.hpp"
+#include "net/http/operations/second_factor.hpp"
 
 namespace caucus::http_ops {
 
 using operation = std::variant<
   registration_info, account_register, account_login, token_refresh,
-  account_logout, password_change, reset_check, password_reset, invite_preview,
-  sign_on_start, sign_on_finish, node_route, node_fallbacks, push_key,
-  cluster_status, node_drain, node_undrain, node_remove, upgrade_check,
-  upgrade_finish, setting_list, setting_put, backup, files_move, purge,
-  erasure_list, cluster_activity, msg_explain, push_list, key_list, key_add,
-  key_remove, key_rotate, key_retire, key_trace, key_revoke, token_key_rotate,
-  reset_create, webhook_list, webhook_put, webhook_remove, webhook_rotate,
-  webhook_retire, webhook_rewind>;
+  account_logout, login_list, login_end, password_change, reset_check,
+  password_reset, invite_preview, sign_on_start, sign_on_finish, node_route,
+  node_fallbacks, push_key, cluster_status, node_drain, node_undrain,
+  node_remove, upgrade_check, upgrade_finish, setting_list, setting_put, backup,
+  files_move, purge, erasure_list, cluster_activity, msg_explain, push_list,
+  key_list, key_add, key_remove, key_rotate, key_retire, key_trace, key_revoke,
+  token_key_rotate, reset_create, webhook_list, webhook_put, webhook_remove,
+  webhook_rotate, webhook_retire, webhook_rewind, second_factor_info,
+  second_factor_start, second_factor_enable, second_factor_disable,
+  second_factor_renew, second_factor_remove>;
 
 struct call {
   operation op;

@@ -145,6 +145,16 @@ TEST_CASE("APNs requests share one token for a while") {
   CHECK(maker.make(phone, message, 2'000'000).headers[0] != later.headers[0]);
 }
 
+TEST_CASE("a phone shows the text that its app has registered") {
+  const push_device phone{.notification_body = "Ungelesen: {unread}"};
+  const json shown{{"title", "Tea"}, {"body", "Ungelesen: 3"}};
+  const auto android = json::parse(to_fcm(google(), phone, message).body);
+  CHECK(android["message"]["notification"] == shown);
+  apns_maker apple{{*signing_key::read(curve()), "K", "TEAM", "org.app"}};
+  CHECK(json::parse(apple.make(phone, message, 0).body)["aps"]["alert"]
+        == shown);
+}
+
 TEST_CASE("Google and Apple get no text, and show nothing for a clear") {
   apns_maker apple{{*signing_key::read(curve()), "K", "TEAM", "org.app"}};
   auto push = message;

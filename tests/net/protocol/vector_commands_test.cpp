@@ -46,10 +46,17 @@ struct meaning {
     if (!request.from.value().empty())
       result["from"] = request.from.value();
     put(result, "reply_to", request.reply_to.value());
+    put(result, "link_preview", request.card_code);
     if (const auto& stream = request.stream) {
       result["stream"] = true;
       result["body"]
         = std::string{request.body}.insert(stream->text_at, stream->text);
+    }
+    if (const auto& buttons = request.buttons) {
+      for (const auto& [id, label] : buttons->actions)
+        result["actions"].push_back({{"id", id}, {"label", label}});
+      result["once"] = buttons->is_once;
+      result["for"] = names(buttons->allowed);
     }
     for (const auto& file : request.files)
       result["files"].push_back({{"id", file.id.value()},
@@ -143,6 +150,17 @@ struct meaning {
                 {"reaction", request.text},
                 {"on", request.on}};
     put(result, "cid", request.cid);
+    return result;
+  }
+
+  json operator()(const frame::msg_act& request) const {
+    json result{{"op", "msg.act"},
+                {"conv", request.conv.value()},
+                {"seq", request.seq.value()},
+                {"action", request.action},
+                {"cid", request.cid}};
+    if (request.edited_ms != 0)
+      result["edited"] = request.edited_ms;
     return result;
   }
 
@@ -467,6 +485,13 @@ struct meaning {
     json result{{"op", "file.link"}};
     for (const auto& id : request.ids)
       result["ids"].push_back(id.value());
+    return result;
+  }
+
+  json operator()(const frame::link_preview& request) const {
+    auto result = common(request);
+    result["url"] = request.url;
+    put(result, "cid", request.cid);
     return result;
   }
 

@@ -47,6 +47,23 @@ stream_state stream(const json& from, const char* name) {
           from.value("length", 0U)};
 }
 
+std::vector<std::uint32_t> counts(const json& from) {
+  return from.value("counts", std::vector<std::uint32_t>{});
+}
+
+button_set buttons(const json& from) {
+  button_set result{.is_once = from.value("once", false),
+                    .allowed = users(from.value("for", json::array())),
+                    .counts = counts(from),
+                    .chosen = text(from, "chosen")};
+  for (const auto& action : from.at("actions"))
+    result.actions.push_back({text(action, "id"), text(action, "label")});
+  if (const auto decided = from.find("decided"); decided != from.end())
+    result.decision = {user_id{text(*decided, "by")}, text(*decided, "action"),
+                       decided->at("ts").get<unix_ms>()};
+  return result;
+}
+
 entry_content message_content(const json& from) {
   const bool imported = from.value("imported", false);
   if (from.contains("deleted"))
@@ -69,6 +86,8 @@ entry_content message_content(const json& from) {
                             file.value("height", 0U), text(file, "preview")});
   if (from.contains("edited"))
     result.edited_ms = from["edited"].get<unix_ms>();
+  if (from.contains("actions"))
+    result.buttons = buttons(from);
   const auto reactions = from.value("reactions", json::object());
   for (const auto& [reaction, who] : reactions.items())
     result.reactions.push_back({reaction, users(who)});
@@ -88,6 +107,9 @@ entry_content content(const json& from) {
     return deletion_entry{target};
   if (ev == "message.reaction")
     return reaction_entry{target, text(from, "reaction"), from.at("on")};
+  if (ev == "message.acted")
+    return click_entry{target, text(from, "action"), from.value("once", false),
+                       counts(from)};
   if (ev == "message.pinned")
     return pin_entry{target, from.at("on")};
   if (ev == "conv.member_added")
@@ -451,6 +473,13 @@ std::optional<frame::reply> directory_reply(const std::string& op,
     return frame::search_page{profiles, from.at("more") == true ? "x" : ""};
   if (op == "msg.search")
     return match_page(from);
+  if (op == "link.preview") {
+    const auto& card = from.at("card");
+    return frame::link_previewed{
+      link_card{text(card, "url"), text(card, "host"), text(card, "title"),
+                text(card, "description"), file_id{text(card, "picture")}},
+      text(from, "code")};
+  }
   if (op == "mention.list")
     return frame::mention_page{{}, text(from, "next")};
   if (op != "group.list")

@@ -99,7 +99,9 @@ test("a single node refuses writes before its disk is full", async (t) => {
     // nothing fails, and new clients can read.
     leave(0);
     await rest(2000);
-    const late = await Client.open(node, await node.login("ann"));
+    const unlisted = await node.login("ann");
+    assert(unlisted.expires_ms <= Date.now() + 15 * 60_000);
+    const late = await Client.open(node, unlisted);
     assert.equal((await readAll(late, conv)).size, acked.length);
     late.terminate();
     makeRoom();

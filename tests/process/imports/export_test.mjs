@@ -17,6 +17,7 @@ import { until } from "../lib/wait.mjs";
 
 const dir = tempDir();
 const film = randomBytes(2 ** 20 + 1); // two chunks
+const actions = [{ id: "1", label: "Yes" }, { id: "2", label: "No" }];
 let old, fresh, tea;
 
 const exportOf = ({ node, key }, name, ...args) =>
@@ -55,10 +56,11 @@ async function fillGroup() {
   await ask("ann", "conv.update", { conv, members: ["bob"], role: "admin" });
   await ask("ann", "conv.update", { conv, keep_messages_s: 86400, avatar: await uploadOfAnn("pot", { conv }) });
   const root = await send("dan", conv, "regret");
-  const { seq } = await send("ann", conv, "look", { reply_to: root.seq, mentions: ["bob"], files: [
+  const { seq } = await send("ann", conv, "look", { reply_to: root.seq, mentions: ["bob"], actions, files: [
     { id: await uploadOfAnn(film, { conv, filename: "Füße.png" }), width: 4, height: 3, preview: "AAAA",
       thumbnail: await uploadOfAnn("", { conv }) },
     { id: await uploadOfAnn("", { conv, filename: "empty" }) }] });
+  await ask("bob", "msg.act", { conv, seq, action: "2", cid: "vote" });
   await ask("dan", "msg.delete", { conv, seq: root.seq });
   await ask("ann", "msg.edit", { conv, seq, body: { text: "look!" } });
   await ask("ann", "msg.pin", { conv, seq });
@@ -83,7 +85,8 @@ before(async () => {
   await ask("ann", "profile.set", { about: "tea", avatar: await uploadOfAnn("") });
   tea = await fillGroup();
   for (const conv of ["d:ann:bob", "d:ann:cyd", "d:cyd:dan"]) await old.service.ask("conv.put", { conv });
-  await send("ann", "d:ann:bob", "psst");
+  const approval = await send("ann", "d:ann:bob", "psst", { actions, once: true, for: ["bob"] });
+  await ask("bob", "msg.act", { conv: "d:ann:bob", seq: approval.seq, action: "1", cid: "yes" });
   await send("cyd", "d:cyd:dan", "bye");
   await old.service.ask("conv.put", { conv: "a:left", title: "Secret", members: ["ann", "bob"] });
   await Promise.all(Array.from({ length: 110 }, (_, i) => send(i ? "bob" : "ann", "a:left", `m${i}`)));

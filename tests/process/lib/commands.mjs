@@ -11,8 +11,12 @@ const text = (scene) => ({ text: scene.text ?? "hello" });
 /// A user with a password, whom each test creates with `user.put`.
 export const forgetful = { user: "forgetful", password_hash };
 
+/// The largest buttons that a message can have.
+export const poll = { actions: Array.from({ length: 10 }, (_, i) =>
+  ({ id: `${i}`.repeat(64), label: "🍵".repeat(80) })) };
+
 /// A scene is what a command finds:
-/// - `conv`: a group with the message `seq`, and with the users `members`
+/// - `conv`: a group with the message `seq`, which is a `poll`, and with the users `members`
 /// - `strangers`: users who are not in it
 /// - `user`: the user whom a back end manages
 /// - `link`: an invite link to the group, if the case `needsLink`
@@ -44,6 +48,10 @@ const cases = {
   "msg.react": { fields: ({ conv, seq }) => ({ conv, seq, reaction: "ok" }),
     takesAway: ({ conv, seq, newCid }) =>
       ({ conv, seq, reaction: "ok", on: false, cid: newCid?.() }) },
+  "msg.act": {
+    fields: (s) => ({ conv: s.conv, seq: s.seq, action: poll.actions[0].id,
+      cid: s.cid ? `act-${s.cid}` : randomUUID() }),
+    takesAway: ({ conv, seq }) => ({ conv, seq, action: "", cid: randomUUID() }) },
   "msg.pin": { fields: ({ conv, seq }) => ({ conv, seq }),
     takesAway: ({ conv, seq }) => ({ conv, seq, on: false }) },
   "msg.history": { fields: ({ conv }) => ({ conv, limit: 100 }) },
@@ -110,6 +118,7 @@ const cases = {
   "file.cancel": { fields: ({ file }) => ({ id: file }), needsFile: true },
   "file.list": { fields: () => ({}), needsFile: true },
   "file.link": { fields: ({ file }) => ({ ids: [file] }), needsFile: true },
+  "link.preview": { fields: ({ conv, cid }) => ({ conv, cid, url: "http://127.0.0.1/" }) },
   "report.count": { fields: () => ({}) },
   "report.list": { fields: () => ({}) },
   "report.close": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "msg.report" },

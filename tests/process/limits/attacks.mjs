@@ -11,6 +11,7 @@ import { Receiver } from "../lib/receiver.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { addressOf, upload } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
+import { article, html } from "../lib/web_sites.mjs";
 import { WebhookReceiver, askWebhooks } from "../lib/webhook.mjs";
 import { makeFrame, repeat } from "./visitor.mjs";
 
@@ -240,5 +241,17 @@ export const attacks = {
       await bystander.client.send(bystander.own, "hi");
       await receiver.hears("the push", Boolean);
     } };
+  },
+
+  async "link previews"({ sites, attackers, bystander, conv }) {
+    Object.assign(sites.pages, { "/silent": () => {}, "/tea": article({ title: "Tea" }),
+      "/nested": html("<b>".repeat(100_000) + "</i>".repeat(100_000)) });
+    const preview = ({ client }, path) => client.ask("link.preview", { conv, url: `http://site.test/${path}` });
+    const codes = [];
+    return {
+      flood: (who) => times(16, async (i) => codes.push(await codeOf(preview(who, i === 0 ? "nested" : "silent")))),
+      probe: async () => assert.equal((await preview(bystander, "tea")).card.title, "Tea"),
+      verify: () => assert.deepEqual([...new Set(codes)].sort(), ["ok", "rate_limited"]),
+    };
   },
 };

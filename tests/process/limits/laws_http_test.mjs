@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { connect } from "node:net";
 import { after, before, test } from "node:test";
+import { codeOf, enroll } from "../lib/authenticator.mjs";
 import { addKey, backEnd, call, password_hash } from "../lib/back_end.mjs";
 import { openapi } from "../lib/contract/contract_files.mjs";
 import { Node, password } from "../lib/node.mjs";
@@ -25,9 +26,19 @@ async function newUser(fields) {
 const newToken = async (fields) =>
   (await node.post("/api/v1/login", { user: await newUser(fields), password: "password" })).body.token;
 const withToken = (fields) => async () => ({ ...fields, token: await newToken() });
+const withTwoLogins = async () => {
+  const user = { user: await newUser(), password: "password" };
+  await node.post("/api/v1/login", user);
+  return { id: "others", token: (await node.post("/api/v1/login", user)).body.token };
+};
 const withUser = (fields) => async () => ({ ...fields, user: await newUser() });
 const withReset = (fields) => async () => ({ ...fields,
   code: (await operate("POST", `admin/users/${await newUser()}/reset`)).code });
+async function withSecondFactor() {
+  const proof = { user: await newUser(), password: "password" };
+  return { ...proof, otp: (await enroll(node, proof)).recovery_codes[0] };
+}
+const secret = "A".repeat(32);
 const withKey = async () => ({ name: (await operate("POST", "admin/keys", { name: newName() })).name });
 const withWebhook = (fields) => async () => {
   const name = newName();
@@ -48,11 +59,18 @@ const cases = {
     "account.login": { user: "root", password },
     "reset.check": withReset(),
     "password.reset": withReset({ password }),
+    "second_factor.start": { user: "root" },
+    // The next code, which stays valid while the node restarts.
+    "second_factor.enable": () => withUser({ password: "password", secret, new_otp: codeOf(secret, 1) })(),
+    "second_factor.disable": withSecondFactor, "second_factor.renew": withSecondFactor,
     "oidc.start": { ...signOn, state: "s", status: 403 },
     "oidc.finish": { ...signOn, code: "c", status: 403 },
   },
   user: {
     "token.refresh": withToken(),
+    "second_factor.info": withToken(),
+    "login.list": withToken(),
+    "login.end": withTwoLogins,
     "account.logout": withToken({ everywhere: true }),
     "password.change": withToken({ password: "password", new_password: password }),
   },
@@ -79,6 +97,7 @@ const cases = {
     "files.move": { to: "nowhere", status: 400 },
     "msg.explain": { conv: "a:room", seq: 1 },
     "reset.create": withUser(),
+    "second_factor.remove": async () => ({ user: (await withSecondFactor()).user }),
   },
 };
 

@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
-import { commandNamed, commands, forgetful, outcome } from "../lib/commands.mjs";
+import { commandNamed, commands, forgetful, outcome, poll } from "../lib/commands.mjs";
 import { Node } from "../lib/node.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
@@ -82,6 +82,7 @@ async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo,
   if (op === "msg.close")
     for (const n of [1, 2, 3])
       await whale.ask("msg.append", { conv, seq: scene.seq, offset: n * text.length, text });
+  if (op === "msg.act") scene.seq = (await shop.send(conv, text, poll)).seq;
   if (op === "msg.react")
     await parallel(range(475, (i) => i), 100, (i) => shop.ask(op, { conv, seq: scene.seq,
       as: scene.members[i % 25], reaction: `${Math.floor(i / 25)}`.padEnd(48, "r") }));
@@ -175,13 +176,13 @@ test("law 2: strangers cannot fill a user's list of conversations", async () => 
 });
 
 test("law 2: beyond the daily limit, no command stores more and more", async () => {
-  const small = await Node.start({ args: [...args, "--user-bytes-per-day", "64K"] });
+  const small = await Node.start({ args: [...args, "--user-bytes-per-day", "128K"] });
   try {
     const [account] = await small.accounts("eve", "bob", "joe");
     const eve = await Client.open(small, account);
-    const scenes = await parallel(commands, 1, async () => {
+    const scenes = await parallel(commands, 1, async ({ op }) => {
       const { conv } = await eve.ask("conv.create", { kind: "group", members: [] });
-      const { seq } = await eve.send(conv, "hi");
+      const { seq } = await eve.send(conv, "hi", op === "msg.act" ? poll : {});
       return { conv, seq, members: ["bob"], strangers: ["joe"], user: "bob",
         newCid: randomUUID, ...account };
     });

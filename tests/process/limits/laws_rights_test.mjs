@@ -16,7 +16,7 @@ let node, key, shop;
 let count = 0;
 
 before(async () => {
-  node = await Node.start();
+  node = await Node.start({ args: ["--link-previews", "all"] });
   key = await addKey(node, "shop");
   shop = await Client.open(node, { user: "shop", token: key });
   await shop.ask("user.put", { user: "guest" });
@@ -55,6 +55,7 @@ async function newScene(right, op) {
     "profile.set": () => ({ name: "Support" }),
     "account.remove": () => ({ messages: "keep" }),
     "file.begin": () => ({ size: 1, type: "image/png", ...(right === "upload" && { conv }) }),
+    "link.preview": () => ({ conv, url: "http://127.0.0.1/" }),
     "msg.send": async () => ({ conv, cid: "c", body, ...all, stream: right === "stream",
       ...(right === "upload" && { files: [{ id: await upload(node, token, "x", { conv }) }] }) }),
     "msg.append": () => ({ conv, seq, offset: 0, text: "hi" }),

@@ -4,12 +4,12 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
-import { commands, forgetful, outcome } from "../lib/commands.mjs";
+import { commands, forgetful, outcome, poll } from "../lib/commands.mjs";
 import { Node } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-const args = ["--push-private", "--user-commands-per-second", "0",
+const args = ["--push-private", "--link-previews", "all", "--user-commands-per-second", "0",
   "--commands-per-second", "0"];
 /// Users who are named after what they are in each scene. `root` is an admin of
 /// the server and in no group.
@@ -50,7 +50,7 @@ async function newScene({ open = false, author = "author", stream } = {}) {
     shop.ask("conv.update", { conv, members: ["owner", "heir"], role: "owner" }),
     shop.ask("conv.update", { conv, members: ["admin"], role: "admin" }),
     shop.ask("conv.leave", { conv }),
-    shop.send(conv, "first", { cid: "first", stream, ...(author !== "shop" && { as: author }) })]);
+    shop.send(conv, "first", { cid: "first", stream, ...poll, ...(author !== "shop" && { as: author }) })]);
   return { conv, seq, user, members: ["victim"], strangers: ["guest"], cid: "c1" };
 }
 
@@ -164,9 +164,9 @@ test("law 3: an admin can do nothing in a direct conversation of others", async 
   await until("the index", async () => (await search({ by: "member" })).length > 0);
   for (const sender of [{ by: "root" }, { by: "helpdesk" }, { by: "shop", as: "root" }]) {
     assert.deepEqual(await search(sender), []);
-    // These two answer the same whether there is such a conversation or not.
+    // These answer the same whether there is such a conversation or not.
     await parallel(commands.filter(({ op, fields }) =>
-      fields(scene).conv && !["report.close", "msg.search"].includes(op)), 4,
+      fields(scene).conv && !["report.close", "msg.search", "link.preview"].includes(op)), 4,
       async ({ op, fields }) => assert.match(await clients[sender.by].refusal(op,
         { ...fields(scene), as: sender.as }), /conv_not_found|forbidden|bad_request/, op));
   }

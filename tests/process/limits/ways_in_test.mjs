@@ -7,6 +7,7 @@ import { Client } from "../lib/client.mjs";
 import { openapi, readText } from "../lib/contract/contract_files.mjs";
 import { Node } from "../lib/node.mjs";
 import { within } from "../lib/wait.mjs";
+import { WebSites } from "../lib/web_sites.mjs";
 import { signOnArgs, startProvider } from "../releases/sign_on.mjs";
 import { attacks, times } from "./attacks.mjs";
 import { Visitor, visitorArgs } from "./visitor.mjs";
@@ -37,11 +38,12 @@ test("each path of openapi.yaml and of the sources is on the list", () => {
 });
 
 for (const isProxied of [false, true]) describe(isProxied ? "behind a proxy" : "directly", () => {
-  let node, shop;
+  let node, shop, sites;
 
   before(async () => {
+    sites = await WebSites.start();
     // Few files make the pool of connections small. Four threads can fill a conversation.
-    node = await Node.start({ ulimit: "-n 2000", wrap: await startProvider(),
+    node = await Node.start({ ulimit: "-n 2000", wrap: [...await startProvider(), ...sites.wrap],
       args: [...visitorArgs, ...signOnArgs, "--registration", "open", "--push-private", "--io-threads", "4"] });
     shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
   });
@@ -63,7 +65,7 @@ for (const isProxied of [false, true]) describe(isProxied ? "behind a proxy" : "
     const [bystander, ...attackers] = people;
     const conv = `a:${row}`;
     await shop.ask("conv.put", { conv, members: people.map(({ user }) => user) });
-    const { flood, probe, verify } = await attacks[name]({ t, node, shop, attackers, bystander, conv, paths });
+    const { flood, probe, verify } = await attacks[name]({ t, node, shop, sites, attackers, bystander, conv, paths });
     const timed = async (what, work) => {
       const begin = performance.now();
       await within(patienceMs, `the bystander's ${what}`, work());

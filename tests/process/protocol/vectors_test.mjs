@@ -75,6 +75,7 @@ describe("the examples in tests/vectors", () => {
       "next", "gone", "url", "members", "body", "presence", "data", "is_new",
       "cursor", "imported", "origin", "changed", "pinned", "notify", "until", "then",
       "unread_from", "mentioned", "reply_to", "thread", "reply_number", "replies", "removal",
+      "actions", "once", "for", "counts", "decided", "chosen",
       "remaining"]);
     const ofInvites = ["code", "conv", "title", "expires", "max_uses"];
     const optionalIn = {
@@ -82,6 +83,7 @@ describe("the examples in tests/vectors", () => {
       "invite.create": ofInvites, "invite.list": ofInvites, "invite.accept": ["conv"],
       "user.remove": ["removal"], "account.remove": ["removal"],
       "hook.create": ["path"],
+      "link.preview": ["card", "code", "description", "picture"],
       "sync": ["partial"],
       "notifications.get": ["quiet_hours", "hide_text", "paused"],
       "msg.search": ["incomplete"],

@@ -63,6 +63,11 @@ async function serve(t, { nowMs, args, operator, exchanges, path }, folder, more
   assert.equal((await signOn(node, nowMs)).user, "sam");
   await replay(node, operate("POST", "upgrade/finish", {}));
   await replay(node, operate("GET", "cluster", { jobs: [] }));
+  // A token of the release gets a row of its own, beside the one for all earlier logins.
+  const { token } = exchanges.find(({ body }) => body?.op === "conv.pins");
+  const { answer } = await send(node, { token, method: "GET", path: "/api/v1/logins" });
+  assert(answer.logins[0].current);
+  assert.equal(answer.logins.at(-1).id, "0");
 }
 
 for (const { version, dir } of releases) {

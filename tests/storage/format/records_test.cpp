@@ -68,6 +68,7 @@ std::vector<conv_entry> all_entries() {
     deletion_entry{target},
     reaction_entry{target, "+1", false},
     pin_entry{target, false},
+    click_entry{target, "yes", true},
     members_added_entry{users},
     members_removed_entry{users},
     mute_entry{user_id{"bob"}, 5},
@@ -218,7 +219,7 @@ TEST_CASE("the encoding of a row never changes") {
   std::string all;
   for (const auto& one : samples())
     all += one.value;
-  CHECK(stable_hash(all) == 0x096114452b2c00f0);
+  CHECK(stable_hash(all) == 0x212cad7329f7632f);
 }
 
 TEST_CASE("a log entry can be encoded in parts") {

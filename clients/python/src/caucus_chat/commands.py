@@ -74,10 +74,12 @@ class Commands(Sender):
         auth: str | None = None,
         token: str | None = None,
         clears: bool | None = None,
+        notification_body: str | None = None,
     ) -> types.Empty:
         """Registers a device for pushes.
 
-        Replaces a device with the same name.
+        Replaces a device with the same name. A logout of the login that has registered a
+        device removes it.
 
         Fails with `too_large`: The caller has too many devices.
         Fails with `forbidden`: The operator has no account at that service.
@@ -90,7 +92,9 @@ class Commands(Sender):
         `token`: For `fcm` and `apns`: the service's token. That of `apns` has at most 128
         hexadecimal digits.
         `clears`: Also sends the device a silent push of the type `clear` when a
-        notification's messages have been read."""
+        notification's messages have been read.
+        `notification_body`: For `fcm` and `apns`: what the phone shows instead of our
+        English text. The node replaces `{unread}` with the number of unread messages."""
         return cast(types.Empty, await self._persist("push.register", **{
             "device": device,
             "kind": kind,
@@ -100,6 +104,7 @@ class Commands(Sender):
             **given(auth=auth),
             **given(token=token),
             **given(clears=clears),
+            **given(notification_body=notification_body),
         }))
 
     async def unregister_push(
@@ -138,7 +143,11 @@ class Commands(Sender):
         reply_to: int | None = None,
         thread_only: bool | None = None,
         files: Iterable[types.FileRef] | None = None,
+        link_preview: str | None = None,
         stream: bool | None = None,
+        actions: Iterable[types.Action] | None = None,
+        once: bool | None = None,
+        for_: Iterable[str] | None = None,
     ) -> types.Ack:
         """Sends a message.
 
@@ -163,7 +172,12 @@ class Commands(Sender):
         `thread_only`: The reply stays in its thread. Only those who take part have it as
         unread.
         `files`: Finished uploads for this conversation.
-        `stream`: The message stays open for `msg.append`."""
+        `link_preview`: The `code` from `link.preview`. The message gets no card if
+        `body.text` lacks the link, or with `stream`.
+        `stream`: The message stays open for `msg.append`.
+        `actions`: Buttons for `msg.act`. Without `once`, they are a poll.
+        `once`: Only the first click succeeds.
+        `for_`: Who may click. Absent: every member."""
         return cast(types.Ack, await self._persist("msg.send", **{
             "conv": conv,
             "body": body,
@@ -174,7 +188,11 @@ class Commands(Sender):
             **given(reply_to=reply_to),
             **given(thread_only=thread_only),
             **given(files=None if files is None else checked_list(files, "files")),
+            **given(link_preview=link_preview),
             **given(stream=stream),
+            **given(actions=None if actions is None else checked_list(actions, "actions")),
+            **given(once=once),
+            **given(**{"for": None if for_ is None else checked_list(for_, "for_")}),
         }))
 
     async def edit(
@@ -300,7 +318,8 @@ class Commands(Sender):
         `limit`: Messages of a page; 50 by default. Values above 100 count as 100.
         `seen`: The answer comes from a replica that has at least this seq.
         `linearizable`: The page has everything that any node confirmed before the question.
-        `entries`: Returns the log itself, with each edit, deletion, reaction and pin.
+        `entries`: Returns the log itself, with each edit, deletion, reaction, pin and
+        click.
         `thread`: Only the replies in the thread that begins with this message."""
         return cast(types.Page, await self._persist("msg.history", **{
             "conv": conv,
@@ -417,6 +436,37 @@ class Commands(Sender):
             "seq": seq,
             **given(status=status),
             **author_field(author),
+        }))
+
+    async def act(
+        self,
+        conv: str,
+        seq: int,
+        action: str,
+        *,
+        cid: str | None = None,
+        edited: int | None = None,
+    ) -> types.Entered:
+        """Clicks a button of a message.
+
+        With `once`, only the first click succeeds. Otherwise the click replaces the
+        caller's vote. A retry with the same `cid` gets the first answer.
+
+        Fails with `message_not_found`: There is no such message.
+        Fails with `conflict`: Another click has won, the message was edited since, its
+        stream is not `done`, or the `cid` was used for something else.
+
+        `conv`: A conversation's id, opaque to clients.
+        `seq`: An entry's position in its conversation's log.
+        `action`: The `id` of a button. An empty one takes the vote back.
+        `cid`: The client's own id of a message.
+        `edited`: The `edited` of the message that the caller saw. Absent: it had none."""
+        return cast(types.Entered, await self._persist("msg.act", **{
+            "conv": conv,
+            "seq": seq,
+            "action": action,
+            **given(cid=cid_or_new(cid)),
+            **given(edited=edited),
         }))
 
     async def create(
@@ -1409,4 +1459,25 @@ class Commands(Sender):
         `conv`: A conversation's id, opaque to clients."""
         return cast(types.Empty, await self._persist("conv.delete", **{
             "conv": conv,
+        }))
+
+    async def preview_link(
+        self,
+        conv: str,
+        url: str,
+        *,
+        cid: str | None = None,
+    ) -> types.LinkPreviewed:
+        """Fetches the card of a link, for `msg.send`.
+
+        The picture becomes an upload of the caller.
+
+        Fails with `forbidden`: The setting `link-previews` excludes the caller.
+
+        `conv`: Where the message will go.
+        `cid`: A repeat with the same one stores no second picture."""
+        return cast(types.LinkPreviewed, await self._persist("link.preview", **{
+            "conv": conv,
+            "url": url,
+            **given(cid=cid_or_new(cid)),
         }))

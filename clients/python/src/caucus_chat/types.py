@@ -31,8 +31,39 @@ UploadedFile = TypedDict("UploadedFile", {
 `preview`: A ThumbHash in base64.
 `thumbnail`: Another upload: a small picture of this file."""
 
+LinkCard = TypedDict("LinkCard", {
+    "url": str,
+    "host": str,
+    "title": str,
+    "description": NotRequired[str],
+    "picture": NotRequired[str],
+})
+"""What a node has read from the page of a link.
+
+`host`: Where the page was, after all redirects. Always show it.
+`picture`: A file, for `file.link`."""
+
 StreamStatus = Literal["open", "done", "cancelled", "failed"]
 """Only streamed messages have it."""
+
+Action = TypedDict("Action", {
+    "id": str,
+    "label": str,
+})
+"""A button of a message.
+
+`id`: Clicks keep it even after the message is deleted."""
+
+Decision = TypedDict("Decision", {
+    "by": str,
+    "action": str,
+    "ts": int,
+})
+"""The click that has won.
+
+`by`: A user's id. Case matters. `.` and `..` are not allowed.
+`action`: The `id` of a button. An empty one takes the vote back.
+`ts`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time."""
 
 MessageEvent = TypedDict("MessageEvent", {
     "ev": Literal["message"],
@@ -47,6 +78,7 @@ MessageEvent = TypedDict("MessageEvent", {
     "mentions": NotRequired[list[str]],
     "mentions_all": NotRequired[MentionScope],
     "files": NotRequired[list[UploadedFile]],
+    "link_preview": NotRequired[LinkCard],
     "hook": NotRequired[str],
     "hook_creator": NotRequired[str],
     "imported": NotRequired[Literal[True]],
@@ -55,6 +87,12 @@ MessageEvent = TypedDict("MessageEvent", {
     "deleted": NotRequired[int],
     "reactions": NotRequired[dict[str, list[str]]],
     "pinned": NotRequired[Literal[True]],
+    "actions": NotRequired[list[Action]],
+    "once": NotRequired[Literal[True]],
+    "for": NotRequired[list[str]],
+    "counts": NotRequired[list[int]],
+    "decided": NotRequired[Decision],
+    "chosen": NotRequired[str],
     "reply_to": NotRequired[int],
     "reply_to_user": NotRequired[str],
     "thread": NotRequired[int],
@@ -76,14 +114,22 @@ do not.
 `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
 node keeps it byte for byte.
 `mentions_all`: The message mentions all members. `here` causes no push.
+`link_preview`: What a node has read from the page of a link.
 `hook`: An incoming hook has posted the message, under this name. Show it as a
 program.
 `hook_creator`: A user's id. Case matters. `.` and `..` are not allowed.
 `imported`: From `msg.import`. Such a message is never unread.
 `stream`: Only streamed messages have it.
 `edited`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
-`deleted`: A deleted message has no body, mentions, reactions or pin.
+`deleted`: A deleted message has no body, mentions, reactions, pin, buttons or card.
 `reactions`: Who put each reaction on the message. At most 20 different ones.
+`actions`: Buttons for `msg.act`. Without `once`, they are a poll.
+`once`: Only the first click succeeds.
+`for`: Who may click. Absent: every member.
+`counts`: The votes for each of `actions`. Absent before the first one.
+`decided`: The click that has won.
+`chosen`: The caller's vote. Lists of search results, mentions and reports leave it
+out.
 `reply_to`: An entry's position in its conversation's log.
 `reply_to_user`: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
 `thread`: The thread's first message.
@@ -103,6 +149,7 @@ MessageEditedEvent = TypedDict("MessageEditedEvent", {
     "body": NotRequired[Body],
     "mentions": NotRequired[list[str]],
     "mentions_all": NotRequired[MentionScope],
+    "link_preview_removed": NotRequired[Literal[True]],
 })
 """A message was edited.
 
@@ -116,7 +163,8 @@ do not.
 `target`: An entry's position in its conversation's log.
 `body`: The message's body now. Absent if it was deleted since.
 `mentions`: If present, this and `mentions_all` replace those of the message.
-`mentions_all`: The message mentions all members. `here` causes no push."""
+`mentions_all`: The message mentions all members. `here` causes no push.
+`link_preview_removed`: The message has lost its card, because its link has gone."""
 
 MessageDeletedEvent = TypedDict("MessageDeletedEvent", {
     "ev": Literal["message.deleted"],
@@ -230,7 +278,7 @@ do not.
 MemberRole = Literal["owner", "admin", "member"]
 """What a member may do in a group."""
 
-Right = Literal["start", "find", "profile", "account", "send", "invite", "leave", "edit", "delete", "react", "pin", "upload", "custom", "stream", "cancel", "mention_all"]
+Right = Literal["start", "find", "profile", "account", "send", "invite", "leave", "edit", "delete", "react", "pin", "upload", "custom", "stream", "cancel", "mention_all", "link_preview"]
 """A named right. See rights.md."""
 
 RightsOverrides = dict[Right, bool]
@@ -312,6 +360,33 @@ do not.
 `from`: A user's id. Case matters. `.` and `..` are not allowed.
 `until`: The end of the mute, in ms since 1970. 0 ends it now."""
 
+MessageActedEvent = TypedDict("MessageActedEvent", {
+    "ev": Literal["message.acted"],
+    "cursor": NotRequired[str],
+    "conv": str,
+    "seq": int,
+    "id": str,
+    "ts": int,
+    "from": str,
+    "target": int,
+    "action": str,
+    "once": NotRequired[Literal[True]],
+    "counts": NotRequired[list[int]],
+})
+"""Somebody has clicked a button of a message.
+
+`cursor`: A position in the event feed. Events that come from there have it, others
+do not.
+`conv`: A conversation's id, opaque to clients.
+`seq`: An entry's position in its conversation's log.
+`id`: A 64-bit number as a decimal string. That of a message rises with `seq`.
+`ts`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
+`from`: A user's id. Case matters. `.` and `..` are not allowed.
+`target`: An entry's position in its conversation's log.
+`action`: The `id` of a button. An empty one takes the vote back.
+`once`: This click has decided.
+`counts`: The counts that the poll has now. Absent if it is gone."""
+
 ClosedStatus = Literal["done", "cancelled", "failed"]
 """How a streamed message has ended."""
 
@@ -328,6 +403,7 @@ MessageClosedEvent = TypedDict("MessageClosedEvent", {
     "stream": ClosedStatus,
     "mentions": NotRequired[list[str]],
     "mentions_all": NotRequired[MentionScope],
+    "link_preview_removed": NotRequired[Literal[True]],
 })
 """A streamed message has ended.
 
@@ -342,7 +418,8 @@ do not.
 `body`: The message's body now. Absent if it was deleted since.
 `stream`: How a streamed message has ended.
 `mentions`: If present, this and `mentions_all` replace those of the message.
-`mentions_all`: The message mentions all members. `here` causes no push."""
+`mentions_all`: The message mentions all members. `here` causes no push.
+`link_preview_removed`: The message has lost its card, because its link has gone."""
 
 MarkEvent = TypedDict("MarkEvent", {
     "ev": Literal["mark"],
@@ -476,7 +553,7 @@ GoawayEvent = TypedDict("GoawayEvent", {
 `cursor`: A position in the event feed. Events that come from there have it, others
 do not."""
 
-ErrorCode = Literal["bad_request", "unknown_op", "hello_required", "already_hello", "bad_token", "token_expired", "bad_credentials", "user_exists", "user_not_found", "conv_not_found", "not_member", "conflict", "too_large", "rate_limited", "too_many_in_flight", "timeout", "unavailable", "internal", "shutting_down", "too_many_members", "forbidden", "node_not_found", "message_not_found", "quota_exceeded", "cursor_expired", "upgrade_pending", "refused", "gap", "closed"]
+ErrorCode = Literal["bad_request", "unknown_op", "hello_required", "already_hello", "bad_token", "token_expired", "bad_credentials", "user_exists", "user_not_found", "conv_not_found", "not_member", "conflict", "too_large", "rate_limited", "too_many_in_flight", "timeout", "unavailable", "internal", "shutting_down", "too_many_members", "forbidden", "node_not_found", "message_not_found", "quota_exceeded", "cursor_expired", "upgrade_pending", "refused", "gap", "closed", "otp_required", "bad_otp", "second_factor_required"]
 """Why a request was refused."""
 
 TokenReason = Literal["password_reset", "removal_pending", "account_removed"]
@@ -740,7 +817,7 @@ do not.
 `conv`: A conversation's id, opaque to clients.
 `from`: A user's id. Case matters. `.` and `..` are not allowed."""
 
-Event = Union[MessageEvent, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageClosedEvent, MarkEvent, RightsChangedEvent, PresenceEvent, TypingEvent, ConvAddedEvent, HeadsEvent, ResyncEvent, GoawayEvent, ErrorEvent, ConvRemovedEvent, PresenceBatchEvent, UserChangedEvent, ConvPreferencesEvent, BlockEvent, ProfileEvent, ConvExpiredEvent, MsgAppendedEvent, ConvJoinedEvent]
+Event = Union[MessageEvent, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageActedEvent, MessageClosedEvent, MarkEvent, RightsChangedEvent, PresenceEvent, TypingEvent, ConvAddedEvent, HeadsEvent, ResyncEvent, GoawayEvent, ErrorEvent, ConvRemovedEvent, PresenceBatchEvent, UserChangedEvent, ConvPreferencesEvent, BlockEvent, ProfileEvent, ConvExpiredEvent, MsgAppendedEvent, ConvJoinedEvent]
 """Any event. `ev` says which one."""
 
 OwnStatus = Literal["online", "away", "busy", "invisible"]
@@ -807,6 +884,11 @@ ImportedMessage = TypedDict("ImportedMessage", {
     "hook": NotRequired[str],
     "stream": NotRequired[ClosedStatus],
     "hook_creator": NotRequired[str],
+    "actions": NotRequired[list[Action]],
+    "once": NotRequired[bool],
+    "for": NotRequired[list[str]],
+    "counts": NotRequired[list[int]],
+    "decided": NotRequired[Decision],
 })
 """A message of the past. Its author need not be a member.
 
@@ -822,7 +904,12 @@ node keeps it byte for byte.
 `deleted`: The body must then be `{}`.
 `hook`: The name of the incoming hook that has posted it.
 `stream`: How a streamed message has ended.
-`hook_creator`: A user's id. Case matters. `.` and `..` are not allowed."""
+`hook_creator`: A user's id. Case matters. `.` and `..` are not allowed.
+`actions`: Buttons for `msg.act`. Without `once`, they are a poll.
+`once`: Only the first click succeeds.
+`for`: Who may click. Absent: every member.
+`counts`: The votes for each of `actions`. Absent before the first one.
+`decided`: The click that has won."""
 
 SettingFile = TypedDict("SettingFile", {
     "base64": str,
@@ -968,6 +1055,7 @@ Message = TypedDict("Message", {
     "mentions": NotRequired[list[str]],
     "mentions_all": NotRequired[MentionScope],
     "files": NotRequired[list[UploadedFile]],
+    "link_preview": NotRequired[LinkCard],
     "hook": NotRequired[str],
     "hook_creator": NotRequired[str],
     "imported": NotRequired[Literal[True]],
@@ -976,6 +1064,12 @@ Message = TypedDict("Message", {
     "deleted": NotRequired[int],
     "reactions": NotRequired[dict[str, list[str]]],
     "pinned": NotRequired[Literal[True]],
+    "actions": NotRequired[list[Action]],
+    "once": NotRequired[Literal[True]],
+    "for": NotRequired[list[str]],
+    "counts": NotRequired[list[int]],
+    "decided": NotRequired[Decision],
+    "chosen": NotRequired[str],
     "reply_to": NotRequired[int],
     "reply_to_user": NotRequired[str],
     "thread": NotRequired[int],
@@ -995,14 +1089,22 @@ Message = TypedDict("Message", {
 `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
 node keeps it byte for byte.
 `mentions_all`: The message mentions all members. `here` causes no push.
+`link_preview`: What a node has read from the page of a link.
 `hook`: An incoming hook has posted the message, under this name. Show it as a
 program.
 `hook_creator`: A user's id. Case matters. `.` and `..` are not allowed.
 `imported`: From `msg.import`. Such a message is never unread.
 `stream`: Only streamed messages have it.
 `edited`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
-`deleted`: A deleted message has no body, mentions, reactions or pin.
+`deleted`: A deleted message has no body, mentions, reactions, pin, buttons or card.
 `reactions`: Who put each reaction on the message. At most 20 different ones.
+`actions`: Buttons for `msg.act`. Without `once`, they are a poll.
+`once`: Only the first click succeeds.
+`for`: Who may click. Absent: every member.
+`counts`: The votes for each of `actions`. Absent before the first one.
+`decided`: The click that has won.
+`chosen`: The caller's vote. Lists of search results, mentions and reports leave it
+out.
 `reply_to`: An entry's position in its conversation's log.
 `reply_to_user`: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
 `thread`: The thread's first message.
@@ -1010,7 +1112,7 @@ program.
 `participants`: With `thread_only`: who took part in the thread when this reply
 came."""
 
-Entry = Union[Message, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageClosedEvent]
+Entry = Union[Message, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageActedEvent, MessageClosedEvent]
 """A row of `messages`. Without `ev`, it is a message as it is now. With `ev`, it is
 another entry: that event again."""
 
@@ -1172,7 +1274,7 @@ Page = TypedDict("Page", {
 
 `conv`: A conversation's id, opaque to clients.
 `messages`: Messages as they are now, and notices, in rising seq. With `entries`,
-also edits, deletions, reactions and pins.
+also edits, deletions, reactions, pins and clicks.
 `changed`: Only when catching up. Messages before `from_seq` that changed in the
 page's range, as they are now, in rising seq.
 `from_seq`: An entry's position in its conversation's log.
@@ -1423,6 +1525,7 @@ MatchedMessage = TypedDict("MatchedMessage", {
     "mentions": NotRequired[list[str]],
     "mentions_all": NotRequired[MentionScope],
     "files": NotRequired[list[UploadedFile]],
+    "link_preview": NotRequired[LinkCard],
     "hook": NotRequired[str],
     "hook_creator": NotRequired[str],
     "imported": NotRequired[Literal[True]],
@@ -1431,6 +1534,12 @@ MatchedMessage = TypedDict("MatchedMessage", {
     "deleted": NotRequired[int],
     "reactions": NotRequired[dict[str, list[str]]],
     "pinned": NotRequired[Literal[True]],
+    "actions": NotRequired[list[Action]],
+    "once": NotRequired[Literal[True]],
+    "for": NotRequired[list[str]],
+    "counts": NotRequired[list[int]],
+    "decided": NotRequired[Decision],
+    "chosen": NotRequired[str],
     "reply_to": NotRequired[int],
     "reply_to_user": NotRequired[str],
     "thread": NotRequired[int],
@@ -1451,14 +1560,22 @@ MatchedMessage = TypedDict("MatchedMessage", {
 `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
 node keeps it byte for byte.
 `mentions_all`: The message mentions all members. `here` causes no push.
+`link_preview`: What a node has read from the page of a link.
 `hook`: An incoming hook has posted the message, under this name. Show it as a
 program.
 `hook_creator`: A user's id. Case matters. `.` and `..` are not allowed.
 `imported`: From `msg.import`. Such a message is never unread.
 `stream`: Only streamed messages have it.
 `edited`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
-`deleted`: A deleted message has no body, mentions, reactions or pin.
+`deleted`: A deleted message has no body, mentions, reactions, pin, buttons or card.
 `reactions`: Who put each reaction on the message. At most 20 different ones.
+`actions`: Buttons for `msg.act`. Without `once`, they are a poll.
+`once`: Only the first click succeeds.
+`for`: Who may click. Absent: every member.
+`counts`: The votes for each of `actions`. Absent before the first one.
+`decided`: The click that has won.
+`chosen`: The caller's vote. Lists of search results, mentions and reports leave it
+out.
 `reply_to`: An entry's position in its conversation's log.
 `reply_to_user`: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
 `thread`: The thread's first message.
@@ -1489,6 +1606,7 @@ ListedMessage = TypedDict("ListedMessage", {
     "mentions": NotRequired[list[str]],
     "mentions_all": NotRequired[MentionScope],
     "files": NotRequired[list[UploadedFile]],
+    "link_preview": NotRequired[LinkCard],
     "hook": NotRequired[str],
     "hook_creator": NotRequired[str],
     "imported": NotRequired[Literal[True]],
@@ -1497,6 +1615,12 @@ ListedMessage = TypedDict("ListedMessage", {
     "deleted": NotRequired[int],
     "reactions": NotRequired[dict[str, list[str]]],
     "pinned": NotRequired[Literal[True]],
+    "actions": NotRequired[list[Action]],
+    "once": NotRequired[Literal[True]],
+    "for": NotRequired[list[str]],
+    "counts": NotRequired[list[int]],
+    "decided": NotRequired[Decision],
+    "chosen": NotRequired[str],
     "reply_to": NotRequired[int],
     "reply_to_user": NotRequired[str],
     "thread": NotRequired[int],
@@ -1516,14 +1640,22 @@ ListedMessage = TypedDict("ListedMessage", {
 `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
 node keeps it byte for byte.
 `mentions_all`: The message mentions all members. `here` causes no push.
+`link_preview`: What a node has read from the page of a link.
 `hook`: An incoming hook has posted the message, under this name. Show it as a
 program.
 `hook_creator`: A user's id. Case matters. `.` and `..` are not allowed.
 `imported`: From `msg.import`. Such a message is never unread.
 `stream`: Only streamed messages have it.
 `edited`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
-`deleted`: A deleted message has no body, mentions, reactions or pin.
+`deleted`: A deleted message has no body, mentions, reactions, pin, buttons or card.
 `reactions`: Who put each reaction on the message. At most 20 different ones.
+`actions`: Buttons for `msg.act`. Without `once`, they are a poll.
+`once`: Only the first click succeeds.
+`for`: Who may click. Absent: every member.
+`counts`: The votes for each of `actions`. Absent before the first one.
+`decided`: The click that has won.
+`chosen`: The caller's vote. Lists of search results, mentions and reports leave it
+out.
 `reply_to`: An entry's position in its conversation's log.
 `reply_to_user`: Who wrote `reply_to`, unless it was `from`. It counts as a mention.
 `thread`: The thread's first message.
@@ -1809,6 +1941,15 @@ ImportResult = TypedDict("ImportResult", {
 `conv`: A conversation's id, opaque to clients.
 `added`: How many messages were new."""
 
+LinkPreviewed = TypedDict("LinkPreviewed", {
+    "card": NotRequired[LinkCard],
+    "code": NotRequired[str],
+})
+"""The answer to `link.preview`. Empty if the link has no card.
+
+`card`: What a node has read from the page of a link.
+`code`: The signed card: `link_preview` of `msg.send`."""
+
 SignOnProvider = TypedDict("SignOnProvider", {
     "label": str,
 })
@@ -1851,6 +1992,33 @@ Login = TypedDict("Login", {
 `conv`: The group that an invite link has led to.
 `token`: From `POST /api/v1/login`, or from a trusted issuer.
 `expires_ms`: Milliseconds since 1970-01-01 UTC."""
+
+ListedLogin = TypedDict("ListedLogin", {
+    "id": str,
+    "current": NotRequired[Literal[True]],
+    "began_ms": NotRequired[int],
+    "renewed_ms": NotRequired[int],
+    "expires_ms": int,
+    "address": NotRequired[str],
+    "agent": NotRequired[str],
+    "pushes": NotRequired[Literal[True]],
+})
+"""One login, with all its tokens.
+
+`id`: A decimal number. `0` stands for any logins from before the server kept this
+list.
+`current`: The caller's token belongs to it.
+`began_ms`: Milliseconds since 1970-01-01 UTC.
+`renewed_ms`: When it got its newest token.
+`expires_ms`: An expired login is listed only while it has `pushes`.
+`address`: Who asked for the newest token: an IPv4 address, or an IPv6 /64.
+`agent`: The `User-Agent` of that request. A client can send any text.
+`pushes`: It has registered a push device."""
+
+LoginList = TypedDict("LoginList", {
+    "logins": list[ListedLogin],
+})
+"""The last renewed login comes first."""
 
 InvitePreview = TypedDict("InvitePreview", {
     "state": Literal["active", "used", "expired", "revoked"],
@@ -2305,3 +2473,54 @@ Webhooks = TypedDict("Webhooks", {
     "webhooks": list[Webhook],
 })
 """All webhooks after the request."""
+
+SecondFactor = TypedDict("SecondFactor", {
+    "enabled": bool,
+    "available": bool,
+    "required": bool,
+    "recovery_codes_left": int,
+})
+"""Whether a login needs a one-time code.
+
+`available`: False: the account has no password here.
+`required`: The user cannot turn it off."""
+
+TotpSecret = TypedDict("TotpSecret", {
+    "secret": str,
+    "url": str,
+})
+"""What an authenticator app needs.
+
+`secret`: In base32, for typing.
+`url`: The `otpauth:` address, for a QR code."""
+
+Enrollment = TypedDict("Enrollment", {
+    "user": str,
+    "conv": NotRequired[str],
+    "token": str,
+    "expires_ms": int,
+    "recovery_codes": list[str],
+})
+"""A token, and the recovery codes.
+
+`user`: A user's id. Case matters. `.` and `..` are not allowed.
+`conv`: The group that an invite link has led to.
+`token`: From `POST /api/v1/login`, or from a trusted issuer.
+`expires_ms`: Milliseconds since 1970-01-01 UTC.
+`recovery_codes`: Each works once, as `otp`."""
+
+RecoveryCodes = TypedDict("RecoveryCodes", {
+    "recovery_codes": list[str],
+})
+"""Only this answer shows them.
+
+`recovery_codes`: Each works once, as `otp`."""
+
+RemovedSecondFactor = TypedDict("RemovedSecondFactor", {
+    "user": str,
+    "removed": bool,
+})
+"""The user has no second factor now.
+
+`user`: A user's id. Case matters. `.` and `..` are not allowed.
+`removed`: False: there was none."""

@@ -162,6 +162,7 @@ struct full_tables : node_tables {
     run(shard_of_identity("sub"), bind_identity{"sub", alice});
     run(home, set_last_seen{alice, now, presence_status::online});
     run(home, count_bytes{alice, 1, 10, 1000});
+    run(home, record_login{alice, {.id = 1, .agent = "secret"}});
     run(home, register_device{alice, {.device = "secret"}});
     run(home, queue_push{alice, group, message_seq{1}, now});
     run(home, add_contact{alice, bruno});
@@ -212,6 +213,12 @@ struct full_tables : node_tables {
     for (const auto seq : {first, reply})
       run(shard, react_message{group, alice, seq, "secret-message"});
     run(shard, report_message{group, alice, reply, "secret-message", now});
+    const auto poll = send({.from = bruno, .body = "{}", .buttons = ballot});
+    for (const auto* action : {"2", "1"})
+      run(shard, click_button{group, alice, poll, action});
+    send({.from = alice,
+          .body = "{}",
+          .buttons = button_set{{{"1", "secret-message"}}}});
     send({.from = alice,
           .body = R"({"text":""})",
           .stream = stream_start{9, "secret-message" + std::string(600, 'x')}});
@@ -267,6 +274,7 @@ struct full_tables : node_tables {
   hook_row hook{
     name_in_shard("abcdefghijklmnopqrstuvwxyzabcdef", shard_of_hook), group,
     "secret-group", alice};
+  button_set ballot{{{"1", "Tea"}, {"2", "Coffee"}}};
   std::vector<message_seq> sent;
   file_id attached;
 };
@@ -336,6 +344,21 @@ TEST_CASE_FIXTURE(full_tables, "owners: a person is erased") {
   CHECK_FALSE(store.left(alice, conv_id{"g:left"}));
   CHECK(store.contacts_of(alice, {}, 1).empty());
   CHECK(store.member(group, bruno));
+}
+
+TEST_CASE_FIXTURE(full_tables, "owners: nothing tells an erased vote") {
+  const auto poll = send({.from = bruno, .body = "{}", .buttons = ballot});
+  run(shard, click_button{group, bruno, poll, "1"});
+  const auto click = run(shard, click_button{group, alice, poll, "2"})
+                       .as<entry_result>()
+                       ->entry;
+  run(shard_of(alice), remove_user{alice, removal_mode::erase, now});
+  finish_work();
+  const auto row = store.conversation(group).value();
+  CHECK(store.message(row, poll)->poll_with_votes()->counts
+        == std::vector<std::uint32_t>{1, 0});
+  CHECK(*store.entry(row, click.seq)->as<click_entry>() == click_entry{poll});
+  CHECK(store.vote(group, poll, bruno) == "1");
 }
 
 TEST_CASE_FIXTURE(full_tables, "owners: `keep` leaves only the messages") {

@@ -32,6 +32,21 @@ using list = std::vector<std::uint64_t>;
 
 } // namespace
 
+TEST_CASE("a click sets the counts, or says who has decided") {
+  message_log log{0};
+  log.offer(message(1));
+  auto click = change(entry_kind::acted, 2, 1);
+  click.action = "yes";
+  click.counts = {1, 0};
+  log.offer(click);
+  CHECK(log.find(1)->counts == list{1, 0});
+  CHECK(log.find(1)->decided.by.empty());
+  click.seq = 3;
+  click.once = true;
+  log.offer(click);
+  CHECK(log.find(1)->decided.by == "ann");
+}
+
 TEST_CASE("entries are sorted and stored once, whatever order they arrive in") {
   message_log log{4};
   CHECK(log.offer(message(4)).empty());

@@ -1,0 +1,170 @@
+// A login is in the list before its token exists, so none can hide. Only an
+// unfinished upgrade, and a disk without any room, issue tokens without a row.
+#include "actors/accounts/logins.hpp"
+
+#include "auth/key_registry.hpp"
+#include "support/text.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+namespace {
+
+/// A header may have any bytes, but honest programs send printable ASCII.
+std::string printable_agent(std::string agent) {
+  std::erase_if(agent, [](char c) { return c < ' ' || c > '~'; });
+  return agent;
+}
+
+/// Returns the serial for the login's tokens.
+task<std::uint64_t> put_into_list(account_steps& steps, auth::claims who,
+                                  net::caller from,
+                                  std::optional<token_facts> by) {
+  const auto now = steps.services().now();
+  const record_login change{who.user,
+                            {.id = who.token.hash,
+                             .began_ms = who.login_ms,
+                             .renewed_ms = now,
+                             .expires_ms = who.expires_ms,
+                             .address = net::address_text(from.address),
+                             .agent = printable_agent(from.agent)},
+                            who.token.epoch,
+                            by};
+  const auto applied = AWAIT(steps.commit(shard_of(who.user), change));
+  const auto* result = applied.as<login_result>();
+  if (result == nullptr)
+    co_return error_with(errc::internal);
+  // Whenever the list is full: an earlier try may have ended a login.
+  if (result->is_list_full)
+    AWAIT_RESULT(steps.check_sessions(who.user));
+  co_return result->serial;
+}
+
+auth::claims new_login(const storage::credentials_row& row, unix_ms login_ms) {
+  const token_facts token{.hash = stable_hash(auth::random_text(18)) | 1,
+                          .epoch = row.tokens.epoch};
+  return {.user = row.user, .token = token, .login_ms = login_ms};
+}
+
+/// A token stores its expiry in seconds.
+unix_ms whole_seconds(unix_ms time) {
+  return time - time % 1000;
+}
+
+/// On a full disk, people can still log in and read. The list cannot record the
+/// token, so its life is short.
+auth::claims make_full_disk_claims(auth::claims who, const token_rule& rule,
+                                   unix_ms now) {
+  const auto soon = whole_seconds(now + in_ms(limits::unlisted_token_lifetime));
+  const bool is_listed = rule.lists(who.token);
+  who.expires_ms = is_listed ? std::max(who.expires_ms, soon) : soon;
+  who.token.serial = is_listed ? rule.last_serial : 0;
+  return who;
+}
+
+/// Gives a token from before the list a row, so that its holder can tell it
+/// from the others. Fails if the account has no logins.
+task<> require_listed(account_steps& steps, auth::claims who,
+                      storage::credentials_row row, net::caller from) {
+  if (row.password_hash.empty() && row.identity.empty())
+    AWAIT(failed_task(error_with(
+      errc::forbidden, "this user has no logins here: a back end or another "
+                       "issuer makes the tokens")));
+  if (!row.tokens.lists(who.token))
+    AWAIT(put_into_list(steps, who, from, who.token));
+}
+
+/// Puts the login into the list, and signs its token. It is private to this
+/// file, so that no token goes around the second factor.
+account_task make_login_token(account_steps& steps,
+                              storage::credentials_row row, net::caller from,
+                              std::optional<auth::claims> renewed,
+                              std::optional<unix_ms> passed_ms) {
+  const auto& services = steps.services();
+  const auto now = services.now();
+  const auto before
+    = renewed ? *renewed : new_login(row, passed_ms.value_or(now));
+  auto who = before;
+  who.expires_ms = whole_seconds(now + in_ms(limits::token_lifetime));
+  if (row.lists_all_logins
+      || services.settings.cluster_version() >= record_login::added_in) {
+    const auto by = renewed ? std::optional{who.token} : std::nullopt;
+    const auto serial = AWAIT_RESULT(put_into_list(steps, who, from, by));
+    const auto code = code_of(serial);
+    // The shard's leader may hear of the upgrade's end after this node.
+    const bool is_leader_behind
+      = code == errc::upgrade_pending && !row.lists_all_logins;
+    if (serial)
+      who.token.serial = *serial;
+    else if (retryable(code) && services.status.room == disk_room::exhausted)
+      who = make_full_disk_claims(before, row.tokens, now);
+    else if (!is_leader_behind)
+      co_return serial.error();
+  }
+  if (who.token.serial == 0 && row.tokens.only_listed)
+    co_return error_with(errc::unavailable, "The server's disk is full.");
+  auto answer = account_success(who.user);
+  answer.expires_ms = who.expires_ms;
+  answer.token = steps.tokens().issue(who, now);
+  co_return answer.token.empty() ? account_refusal(errc::internal) : answer;
+}
+
+} // namespace
+
+account_task account_steps::issue_token(storage::credentials_row row,
+                                        second_factor_check check,
+                                        net::caller from,
+                                        std::optional<auth::claims> renewed) {
+  const auto verdict = AWAIT(pass_gate(*this, row, check));
+  if (verdict.error != errc::none)
+    co_return verdict;
+  co_return AWAIT(
+    make_login_token(*this, row, from, renewed, check.passed_ms()));
+}
+
+task<> end_own_login(account_steps& steps, auth::claims who,
+                     storage::credentials_row row) {
+  const auto now = steps.services().now();
+  if (row.tokens.lists(who.token))
+    AWAIT(steps.revoke(who.user, end_login{who.user, who.token.hash, now}));
+  else // An external issuer's clock may be ahead of ours.
+    AWAIT(
+      steps.revoke(who.user, end_token{who.user, who.token.hash, who.expires_ms,
+                                       std::max(now, who.token.issued_ms)}));
+}
+
+account_task read_logins(account_steps& steps, auth::claims who,
+                         storage::credentials_row row, net::caller from) {
+  AWAIT(require_listed(steps, who, row, from));
+  auto found = AWAIT(steps.ask_router(read_credentials{who.user, true}));
+  std::erase_if(found.logins, [now = steps.services().now()](auto& login) {
+    if (login.expires_ms <= now) // `expire_logins` comes some hours later
+      login.address.clear();
+    return login.is_over(now);
+  });
+  auto answer = account_success(who.user);
+  answer.logins.assign(found.logins.rbegin(), found.logins.rend());
+  answer.own_login = who.token.hash;
+  co_return answer;
+}
+
+account_task end_listed_logins(account_steps& steps, auth::claims who,
+                               storage::credentials_row row, net::caller from,
+                               std::string id) {
+  AWAIT(require_listed(steps, who, row, from));
+  if (!row.tokens.lists(who.token))
+    row = AWAIT(steps.require_credentials(who.user));
+  const bool others = id == net::other_logins;
+  const end_login change{who.user, others ? who.token.hash : leading_number(id),
+                         steps.services().now(), others};
+  // A request that ends nothing must not write: it costs its sender little.
+  const auto matches = [&](std::uint64_t login) {
+    return others ? login != change.id : std::to_string(login) == id;
+  };
+  if (std::ranges::any_of(row.tokens.login_ids, matches))
+    AWAIT(steps.revoke(who.user, change));
+  co_return account_success(who.user);
+}
+
+} // namespace caucus

@@ -1,0 +1,116 @@
+// Changes a second factor. Its owner shows the password and a code each time,
+// and needs no token: somebody who must enroll has none.
+#include "actors/accounts/second_factor/enrollment.hpp"
+
+#include "auth/totp.hpp"
+#include "model/limits/second_factor.hpp"
+
+namespace caucus {
+
+namespace {
+
+using factor_action = net::second_factor_change::kind;
+
+/// Returns the codes, and puts their hashes into `change`.
+std::vector<std::string> add_recovery_codes(set_second_factor& change) {
+  std::vector<std::string> codes;
+  while (codes.size() < limits::recovery_codes) {
+    codes.push_back(auth::new_recovery_code());
+    change.recovery_hashes.push_back(
+      auth::hash_recovery_code(change.user, codes.back()));
+  }
+  return codes;
+}
+
+set_second_factor
+make_factor_change(const account_steps& steps,
+                   const storage::credentials_row& credentials,
+                   const second_factor_check& proof) {
+  return {.user = credentials.user,
+          .epoch = credentials.tokens.epoch,
+          .before = proof.secret(),
+          .now_ms = steps.services().now()};
+}
+
+account_task enable_second_factor(account_steps& steps,
+                                  storage::credentials_row credentials,
+                                  net::second_factor_change request) {
+  const auto key = auth::read_totp_secret(request.secret);
+  if (!key)
+    co_return error_with(errc::bad_request, "secret: 32 of A-Z 2-7");
+  // Comes first, so that a typing error does not use up the other code.
+  const auto confirmed = second_factor_check::of_new_secret(
+    steps, credentials.user, *key, request.new_otp);
+  if (!confirmed.has_passed())
+    co_return confirmed.answer();
+  // The retry of a request whose answer was lost needs no `otp`: its sender
+  // knows the secret, and so all of its codes.
+  auto proof = confirmed;
+  if (!credentials.second_factor
+      || credentials.second_factor->secret != confirmed.secret())
+    proof = AWAIT(second_factor_check::of_code(steps, credentials, request.otp,
+                                               first_factor::password));
+  if (!proof.has_passed())
+    co_return proof.answer();
+  auto change = make_factor_change(steps, credentials, proof);
+  change.after = confirmed.secret();
+  change.step = confirmed.step();
+  const auto codes = add_recovery_codes(change);
+  const auto changed = AWAIT(steps.revoke(credentials.user, change));
+  auto answer = AWAIT(steps.issue_token(changed, confirmed, request.from));
+  answer.second_factor.recovery_codes = codes;
+  co_return answer;
+}
+
+} // namespace
+
+account_task change_own_second_factor(account_steps& steps,
+                                      storage::credentials_row credentials,
+                                      net::second_factor_change request) {
+  if (request.action == factor_action::enable)
+    co_return AWAIT(enable_second_factor(steps, credentials, request));
+  if (!credentials.second_factor)
+    co_return error_with(errc::conflict, "You have no second factor.");
+  if (request.action == factor_action::disable) {
+    const bool is_required = AWAIT(requires_second_factor(steps, credentials));
+    if (is_required)
+      co_return error_with(errc::forbidden,
+                           "This server requires a second factor. You can "
+                           "only replace yours.");
+  }
+  const auto proof = AWAIT(second_factor_check::of_code(
+    steps, credentials, request.otp, first_factor::password));
+  auto answer = proof.answer();
+  if (!proof.has_passed())
+    co_return answer;
+  auto change = make_factor_change(steps, credentials, proof);
+  if (request.action == factor_action::renew) {
+    change.after = change.before;
+    answer.second_factor.recovery_codes = add_recovery_codes(change);
+  }
+  AWAIT(steps.commit(shard_of(credentials.user), change));
+  co_return answer;
+}
+
+account_task describe_second_factor(account_steps& steps,
+                                    storage::credentials_row credentials) {
+  auto answer = account_success(credentials.user);
+  auto& state = answer.second_factor;
+  state.is_required = AWAIT(requires_second_factor(steps, credentials));
+  state.is_available = !credentials.password_hash.empty();
+  state.is_enabled = credentials.second_factor.has_value();
+  if (credentials.second_factor)
+    state.recovery_codes_left = static_cast<std::uint32_t>(
+      credentials.second_factor->recovery_hashes.size());
+  co_return answer;
+}
+
+account_task remove_second_factor_of(account_steps& steps, user_id user) {
+  const auto credentials = AWAIT(steps.require_credentials(user));
+  AWAIT(steps.revoke(user, remove_second_factor{user, steps.services().now()}));
+  auto answer = account_success(user);
+  answer.second_factor.is_enabled = credentials.second_factor.has_value();
+  co_return answer;
+}
+
+} // namespace caucus

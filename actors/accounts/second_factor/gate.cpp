@@ -1,0 +1,119 @@
+// Checks one-time codes, and whether an account needs a second factor.
+#include "actors/accounts/second_factor/gate.hpp"
+
+#include "actors/accounts/account_steps.hpp"
+#include "auth/key_registry.hpp"
+#include "auth/totp.hpp"
+#include "storage/apply/access_rules.hpp"
+
+namespace caucus {
+
+namespace {
+
+std::string secret_in(const storage::credentials_row& credentials) {
+  return credentials.second_factor ? credentials.second_factor->secret
+                                   : std::string{};
+}
+
+net::account_answer answer_to_code(const user_id& user,
+                                   const otp_result& result) {
+  if (result.is_accepted)
+    return account_success(user);
+  if (result.wait_ms == 0)
+    return account_refusal(errc::bad_otp);
+  auto refusal = account_refusal(
+    errc::rate_limited, "Too many wrong codes. Wait, or use a recovery code.");
+  refusal.retry_after_ms = result.wait_ms;
+  return refusal;
+}
+
+} // namespace
+
+task<second_factor_check>
+second_factor_check::of_code(account_steps& steps,
+                             storage::credentials_row credentials,
+                             std::string otp, first_factor shown) {
+  if (!credentials.second_factor)
+    co_return second_factor_check{account_success(credentials.user)};
+  if (otp.empty())
+    co_return second_factor_check{account_refusal(errc::otp_required)};
+  try_code attempt{.user = credentials.user,
+                   .secret = secret_in(credentials),
+                   .recovery_hash
+                   = auth::hash_recovery_code(credentials.user, otp),
+                   .with_reset_link = shown != first_factor::password,
+                   .attempt = stable_hash(auth::random_text(18)) | 1,
+                   .now_ms = steps.services().now()};
+  if (attempt.recovery_hash.empty()) {
+    const auto key = steps.tokens().decrypt(attempt.secret);
+    if (!key)
+      co_return second_factor_check{account_refusal(
+        errc::bad_otp, "This server has lost the key to your app's codes. Use "
+                       "a recovery code, and set the app up again.")};
+    attempt.step = auth::find_totp_step(*key, otp, attempt.now_ms);
+  }
+  // Right and wrong codes take the same path, so a guess that the log has not
+  // counted tells nothing.
+  const auto applied = AWAIT(steps.commit(shard_of(credentials.user), attempt));
+  co_return second_factor_check{
+    answer_to_code(credentials.user, std::get<otp_result>(applied.content)),
+    attempt.secret};
+}
+
+second_factor_check
+second_factor_check::of_token(const storage::credentials_row& credentials,
+                              const auth::claims& who) {
+  second_factor_check check{credentials.tokens.allows(who.token)
+                              ? account_success(credentials.user)
+                              : account_refusal(errc::bad_token),
+                            secret_in(credentials)};
+  if (credentials.second_factor)
+    check.passed_ms_ = who.login_ms;
+  return check;
+}
+
+second_factor_check
+second_factor_check::of_new_secret(const account_steps& steps,
+                                   const user_id& user, std::string_view key,
+                                   std::string_view otp) {
+  const auto step = auth::find_totp_step(key, otp, steps.services().now());
+  // web/second_factor/parts.js looks for "new_otp" in the text.
+  return second_factor_check{
+    step != 0 ? account_success(user)
+              : account_refusal(errc::bad_otp,
+                                "`new_otp` is no current code of `secret`. Is "
+                                "the clock of your device right?"),
+    steps.tokens().encrypt(key), step};
+}
+
+task<bool> requires_second_factor(account_steps& steps,
+                                  storage::credentials_row credentials) {
+  const auto rule = steps.services().settings.second_factor();
+  if (rule == second_factor_rule::optional)
+    co_return false;
+  const auto row = AWAIT(steps.read_user(credentials.user));
+  co_return storage::needs_second_factor(rule, row, credentials);
+}
+
+task<bool> lacks_second_factor(account_steps& steps,
+                               storage::credentials_row credentials) {
+  if (credentials.second_factor)
+    co_return false;
+  co_return AWAIT(requires_second_factor(steps, credentials));
+}
+
+account_task pass_gate(account_steps& steps,
+                       storage::credentials_row credentials,
+                       second_factor_check check) {
+  if (!check.has_passed())
+    co_return check.answer();
+  if (check.answer().user != credentials.user
+      || check.secret() != secret_in(credentials))
+    co_return account_refusal(errc::conflict,
+                              storage::second_factor_has_changed);
+  const bool must_enroll = AWAIT(lacks_second_factor(steps, credentials));
+  co_return must_enroll ? account_refusal(errc::second_factor_required)
+                        : check.answer();
+}
+
+} // namespace caucus

@@ -1,0 +1,91 @@
+// Asks the previewer for a card, stores its picture, and signs it.
+#include "actors/connection/commands/link_commands.hpp"
+
+#include "actors/connection/commands/file_commands.hpp"
+#include "auth/signed_codes.hpp"
+
+namespace caucus {
+
+namespace {
+
+bool is_preview_allowed(const client_context& client) {
+  const auto mode = client.node().settings.get().link_previews;
+  return mode == link_preview_mode::all
+         || (mode == link_preview_mode::people && !client.is_program());
+}
+
+/// Asks an actor other than the router. The tick makes the connection go on
+/// with what the answer has made due.
+template <class Handle, class Message>
+task<answer_t<Handle, Message>> ask_for_client(connection_actor::pointer self,
+                                               Handle receiver,
+                                               Message message) {
+  auto answer = AWAIT_RESULT(ask(self, receiver, std::move(message)));
+  caf::anon_send(connection_actor{self}, caf::tick_atom_v);
+  if (!answer)
+    co_return answer.error();
+  co_return std::move(*answer);
+}
+
+/// The picture is an upload of the writer, so it expires unless it is sent. Its
+/// row has the hash from the start, so the writer cannot put other bytes there.
+task<file_id> store_picture(command_context context,
+                            frame::link_preview request, fetched_link fetched) {
+  const frame::file_begin upload{request.conv, fetched.picture.size(),
+                                 "link-preview", fetched.picture_type,
+                                 request.cid};
+  const auto begun
+    = AWAIT(begin_upload(context, upload, fetched.picture_sha256));
+  const auto file = std::get<frame::file_status>(begun).file;
+  if (file.sha256 != fetched.picture_sha256) // the `cid` names another file
+    co_return error_with(errc::conflict);
+  if (file.state != file_state::begun)
+    co_return file.id;
+  const auto self = context.client.self;
+  const auto transfers = context.client.node().actors.transfers;
+  const part_call finish{part_op::finish, file.id, file.owner, file.size};
+  auto append = finish;
+  append.op = part_op::append;
+  append.bytes = std::move(fetched.picture);
+  AWAIT(ask_for_client(self, transfers, std::move(append)));
+  AWAIT(ask_for_client(self, transfers, finish));
+  co_return file.id;
+}
+
+} // namespace
+
+reply_task run_in_connection(command_context context,
+                             frame::link_preview request) {
+  const auto& client = context.client;
+  if (!is_preview_allowed(client))
+    co_return error_with(errc::forbidden,
+                         "the setting `link-previews` gives you no cards");
+  auto fetched
+    = AWAIT(ask_for_client(client.self, client.node().actors.previewer,
+                           fetch_link{context.by.user, request.url}));
+  if (!fetched.card)
+    co_return frame::link_previewed{};
+  auto card = *fetched.card;
+  if (!fetched.picture.empty()) {
+    // Without a file store, room or the right `upload`, the card has none.
+    const auto stored
+      = AWAIT_RESULT(store_picture(context, request, std::move(fetched)));
+    card.picture = stored ? *stored : file_id{};
+  }
+  co_return frame::link_previewed{
+    card, auth::make_card_code(*client.services->tokens, card, context.now())};
+}
+
+bool open_card_code(const client_context& client, const person& by,
+                    frame::msg_send& send) {
+  link_card card;
+  const auto error = auth::verify_card_code(*client.services->tokens,
+                                            std::exchange(send.card_code, {}),
+                                            client.node().now(), card);
+  if (error == errc::none && is_preview_allowed(client)
+      && own_rights(by.rights).has(right::link_preview))
+    send.card = std::move(card);
+  return error != errc::bad_token;
+}
+
+} // namespace caucus

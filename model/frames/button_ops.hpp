@@ -1,0 +1,60 @@
+// The command that clicks a button. `msg.send` makes the buttons.
+#pragma once
+
+#include "model/frames/cost.hpp"
+#include "model/frames/declaration.hpp"
+
+#include <variant>
+
+namespace caucus::frame {
+
+struct msg_act {
+  static constexpr unsigned wire_id = 180;
+  static constexpr version_number added_in = 3;
+
+  conv_id conv;
+  message_seq seq;
+  std::string action{}; // this and the next two as in `click_button`
+  std::string cid{};
+  unix_ms edited_ms = 0;
+
+  static constexpr declaration declared{.name = "msg.act",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::unless_service};
+  using answer = struct entry_made;
+
+  void describe(auto& d) {
+    d.about("Clicks a button of a message.",
+            "With `once`, only the first click succeeds. Otherwise the click "
+            "replaces the caller's vote. A retry with the same `cid` gets the "
+            "first answer.");
+    d.method("act(conv, seq, action)");
+    d.required("conv", conv);
+    d.required("seq", seq);
+    d.required("action", action, api::clicked_action);
+    d.required("cid", cid, api::cid);
+    d.optional("edited", edited_ms, api::sent_time,
+               "The `edited` of the message that the caller saw. Absent: it "
+               "had none.");
+    d.error(errc::message_not_found, "There is no such message.");
+    d.error(errc::conflict,
+            "Another click has won, the message was edited since, its stream "
+            "is not `done`, or the `cid` was used for something else.");
+  }
+
+  /// None: restricted users must be able to answer an assistant.
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] quota_cost cost() const {
+    return {1, entry_bytes(conv) + row_bytes + cid.size() + action.size()};
+  }
+};
+
+using button_ops = std::variant<msg_act>;
+
+} // namespace caucus::frame

@@ -1,0 +1,77 @@
+// The command that fetches the card of a link, and its reply.
+#pragma once
+
+#include "model/frames/cost.hpp"
+#include "model/frames/file_ops.hpp"
+#include "model/limits/link_previews.hpp"
+#include "model/link_preview.hpp"
+
+#include <variant>
+
+namespace caucus::frame {
+
+struct link_preview {
+  static constexpr unsigned wire_id = 185;
+  static constexpr version_number added_in = 3;
+
+  conv_id conv{};
+  std::string url{};
+  std::string cid{}; // empty: a repeat stores another picture
+
+  /// Declared as a read outside the conversation, so that no send waits for it.
+  /// Its picture is an upload, which a full disk refuses.
+  static constexpr declaration declared{.name = "link.preview",
+                                        .site = runs_at::all_shards,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
+  using answer = struct link_previewed;
+
+  void describe(auto& d) {
+    d.about("Fetches the card of a link, for `msg.send`.",
+            "The picture becomes an upload of the caller.");
+    d.method("previewLink(conv, url)");
+    d.required("conv", conv, "Where the message will go.");
+    d.required("url", url, api::url(1, limits::link_url_bytes_max));
+    d.optional("cid", cid, api::text(0, limits::cid_bytes_max),
+               "A repeat with the same one stores no second picture.");
+    d.error(errc::forbidden,
+            "The setting `link-previews` excludes the caller.");
+  }
+
+  void named_rights(auto& need) const { need.own(right::link_preview); }
+  static constexpr bool is_compound = true;
+
+  /// Pays for the largest page and picture, so hanging up saves nothing.
+  [[nodiscard]] quota_cost cost() const {
+    const auto upload = file_begin{.conv = conv, .cid = cid}.cost();
+    return {upload.units
+              + (limits::link_page_bytes_max + limits::link_picture_bytes_max)
+                  / read_bytes_per_unit,
+            upload.bytes};
+  }
+};
+
+using link_ops = std::variant<link_preview>;
+
+// -- replies ------------------------------------------------------------------
+
+struct link_previewed {
+  static constexpr unsigned wire_id = 185;
+  static constexpr version_number added_in = 3;
+
+  std::optional<link_card> card{};
+  std::string code{};
+
+  void describe(auto& d) const {
+    d.object("LinkPreviewed",
+             "The answer to `link.preview`. Empty if the link has no card.");
+    d.optional("card", card);
+    d.optional("code", code, "The signed card: `link_preview` of `msg.send`.");
+  }
+};
+
+} // namespace caucus::frame

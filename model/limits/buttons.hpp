@@ -1,0 +1,14 @@
+// Limits of the buttons of one message. Beyond: `bad_request`.
+#pragma once
+
+#include <cstddef>
+
+namespace caucus::limits {
+
+inline constexpr std::size_t actions_max = 10;
+inline constexpr std::size_t action_id_bytes_max = 64;
+inline constexpr std::size_t action_label_characters_max = 80;
+/// People whom `for` names.
+inline constexpr std::size_t action_users_max = 50;
+
+} // namespace caucus::limits

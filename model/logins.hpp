@@ -1,0 +1,46 @@
+// What a person sees of each of their logins (decision 0124).
+#pragma once
+
+#include "model/time.hpp"
+#include "support/version_marks.hpp"
+
+#include <cstdint>
+#include <string>
+
+namespace caucus {
+
+/// Stands for all logins from before the list, whose tokens no row describes.
+inline constexpr std::uint64_t earlier_logins_id = 0;
+
+/// A login begins with a password or a single sign-on, and lasts across the
+/// renewals of its token.
+struct login_info {
+  static constexpr version_number added_in = 3;
+
+  std::uint64_t id = 0; // the `token_facts::hash` of all its tokens
+  unix_ms began_ms = 0;
+  unix_ms renewed_ms = 0; // when it got its newest token
+  unix_ms expires_ms = 0; // of that token
+  /// Who asked for that token. The client chooses `agent`.
+  std::string address{};
+  std::string agent{};
+  /// Its first token is from before the list, and so has no serial.
+  bool is_adopted = false;
+  /// It has registered a push device. Never stored: the store fills it in.
+  bool has_pushes = false;
+
+  /// Pushes outlast a token. So an expired login stays while it has a device,
+  /// or a thief could read along unseen.
+  [[nodiscard]] bool is_over(unix_ms now) const {
+    return expires_ms <= now && !has_pushes;
+  }
+
+  /// Whether `expire_logins` would remove it, or its address.
+  [[nodiscard]] bool awaits_expiry(unix_ms now) const {
+    return is_over(now) || (expires_ms <= now && !address.empty());
+  }
+
+  bool operator==(const login_info&) const = default;
+};
+
+} // namespace caucus

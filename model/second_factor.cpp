@@ -1,0 +1,20 @@
+// The pause after wrong codes.
+#include "model/second_factor.hpp"
+
+#include "model/limits/second_factor.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+unix_ms wrong_codes::wait_ms(unix_ms now) const {
+  if (count < limits::wrong_codes_free)
+    return 0;
+  const auto doubled = std::min(count - limits::wrong_codes_free, 30U);
+  const auto pause = std::min(in_ms(limits::wrong_code_pause_min) << doubled,
+                              in_ms(limits::wrong_code_pause_max));
+  // The nodes' clocks differ, so `last_ms` may be later than `now`.
+  return std::clamp<unix_ms>(last_ms + pause - now, 0, pause);
+}
+
+} // namespace caucus

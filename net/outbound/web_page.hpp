@@ -1,0 +1,29 @@
+// Reads what a link's card shows from a page and its picture. All input comes
+// from strangers.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace caucus::outbound {
+
+/// All are valid UTF-8, and may be empty. The texts are single lines.
+struct page_summary {
+  std::string title{};
+  std::string description{};
+  std::string picture_url{}; // may be relative
+};
+
+/// Whether a `Content-Type` is that of a web page.
+[[nodiscard]] bool is_html_type(std::string_view content_type);
+
+/// Prefers Open Graph to <title> and <meta name="description">. Takes up to
+/// limits::link_parse_time, so do not call it on the actor pool.
+[[nodiscard]] page_summary summarize_page(std::string_view html,
+                                          std::string_view content_type);
+
+/// The media type of a PNG, JPEG, WebP or GIF picture, by its first bytes.
+/// Empty for all else, such as SVG, which can have scripts.
+[[nodiscard]] std::string_view find_picture_type(std::string_view bytes);
+
+} // namespace caucus::outbound

@@ -1,0 +1,128 @@
+// Applies clicks. The order of the log alone decides which click wins, so every
+// replica finds the same winner, and so does a new leader.
+#include "model/frames/cost.hpp"
+#include "storage/apply/state_machine.hpp"
+#include "storage/format/content_hash.hpp"
+
+#include <algorithm>
+
+namespace caucus::storage {
+
+namespace {
+
+/// The result has no error if the message may take the click.
+apply_result check_click(const click_button& command,
+                         const message_entry& message) {
+  const auto& buttons = *message.buttons;
+  if (!buttons.find(command.action))
+    return refused(errc::bad_request, "the message has no such action");
+  if (!buttons.allowed.empty()
+      && std::ranges::count(buttons.allowed, command.from) == 0)
+    return refused(errc::forbidden, "these buttons are for other people");
+  if (buttons.decision)
+    return refused(errc::conflict,
+                   buttons.decision->by.value() + " has decided already");
+  // An import brings the counts, but not who has voted.
+  if (message.imported)
+    return refused(errc::conflict, "an imported message takes no clicks");
+  if (message.stream && message.stream->status != stream_status::done)
+    return refused(errc::conflict, "the message is unfinished");
+  if (message.edited_ms.value_or(0) != command.edited_ms)
+    return refused(errc::conflict, "the message was edited since you saw it");
+  return {};
+}
+
+struct button_commands : state_machine {
+  apply_result on(const click_button& command) {
+    const auto at
+      = find_context(command.conv, command.from, command.privileged);
+    if (at.error != errc::none)
+      return {.error = at.error};
+    return apply_once(command, content_hash(command),
+                      [&] { return find_and_click(at, command); });
+  }
+
+  apply_result find_and_click(const context& at, const click_button& command) {
+    conv_entry target;
+    const auto bytes
+      = view_.read_bytes(keys_.message(command.conv, command.target), target);
+    if (bytes == 0 || at.hides(command.target)
+        || target.as<message_entry>() == nullptr)
+      return {.error = errc::message_not_found};
+    auto result = click(at, command, target);
+    result.units += static_cast<std::uint32_t>(bytes / bytes_per_unit);
+    return result;
+  }
+
+  apply_result click(const context& at, const click_button& command,
+                     conv_entry& target) {
+    auto& message = *target.as<message_entry>();
+    if (!message.buttons)
+      return refused(errc::bad_request, "the message has no buttons");
+    auto& buttons = *message.buttons;
+    // As with a reaction, people can always take their vote back.
+    if (buttons.is_once || !command.action.empty()) {
+      if (auto refusal = refusal_to_click(at, time_of_entry(command)))
+        return std::move(*refusal);
+      if (auto verdict = check_click(command, message);
+          verdict.error != errc::none)
+        return verdict;
+    }
+    auto entry = entry_of(
+      command, click_entry{command.target, command.action, buttons.is_once});
+    // Otherwise a slow clock would make the last edit look like a later one.
+    if (time_of_entry(entry) < message.edited_ms)
+      entry.ts = *message.edited_ms;
+    if (buttons.is_once)
+      buttons.decision = {command.from, command.action, time_of_entry(entry)};
+    else if (!move_vote(command, buttons))
+      return {};
+    view_.put(keys_.message(command.conv, command.target), target);
+    auto result = put_entry(at, std::move(entry));
+    std::get<entry_result>(result.content).entry.as<click_entry>()->counts
+      = std::move(buttons.counts);
+    return result;
+  }
+
+  /// A click has no text. So the readers of an announcement channel may vote.
+  static std::optional<apply_result> refusal_to_click(const context& at,
+                                                      unix_ms now_ms) {
+    if (at.is_blocked())
+      return refused_by_block();
+    if (at.is_muted(now_ms))
+      return refused_by_mute();
+    if (!at.privileged
+        && policy_of(at.conv->row).read_only == read_only_mode::all)
+      return refused(errc::forbidden, "this conversation is read-only");
+    return std::nullopt;
+  }
+
+  /// False: the vote is there already.
+  bool move_vote(const click_button& command, button_set& buttons) {
+    auto key = keys_.vote(command.conv, command.target, command.from);
+    vote_row vote;
+    view_.read(key, vote); // no row: no vote
+    if (vote.action == command.action)
+      return false;
+    buttons.counts.resize(buttons.actions.size());
+    // After a repair, the counts may lack a vote.
+    if (const auto old = buttons.find(vote.action);
+        old && buttons.counts[*old] > 0)
+      --buttons.counts[*old];
+    if (const auto chosen = buttons.find(command.action)) {
+      ++buttons.counts[*chosen];
+      view_.put(std::move(key), vote_row{command.action});
+    } else {
+      view_.erase(std::move(key));
+    }
+    return true;
+  }
+};
+
+} // namespace
+
+apply_result state_machine::handle(command_view<commands_of_buttons> command) {
+  return command.pass_to(button_commands{*this});
+}
+
+} // namespace caucus::storage

@@ -1,0 +1,20 @@
+// Treats any bytes as an app's secret, as a code, and as a recovery code.
+#include "auth/totp.hpp"
+
+#include <cstdlib>
+
+using namespace caucus;
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
+                                      std::size_t size) {
+  const std::string text{reinterpret_cast<const char*>(data), size};
+  constexpr unix_ms now = 1'800'000'000'000;
+  const auto key = auth::read_totp_secret(text).value_or(std::string(20, 'k'));
+  const auto step = auth::totp_step_at(now);
+  if (key.size() != 20
+      || auth::find_totp_step(key, auth::make_totp_code(key, step), now) < step)
+    std::abort();
+  (void)auth::hash_recovery_code(user_id{"ann"}, text);
+  (void)auth::find_totp_step(key, text, now);
+  return 0;
+}

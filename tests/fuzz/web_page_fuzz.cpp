@@ -1,0 +1,28 @@
+// Treats any bytes as a `Content-Type`, a line break and a page. The texts of a
+// card go into frames and onto screens, so they must be short, valid lines.
+#include "model/limits/link_previews.hpp"
+#include "net/outbound/sender.hpp"
+#include "net/outbound/web_page.hpp"
+#include "support/encoding/utf8.hpp"
+#include "support/text.hpp"
+
+#include <cstdlib>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
+                                      std::size_t size) {
+  using namespace caucus;
+  std::string_view html{reinterpret_cast<const char*>(data), size};
+  const auto type = take_part(html, '\n');
+  (void)outbound::is_html_type(type);
+  (void)outbound::find_picture_type(html);
+  const auto page = outbound::summarize_page(html, type);
+  for (const auto& text : {page.title, page.description})
+    if (!valid_utf8(text) || disturbs_line(text)
+        || text.size() > 4 * limits::link_description_characters_max)
+      std::abort();
+  const auto picture
+    = outbound::resolve_link(page.picture_url, "https://a.example/b/c");
+  if (picture && !picture->url.starts_with("http"))
+    std::abort();
+  return 0;
+}

@@ -1,0 +1,56 @@
+// Plays all web sites under .test for a node, which takes them for public ones.
+// See faults/fake_internet.c.
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { createServer as createTlsServer } from "node:https";
+import { preload } from "./faults/preload.mjs";
+
+/// A PNG picture of one pixel.
+export const pixel = Buffer.from("iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==", "base64");
+
+export const html = (body, type = "text/html; charset=utf-8") => (response) =>
+  response.writeHead(200, { "content-type": type }).end(body);
+export const redirect = (location) => (response) => response.writeHead(302, { location }).end();
+
+/// A page as news sites write them.
+export const article = ({ title, description = "", picture = "" }) => html(`<!DOCTYPE html>
+<html lang="en"><head><meta charset="utf-8"><title>${title} | The Daily Test</title>
+<script>if (a < b) document.write("<title>No</title></div>")</script>
+<meta name="description" content="For search engines">
+<meta property="og:title" content="${title}" />
+<meta property="og:description" content="${description}" />
+<meta content='${picture}' property='og:image'>
+</head><body><svg><title>Logo</title></svg><p>Text`);
+
+export class WebSites {
+  /// path => (response) => ..., for all hosts. Other paths get 404.
+  pages = {};
+  /// { host, url, headers } of all requests.
+  requests = [];
+  /// What the node's environment needs, beside `library` in LD_PRELOAD.
+  variables = {};
+  library = preload("fake_internet");
+
+  /// Runs until the process ends. `tls`: { key, cert }, for https://.
+  static async start(tls) {
+    const sites = new WebSites();
+    const serve = ({ url, headers }, response) => {
+      sites.requests.push({ host: headers.host, url, headers });
+      response.socket.unref();
+      response.setHeader("connection", "close");
+      (sites.pages[url] ?? (() => response.writeHead(404).end()))(response);
+    };
+    const servers = { HTTP_PORT: createServer(serve), ...(tls && { HTTPS_PORT: createTlsServer(tls, serve) }) };
+    for (const [name, server] of Object.entries(servers)) {
+      await once(server.listen(0, "127.0.0.1").unref(), "listening");
+      sites.variables[name] = `${server.address().port}`;
+    }
+    return sites;
+  }
+
+  /// The last part of a node's `wrap`.
+  get wrap() {
+    return ["env", ...Object.entries(this.variables).map((pair) => pair.join("=")),
+      "sh", "-c", 'LD_PRELOAD="$0 $LD_PRELOAD" exec "$@"', this.library];
+  }
+}

@@ -1,0 +1,203 @@
+// Tests the list of a user's logins, and which tokens and devices end with one.
+#include "model/limits.hpp"
+#include "tests/fixtures/map_rows.hpp"
+
+#include <doctest/doctest.h>
+
+namespace apply_logins_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+
+namespace {
+
+const user_id ann{"ann"};
+constexpr auto week = in_ms(limits::token_lifetime);
+
+using id_list = std::vector<std::uint64_t>;
+
+struct of_ann : test::machine_fixture {
+  /// `version`: that of the cluster when the account was created.
+  explicit of_ann(version_number version = newest_version)
+    : machine_fixture(shard_of(ann)) {
+    cluster_version = version;
+    run(create_user{ann, "Ann", "hash", 5});
+    cluster_version = newest_version;
+  }
+
+  std::string agent = "curl";
+
+  apply_result record(std::uint64_t id, unix_ms now,
+                      std::optional<token_facts> by = {}) {
+    const login_info login{id, now, now, now + week, "192.0.2.1", agent};
+    return run(record_login{ann, login, rule().epoch, by});
+  }
+
+  /// Returns the login's newest token.
+  token_facts log_in(std::uint64_t id, unix_ms now = 10,
+                     std::optional<token_facts> by = {}) {
+    const auto result = record(id, now, by);
+    REQUIRE(result.error == errc::none);
+    return {id, rule().epoch, now, 0, result.as<login_result>()->serial};
+  }
+
+  errc add_device(std::string name, std::optional<token_facts> by) {
+    return run(register_device{ann, {std::move(name)}, {}, 10, by}).error;
+  }
+
+  token_rule rule() {
+    return row<credentials_row>(keys.credentials(ann)).value().tokens;
+  }
+
+  std::vector<login_info> listed() {
+    return row<logins_row>(keys.logins(ann)).value_or(logins_row{}).all;
+  }
+
+  std::vector<std::string> devices() {
+    std::vector<std::string> names;
+    const auto found = row<devices_row>(keys.devices(ann));
+    for (const auto& device : found.value_or(devices_row{}).all)
+      names.push_back(device.device);
+    return names;
+  }
+};
+
+struct from_rc1 : of_ann {
+  from_rc1() : of_ann(2) {}
+
+  const token_facts old_token{77};
+  const token_facts stolen{88};
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(of_ann, "a refresh renews its login, and adds none") {
+  const auto first = log_in(1, 10);
+  log_in(2, 20);
+  const auto second = log_in(1, 30, first);
+  CHECK(rule().login_ids == id_list{2, 1});
+  CHECK(listed().back()
+        == login_info{1, 10, 30, 30 + week, "192.0.2.1", "curl"});
+  CHECK(rule().allows(first));
+  CHECK(rule().allows(second));
+}
+
+TEST_CASE_FIXTURE(of_ann, "ending a login ends all its tokens and devices") {
+  const auto first = log_in(1);
+  const auto second = log_in(1, 20, first);
+  const auto other = log_in(2);
+  add_device("phone", first);
+  add_device("desk", other);
+  run(end_login{ann, 1, 30});
+  CHECK_FALSE(rule().may_allow(first));
+  CHECK_FALSE(rule().may_allow(second));
+  CHECK(rule().allows(other));
+  CHECK(rule().ended.empty());
+  CHECK(devices() == std::vector<std::string>{"desk"});
+  // These two were on their way.
+  CHECK(record(1, 40, second).error == errc::bad_token);
+  CHECK(add_device("phone", second) == errc::forbidden);
+  CHECK(run(end_login{ann, 1, 50}) == apply_result{});
+}
+
+TEST_CASE_FIXTURE(of_ann, "an older rule does not end a newer login") {
+  log_in(1);
+  const auto before = rule();
+  const auto token = log_in(2);
+  CHECK_FALSE(before.allows(token));
+  CHECK(before.may_allow(token));
+}
+
+TEST_CASE_FIXTURE(of_ann, "a full list ends the same program's oldest login") {
+  const auto phone = log_in(1);
+  add_device("phone", phone);
+  agent = "Firefox";
+  const auto laptop = log_in(2);
+  agent = "curl";
+  const auto renewed = log_in(3);
+  const auto oldest = log_in(4);
+  log_in(3, 10, renewed);
+  const auto limit = limits::logins_max.in(newest_version);
+  for (std::uint64_t id = 5; id <= limit; ++id)
+    log_in(id);
+  CHECK(rule().allows(oldest));
+  CHECK(record(1000, 10).as<login_result>()->is_list_full);
+  CHECK(listed().size() == limit);
+  CHECK_FALSE(rule().may_allow(oldest));
+  for (const auto& token : {phone, laptop, renewed})
+    CHECK(rule().allows(token));
+}
+
+TEST_CASE_FIXTURE(of_ann, "whatever revokes all tokens empties the list") {
+  log_in(1);
+  SUBCASE("a logout everywhere") {
+    run(end_all_tokens{ann, 20});
+  }
+  SUBCASE("a new password") {
+    run(set_password{ann, "new", 0, 20});
+  }
+  SUBCASE("disabling") {
+    run(put_user{.user = ann, .disabled = true});
+  }
+  SUBCASE("a removal") {
+    run(remove_user{.user = ann, .now_ms = 20});
+  }
+  CHECK_FALSE(row<logins_row>(keys.logins(ann)));
+  CHECK(rule().login_ids.empty());
+  // This one's password was checked before.
+  CHECK(run(record_login{ann, {2}, 0}).error == errc::bad_token);
+}
+
+TEST_CASE_FIXTURE(of_ann, "an expired login stays only while it has a device, "
+                          "and loses its address") {
+  log_in(1, 10);
+  add_device("phone", log_in(2, 10));
+  log_in(3, 20);
+  CHECK_FALSE(run(expire_logins{ann, 9 + week}).fresh);
+  run(expire_logins{ann, 10 + week});
+  REQUIRE(rule().login_ids == id_list{2, 3});
+  CHECK(listed()[0].address.empty());
+  CHECK(listed()[1].address == "192.0.2.1");
+  run(unregister_device{ann, "phone"});
+  run(expire_logins{ann, 20 + week});
+  CHECK_FALSE(row<logins_row>(keys.logins(ann)));
+}
+
+TEST_CASE_FIXTURE(from_rc1, "one row stands for the tokens from before the "
+                            "list, and ends them") {
+  add_device("thief", {});
+  const auto own = log_in(old_token.hash, 10, old_token);
+  CHECK(rule().login_ids == id_list{earlier_logins_id, old_token.hash});
+  CHECK(rule().allows(stolen));
+  SUBCASE("by its id") {
+    run(end_login{ann, earlier_logins_id, 20});
+  }
+  SUBCASE("with all others") {
+    run(end_login{ann, own.hash, 20, true});
+  }
+  CHECK_FALSE(rule().may_allow(stolen));
+  CHECK(record(stolen.hash, 30, stolen).error == errc::bad_token);
+  CHECK(devices().empty());
+  CHECK(rule().allows(old_token));
+  CHECK(rule().allows(own));
+  // A back end may make the tokens of the next epoch.
+  run(end_all_tokens{ann, 40});
+  CHECK(rule().allows({99, 1}));
+}
+
+TEST_CASE_FIXTURE(from_rc1, "a token from before the list ends with the login "
+                            "that its refresh has made") {
+  const auto refreshed = log_in(stolen.hash, 10, stolen);
+  run(end_login{ann, stolen.hash, 20});
+  CHECK_FALSE(rule().may_allow(stolen));
+  CHECK_FALSE(rule().may_allow(refreshed));
+  CHECK(rule().allows(old_token));
+}
+
+TEST_CASE_FIXTURE(from_rc1, "after a new epoch, there are no earlier logins") {
+  run(end_all_tokens{ann, 8});
+  log_in(1);
+  CHECK(rule().login_ids == id_list{1});
+}
+
+} // namespace apply_logins_test
