@@ -1,10 +1,11 @@
 // The types and the documentation of caucus.js.
 
-import type { Account, Ack, Answer, Body, CaucusError, Change, Data, Empty, ErrorCode, Events, Fields,
+import type { Account, Ack, Answer, Body, ButtonOptions, Decision, CaucusError, Change, Data, Empty, ErrorCode, Events, Fields,
               FieldsArgument, FileRef, FileUrl, Hello, HistoryMode, InvitePreview, Line, MemberRole,
               Message, Methods, Draft, Folder, Notify, NotifyLevel, Op, OwnStatus, PresenceList, ReadOnly,
               Registration, ResumableSource, ResumeOptions, Right, StreamOptions, StreamResult,
-              TextSource, Login, UploadOptions, UploadResult } from "./types.js";
+              TextSource, Login, LoginList, UploadOptions, UploadResult,
+              Enrollment, RecoveryCodes, SecondFactor, TotpSecret } from "./types.js";
 
 export * from "./types.js";
 
@@ -18,6 +19,8 @@ export interface Unsent<B = Body> {
   reply_to?: number;
   thread_only?: boolean;
   files?: FileRef[];
+  buttons?: ButtonOptions;
+  link_preview?: string | Answer<"link.preview">;
   at: number;
   user?: string;
   refusal?: { code: ErrorCode; text: string; retry: boolean };
@@ -152,7 +155,7 @@ export interface ClientEvents<B = Body> extends Pick<Events,
   conversation: Conversation<B>;
   messages: { conversation: Conversation<B>; messages: Message<B>[] };
   entries: { conversation: Conversation<B>; entries: (Message<B> | Change<B>)[];
-             changed: Message<B>[] };
+             changed: Message<B>[]; pageAfter?: number };
   stream: { conversation: Conversation<B>; message: Message<B> };
   mentioned: { conversation: Conversation<B>;
                mention: { seq: number; from: string; target: number } };
@@ -220,10 +223,12 @@ export class CaucusClient<B extends object = Body> {
    * the message that it answers. `files` has up to 10 results of `upload`, to
    * which you may add `width`, `height`, `preview` and `thumbnail`. */
   send(conv: string, body: B, mentions?: string[],
-       options?: { cid?: string; reply_to?: number; thread_only?: boolean;
-                   mentions_all?: "here" | "everyone"; files?: FileRef[] }): Promise<Ack>;
+       options?: ButtonOptions & { cid?: string; reply_to?: number; thread_only?: boolean;
+                   mentions_all?: "here" | "everyone"; files?: FileRef[];
+                   /** The answer of `previewLink`, or its `code`. */
+                   link_preview?: string | Answer<"link.preview"> }): Promise<Ack>;
   /** Sends one message that grows with each piece of an async iterable: strings
-   * or UTF-8 bytes. Resolves with {seq, status, length} once it is closed. If a
+   * or UTF-8 bytes. Resolves with {conv, seq, status, length} once it is closed. If a
    * reader stops it, `status` is "cancelled". If the iterator throws or the node
    * refuses text, closes it as "failed" and rejects. Options: `cid`, `mentions`,
    * `reply_to`, and `body` with fields other than `text`. */
@@ -338,14 +343,23 @@ export function resetInfo(
   base: Addresses, link: { code: string },
   fetch?: typeof globalThis.fetch): Promise<Account>;
 /** Uses a reset link, and logs in. Returns {user, token, expires_ms}. */
-export function resetPassword(base: Addresses, link: { code: string; password: string },
+export function resetPassword(base: Addresses, link: { code: string; password: string; otp?: string },
                               fetch?: typeof globalThis.fetch): Promise<Login>;
-/** Logs in. Returns {user, token, expires_ms}. */
-export function login(base: Addresses, account: { user: string; password: string },
+/** `otp`: the code from the authenticator app, or a recovery code. */
+export interface Credentials { user: string; password: string; otp?: string }
+/** Logs in. Returns {user, token, expires_ms}. After `otp_required`, call it again with `otp`.
+ * After `second_factor_required`, log in with `enableSecondFactor`. */
+export function login(base: Addresses, account: Credentials,
                       fetch?: typeof globalThis.fetch): Promise<Login>;
-/** Revokes this token; with `everywhere`, all of the user's tokens. */
+/** Ends this token's login; with `everywhere`, all of the user's logins. */
 export function logout(base: Addresses, session: { token: string; everywhere?: boolean },
                        fetch?: typeof globalThis.fetch): Promise<Account>;
+/** Returns {logins}: the user's own, the last renewed one first. One is `current`. */
+export function logins(base: Addresses, session: { token: string },
+                       fetch?: typeof globalThis.fetch): Promise<LoginList>;
+/** Ends a login, with its sessions and pushes. The `id` "others" ends all but the current one. */
+export function endLogin(base: Addresses, login: { token: string; id: string },
+                         fetch?: typeof globalThis.fetch): Promise<Account>;
 /** Gets a new token with a valid one. Returns {user, token, expires_ms}. */
 export function renew(base: Addresses, session: { token: string },
                       fetch?: typeof globalThis.fetch): Promise<Login>;
@@ -356,6 +370,46 @@ export function changePassword(
   fetch?: typeof globalThis.fetch): Promise<Login>;
 /** Returns `base` for the node whose WebSocket is at `url`. */
 export function baseOf(url: string): string;
+
+// -- buttons --
+
+/** A message, or the answer of `send`. */
+export type SeenMessage = Pick<Message, "conv" | "seq" | "edited">;
+
+/** Clicks a button of `message`, as you have seen it. Rejects with `conflict` if another click
+ * has won, or if the message was edited since. In a poll, "" takes the vote back. */
+export function click(caucus: Pick<Methods, "act">, message: SeenMessage,
+                      action: string, options?: { cid?: string }): Promise<Answer<"msg.act">>;
+/** Calls `handler` for each click in the user's conversations, once and in order, also for those
+ * during a lost connection. Returns a function that ends this. */
+export function onClick<B extends object>(
+  client: CaucusClient<B>, handler: (click: Events["message.acted"]) => void): () => void;
+/** Resolves with the click that has won on a message with `once`, even if that was long ago.
+ * Waits through failures of Caucus. Rejects with `message_not_found` if the message is deleted.
+ * A CaucusServer asks once a second. */
+export function waitForDecision(
+  caucus: Pick<Methods<object>, "getMessages">, message: SeenMessage,
+  options?: { signal?: AbortSignal }): Promise<Decision>;
+
+// -- the second factor --
+
+/** Returns {enabled, available, required, recovery_codes_left}. */
+export function secondFactor(base: Addresses, session: { token: string },
+                             fetch?: typeof globalThis.fetch): Promise<SecondFactor>;
+/** Returns a new `secret` for an authenticator app, and its `url` for a QR code. */
+export function startSecondFactor(base: Addresses, account: { user: string },
+                                  fetch?: typeof globalThis.fetch): Promise<TotpSecret>;
+/** `new_otp` is the app's code for `secret`. Revokes all tokens, and returns {user, token,
+ * expires_ms, recovery_codes}. With `otp`, it replaces the user's second factor. */
+export function enableSecondFactor(
+  base: Addresses, change: Credentials & { secret: string; new_otp: string },
+  fetch?: typeof globalThis.fetch): Promise<Enrollment>;
+/** `forbidden`: the server requires a second factor of this user. */
+export function disableSecondFactor(base: Addresses, proof: Required<Credentials>,
+                                    fetch?: typeof globalThis.fetch): Promise<Account>;
+/** Replaces all recovery codes. Returns {recovery_codes}. */
+export function renewRecoveryCodes(base: Addresses, proof: Required<Credentials>,
+                                   fetch?: typeof globalThis.fetch): Promise<RecoveryCodes>;
 
 // -- single sign-on, in a browser --
 

@@ -16,9 +16,10 @@
 //   conversation  a Conversation is new or has changed
 //   messages      {conversation, messages}: new messages, in rising seq
 //   entries       {conversation, entries, changed}: new entries of all kinds,
-//                 such as messages, edits and new members. Edits, reactions and
-//                 pins that the client missed do not come one by one: `changed`
-//                 then has the older messages as they are now
+//                 such as messages, edits and new members. Edits, reactions, pins
+//                 and clicks that the client missed do not come one by one: `changed`
+//                 then has the older messages as they are now, and `pageAfter` is the
+//                 seq after which they were missed
 //   older         `loadOlder` has extended the log of a Conversation
 //   mentioned     {conversation, mention}: an edit has added a mention of the user
 //   stream        {conversation, message}: an open message has grown or ended
@@ -60,7 +61,10 @@ import { Typists } from "./client/typists.js";
 import { Upload } from "./client/upload.js";
 
 export * from "./client/account.js";
+export * from "./client/second_factor.js";
+export * from "./client/buttons.js";
 export * from "./client/indexed_db.js";
+export * from "./client/logins.js";
 export * from "./client/sign_on.js";
 export { CaucusError };
 
@@ -297,7 +301,10 @@ export class CaucusClient extends Commands {
   }
 
   async send(conv, body, mentions, options = {}) {
-    checkedOptions(options, "cid", "mentions_all", "reply_to", "thread_only", "files");
+    if (mentions && !Array.isArray(mentions))
+      throw new TypeError("mentions must be a list; the options are the fourth argument");
+    checkedOptions(options, "cid", "mentions_all", "reply_to", "thread_only", "files",
+                   "link_preview", "actions", "once", "for");
     const reply_to = options.reply_to ?? undefined;
     const files = [...options.files ?? []];
     checkedFields({ conv });
@@ -309,6 +316,10 @@ export class CaucusClient extends Commands {
     const entry = JSON.parse(toJson({ conv, cid, body, mentions, reply_to,
                                       thread_only: options.thread_only || undefined,
                                       mentions_all: options.mentions_all,
+                                      link_preview: options.link_preview,
+                                      buttons: (options.actions || options.once || options.for) && {
+                                        actions: options.actions, once: options.once,
+                                        for: options.for },
                                       ...(files.length > 0 && { files }) }));
     const { promise } = this.outbox.add({ ...entry, at: this.#timers.now() });
     this.emit("outbox", { conv, cid });
@@ -317,7 +328,7 @@ export class CaucusClient extends Commands {
 
   async stream(conv, pieces, options = {}) {
     checkedOptions(options, "cid", "body", "mentions", "mentions_all", "reply_to", "thread_only",
-                   "resume");
+                   "resume", "actions", "once", "for");
     const persist = (op, fields) => this.persist(op, fields);
     return writeStream({ persist, timers: this.#timers }, conv, pieces, options);
   }

@@ -5,6 +5,7 @@ import type { Answer, Body, EventName, FeedEvent, FieldsArgument, FileUrl, Impor
               TextSource, UploadOptions, UploadResult, Webhook, WebhookPutFields, Webhooks } from "./types.js";
 
 export * from "./types.js";
+export { click, waitForDecision } from "./caucus.js";
 
 export interface ServerOptions {
   /** The server's address, such as "http://127.0.0.1:8080", or those of several
@@ -45,6 +46,8 @@ export interface CheckRequest<B = Body> {
   files?: { id: string; name?: string; type?: string; size?: number }[];
   reply_to?: number;
   thread_only?: boolean;
+  actions?: { id: string; label: string }[];
+  link_preview?: { url: string; host: string; title: string; description?: string; picture?: string };
   /** The name that the post of an incoming hook has chosen. */
   hook?: string;
 }

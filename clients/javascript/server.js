@@ -26,6 +26,7 @@ import { realTimers } from "./client/timers.js";
 import { fileRefsOf, Upload } from "./client/upload.js";
 
 export { CaucusError };
+export { click, waitForDecision } from "./client/buttons.js";
 // `verifyCheck` differs only in the type of its result.
 export { signWebhook, verifyWebhook, verifyWebhook as verifyCheck } from "./webhook.js";
 
@@ -98,7 +99,7 @@ export class CaucusServer extends Commands {
 
   async stream(conv, pieces, options = {}) {
     checkedOptions(options, "cid", "body", "mentions", "mentions_all", "from", "reply_to",
-                   "thread_only", "resume");
+                   "thread_only", "resume", "actions", "once", "for");
     const persist = (op, fields) => this._write(op, fields);
     return writeStream({ persist, timers: this.#options.timers }, conv, pieces, options);
   }

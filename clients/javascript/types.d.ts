@@ -1,6 +1,6 @@
 // What both parts of the package add to the generated types of the protocol.
 
-import type { ClosedStatus, Commands, Entry, ErrorCode as ProtocolErrorCode, EventOfFeed,
+import type { Action, ClosedStatus, Commands, Entry, ErrorCode as ProtocolErrorCode, EventOfFeed,
               FileLink, Message, TokenReason, UploadedFile } from "./protocol.js";
 
 export * from "./protocol.js";
@@ -38,7 +38,16 @@ export type FileUrl = FileLink & { url: string };
 /** Pieces of a text, as strings or as UTF-8. A piece may end within a character. */
 export type TextSource = AsyncIterable<string | Uint8Array> | Iterable<string | Uint8Array>;
 
-export interface StreamOptions<B = Body> {
+/** The buttons of a message. Without `once`, they are a poll. */
+export interface ButtonOptions {
+  actions?: Action[];
+  /** Only the first click succeeds. */
+  once?: boolean;
+  /** Who may click. By default, every member. */
+  for?: string[];
+}
+
+export interface StreamOptions<B = Body> extends ButtonOptions {
   /** The other fields of the body. */
   body?: B extends unknown ? Omit<B, "text"> : never;
   mentions?: string[];
@@ -60,6 +69,7 @@ export interface ResumeOptions<B = Body> extends StreamOptions<B> {
 }
 
 export interface StreamResult {
+  conv: string;
   seq: number;
   status: ClosedStatus;
   /** Of the text, in UTF-8 bytes. */

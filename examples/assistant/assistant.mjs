@@ -1,6 +1,6 @@
 // Answers direct messages and mentions word by word, with any OpenAI-compatible
 // service. docs/guides/streams.md says how to start it.
-import { CaucusClient } from "caucus-chat";
+import { CaucusClient, waitForDecision } from "caucus-chat";
 import WebSocket from "ws";
 
 const { CAUCUS_URL = "http://127.0.0.1:8080", CAUCUS_KEY, OPENAI_BASE_URL, OPENAI_API_KEY, MODEL,
@@ -31,12 +31,30 @@ async function* askModel(conv, seq, written) {
   }
 }
 
+/** A deletion cannot be undone, so it needs an approval. After a restart, the `cid` finds the
+ * same buttons again, and their decision if somebody has clicked in the meantime. */
+async function cleanUp(conv, { seq, from }) {
+  const approval = await bot.send(conv, { text: "Delete my recent answers here?" }, [], {
+    cid: `approval-${seq}`, once: true, for: [from],
+    actions: [{ id: "delete", label: "Delete them" }, { id: "keep", label: "Keep them" }] });
+  if ((await waitForDecision(bot, approval)).action !== "delete") return;
+  for (const message of (await bot.history(conv, { before: seq })).messages)
+    if (message.from === bot.me && message.stream) await bot.deleteMessage(conv, message.seq);
+}
+
 // The `cid` names the question, so a second call never makes a second answer.
+async function answer(conv, question) {
+  const { seq, body } = question;
+  if (/^(@\S+ )?clean up$/i.test(body.text)) return cleanUp(conv, question);
+  await bot.stream(conv, written => askModel(conv, seq, written), { cid: `answer-${seq}`, resume: RESUME });
+}
+
 function answerQuestions(conv, messages) {
-  for (const { seq, from, body, stream, mentions } of messages) // `stream`: another assistant
-    if (from !== bot.me && body && !stream && (conv.startsWith("d:") || mentions?.includes(bot.me)))
-      bot.stream(conv, written => askModel(conv, seq, written), { cid: `answer-${seq}`, resume: RESUME })
-        .catch(console.error);
+  for (const message of messages) {
+    const { from, body, stream, actions, mentions } = message;
+    if (from === bot.me || !body || stream || actions) continue; // the last two: another assistant
+    if (conv.startsWith("d:") || mentions?.includes(bot.me)) answer(conv, message).catch(console.error);
+  }
 }
 
 async function answerRecentQuestions() {

@@ -36,14 +36,14 @@ export async function resetInfo(base, fields, fetch = globalThis.fetch) {
 }
 
 export async function resetPassword(base, fields, fetch = globalThis.fetch) {
-  const { code, password } = checkedOptions(fields, "code", "password");
+  const { code, password, otp } = checkedOptions(fields, "code", "password", "otp");
   return post(nodesOf(base).once(fetch), `/api/v1/resets/${encodeURIComponent(code)}`,
-              { password });
+              { password, otp });
 }
 
 export async function login(base, fields, fetch = globalThis.fetch) {
-  const { user, password } = checkedOptions(fields, "user", "password");
-  return post(nodesOf(base).repeating(fetch), "/api/v1/login", { user, password });
+  const { user, password, otp } = checkedOptions(fields, "user", "password", "otp");
+  return post(nodesOf(base).repeating(fetch), "/api/v1/login", { user, password, otp });
 }
 
 export async function logout(base, fields, fetch = globalThis.fetch) {

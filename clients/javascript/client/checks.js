@@ -29,6 +29,9 @@ export function checkedOptions(options, ...known) {
       throw new TypeError(`unknown option ${name}; known: ${known.join(", ")}`);
     if (typeof value === "number" && !Number.isFinite(value))
       throw new TypeError(`${name} must not be ${value}`);
+    // Without the list, every member could click.
+    if (name === "for" && !Array.isArray(value))
+      throw new TypeError("for must be a list of user names");
   }
   return options;
 }

@@ -81,7 +81,7 @@ export class Conversation {
   constructor(conv, start, user = null) {
     this.#user = user;
     this.conv = conv;
-    this.log = new MessageLog(start);
+    this.log = new MessageLog(start, user);
   }
 
   /** The seq at which unread messages begin, if there are any. */
@@ -240,7 +240,7 @@ export class Conversation {
     if (entry.ev === "message.closed")
       this.lastClose = { seq: entry.seq, target: entry.target };
     if (this.#listed && this.#listed.seq === entry.target)
-      this.#listed = changed(this.#listed, entry);
+      this.#listed = changed(this.#listed, entry, me);
     if (entry.seq <= this.#asOf)
       return;
     if (entry.ev?.startsWith("conv.")) {
@@ -353,7 +353,7 @@ export class Conversation {
 
   /** Forgets all messages and marks, and starts again at `start`. */
   forget(start) {
-    this.log = new MessageLog(start);
+    this.log = new MessageLog(start, this.#user);
     this.unfinished.clear();
     Object.assign(this, { unreadReplies: [], repliesAsOf: 0, threadMarks: {} });
     this.read = 0;

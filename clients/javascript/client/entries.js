@@ -1,5 +1,5 @@
 // Plain functions for the entries of a conversation's log: messages,
-// changes to a message (edit, deletion, reaction, pin), and notices about the
+// changes to a message (edit, deletion, reaction, pin, click), and notices about the
 // group. An entry has the form of docs/reference/protocol.md. It is never
 // modified, only replaced.
 
@@ -61,6 +61,15 @@ function withReaction({ reactions = {}, ...message }, change) {
     : { ...message, reactions: left };
 }
 
+/** A click has all counts, and not their change, so it may be applied twice. */
+function withClick({ chosen, ...message }, { from, action, ts, once, counts }, me) {
+  if (once)
+    return { ...message, decided: { by: from, action, ts } };
+  if (from === me)
+    chosen = action;
+  return { ...message, counts, ...chosen && { chosen } };
+}
+
 /** The number of replies only rises, so a reply may be counted twice. */
 function withReplies(message, replies) {
   return replies > (message.replies ?? 0) ? { ...message, replies } : message;
@@ -78,9 +87,9 @@ function withNewerText(message, { body = message.body, stream }) {
  * starts, or after a page has brought it again.
  * Messages from a page are up to date, so they may include a later change
  * already: an older edit does not undo a newer one, and nothing restores a
- * deleted message.
+ * deleted message. `me` is the reader, whose vote a poll shows.
  */
-export function changed(message, change) {
+export function changed(message, change, me) {
   if (isMessage(change) && change.thread === message.seq)
     return withReplies(message, change.reply_number);
   if (message.deleted !== undefined)
@@ -95,14 +104,18 @@ export function changed(message, change) {
       // No body: the message was deleted later, and that entry comes too.
       if (change.body === undefined || change.ts < (message.edited ?? 0))
         return message;
+      if (change.link_preview_removed)
+        delete (message = { ...message }).link_preview;
       return { ...withMentions(message, change), body: change.body, edited: change.ts };
     case "message.deleted": {
       const { body, files, mentions, mentions_all, reply_to_user, reactions, edited, pinned,
-              stream, ...rest } = message;
+              link_preview, stream, actions, once, for: allowed, counts, decided, chosen, ...rest } = message;
       return { ...rest, deleted: change.ts };
     }
     case "message.reaction":
       return withReaction(message, change);
+    case "message.acted":
+      return withClick(message, change, me);
     case "message.pinned": {
       const { pinned, ...rest } = message;
       return change.on ? { ...rest, pinned: true } : rest;

@@ -265,11 +265,11 @@ export class Inbox {
   }
 
   /** Adds a sent message at the seq of its ack. Its event may never come. */
-  takeAck({ conv, cid, body, mentions, mentions_all, reply_to, files }, ack) {
+  takeAck({ conv, cid, body, buttons, mentions, mentions_all, reply_to, files, link_preview }, ack) {
     const one = this.ensure(conv, ack.seq - 1);
     const message = { ...ack, conv, from: this.me, cid, body };
     const mayMention = mentions?.length || mentions_all || bodyTextOf(message).includes("@");
-    if (reply_to === undefined && !files
+    if (reply_to === undefined && !files && !buttons && !link_preview
         && !mayMention && !ack.checked)
       this.deliver(one, [message]);
     else // only the node knows its thread, whom it mentions, the files' hashes, or its body
@@ -289,7 +289,7 @@ export class Inbox {
     const { joined, older } = one.log.append(page);
     if (one.log.seen > seen)
       one.followPage(page);
-    this.#announce(one, joined, older);
+    this.#announce(one, joined, older, seen);
     if (one.wantsRow && one.log.seen > seen)
       this.#reloadRow(one.conv);
   }
@@ -309,7 +309,7 @@ export class Inbox {
   }
 
   /** Acts on entries that have joined the run, and tells the listeners. */
-  #announce(one, joined, changed = []) {
+  #announce(one, joined, changed = [], pageAfter) {
     this.#streams.follow(one, [...changed, ...joined]);
     // Reads them again: a change may have arrived together with the message.
     const messages = joined.filter(isMessage)
@@ -329,7 +329,7 @@ export class Inbox {
     if (messages.length > 0)
       this.#emit("messages", { conversation: one, messages });
     if (joined.length > 0 || changed.length > 0)
-      this.#emit("entries", { conversation: one, entries: joined, changed });
+      this.#emit("entries", { conversation: one, entries: joined, changed, pageAfter });
     this.#holes.lookAt(one);
     this.#tellDelivered(one);
   }

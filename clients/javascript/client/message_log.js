@@ -27,8 +27,11 @@ export class MessageLog {
   lines = [];
   #held = new Map();
   #early = [];
+  #user;
 
-  constructor(start = 0) {
+  /** Polls show the vote of `user`. */
+  constructor(start = 0, user) {
+    this.#user = user;
     this.base = start;
     this.seen = start;
     this.head = start;
@@ -127,7 +130,7 @@ export class MessageLog {
   #change(entry, target = entry.target ?? entry.seq) {
     const index = this.#indexOf(target);
     if (index >= 0)
-      this.lines[index] = changed(this.lines[index], entry);
+      this.lines[index] = changed(this.lines[index], entry, this.#user);
     else if (target <= this.base)
       this.#early = [...this.#early.slice(1 - EARLY_MAX), [entry, target]];
   }

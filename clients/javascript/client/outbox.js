@@ -110,11 +110,12 @@ export class Outbox {
   #save() {
     this.#store?.save([...this.#entries.values()].map(
       ({ conv, cid, body, mentions, mentions_all, reply_to, thread_only, files,
-         at, user, state, outcome }) =>
+         buttons, link_preview, at, user, state, outcome }) =>
         ({ conv, cid, body, mentions, at, ...(user && { user }),
            ...(mentions_all && { mentions_all }),
            ...(reply_to !== undefined && { reply_to }), ...(files && { files }),
-           ...(thread_only && { thread_only }),
+           ...(thread_only && { thread_only }), ...(buttons && { buttons }),
+           ...(link_preview && { link_preview }),
            ...(state === "failed" && { refusal: {
              code: outcome.code, text: outcome.message,
              retry: outcome.retry } }) })));

@@ -6,7 +6,7 @@ import { retryWaitMs } from "./backoff.js";
 /** A server that names no rights, such as `caucus-redis`, restricts nothing. */
 const ALL = Object.freeze([
   "start", "find", "profile", "account", "send", "invite", "leave", "edit", "delete",
-  "react", "pin", "upload", "custom", "stream", "cancel", "mention_all"]);
+  "react", "pin", "upload", "custom", "stream", "cancel", "mention_all", "link_preview"]);
 /** Bounds of the wait for the end of a mute. The client's idea of the node's time
  * may be ahead, and `setTimeout` overflows after 24 days. */
 const MUTE_WAIT_MIN_MS = 1000;

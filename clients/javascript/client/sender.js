@@ -78,15 +78,17 @@ export class Sender {
     this.pump(conv);
   }
 
-  async #send({ conv, cid, body, mentions, mentions_all, reply_to, thread_only, files, at }) {
+  async #send({ conv, cid, body, buttons, mentions, mentions_all, reply_to, thread_only, files,
+                link_preview, at }) {
     if (this.#timers.now() - at > AGE_MAX_MS)
       throw new CaucusError("expired", "It has waited for days. Check whether "
                             + "an earlier attempt has arrived.");
     return this.#socket.request(
       "msg.send",
-      { conv, cid, body, ...(mentions && { mentions }),
+      { conv, cid, body, ...buttons, ...(mentions && { mentions }),
         ...(mentions_all && { mentions_all }),
         ...(files && { files: fileRefsOf(files) }),
+        link_preview: typeof link_preview === "string" ? link_preview : link_preview?.code,
         ...(thread_only && { thread_only }),
         ...(reply_to !== undefined && { reply_to }) });
   }

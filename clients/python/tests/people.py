@@ -6,6 +6,7 @@ passwords. tests/process/clients/clients_test.mjs starts the server.
 
 import asyncio
 import io
+import subprocess
 import sys
 import time
 from collections.abc import AsyncIterator
@@ -59,9 +60,26 @@ async def get_in(url: str, ann: CaucusClient, shop: CaucusServer) -> None:
     await account.change_password(url, token, "the second", "the third")
     token = (await account.login(url, "cyd", "the third"))["token"]
     renewed = await account.renew(url, token)
+    _, other = (await account.logins(url, token))["logins"]
+    await account.end_login(url, token, other["id"])
+    assert [row["current"] for row in (await account.logins(url, token))["logins"]] == [True]
     await account.logout(url, renewed["token"], everywhere=True)
     [error] = await asyncio.gather(account.renew(url, token), return_exceptions=True)
     assert isinstance(error, CaucusError) and error.code == "bad_token"
+
+
+async def use_second_factor(url: str) -> None:
+    await account.register(url, "dee", "password")
+    secret = (await account.start_second_factor(url, "dee"))["secret"]
+    code = subprocess.check_output(["oathtool", "--totp", "--base32", secret], text=True)
+    added = await account.enable_second_factor(
+        url, "dee", "password", secret=secret, new_otp=code.strip())
+    renewed = await account.renew_recovery_codes(
+        url, "dee", "password", otp=added["recovery_codes"][0])
+    first, second, *_ = renewed["recovery_codes"]
+    token = (await account.login(url, "dee", "password", otp=first))["token"]
+    await account.disable_second_factor(url, "dee", "password", otp=second)
+    assert not (await account.second_factor(url, token))["enabled"]
 
 
 async def share(ann: CaucusClient, shop: CaucusServer) -> None:
@@ -152,6 +170,7 @@ async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
         await shop.close_report(report["conv"], report["seq"])
         assert [user["user"] async for user in shop.users(text="lee")] == ["ann"]
         await get_in(http_url, ann, shop)
+        await use_second_factor(http_url)
         await share(ann, shop)
         await moderate(ann, bob)
         await interrupt(ann, shop)

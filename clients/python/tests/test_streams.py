@@ -53,7 +53,7 @@ class Writing(unittest.IsolatedAsyncioTestCase):
             writer = FakeWriter()
             end = await writer.stream("g", self.source(*pieces), body={"text": "é"})
             self.assertEqual(writer.text, "éa😀\ufffd")
-            self.assertEqual(end, {"seq": 1, "status": "done", "length": 10})
+            self.assertEqual(end, {"conv": "g", "seq": 1, "status": "done", "length": 10})
 
     async def test_joins_small_pieces_and_cuts_large_ones(self) -> None:
         await self.writer.stream("g", self.source(*"a" * 300, "😀" * 6000))

@@ -65,7 +65,7 @@ describe("a writer", () => {
     assert.deepEqual(appends(), [[0, ""], [0, ""]]);
     [status, refusal] = ["cancelled", { code: "closed" }];
     await timers.advance(2000);
-    assert.deepEqual(await writing, { seq: 1, status: "cancelled", length: 0 });
+    assert.deepEqual(await writing, { conv: "c", seq: 1, status: "cancelled", length: 0 });
     assert(isCancelled);
   });
 

@@ -101,7 +101,7 @@ async function checkAllRefuse(user, token, upload) {
   assert(operations.length > 30);
   const answered = [];
   for (const [method, path] of operations) {
-    const reply = await fetch(node.http + path.replace(/{(\w+)}/g, (_, name) => values[name] ?? "1"), {
+    const reply = await fetch(node.http + path.replace("logins/{id}", "logins/others").replace(/{(\w+)}/g, (_, name) => values[name] ?? "1"), {
       method, headers: { ...headersOf(token),
         ...method === "PATCH" && { "content-type": "application/offset+octet-stream" } },
       body: method === "GET" ? undefined

@@ -47,12 +47,13 @@ describe("the Python package", () => {
       await addKey(node, "shop"), ann.token), /all worked/);
   });
 
-  test("continues or replaces an answer after a restart", async (t) => {
+  test("finishes an answer after a restart, and waits for an approval", async (t) => {
     const node = await Node.start();
     t.after(() => node.remove());
     const [ann] = await node.accounts("ann");
-    assert.match(run(python, join(home, "tests/resume.py"), node.http, node.ws,
-      await addKey(node, "shop"), ann.token), /all worked/);
+    const key = await addKey(node, "shop");
+    for (const program of ["tests/resume.py", "tests/buttons.py"])
+      assert.match(run(python, join(home, program), node.http, node.ws, key, ann.token), /all worked/);
   });
 
   test("loses and repeats nothing while its server is killed", async () => {

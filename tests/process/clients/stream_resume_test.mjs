@@ -39,7 +39,7 @@ test("continue appends to the same message, wherever the restart came", async ()
   for (const text of ["", "Grüß 🍵", "Grüß 🍵 dich"]) {
     const seq = await begin(text);
     assert.deepEqual(await bot.stream(conv, finish, { cid, resume: "continue" }),
-      { seq, status: "done", length: 16 });
+      { conv, seq, status: "done", length: 16 });
     assert.deepEqual(await shown(), FINISHED);
   }
 });
@@ -49,7 +49,7 @@ for (const resume of ["continue", "replace"]) {
     for (const [closer, status] of [[bot, "done"], [ann, "cancelled"]]) {
       const seq = await begin("Grü");
       await closer.closeMessage(conv, seq, status);
-      assert.deepEqual(await bot.stream(conv, notCalled, { cid, resume }), { seq, status, length: 4 });
+      assert.deepEqual(await bot.stream(conv, notCalled, { cid, resume }), { conv, seq, status, length: 4 });
       await shop.deleteMessage(conv, seq);
       await assert.rejects(bot.stream(conv, notCalled, { cid, resume }), { code: "message_not_found" });
       assert.deepEqual(await shown(), []);

@@ -159,13 +159,13 @@ export async function writeStream({ persist, timers }, conv, pieces, options) {
     if (!resume) {
       source = new TextSource(pieces, timers);
       const { seq } = await message.send({ cid: cid ?? randomId() });
-      return await writeAll(message, seq, source);
+      return { conv, ...await writeAll(message, seq, source) };
     }
     const { seq, text, end } = await resumeMessage(message, cid, resume);
     if (end)
-      return { seq, status: end.status, length: end.length };
+      return { conv, seq, status: end.status, length: end.length };
     source = new TextSource(pieces(text), timers);
-    return await writeAll(message, seq, source, { offset: bytesOf(text), isShared: true });
+    return { conv, ...await writeAll(message, seq, source, { offset: bytesOf(text), isShared: true }) };
   } finally {
     source?.stop().catch(() => {}); // the outcome of the message matters more
   }

@@ -7,7 +7,7 @@ import itertools
 import logging
 import random
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator, Mapping
 from typing import Any, Self, cast
 
 from websockets.asyncio.client import connect
@@ -15,6 +15,7 @@ from websockets.exceptions import InvalidStatus, InvalidURI, WebSocketException
 from websockets.typing import Subprotocol
 
 from .batches import BatchCommands
+from .buttons import ButtonCommands
 from .checks import checked_fields
 from .connection import Connection
 from .errors import CaucusError, backoff, is_removed_already, retry_wait
@@ -46,7 +47,7 @@ def _error_of(error: OSError | WebSocketException) -> CaucusError:
         isinstance(error, InvalidURI) or (status < 500 and status not in (408, 429))))
 
 
-class CaucusClient(BatchCommands, FileCommands, StreamCommands):
+class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     """A user's connection to Caucus.
 
         async with CaucusClient("ws://127.0.0.1:8080/ws", token) as client:
@@ -79,6 +80,8 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
     restart. Without it, the client begins now.
     """
 
+    _reread_s = 5.0  # only for events that a lost connection has missed
+
     def __init__(self, url: str | Iterable[str],
                  token: str | Callable[[], Awaitable[str] | str], *,
                  since: Mapping[str, int] | None = None,
@@ -102,6 +105,7 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
         self._inbox = Inbox(self._ask_for_ever, dict(since or {}))
         self._typists = Typists(self._inbox.take)
         self._watched: set[str] = set()
+        self._awaited: dict[asyncio.Event, tuple[str, int]] = {}  # `conv` and `seq`
         self._lost_watches: asyncio.Queue[float] = asyncio.Queue()  # delays in s
         self._marks = Marks(lambda op, fields: self.command(op, repeat=True, **fields))
         self._online: asyncio.Future[Connection] | None = None
@@ -191,6 +195,15 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
                     await self._ask_for_ever("presence.watch", {"conv": conv})
                 except CaucusError:  # the user has left the group
                     self._watched.discard(conv)
+
+    @contextlib.contextmanager
+    def _watch_message(self, conv: str, seq: int) -> Iterator[asyncio.Event]:
+        changed = asyncio.Event()
+        self._awaited[changed] = (conv, seq)
+        try:
+            yield changed
+        finally:
+            del self._awaited[changed]
 
     @contextlib.asynccontextmanager
     async def _access(self) -> AsyncIterator[Access]:
@@ -303,6 +316,10 @@ class CaucusClient(BatchCommands, FileCommands, StreamCommands):
         elif event["ev"] == "resync":
             self._lost_watches.put_nowait(
                 random.random() * event.get("within_ms", 0) / 1000)
+        elif "target" in event:
+            for changed, message in self._awaited.items():
+                if message == (event["conv"], event["target"]):
+                    changed.set()
         self._inbox.take(event)
 
     async def _greet(self, connection: Connection) -> None:

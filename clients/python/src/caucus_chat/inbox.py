@@ -270,7 +270,7 @@ class Inbox:
         self._seen[conv] = max(self._seen[conv], row["first_seq"] - 1)
         for entry in row["messages"]:
             if entry["seq"] > self._seen[conv] + 1:
-                break  # a row leaves out edits, reactions and pins: read the log
+                break  # a row leaves out edits, reactions, pins and clicks: read the log
             await self._put_entry(entry)
         await self._fill(conv, head)
         await self._take_unfinished(conv, row)

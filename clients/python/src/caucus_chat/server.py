@@ -19,6 +19,7 @@ from typing import Any, Self, cast
 import httpx
 
 from .batches import BatchCommands
+from .buttons import ButtonCommands
 from .checks import checked_fields, checked_id, checked_list, given
 from .encoding import batches_of
 from .errors import REMOVALS, CaucusError, is_removed_already, retry_wait
@@ -33,7 +34,7 @@ _IMPORT_BYTES_MAX = 120 * 1024
 """The node takes 128 KiB in one request."""
 
 
-class CaucusServer(BatchCommands, FileCommands, StreamCommands):
+class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     """A Caucus server, as the back end of a product uses it.
 
         async with CaucusServer("http://127.0.0.1:8080", key) as caucus:

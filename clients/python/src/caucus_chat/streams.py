@@ -10,7 +10,7 @@ from typing import Any, Literal
 from .checks import checked_id, checked_list
 from .commands import Commands
 from .errors import CaucusError
-from .types import Ack, StreamClosed
+from .types import Ack, Action, StreamClosed
 
 _JOIN_S = 0.05
 """After an append, the pieces of this time are joined."""
@@ -36,6 +36,7 @@ _Send = Callable[..., Awaitable[Ack]]
 class StreamResult(StreamClosed):
     """A streamed message that has ended."""
 
+    conv: str
     seq: int
 
 
@@ -107,6 +108,8 @@ class StreamCommands(Commands):
                      mentions_all: Literal["here", "everyone"] | None = None,
                      cid: str | None = None, reply_to: int | None = None,
                      thread_only: bool = False, author: str | None = None,
+                     actions: Iterable[Action] | None = None, once: bool | None = None,
+                     for_: Iterable[str] | None = None,
                      resume: Resume | None = None) -> StreamResult:
         """Sends one message whose text comes from an async iterator of str, or of
         UTF-8 bytes. Returns when the message is closed.
@@ -132,7 +135,9 @@ class StreamCommands(Commands):
         send = functools.partial(
             self.send, conv, body, stream=True, author=author, reply_to=reply_to,
             mentions=None if mentions is None else checked_list(mentions, "mentions"),
-            mentions_all=mentions_all, thread_only=thread_only)
+            mentions_all=mentions_all, thread_only=thread_only, once=once,
+            actions=None if actions is None else list(actions),
+            for_=None if for_ is None else checked_list(for_, "for_"))
         if resume is None:
             if not isinstance(source, AsyncIterable):
                 raise TypeError("source must be an async iterator of text")
@@ -146,7 +151,7 @@ class StreamCommands(Commands):
                             "and a body without a text")
         seq, found = await self._resume_message(conv, send, cid, resume, author)
         if not isinstance(found, str):
-            return {"seq": seq, "status": found["status"], "length": found["length"]}
+            return {"conv": conv, "seq": seq, "status": found["status"], "length": found["length"]}
         return await self._write_all(conv, seq, found, source(found), author, is_shared=True)
 
     async def _resume_message(self, conv: str, send: _Send, cid: str, resume: Resume,
@@ -220,7 +225,7 @@ class StreamCommands(Commands):
         end = await self.close_message(conv, seq, "done", author=author)
         if is_shared and end["status"] == "done" and end["length"] != length:
             raise CaucusError("conflict", _OTHER_WRITER)
-        return {"seq": seq, "status": end["status"], "length": end["length"]}
+        return {"conv": conv, "seq": seq, "status": end["status"], "length": end["length"]}
 
     async def _append_all(self, conv: str, seq: int, offset: int, source: Source,
                           author: str | None, *, is_shared: bool) -> int | None:

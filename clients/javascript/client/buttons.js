@@ -1,0 +1,125 @@
+// Clicks, and waits for clicks, on the buttons of messages. These are functions and
+// not methods, so that a bundler can leave them out. caucus.d.ts documents them.
+
+import { checkedOptions } from "./checks.js";
+import { Emitter } from "./emitter.js";
+import { CaucusError } from "./errors.js";
+
+/** How often `waitForDecision` reads the message. A CaucusClient also gets events. */
+const REREAD_MS = 1000;
+const REREAD_WITH_EVENTS_MS = 15_000;
+const PAGE_MAX = 100;
+
+const isClick = ({ ev }) => ev === "message.acted";
+const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
+
+export async function click(caucus, { conv, seq, edited }, action, options = {}) {
+  checkedOptions(options, "cid");
+  return caucus.act(conv, seq, action, { ...edited && { edited }, ...options });
+}
+
+function nextReady(client) {
+  return new Promise(resolve => {
+    const stop = client.on("ready", () => resolve(stop()));
+  });
+}
+
+/** Repeats a read until the node answers. A closed client may connect again. */
+async function readPatiently(client, read) {
+  for (;;)
+    try {
+      return await read();
+    } catch (error) {
+      if (client.state === "stopped")
+        await nextReady(client);
+      else if (error.retry)
+        await sleep(Math.max(REREAD_MS, error.retry_after_ms ?? 0));
+      else
+        throw error;
+    }
+}
+
+/** Yields the clicks with a seq in (after, last]. */
+async function* readClicks(client, conv, after, last) {
+  while (after < last) {
+    const page = await readPatiently(
+      client, () => client.history(conv, { after, seen: last, entries: true, limit: PAGE_MAX }));
+    yield* page.messages.filter(entry => isClick(entry) && entry.seq <= last);
+    after = Math.max(page.to_seq, after + 1);
+  }
+}
+
+export function onClick(client, handler) {
+  const events = new Emitter();
+  const stopHandler = events.on("click", handler);
+  let queue = Promise.resolve(); // keeps the order while missed clicks are loaded
+  const stopEntries = client.on("entries", ({ conversation, entries, changed, pageAfter }) => {
+    // A page has only the outcome of clicks, so they must come from the log itself.
+    const hasMissed = pageAfter !== undefined
+      && [...entries, ...changed].some(({ counts, decided }) => counts || decided);
+    const clicks = hasMissed
+      ? readClicks(client, conversation.conv, pageAfter, conversation.log.seen)
+      : entries.filter(isClick);
+    queue = queue.then(async () => {
+      for await (const one of clicks)
+        events.emit("click", one);
+    }).catch(() => {}); // the user has left the conversation
+  });
+  return () => {
+    stopEntries();
+    stopHandler();
+  };
+}
+
+/** Calls `wake` when the message may have changed. Returns a function that ends this. */
+function watchMessage(caucus, conv, seq, wake) {
+  if (!caucus.on)
+    return () => {};
+  const stops = [
+    caucus.on("state", wake),
+    caucus.on("entries", ({ conversation, entries, changed }) => conversation.conv === conv
+      && [...entries, ...changed].some(entry => (entry.target ?? entry.seq) === seq) && wake())];
+  return () => stops.forEach(stop => stop());
+}
+
+export async function waitForDecision(caucus, { conv, seq }, options = {}) {
+  const { signal } = checkedOptions(options, "signal");
+  let wake;
+  let timer;
+  const onChange = () => wake();
+  const stopWatching = watchMessage(caucus, conv, seq, onChange);
+  signal?.addEventListener("abort", onChange);
+  try {
+    for (;;) {
+      signal?.throwIfAborted();
+      // Before the read, so that no event falls between the two.
+      const changed = new Promise(resolve => { wake = resolve; });
+      const decided = await readDecision(caucus, conv, seq);
+      if (decided)
+        return decided;
+      timer = setTimeout(wake, caucus.state === "online" ? REREAD_WITH_EVENTS_MS : REREAD_MS);
+      await changed;
+      clearTimeout(timer);
+    }
+  } finally {
+    stopWatching();
+    signal?.removeEventListener("abort", onChange);
+  }
+}
+
+/** Undefined: nobody has decided yet, or Caucus cannot answer just now. */
+async function readDecision(caucus, conv, seq) {
+  let message;
+  try {
+    [message] = (await caucus.getMessages(conv, [seq], { seen: seq })).messages;
+  } catch (error) {
+    if (error.retry && caucus.state !== "stopped")
+      return undefined;
+    throw error;
+  }
+  if (!message?.body)
+    throw new CaucusError("message_not_found", "The message does not exist, or was deleted.");
+  if (!message.once)
+    throw new TypeError("waitForDecision needs a message that was sent with `once`");
+  return message.decided;
+}

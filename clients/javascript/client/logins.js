@@ -1,0 +1,20 @@
+// Requests over HTTP about a user's own logins. caucus.d.ts documents each function.
+
+import { bearer, checkedId, checkedOptions, TOKEN_FIELDS } from "./checks.js";
+import { fetchJson } from "./http.js";
+import { nodesOf } from "./node_list.js";
+
+function askWith(token, fetch, method, path) {
+  return fetchJson(fetch, path, { method, headers: { Authorization: bearer(token) } });
+}
+
+export async function logins(base, fields, fetch = globalThis.fetch) {
+  const { token } = checkedOptions(fields, ...TOKEN_FIELDS);
+  return askWith(token, nodesOf(base).repeating(fetch), "GET", "/api/v1/logins");
+}
+
+export async function endLogin(base, fields, fetch = globalThis.fetch) {
+  const { token, id } = checkedOptions(fields, ...TOKEN_FIELDS, "id");
+  return askWith(token, nodesOf(base).repeating(fetch), "DELETE",
+                 `/api/v1/logins/${encodeURIComponent(checkedId(id))}`);
+}
