@@ -47,6 +47,16 @@ async function ask(request, fields, words = {}) {
   }
 }
 
+/** As `ask`, for a request that logs `user` in. Takes the person through the second factor. */
+function askForToken(user, request, fields, words) {
+  return ask(request, fields, words).catch(async error => {
+    if (!["otp_required", "second_factor_required"].includes(error.code))
+      throw error;
+    const { finishLogin } = await import("./second_factor/login.js");
+    return finishLogin(error, { ...fields, user }, otp => request(nodes, { ...fields, otp }));
+  });
+}
+
 /** Keeps the session for the next time that the page is opened. */
 export function remember(session) {
   localStorage.setItem(SESSION_KEY, JSON.stringify(session));
@@ -89,8 +99,8 @@ export function resetInfo(code) {
 }
 
 /** Uses a reset link. Remembers and returns the new session. */
-export async function resetPassword(code, password) {
-  return remember(await ask(account.resetPassword, { code, password }));
+export async function resetPassword(code, user, password) {
+  return remember(await askForToken(user, account.resetPassword, { code, password }));
 }
 
 const signOnWords = () => ({
@@ -123,7 +133,7 @@ export async function accountNoticeFor(session) {
 /** Logs in and remembers the session. Returns {user, token, expires_ms}. */
 export async function login(user, password) {
   try {
-    return remember(await ask(account.login, { user, password }));
+    return remember(await askForToken(user, account.login, { user, password }));
   } catch (error) {
     // An admin may have ended the session first, and reset the password later.
     const ended = rememberedSession();
@@ -137,8 +147,8 @@ export async function login(user, password) {
 
 /** Returns the token of a new login, which the page does not remember. */
 export async function confirmPassword(user, password) {
-  const { token } = await ask(account.login, { user, password },
-                              { bad_credentials: t("This is not your password.") });
+  const { token } = await askForToken(user, account.login, { user, password },
+                                      { bad_credentials: t("This is not your password.") });
   return token;
 }
 

@@ -99,6 +99,10 @@ function accountActions(store, session, notifications, written) {
       store, session, () => session.logOut(farewellCard(session, () => showEntry({})))),
     onPassword: session.hasPassword
       && (() => showPasswordDialog(store.me, changePassword)),
+    onSecondFactor: () => store.attempt(async () =>
+      (await import("./second_factor/settings.js")).showSecondFactor(
+        { store, session, onNewToken: () => renewDevice(store.client, notifications) })),
+    onLogins: () => store.attempt(async () => (await import("./logins/logins.js")).showLogins(store, session)),
     onLogoutEverywhere: async () => {
       const wanted = await ask({
         title: t("Log out everywhere?"), button: t("Log out"),

@@ -10,11 +10,13 @@ const NEEDED = {
   "contact.add": ".sidebar-head button:has(.icon-contacts)",
 };
 
+const sheet = new CSSStyleSheet();
+document.adoptedStyleSheets.push(sheet);
+
 /** `commands`: those that the server knows; undefined: all of them. */
 export function hideUseless(commands) {
-  const sheet = new CSSStyleSheet();
+  sheet.replaceSync("");
   for (const [command, elements] of Object.entries(NEEDED))
     if (commands && !commands.includes(command))
       sheet.insertRule(`${elements} { display: none !important }`);
-  document.adoptedStyleSheets = [sheet];
 }

@@ -40,8 +40,13 @@ export class Session {
 
   /** Changes the password, which revokes all older tokens of the user. Throws
    * if the node refuses. */
-  async changePassword(password, new_password) {
-    this.#changing = changePassword(this.#session, password, new_password);
+  changePassword(password, new_password) {
+    return this.replaceToken(changePassword(this.#session, password, new_password));
+  }
+
+  /** `request` revokes all older tokens, and resolves with a new session. */
+  async replaceToken(request) {
+    this.#changing = request;
     try {
       this.#adopt(await this.#changing);
     } finally {

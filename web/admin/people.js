@@ -82,6 +82,16 @@ async function endSessions({ user, name }, { client, store }) {
   store.emit("problem", { text: t("{name} is logged out everywhere.", { name }) });
 }
 
+async function removeSecondFactor({ user, name }, { operate, store }) {
+  if (!await ask({ title: t("Remove the second factor of {name}?", { name }), button: t("Remove"),
+                   text: t("They are logged out, and can log in with their password alone. "
+                     + "Make sure that the request really comes from them.") }))
+    return;
+  const { removed } = await operate("DELETE", `admin/users/${encodeURIComponent(user)}/second-factor`);
+  store.emit("problem", { text: removed ? t("{name} no longer has a second factor.", { name })
+    : t("{name} has no second factor.", { name }) });
+}
+
 function removePerson({ user, name }, tab) {
   async function remove(options) {
     const removed = await tab.client.removeUser(user, options);
@@ -132,6 +142,8 @@ function menuOf(person, tab) {
       && { label: t("Reset password"), icon: "key", run: run(resetPassword) },
     operator && !person.claimed && !person.disabled
       && { label: t("Make password link"), icon: "key", run: run(resetPassword) },
+    operator && person.claimed
+      && { label: t("Remove second factor"), icon: "lock", run: run(removeSecondFactor) },
     canLogIn && { label: t("End sessions"), icon: "devices", run: run(endSessions) },
     { label: person.disabled ? t("Enable") : t("Disable"), icon: "block",
       run: run(toggleDisabled) },
@@ -159,12 +171,12 @@ function rowOf(person, tab) {
     { "aria-haspopup": "menu" }));
 }
 
-export function peopleTab({ client, store }) {
+export function peopleTab({ client, store, operate }) {
   const search = h("input", { type: "search", maxlength: 64, autocomplete: "off",
                               onInput: () => list.reloadSoon() });
   const list = new PagedList({
     label: t("People"), empty: t("Nobody found."),
-    rowOf: person => rowOf(person, { client, store, list }),
+    rowOf: person => rowOf(person, { client, store, operate, list }),
     load: async after => {
       const { users, next } = await client.users(
         { text: search.value.trim() || undefined, after });

@@ -63,7 +63,8 @@ function rowOf(report, store, list) {
     // As it was typed: formatting could hide where a link leads.
     h("blockquote", { class: "reported", dir: "auto" },
       h("strong", {}, describeAuthor(message, profiles)),
-      pieces(textOf(message)), message.files && h("div", { class: "files" },
+      pieces(textOf(message)), message.actions?.map(({ label }) => h("div", {}, "• ", label)) ?? [],
+      message.files && h("div", { class: "files" },
         message.files.flatMap(
           file => orElse(() => reportedFile(file, store), () => t("Unsupported file"))))),
     h("span", { class: "record-actions" },

@@ -14,6 +14,7 @@ import { rollup } from "rollup";
 
 import { emojiTable } from "./emoji_table.js";
 import { cataloguesPlugin, readCatalogues } from "./catalogues.js";
+import { lazyStyles } from "./lazy_styles.js";
 import { extractMessages, WEB } from "./messages.js";
 import { trimClient } from "./trim_client.js";
 import { trimMarkdown } from "./trim_markdown.js";
@@ -54,7 +55,7 @@ async function bundleScript(path, entryFileNames, plugins = []) {
   const bundle = await rollup({
     input: join(WEB, path), cache: parsedModules,
     preserveEntrySignatures: "allow-extension",
-    plugins: [...plugins, emojiTable, trimMarkdown, cataloguesPlugin(catalogues),
+    plugins: [...plugins, emojiTable, lazyStyles, trimMarkdown, cataloguesPlugin(catalogues),
               nodeResolve({ browser: true })],
     onwarn(warning) {
       if (warning.code !== "CIRCULAR_DEPENDENCY")

@@ -11,7 +11,7 @@ import { linkOf } from "../ui/names.js";
 import { loginView } from "../views/login.js";
 import { messageCard } from "./card.js";
 import { endedInviteCard, joinCard, resetCard, setupCard }
-  from "./link_cards.js";
+  from "./link_screens.js";
 import { entryLinkIn, activationOf } from "./links.js";
 import { isBackFromProvider, takeProviderAnswer } from "./sign_on.js";
 

@@ -98,8 +98,8 @@ export class Tray {
   }
 
   /** Sends the open draft's files with this text, as soon as the node has all. */
-  send(text, replyTo, { thread_only }) {
-    const message = { text, replyTo, thread_only };
+  send(text, replyTo, options) {
+    const message = { text, replyTo, ...options };
     this.#onEdit(Object.assign(this.#draft, { message, at: this.#store.client.nodeTime() }));
   }
 
@@ -137,6 +137,7 @@ export class Tray {
       if (attachments.length > 0)
         this.#store.send(message.text, message.replyTo,
                          { conv, cid: key, thread_only: message.thread_only,
+                           link_preview: message.link_preview,
                            files: attachments.map(({ uploaded }) => uploaded) });
       else if (message?.text)
         this.#handlers.onReturn(draftKey, message.text);

@@ -6,6 +6,7 @@ import { isEnglish, t } from "./i18n.js";
 function textsByCode(detail) {
   const fault = t("Something went wrong. Reload the page.");
   const loggedOut = t("Your session has ended. Please log in again.");
+  const needsCode = t("This login needs a valid code.");
   const busy = t("Too many requests. Wait a moment.");
   const unavailable = t("The server cannot answer right now. Try again in a moment.");
   const unreachable = t("The server cannot be reached. Check your connection.");
@@ -16,6 +17,8 @@ function textsByCode(detail) {
     // The node has no code or reason for a mute.
     forbidden: detail.includes("you are muted") ? t("You are muted here.") : t("You may not do that."),
     bad_credentials: t("Unknown username or wrong password."),
+    otp_required: needsCode, bad_otp: needsCode,
+    second_factor_required: t("This server requires a second factor."),
     user_exists: t("This username is taken. Choose another one, or log in."),
     user_not_found: t("There is no such user."),
     conv_not_found: t("There is no such conversation, or you are not in it."),

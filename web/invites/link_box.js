@@ -16,7 +16,7 @@ function svgElement(tag, attributes) {
   return element;
 }
 
-function qrCode(text) {
+export function qrCode(text) {
   const svg = svgElement(
     "svg", { class: "qr-code", role: "img", "aria-label": t("QR code") });
   import("uqr").then(({ encode }) => {

@@ -84,7 +84,8 @@ class OwnData {
           files.push(yield* this.#file(file));
         rows.push({ number: numbers.size, cid, from, ts, body, stream, mentions, edited, deleted,
                     reply_to: numbers.get(message.reply_to), thread_only: message.thread_only,
-                    mentions_all, files: message.files && files.filter(Boolean) });
+                    mentions_all, actions: message.actions, once: message.once, for: message.for,
+                    files: message.files && files.filter(Boolean) });
       }
     }
     return rows;

@@ -23,7 +23,7 @@ export class Copies {
     for (const entry of entries)
       for (const seq of [entry.target ?? entry.seq, entry.thread])
         if (this.bySeq.get(seq))
-          this.bySeq.set(seq, changed(this.bySeq.get(seq), entry));
+          this.bySeq.set(seq, changed(this.bySeq.get(seq), entry, this.store.me));
   }
 
   /** Adds the messages of a page, and calls `onPage(page)`. Does nothing during

@@ -31,7 +31,7 @@ function languageField() {
   return h("div", { class: "settings-fields" }, field(t("Language"), select));
 }
 
-function sectionsOf(store, { alerts, onPassword, onLogoutEverywhere, onRemove }) {
+function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLogoutEverywhere, onRemove }) {
   const knows = op => store.client.knows(op);
   const endsTokens = knows("token.renew");
   return [
@@ -45,7 +45,9 @@ function sectionsOf(store, { alerts, onPassword, onLogoutEverywhere, onRemove })
       !isTouchScreen() && link("keyboard", t("Keyboard shortcuts"), showKeys)),
     section(t("Security"),
       endsTokens && onPassword && link("key", t("Change password"), onPassword),
-      endsTokens && link("devices", t("Log out everywhere"), onLogoutEverywhere)),
+      endsTokens && onPassword && link("lock", t("Second factor"), onSecondFactor),
+      endsTokens && link("devices", t("Your logins"), onLogins),
+      endsTokens && link("logout", t("Log out everywhere"), onLogoutEverywhere)),
     section(t("Your data"),
       knows("file.list") && link("file", t("Your files"), () => showOwnFiles(store)),
       knows("file.link") && link("download", t("Download my data"), () => showExport(store)),

@@ -211,7 +211,8 @@ export class Store extends People {
   }
 
   /** `reply_to`: the seq of the message that it answers, if any. */
-  send(typed, reply_to, { conv = this.openConv, files, cid, thread_only } = {}) {
+  send(typed, reply_to, { conv = this.openConv, ...options } = {}) {
+    const { thread_only } = options;
     const one = this.client.conversations.get(conv);
     if (!thread_only)
       one?.clearUnreadMark(); // the node does the same
@@ -219,7 +220,7 @@ export class Store extends People {
       this.#dividers.set(conv, null);
     // The list shows an error at the message itself.
     this.mentions.resolve(conv, typed, ({ text, mentions, mentions_all }) => this.client.send(
-      conv, text ? { text } : {}, mentions, { mentions_all, reply_to, files, cid, thread_only }))
+      conv, text ? { text } : {}, mentions, { mentions_all, reply_to, ...options }))
       .catch(() => {});
   }
 

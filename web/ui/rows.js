@@ -25,6 +25,7 @@ export function rowsOf({ lines, pending, me, readUpTo, base, nameOf, thread,
       { from: me, ts: nodeTime(entry.at), body: entry.body, cid: entry.cid,
         mentions: entry.mentions, mentions_all: entry.mentions_all,
         reply_to: entry.reply_to, thread_only: entry.thread_only,
+        link_preview: entry.link_preview?.card,
         ...(entry.files && { files: entry.files }), entry })),
   ];
   const rows = [];

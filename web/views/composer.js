@@ -2,12 +2,14 @@
 // makes a new line; on touch screens a button sends. Every change is saved as a
 // draft, see state/drafts.js.
 
+import { openPollDialog } from "../buttons/loader.js";
 import { isMessage } from "../client/entries.js";
 import { emojiSource } from "../emoji/emoji_source.js";
 import { EmojiPicker } from "../emoji/picker.js";
 import { acceptFiles, fileInput, knowsUploads } from "../files/sources.js";
 import { Tray } from "../files/tray.js";
 import { t, tn } from "../i18n/i18n.js";
+import { followDraft } from "../link_previews/loader.js";
 import { mentionSource } from "../people/mention_source.js";
 import { quoteOf } from "../reading/quote.js";
 import { h, icon, iconButton } from "../ui/dom.js";
@@ -83,12 +85,14 @@ export class Composer {
       onInput: () => this.#onInput(), onKeydown: e => this.#onKey(e),
     });
     this.#buildSuggestions();
+    this.pollButton = iconButton("poll", t("New poll"), () => openPollDialog(this.#store));
     this.sendButton = h("button", {
       type: "submit", class: "send", "aria-label": t("Send"), disabled: true,
       // Keeps the focus in the box, so that a phone's keyboard stays open.
       onMousedown: event => event.preventDefault(),
     }, icon("send"));
     this.problem = h("p", { class: "problem", role: "alert" });
+    this.cardBar = h("div");
     this.editedText = h("span", { class: "edit-text" });
     this.editBar = h("div", { class: "edit-bar", hidden: true }, icon("edit"),
       h("strong", {}, t("Editing")), this.editedText,
@@ -98,10 +102,10 @@ export class Composer {
         event.preventDefault();
         this.#send();
       },
-    }, this.problem, this.#tray.element, this.editBar, this.replyBar,
+    }, this.problem, this.#tray.element, this.cardBar, this.editBar, this.replyBar,
        h("div", { class: "composer-box" }, this.#suggestions.element,
          this.#suggestions.count, this.#buildEmojiPicker(), this.input,
-         this.fileInput, this.attachButton, this.sendButton), this.toRoomRow);
+         this.fileInput, this.pollButton, this.attachButton, this.sendButton), this.toRoomRow);
   }
 
   #buildSuggestions() {
@@ -157,6 +161,8 @@ export class Composer {
     const draftKey = thread ? `${conv}/${thread}` : conv;
     this.attachButton.hidden = !knowsUploads(this.#store.client)
       || !this.#store.mayHere("upload");
+    this.pollButton.hidden = Boolean(thread) || !this.#store.client.knows("msg.act")
+      || !this.#store.mayHere("custom");
     if (draftKey === this.#draftKey)
       return this.#drawReply();
     // The first conversation may load while the user types a search.
@@ -338,7 +344,8 @@ export class Composer {
     // Send before the draft is deleted, so that an error does not lose the text.
     const sender = this.#tray.hasFiles ? this.#tray : this.#store;
     sender.send(text, this.#replyTo ?? this.#findThreadMessage(),
-                { thread_only: !this.toRoomRow.hidden && !this.toRoom.checked });
+                { thread_only: !this.toRoomRow.hidden && !this.toRoom.checked,
+                  link_preview: this.cardBar.takeCard?.() });
     this.toRoom.checked = false;
     this.#replyTo = undefined;
     this.#show("");
@@ -373,7 +380,7 @@ export class Composer {
       this.#load();
   }
 
-  /** Fits the box to its text, and enables the button if it may send. */
+  /** Fits the box, the button and the card of a link to the text. */
   #fit() {
     const { input } = this;
     input.style.height = "auto";
@@ -382,6 +389,8 @@ export class Composer {
     this.problem.textContent = excess > 0
       ? tn("Too long by {count} byte.", "Too long by {count} bytes.", excess) : "";
     this.#drawSendButton();
+    followDraft(this.cardBar, this.#store,
+                { conv: this.#conv, key: this.#draftKey, text: this.#edited ? "" : input.value });
   }
 
   get #excessBytes() {

@@ -1,12 +1,14 @@
 // Builds a row of a conversation: a day, the line above new messages,
 // a notice about the group, or a bubble.
 
+import { buttonsOf } from "../buttons/loader.js";
 import { mentionsUser } from "../client/mentions.js";
 import { isOpen } from "../client/entries.js";
 import { hasCodes } from "../emoji/table.js";
 import { filesOf } from "../files/message_files.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
+import { linkCardOf } from "../link_previews/loader.js";
 import { quoteButton, repliesButton } from "../reading/quote.js";
 import { authorAvatar } from "../ui/avatar.js";
 import { h, icon, orElse } from "../ui/dom.js";
@@ -149,7 +151,7 @@ function stripeOf({ hook, body }) {
     && `border-inline-start: 4px solid ${body.color}`;
 }
 
-function bubble(row, { store, kind, ticks, me, thread, actions, oldRow }) {
+function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons }) {
   const { message, own, first, last, entry } = row;
   const failed = entry?.state === "failed";
   const inGroup = kind === "group" && !own;
@@ -173,7 +175,9 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow }) {
       hasQuote(message, thread) && !store.blocks.folds(message)
         && quoteButton(message.reply_to, store, actions.goTo),
       filesOf(message, store, oldRow),
-      wordsOf(message, store), meta(row, ticks, actions),
+      wordsOf(message, store),
+      !store.blocks.folds(message) && linkCardOf(message, store, oldRow),
+      meta(row, ticks, actions), buttons,
       message.replies > 0 && !thread
         && repliesButton(message, store, actions.openThread)),
     reactions(message, { store, me, actions }),
@@ -239,12 +243,13 @@ function messageRow(row, context) {
   // The marks of others say nothing about a reply that stays in its thread.
   const ticks = !own ? "" : message.seq && !message.thread_only ? context.tickOf(message.seq)
     : message.seq || entry.state === "acked" ? "sent" : "waiting";
+  const buttons = buttonsOf(message, context);
   const build = oldRow => {
-    const node = bubble(row, { ...context, ticks, oldRow });
+    const node = bubble(row, { ...context, ticks, oldRow, buttons });
     node.classList.toggle("arrives", !oldRow && context.animate(row));
     return node;
   };
-  return { build, version: versionOf(row, ticks)
+  return { build, version: versionOf(row, ticks) + !buttons
     + peopleVersionOf(message, context.store)
     + (message.reactions ? context.store.mayHere("react") : "")
     + (message.replies && context.store.reading.unreadIn(message.seq).length)

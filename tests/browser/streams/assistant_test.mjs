@@ -108,6 +108,25 @@ withClub("the assistant", ["--allow-origin", site?.origin], club => {
     });
   });
 
+  it("deletes its answers only after an approval, which survives its restart", async t => {
+    const { model, restart } = await startAssistant(t, club, "tidy");
+    const { conv } = await club.ask("ann", "conv.create", { kind: "direct", members: ["tidy"] });
+    const { page } = await club.visit("ann");
+    const frame = await openFrame(club, page, conv);
+    const answer = await ask(club, model, conv, "Which tea?");
+    answer.write("Assam.");
+    answer.response.end("data: [DONE]\n\n");
+    await club.say("ann", conv, "clean up");
+    await button(frame, "Delete them").waitFor();
+    await shows(frame, "Assam.");
+    await until("the answer to end", async () => await button(frame, "Stop").count() === 0);
+    await restart();
+    await button(frame, "Delete them").click();
+    await shows(frame, "You chose “Delete them”.");
+    await frame.getByText("Assam.").first().waitFor({ state: "detached" });
+    assert.equal(await button(frame, "Delete them").count(), 1);
+  });
+
   it("continues or replaces its answer after it was killed", async t => {
     const { model, restart } = await startAssistant(t, club, "helper");
     const { conv } = await club.ask("ann", "conv.create", { kind: "direct", members: ["helper"] });

@@ -38,9 +38,10 @@ export class Caucusd {
   #process = null;
   #output = "";
 
-  /** `options`: further flags. */
-  static async start(binary, options = []) {
+  /** `options`: further flags. `env`: further variables. */
+  static async start(binary, options = [], env = {}) {
     const node = new Caucusd();
+    node.env = env;
     node.binary = binary;
     node.options = options;
     node.folder = await mkdtemp(join(tmpdir(), "caucus-browser-"));
@@ -56,7 +57,8 @@ export class Caucusd {
       "--data", this.folder, "--listen", `127.0.0.1:${this.port}`,
       ...this.options,
     ], { stdio: ["ignore", "pipe", "pipe"], env: {
-      ...process.env, LD_PRELOAD: preload("cheap_hashes"),
+      ...process.env, ...this.env,
+      LD_PRELOAD: `${preload("cheap_hashes")} ${this.env?.LD_PRELOAD ?? ""}`,
       // The sanitizer would refuse to start behind a preloaded library.
       ASAN_OPTIONS: `${process.env.ASAN_OPTIONS ?? ""}:verify_asan_link_order=0`,
     } });

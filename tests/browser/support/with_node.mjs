@@ -26,8 +26,8 @@ class Scene {
   browser;
   #round = 0;
 
-  async begin(flags) {
-    this.node = await Caucusd.start(CAUCUSD, flags);
+  async begin(flags, env) {
+    this.node = await Caucusd.start(CAUCUSD, flags, env);
     this.browser = await launchBrowser();
   }
 
@@ -100,13 +100,13 @@ class Scene {
   }
 }
 
-/** Like `describe`, for `tests(scene)` that need a browser, and a node with `flags`. */
-export function withNode(title, tests, flags) {
+/** Like `describe`, for `tests(scene)` that need a browser, and a node with `flags` and `env`. */
+export function withNode(title, tests, flags, env) {
   const scene = new Scene();
   describe(title, {
     skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
   }, () => {
-    before(() => scene.begin(flags));
+    before(() => scene.begin(flags, env));
     after(() => scene.end());
     beforeEach(() => scene.nextRound());
     tests(scene);

@@ -57,7 +57,7 @@ export function endedInviteCard(invite, onSkip) {
 export function resetCard(code, { user, by }, onSession) {
   const password = passwordField(t("New password"), { isNew: true });
   const action = async () =>
-    onSession(await resetPassword(code, password.input.value));
+    onSession(await resetPassword(code, user, password.input.value));
   return card(
     heading(t("Choose a new password"),
             by ? t("{name} made this link for you. It works once.", { name: h("strong", {}, h("bdi", {}, by)) })

@@ -1,0 +1,113 @@
+// The screens of the second factor. The tests tell one story on one node, because a page costs
+// more than its test.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { login } from "../../../clients/javascript/caucus.js";
+import { codeOf, wrongCodeOf } from "../../process/lib/authenticator.mjs";
+import { backEnd } from "../../process/lib/back_end.mjs";
+import { PASSWORD, Person } from "../support/person.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
+
+const limit = { timeout: LIMIT_MS };
+
+withNode("a second factor", scene => {
+  let base, olga, zoe, operate;
+  const dialogOf = ({ page }) => page.getByRole("dialog");
+  const press = (person, name) => dialogOf(person).getByRole("button", { name, exact: true }).click();
+
+  async function enter(person, label, text) {
+    await dialogOf(person).getByLabel(label).fill(text);
+    await person.page.keyboard.press("Enter");
+  }
+
+  async function scan(person) {
+    await dialogOf(person).locator(".qr-code path").waitFor();
+    person.secret = (await dialogOf(person).locator("code").textContent()).replaceAll(" ", "");
+  }
+
+  async function saveCodes(person) {
+    person.codes = (await dialogOf(person).locator("pre").textContent()).split("\n");
+    assert.equal(person.codes.length, 10);
+    await press(person, "I have saved them");
+  }
+
+  it("is turned on in the settings, and this page stays logged in", limit, async () => {
+    base = scene.node.url.slice(0, -1);
+    olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga");
+    await olga.createAccount("Olga");
+    await olga.chooseSetting("Second factor");
+    await scan(olga);
+    await dialogOf(olga).getByLabel("Your password").fill(PASSWORD);
+    await enter(olga, "Code that the app shows", wrongCodeOf(olga.secret));
+    await olga.page.getByText("Check that the clock").waitFor();
+    await checkScreen(olga.page, "second_factor_setup");
+    await enter(olga, "Code that the app shows", codeOf(olga.secret));
+    await dialogOf(olga).locator("pre").waitFor();
+    await checkScreen(olga.page, "recovery_codes");
+    await saveCodes(olga);
+    await olga.page.reload();
+    await olga.connected();
+  });
+
+  it("renews the recovery codes", limit, async () => {
+    await olga.chooseSetting("Second factor");
+    await olga.page.getByText("Recovery codes left: 10").waitFor();
+    await checkScreen(olga.page, "second_factor");
+    await press(olga, "New recovery codes");
+    await dialogOf(olga).getByLabel("Your password").fill(PASSWORD);
+    await enter(olga, "Code from your current app", olga.codes[0]);
+    await saveCodes(olga);
+    const { token } = await login(base, { user: "olga", password: PASSWORD, otp: olga.codes[0] });
+    operate = backEnd({ http: base }, token);
+  });
+
+  it("is set up after a registration where it is required", limit, async () => {
+    await operate("PUT", "admin/settings/second-factor", { value: "all" });
+    zoe = await Person.arrive(scene.browser, base, "zoe");
+    await zoe.page.getByRole("tab", { name: "Register" }).click();
+    await zoe.knock(PASSWORD);
+    await scan(zoe);
+    await enter(zoe, "Code that the app shows", codeOf(zoe.secret));
+    await saveCodes(zoe);
+    await zoe.connected();
+  });
+
+  it("is asked for at a login, and with a reset link", limit, async () => {
+    await zoe.choose("Log out");
+    await zoe.knock(PASSWORD);
+    await enter(zoe, "Code from your authenticator app", wrongCodeOf(zoe.secret));
+    await zoe.page.getByText("This code is wrong or used up.").waitFor();
+    await checkScreen(zoe.page, "login_code");
+    await enter(zoe, "Code from your authenticator app", codeOf(zoe.secret, 1));
+    await zoe.connected();
+    await zoe.choose("Log out");
+    await zoe.page.getByText("Welcome back").waitFor();
+    const { code } = await operate("POST", "admin/users/zoe/reset");
+    await zoe.page.goto(`${base}/#reset=${code}`);
+    await zoe.page.getByLabel("New password").fill("another one");
+    await zoe.page.keyboard.press("Enter");
+    await enter(zoe, "Code from your authenticator app", zoe.codes[0]);
+    await zoe.connected();
+  });
+
+  it("is taken off by an operator, and turned off by its owner", limit, async () => {
+    await operate("PUT", "admin/settings/second-factor", { value: "optional" });
+    await olga.page.goto(`${base}/admin`);
+    await olga.page.locator('li[data-user="zoe"]').getByRole("button").click();
+    await olga.page.getByRole("menuitem", { name: "Remove second factor" }).click();
+    await olga.confirm("Remove");
+    await zoe.page.getByText("Your session has ended.").waitFor();
+    await zoe.logIn("another one");
+    await olga.page.goto(base);
+    await olga.chooseSetting("Second factor");
+    await press(olga, "Turn off");
+    await dialogOf(olga).getByLabel("Your password").fill(PASSWORD);
+    await enter(olga, "Code from your current app", codeOf(olga.secret, 1));
+    await olga.page.getByText("The second factor is off.").waitFor();
+    assert.equal((await operate("GET", "second-factor")).enabled, false);
+    await scene.leave(olga, zoe);
+  });
+});

@@ -1,0 +1,77 @@
+// Polls and approvals in the page, with a real node.
+
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { it } from "node:test";
+
+import { until } from "../../process/lib/wait.mjs";
+import { button, withClub } from "../support/club.mjs";
+import { checkScreen } from "../support/screens.mjs";
+
+const actions = [{ id: "yes", label: "Approve" }, { id: "no", label: "Reject" }];
+
+/** Waits until the buttons read like "Tea 1*, Coffee 0". A star marks the pressed one. */
+const showsChoices = (page, expected) => until(expected, async () => expected ===
+  await page.locator(".choices button").evaluateAll(buttons => buttons.map(one =>
+    one.innerText.replace(/\s+/g, " ").trim() + (one.ariaPressed === "true" ? "*" : "")).join(", ")));
+
+withClub("buttons", [], club => {
+  const act = (user, conv, seq, action) => club.ask(user, "msg.act", { conv, seq, action, cid: randomUUID() });
+
+  it("make a poll, in which the readers of a channel vote and change their vote", async () => {
+    const conv = await club.group("ann", "News", ["ben", "zola"]);
+    await club.ask("ann", "conv.update", { conv, read_only: "members" });
+    const [{ page: ann }, { page: ben }] = await Promise.all(
+      ["ann", "ben"].map(user => club.visit(user, `#/c/${conv}`)));
+    await button(ann, "New poll").click();
+    await ann.getByLabel("Question").fill("What shall we drink?");
+    await ann.getByLabel("Option 1").fill("Tea");
+    await button(ann, "Send the poll").click();
+    await ann.getByText("A poll needs a question and two different options.").waitFor();
+    await ann.getByLabel("Option 2").fill("Coffee");
+    await checkScreen(ann, "poll_dialog");
+    await button(ann, "Send the poll").click();
+
+    await button(ben, "Tea 0").click();
+    await showsChoices(ann, "Tea 1, Coffee 0");
+    const { seq } = (await club.ask("ann", "conv.info", { conv })).last;
+    await showsChoices(ben, "Tea 1*, Coffee 0");
+    await button(ben, "Coffee 0").hover();
+    await ben.mouse.down(); // another vote in the middle of a click must not swallow it
+    await act("zola", conv, seq, "2");
+    await showsChoices(ben, "Tea 1*, Coffee 1");
+    await ben.mouse.up();
+    await showsChoices(ben, "Tea 0, Coffee 2*");
+
+    await act("ben", conv, seq, "1"); // on another device
+    await showsChoices(ben, "Tea 1*, Coffee 1");
+    await ben.reload();
+    await showsChoices(ben, "Tea 1*, Coffee 1");
+    await checkScreen(ben, "poll");
+    await checkScreen(ann, "poll_own");
+    await button(ben, "Tea 1").click();
+    await showsChoices(ben, "Tea 0, Coffee 1");
+    await ann.getByText("1 vote", { exact: true }).waitFor();
+  });
+
+  it("show who may decide, and who has decided", async () => {
+    const conv = await club.group("olga", "Releases", ["ann", "ben", "zola"]);
+    const seq = await club.say("olga", conv, "Deploy 1.4?", { actions, once: true, for: ["ann", "ben"] });
+    const [{ page: ann }, { page: zola }] = await Promise.all(
+      ["ann", "zola"].map(user => club.visit(user, `#/c/${conv}`)));
+    await zola.getByText("Only for Ann Lee and Ben Ott").waitFor();
+    assert(await button(zola, "Approve").isDisabled());
+    await checkScreen(ann, "approval");
+
+    await club.ask("olga", "msg.edit", { conv, seq, body: { text: "Deploy 1.5?" } });
+    await ann.locator(".message", { hasText: "Deploy 1.5?" }).waitFor();
+    await button(ann, "Reject").click();
+    await ann.getByText("You chose “Reject”.").waitFor();
+    await showsChoices(zola, "Approve, Reject*");
+    await club.ask("olga", "msg.edit", { conv, seq, body: { text: "Deploy 2.0?" } });
+    await zola.getByText("Ann Lee chose “Reject”. The message was edited afterwards.").waitFor();
+    await checkScreen(zola, "approval_decided");
+    await club.ask("olga", "msg.delete", { conv, seq });
+    await zola.locator(".choices").waitFor({ state: "detached" });
+  });
+});

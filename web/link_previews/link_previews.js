@@ -1,0 +1,133 @@
+// The card of a link: in a message, and above the box while the user writes.
+
+import { linkedImage } from "../files/linked.js";
+import { t } from "../i18n/i18n.js";
+import { h, iconButton } from "../ui/dom.js";
+import { parseText } from "../ui/markdown.js";
+import "./link_previews.css";
+
+/** After a typed character, the link may not be complete yet. */
+const TYPING_PAUSE_MS = 700;
+
+const withoutWww = host => host.replace(/^www\./, "");
+const normalized = url => URL.canParse(url) ? new URL(url).href : url;
+
+/** A site may redirect the node elsewhere than it does people. So a card names both hosts. */
+function hostsOf({ url, host }) {
+  const hosts = new Set([URL.canParse(url) ? new URL(url).host : url, host].map(withoutWww));
+  return h("span", { class: "link-hosts" },
+    [...hosts].map((name, i) => [i > 0 && "→", h("small", {}, h("bdi", {}, name))]).flat());
+}
+
+function cardOf(card, store) {
+  const { url, title, description, picture } = card;
+  // Not reached by Tab: the text has the same link.
+  return h("a", { class: "link-card", href: url, target: "_blank", rel: "noopener noreferrer",
+                  tabindex: -1 },
+    h("span", { class: "link-words" },
+      hostsOf(card),
+      h("strong", { dir: "auto" }, title),
+      description && h("span", { dir: "auto" }, description)),
+    picture && h("span", { class: "link-picture" }, linkedImage(picture, store)));
+}
+
+/** The addresses of web pages, outside of code. */
+function findLinks(text) {
+  const linksIn = ({ href, children = [] }) => href ?? children.flatMap(linksIn);
+  return parseText(text).flatMap(linksIn).filter(href => /^https?:/.test(href));
+}
+
+/** The node knows no Markdown: it also keeps a card whose address is only another link's label. */
+export function drawCard(box, { link_preview: card, body }, store) {
+  box.hidden = !findLinks(body.text).map(normalized).includes(normalized(card.url));
+  if (!box.firstChild)
+    box.append(cardOf(card, store));
+}
+
+/** Links to this server may have secrets. */
+function findFirstLink(text) {
+  const [url] = findLinks(text);
+  return url?.includes(".") && !url.startsWith(`${location.origin}/`) ? url : undefined;
+}
+
+class DraftCard {
+  #bar;
+  #store;
+  #draft = {}; // with its `url`
+  #timer;
+  #answer; // of `link.preview`, while its card is shown
+  #removed = new Map(); // by the draft's key: the link whose card the user has removed
+
+  constructor(bar, store) {
+    this.#bar = bar;
+    this.#store = store;
+    bar.className = "link-bar";
+    bar.role = "status";
+    bar.takeCard = () => this.#take();
+  }
+
+  update() {
+    const { conv, key, text } = this.#bar.draft;
+    const before = this.#draft;
+    const url = findFirstLink(text);
+    if (!text)
+      this.#removed.delete(key);
+    if (key === before.key && url === before.url)
+      return Object.assign(before, { text });
+    this.#drop();
+    const draft = this.#draft = { conv, key, text, url };
+    const isTyped = key === before.key && text.length - before.text.length < 4;
+    if (url && url !== this.#removed.get(key) && this.#store.may("link_preview"))
+      this.#timer = setTimeout(() => this.#fetch(draft), isTyped ? TYPING_PAUSE_MS : 0);
+  }
+
+  /** A link without a card is no error. */
+  async #fetch(draft) {
+    const { client } = this.#store;
+    const answer = client.knows("link.preview")
+      && await client.previewLink(draft.conv, draft.url).catch(() => {});
+    if (!answer?.card)
+      return;
+    if (draft !== this.#draft)
+      return this.#deletePicture(answer);
+    this.#answer = answer;
+    this.#bar.replaceChildren(cardOf(answer.card, this.#store),
+                              iconButton("close", t("Remove the preview"), () => this.#remove()));
+  }
+
+  #remove() {
+    this.#removed.set(this.#draft.key, this.#draft.url);
+    this.#bar.closest("form").querySelector("textarea").focus();
+    this.#drop();
+  }
+
+  #take() {
+    this.update();
+    const answer = this.#answer;
+    this.#answer = undefined;
+    this.#drop();
+    this.#draft = {};
+    return answer;
+  }
+
+  #drop() {
+    clearTimeout(this.#timer);
+    this.#deletePicture(this.#answer);
+    this.#answer = undefined;
+    this.#bar.replaceChildren();
+  }
+
+  /** If this fails, the picture expires within a day. */
+  #deletePicture(answer) {
+    if (answer?.card.picture)
+      this.#store.client.cancelUpload(answer.card.picture).catch(() => {});
+  }
+}
+
+const draftCards = new WeakMap();
+
+export function updateBar(bar, store) {
+  if (!draftCards.has(bar))
+    draftCards.set(bar, new DraftCard(bar, store));
+  draftCards.get(bar).update();
+}

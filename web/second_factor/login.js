@@ -1,0 +1,32 @@
+// The second step of a login: a code, or setting up an app where the server requires one.
+
+import { enableSecondFactor } from "../client/second_factor.js";
+import { t } from "../i18n/i18n.js";
+import { nodes } from "../nodes.js";
+import { otpField, showEnrollment, showForm, showRecoveryCodes } from "./parts.js";
+
+function askForCode(repeat) {
+  const otp = otpField(t("Code from your authenticator app"), { autofocus: true });
+  return showForm(t("Enter your code"),
+                  { button: t("Continue"), action: () => repeat(otp.value()) }, otp.element);
+}
+
+async function enroll({ user, password }) {
+  const answer = await showEnrollment(
+    user, fields => enableSecondFactor(nodes, { user, password, ...fields }),
+    { lead: t("This server requires a second factor.") });
+  if (!answer)
+    return null;
+  const { recovery_codes, ...session } = answer;
+  await showRecoveryCodes(recovery_codes);
+  return session;
+}
+
+/** `repeat(otp)` sends the refused request again. Returns the session, or throws `refusal` if the
+ * person gives up. */
+export async function finishLogin(refusal, account, repeat) {
+  const session = await (refusal.code === "otp_required" ? askForCode(repeat) : enroll(account));
+  if (!session)
+    throw refusal;
+  return session;
+}
