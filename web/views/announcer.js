@@ -9,6 +9,12 @@ import { authoredText } from "../ui/format.js";
  * conversation, and mentions of the user in others. */
 export function announcer(store) {
   const region = h("div", { class: "visually-hidden", "aria-live": "polite" });
+  let announced;
+  // A screen reader can still go to the region, so it must not keep deleted text.
+  store.client.on("entries", ({ conversation }) => {
+    if (conversation.conv === announced?.conv && conversation.log.at(announced.seq)?.deleted)
+      region.textContent = "";
+  });
   store.on("messages", async ({ conversation, messages }) => {
     const isOpen = conversation.conv === store.openConv;
     const message = isOpen ? messages.findLast(line => !line.thread_only
@@ -18,6 +24,7 @@ export function announcer(store) {
       return;
     await store.profiles.load([message.from]);
     const [name, text] = [store.profiles.authorOf(message), store.summaryOf(message)];
+    announced = { conv: conversation.conv, seq: message.seq };
     region.textContent = isOpen ? authoredText(name, text)
       : t("{name} mentions you in {title}: {text}", { name, title: store.titleOf(conversation), text });
   });
