@@ -301,10 +301,10 @@ export class CaucusClient extends Commands {
   }
 
   async send(conv, body, mentions, options = {}) {
-    if (mentions && !Array.isArray(mentions))
-      throw new TypeError("mentions must be a list; the options are the fourth argument");
     checkedOptions(options, "cid", "mentions_all", "reply_to", "thread_only", "files",
                    "link_preview", "actions", "once", "for");
+    if (mentions && !Array.isArray(mentions))
+      throw new TypeError("mentions must be a list; the options are the fourth argument");
     const reply_to = options.reply_to ?? undefined;
     const files = [...options.files ?? []];
     checkedFields({ conv });

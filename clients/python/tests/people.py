@@ -132,7 +132,8 @@ async def interrupt(ann: CaucusClient, shop: CaucusServer) -> None:
     writer = asyncio.create_task(shop.stream("a:help", ramble(), author="bob"))
     append = await anext(event async for event in ann if event["ev"] == "msg.appended")
     end = await ann.close_message("a:help", append["seq"])
-    assert await writer == {"seq": append["seq"], **end} and end["status"] == "cancelled"
+    assert await writer == {"conv": "a:help", "seq": append["seq"], **end}
+    assert end["status"] == "cancelled"
     assert "find" in ann.rights
     await shop.put_user("ann", rights={"find": False})
     await anext(event async for event in ann if event["ev"] == "rights.changed")

@@ -26,7 +26,8 @@ const KEY = /^(Arrow\w+|Page(Up|Down)|Enter|Esc(ape)?|Home|End|Tab|Backspace|Shi
 const CSS = /^(quiet|primary) danger$|^icon icon-|\.icon-|system-ui|color-mix|px solid/;
 /** Names, words of protocols, and errors that no person sees. */
 const NOT_SHOWN = ["Caucus", "CaucusError", "Bearer ", "Files", "no pushes", "you are muted",
-                   "The page belongs to another build."];
+                   "The page belongs to another build.", "Edge", "Opera", "Samsung Internet", "Firefox",
+                   "Chrome", "Safari", "Android", "Windows", "Mac", "CrOS", "ChromeOS", "Linux"];
 const FILES_WITHOUT_TEXTS = ["files/mp4.js", "ui/markdown/code_blocks.js"];
 
 test("the source has no English text outside the catalogue", () => {

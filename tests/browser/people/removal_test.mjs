@@ -51,7 +51,7 @@ withNode("removing a person", scene => {
     await register(scene.node.url.slice(0, -1), { user: "mia", password: PASSWORD });
     await olga.choose("Administration");
     await rowOf("mia").getByRole("button").click();
-    await page.getByRole("menuitem", { name: "Remove" }).click();
+    await page.getByRole("menuitem", { name: "Remove", exact: true }).click();
     // The progress may be over before a busy test looks, so the page watches for it.
     await page.evaluate(() => new MutationObserver(() => {
       window.sawProgress ||= /Removing: \d+%/.test(document.body.textContent);

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
-import { commands, outcome } from "../lib/commands.mjs";
+import { commands, outcome, poll } from "../lib/commands.mjs";
 import { Node } from "../lib/node.mjs";
 import { upload } from "../lib/uploads.mjs";
 
@@ -66,7 +66,7 @@ async function createScene(isDirect, { needsStream = false, needsFile } = {}) {
   const { conv } = await client.ask("conv.create",
     isDirect ? { kind: "direct", members: [host] } : { kind: "group", open: true, members: [host, "friend"] });
   const [{ seq }, file, hook, ownLink, link] = await Promise.all([
-    client.send(conv, "first", { stream: needsStream }), needsFile && upload(node, token, "x", { conv }),
+    client.send(conv, "first", { stream: needsStream, ...poll }), needsFile && upload(node, token, "x", { conv }),
     ...isDirect ? [] : [client.ask("hook.create", { conv, name: "Old" }), client.ask("invite.create", { conv }),
       shop.ask("invite.create", { conv }), client.ask("conv.update", { conv, members: [host], role: "owner" })]]);
   return { conv, user, host, token, client, seq, file, hook, ownLink, link, members: ["friend"], strangers: ["guest"] };
@@ -95,8 +95,10 @@ const needsOwnScene = ({ effect, needsStream, needsFile }) => effect === "takes 
 describe("no way leads around a sanction", { concurrency: 2 }, () => {
   for (const [name, steps] of Object.entries(sanctions))
     test(name, async () => {
-      await tryWays(steps, ways.filter((way) => !needsOwnScene(way)));
-      for (const way of ways.filter(needsOwnScene)) await tryWays(steps, [way]);
+      // Whoever may only read may still vote (decision 0121).
+      const barred = ways.filter(({ op }) => op !== "msg.act" || !steps.includes(silence));
+      await tryWays(steps, barred.filter((way) => !needsOwnScene(way)));
+      for (const way of barred.filter(needsOwnScene)) await tryWays(steps, [way]);
     });
 });
 

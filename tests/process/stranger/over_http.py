@@ -65,13 +65,15 @@ async def over_http(url):
         assert [entry["seq"] for entry in row["messages"]] == [seq] and row["complete"], row
         since = {conv: seq}
 
-    # Logout: this token and its sessions end, another token of the user does not.
-    second = Http(url, (await ann.good("POST", "/token", {}))["token"])
+    # Logout: this login ends with its tokens and sessions, another login of the user does not.
+    renewed = Http(url, (await ann.good("POST", "/token", {}))["token"])
+    second = Http(url, (await Http(url).good(
+        "POST", "/login", {"user": "http.ann", "password": PASSWORD}))["token"])
     other = await Client.ready(url, second.token)
     assert await ann.good("POST", "/logout", {}) == {"user": "http.ann"}
     assert await live.closed() == 4101
     await fails(401, "bad_token", ann.ask("GET", there))
-    await fails(401, "bad_token", ann.ask("POST", "/logout", {}))
+    await fails(401, "bad_token", renewed.ask("POST", "/logout", {}))
     assert (await send(second, 123))["seq"] == 123
     await other.heard("message", conv=conv, seq=123)
     assert await second.good("POST", "/logout", {"everywhere": True}) == {"user": "http.ann"}
