@@ -1,4 +1,4 @@
-// The JSON that a check gets and answers: docs/reference/protocol.md#checks.
+// The JSON that a check gets and answers: docs/reference/protocol/feed.md.
 #pragma once
 
 #include "model/check.hpp"

@@ -1,6 +1,6 @@
-// The reasons for closing a WebSocket. The table in docs/reference/protocol.md
-// lists the same codes. 4000-4099: reconnect and resume. 4100-4199: log in
-// again and start fresh. 4200-4299: do not reconnect.
+// The reasons for closing a WebSocket. docs/reference/protocol/errors.md lists
+// the same codes. 4000-4099: reconnect and resume. 4100-4199: log in again and
+// start fresh. 4200-4299: do not reconnect.
 #pragma once
 
 #include <cstdint>

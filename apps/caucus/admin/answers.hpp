@@ -1,5 +1,5 @@
-// Shows the answers of a node to the operator. docs/reference/protocol.md,
-// "Operators", explains their fields. If one is missing, the functions throw
+// Shows the answers of a node to the operator. docs/reference/operations.md has
+// their fields. If one is missing, the functions throw
 // nlohmann::json::exception.
 #pragma once
 

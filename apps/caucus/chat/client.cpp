@@ -43,8 +43,8 @@ constexpr auto checkpoint_delay = 30'000ms;
 /// If more entries are missing, the client skips them and tells the user.
 constexpr std::uint64_t hole_max = 5000;
 
-/// Whether a close code (docs/reference/protocol.md) says that the node cannot
-/// read what this client sends, so reconnecting would not help.
+/// Whether a close code (docs/reference/protocol/errors.md) says that the node
+/// cannot read what this client sends, so reconnecting would not help.
 constexpr bool is_final(std::uint16_t code) noexcept {
   return (code >= 4200 && code < 4300) || code == 1003 || code == 1007
          || code == 1009;

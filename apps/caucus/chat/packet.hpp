@@ -14,7 +14,7 @@ namespace caucus::cli::chat {
 
 using nlohmann::json;
 
-/// The kinds of entries in a conversation (protocol.md, Entries).
+/// The kinds of entries in a conversation (protocol/messages.md).
 enum class entry_kind : std::uint8_t {
   message,
   edited,

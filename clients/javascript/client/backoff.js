@@ -33,7 +33,7 @@ export function isOwnFault(code) {
 /**
  * What the client does after a close code: "resume", "fresh" (forget everything
  * and start anew), "login" (the token is not valid) or "stay_away". The table
- * is in protocol.md.
+ * is in docs/reference/protocol/errors.md.
  */
 export function verdictOf(code) {
   if (code === 4101)

@@ -1,7 +1,7 @@
 // Plain functions for the entries of a conversation's log: messages,
 // changes to a message (edit, deletion, reaction, pin, click), and notices about the
-// group. An entry has the form of docs/reference/protocol.md. It is never
-// modified, only replaced.
+// group. An entry has the form of docs/reference/protocol/messages.md. It is
+// never modified, only replaced.
 
 import { withMentions } from "./mentions.js";
 

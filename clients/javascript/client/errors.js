@@ -6,8 +6,8 @@
 const LASTING_CODE = /^(ERR_(SSL|TLS|INVALID)_|HPE_|EPROTO$|UND_ERR_INVALID_ARG)|CERT|^UNABLE_TO_/;
 const LASTING_TEXT = /^(bad port|unknown scheme|Unexpected server response: (?!408|429)[234])/;
 
-/** `code` is an error code of docs/reference/protocol.md or one of the client's
- * own, for example "disconnected". */
+/** `code` is an error code of docs/reference/protocol/errors.md or one of the
+ * client's own, for example "disconnected". */
 export class CaucusError extends Error {
   constructor(code, text, { retry = false, retry_after_ms = 0, reason, cause,
                             length, status } = {}) {

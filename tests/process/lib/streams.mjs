@@ -1,4 +1,5 @@
-// Writes and reads streamed messages as docs/reference/protocol.md describes it.
+// Writes and reads streamed messages as
+// docs/reference/protocol/streams_and_buttons.md describes it.
 import assert from "node:assert/strict";
 
 /// The fields `offset` and `text` of an append for each word.

@@ -227,7 +227,7 @@ describe("on one node", () => {
     assert.deepEqual(members.map(({ user, role }) => [user, role]),
       [["ann", "owner"], ["bob", "admin"]]);
     await bob.ask("conv.add", { conv, members: ["cat"] });
-    // Only the sender's own list is up to date with the answer (protocol.md).
+    // Only the sender's own list is up to date with the answer (protocol/sync.md).
     await until("Cat's list", async () =>
       (await cat.ask("conv.list")).conversations.some((row) => row.conv === conv));
     const again = await cat.ask("sync", { since: { [conv]: 1 } });

@@ -1,12 +1,12 @@
 // Checks the documents: links lead somewhere, the reference has every option
-// and metric, and an example runs exactly as printed.
+// and metric, and examples run exactly as printed.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { Node, run, tempDir } from "../lib/node.mjs";
+import { binary, Node, run, tempDir } from "../lib/node.mjs";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const read = (path) => readFileSync(join(root, path), "utf8");
@@ -92,6 +92,20 @@ test("the reference has every metric", async () => {
   assert(metrics.length > 30);
   const page = read("docs/reference/metrics.md");
   assert.deepEqual(metrics.filter((name) => !page.includes(`\`${name}\``)), []);
+});
+
+test("the README's client sends a message, and prints what the README shows", async () => {
+  const [, command, shown] = /^\$ ([^\n]*dev caucus chat[^\n]*)\n(.*?)```/ms.exec(read("README.md"));
+  const withoutIdAndTime = (text) => text.replace(/g:\S+|\d\d:\d\d/g, "");
+  const node = await Node.start();
+  try {
+    const printed = execFileSync("sh", ["-c", `${command.replace("./dev caucus", '"$0"')} --url "$1"`,
+      join(dirname(binary), "caucus"), node.http], { encoding: "utf8" });
+    assert.equal(withoutIdAndTime(printed), withoutIdAndTime(shown));
+  } finally {
+    await node.stop();
+    await node.remove();
+  }
 });
 
 test("Caucus accepts the tokens that docs/guides/accounts.md signs", async () => {

@@ -1,5 +1,5 @@
 // A client that continues at another node when its node is gone, as
-// docs/reference/protocol.md ("Resuming") demands.
+// docs/reference/protocol/sync.md ("Resuming") demands.
 import { Client, Gone, Refused } from "../client.mjs";
 import { Late, rest } from "../wait.mjs";
 
