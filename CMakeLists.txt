@@ -15,9 +15,15 @@ list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
 
 option(CAUCUS_WERROR "Warnings are errors" OFF)
 option(CAUCUS_HARDEN "Use the hardening flags of Debian" OFF)
-option(CAUCUS_BENCH "Build bench/ (needs Google Benchmark)" ON)
+option(CAUCUS_TESTS "Build tests/ (needs doctest)" OFF)
+option(CAUCUS_BENCH "Build bench/ (needs Google Benchmark)" OFF)
+# The shared RocksDB calls a function for each use of a thread-local variable
+# (docs/internals/decisions/0023). But only the shared one knows what it needs.
+option(CAUCUS_STATIC_ROCKSDB "Prefer a static RocksDB, built like Debian's" OFF)
 option(CAUCUS_CCACHE "Use the compiler cache, if there is one" ON)
 set(CAUCUS_SANITIZE "" CACHE STRING "Argument of -fsanitize=, or nothing")
+option(CMAKE_UNITY_BUILD "Compile several files as one" ON)
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 16 CACHE STRING "How many files compile as one")
 
 include(compiler)
 include(dependencies)
@@ -71,7 +77,7 @@ caucus_library(redis PUBLIC caucus_net caucus_auth caucus_web CAF::core
                        spdlog::spdlog)
 caucus_executable(caucusd node)
 # Sanitizers bring their own allocator (docs/internals/decisions/0102).
-if(NOT CAUCUS_SANITIZE)
+if(mimalloc_LIBRARY AND NOT CAUCUS_SANITIZE)
   target_link_libraries(caucusd PRIVATE "${mimalloc_LIBRARY}")
 endif()
 caucus_executable(caucus cli)
@@ -93,4 +99,9 @@ set_source_files_properties(
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 include(install)
-include(tests)
+if(CAUCUS_TESTS)
+  include(tests)
+endif()
+if(CAUCUS_BENCH)
+  include(bench)
+endif()

@@ -1,15 +1,23 @@
-# Finds the static library and the header of C-Raft, as CRaft::raft. Caucus uses
-# only the core of C-Raft, which needs nothing but libc. The version comes from
-# the header: Debian 12's own package, 0.15, has the same file names, but can
-# lose committed entries.
+# Finds the header and the library of C-Raft, as CRaft::raft: in CRAFT_ROOT, or
+# else in the system. Caucus uses only the core, which needs nothing but libc.
+#
+# Debian 12's own 0.15 has the same file names, but can lose committed entries.
+# Only the header tells the version. So the library must have the same prefix, and
+# must be static: the loader could pick another one.
 include(FindPackageHandleStandardArgs)
 
-find_path(CRaft_INCLUDE_DIR raft.h HINTS "${CRAFT_ROOT}/include")
-find_library(CRaft_LIBRARY NAMES libraft.a
-             HINTS "${CRAFT_ROOT}/lib/${CMAKE_LIBRARY_ARCHITECTURE}"
-                   "${CRAFT_ROOT}/lib")
+# Searches again each time, because CRAFT_ROOT may have changed.
+unset(CRaft_INCLUDE_DIR CACHE)
+unset(CRaft_LIBRARY CACHE)
+if(CRAFT_ROOT)
+  find_path(CRaft_INCLUDE_DIR raft.h PATHS "${CRAFT_ROOT}/include" NO_DEFAULT_PATH)
+else()
+  find_path(CRaft_INCLUDE_DIR raft.h)
+endif()
 
 if(CRaft_INCLUDE_DIR)
+  find_library(CRaft_LIBRARY libraft.a PATHS "${CRaft_INCLUDE_DIR}/.." NO_DEFAULT_PATH
+               PATH_SUFFIXES "lib/${CMAKE_LIBRARY_ARCHITECTURE}" lib64 lib)
   foreach(part MAJOR MINOR RELEASE)
     file(STRINGS "${CRaft_INCLUDE_DIR}/raft.h" line
          REGEX "define RAFT_VERSION_${part} ")

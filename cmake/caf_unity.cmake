@@ -1,4 +1,4 @@
-# CAF's own build reads this file (see scripts/deps/caf.sh). It compiles CAF in a
+# CAF's own build reads this file (see cmake/pinned.cmake). It compiles CAF in a
 # few large groups of files, because most of the time goes to headers that all
 # files share. Only the group that runs for every message gets -O2.
 

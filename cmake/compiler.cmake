@@ -1,5 +1,10 @@
 # Compiler flags of our own code, sanitizers, and the compiler cache.
 
+# Without a build type, optimises like the preset `release`.
+if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
+  add_compile_options(-O2 -g1)
+endif()
+
 find_program(CCACHE_PROGRAM ccache)
 if(CAUCUS_CCACHE AND CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # ccache sees paths below the tree as relative. So another clone or build

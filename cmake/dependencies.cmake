@@ -1,83 +1,139 @@
-# Finds what scripts/deps/install.sh installed. CAF and C-Raft are in the cache
-# of Caucus unless the variables CAF_ROOT or CRAFT_ROOT say otherwise. ./dev sets
-# CAF_ROOT from the environment.
+# Finds the libraries and tools, and names all missing ones in one error. Then
+# builds CAF and C-Raft, unless they are installed.
+include(pinned)
+set(missing "")
 
-if(NOT "$ENV{XDG_CACHE_HOME}" STREQUAL "")
-  set(caucus_cache "$ENV{XDG_CACHE_HOME}/caucus")
-else()
-  set(caucus_cache "$ENV{HOME}/.cache/caucus")
-endif()
+# Usage: need_package(NAME [VERSION] [arguments of find_package]...)
+macro(need_package name)
+  find_package(${name} ${ARGN} QUIET)
+  if(NOT ${name}_FOUND)
+    string(REGEX MATCH "^[0-9.]+" version "${ARGN}")
+    string(REGEX REPLACE "(.+)" " \\1 or newer" version "${version}")
+    list(APPEND missing "${name}${version}")
+  endif()
+endmacro()
 
-if(NOT CAF_ROOT AND CAUCUS_SANITIZE MATCHES "thread")
-  set(CAF_ROOT "${caucus_cache}/caf-0.18.7-tsan")
-elseif(NOT CAF_ROOT)
-  set(CAF_ROOT "${caucus_cache}/caf-0.18.7")
-endif()
-if(NOT CRAFT_ROOT AND EXISTS "${caucus_cache}/craft-0.22.1")
-  set(CRAFT_ROOT "${caucus_cache}/craft-0.22.1/usr")
-endif()
+# Makes the target PkgConfig::NAME. Usage: need_module(NAME MODULE)
+macro(need_module name module)
+  if(PkgConfig_FOUND)
+    pkg_check_modules(${name} QUIET IMPORTED_TARGET "${module}")
+    if(NOT ${name}_FOUND)
+      list(APPEND missing "${module}")
+    endif()
+  else()
+    list(APPEND missing "${module} (cannot be checked without pkg-config)")
+  endif()
+endmacro()
+
+# Makes the target NAME for a library that has no pkg-config file everywhere.
+# Usage: need_library(NAME HEADER [PREFERRED_FILE])
+macro(need_library name header)
+  find_path(${name}_INCLUDE_DIR ${header})
+  find_library(${name}_LIBRARY NAMES ${ARGN} ${name})
+  add_library(${name} INTERFACE)
+  if(${name}_INCLUDE_DIR AND ${name}_LIBRARY)
+    target_include_directories(${name} SYSTEM INTERFACE "${${name}_INCLUDE_DIR}")
+    target_link_libraries(${name} INTERFACE "${${name}_LIBRARY}")
+  else()
+    list(APPEND missing "lib${name}")
+  endif()
+endmacro()
 
 set(THREADS_PREFER_PTHREAD_FLAG ON)
-find_package(Threads REQUIRED)
-find_package(OpenSSL REQUIRED)
-# Looks only in CAF_ROOT, and again each time, because CAF_ROOT may have changed.
-# The version is exact, because actors/runtime/ uses CAF's internals.
-unset(CAF_DIR CACHE)
-find_package(CAF 0.18.7 EXACT COMPONENTS core io
-             PATHS "${CAF_ROOT}" NO_DEFAULT_PATH)
-if(NOT CAF_FOUND)
-  message(FATAL_ERROR "CAF 0.18.7 is not in ${CAF_ROOT}; "
-                      "correct CAF_ROOT, or unset it and run: ./dev build")
+need_package(Threads)
+need_package(OpenSSL)
+need_package(Boost 1.81 CONFIG)
+need_package(nlohmann_json)
+need_package(CLI11)
+need_package(spdlog)
+need_package(Python3 COMPONENTS Interpreter)
+if(CAUCUS_TESTS)
+  need_package(doctest)
 endif()
-find_package(CRaft 0.22.1 REQUIRED)
-find_package(Boost 1.81 CONFIG REQUIRED)
-find_package(nlohmann_json REQUIRED)
-find_package(CLI11 REQUIRED)
-find_package(spdlog REQUIRED)
-find_package(doctest REQUIRED)
+if(CAUCUS_BENCH)
+  need_package(benchmark)
+endif()
 
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(sodium REQUIRED IMPORTED_TARGET libsodium)
-pkg_check_modules(jwt REQUIRED IMPORTED_TARGET libjwt)
-pkg_check_modules(libcurl REQUIRED IMPORTED_TARGET libcurl)
-pkg_check_modules(hiredis REQUIRED IMPORTED_TARGET hiredis)
-pkg_check_modules(libzip REQUIRED IMPORTED_TARGET libzip)
-pkg_check_modules(libxml REQUIRED IMPORTED_TARGET libxml-2.0)
-pkg_check_modules(sqlite REQUIRED IMPORTED_TARGET sqlite3>=3.40)
-pkg_check_modules(ncursesw REQUIRED IMPORTED_TARGET ncursesw)
+need_package(PkgConfig)
+need_module(sodium libsodium)
+need_module(jwt libjwt)
+need_module(libcurl libcurl)
+need_module(hiredis hiredis)
+need_module(libzip libzip)
+need_module(libxml libxml-2.0)
+need_module(sqlite sqlite3>=3.40)
+need_module(ncursesw ncursesw)
 
-# Static, because the shared RocksDB calls a function for each use of a
-# thread-local variable (docs/internals/decisions/0023). The thread sanitizer
-# needs the shared one (cmake/tests.cmake).
-add_library(RocksDB::rocksdb INTERFACE IMPORTED)
-if(CAUCUS_SANITIZE MATCHES "thread")
-  find_library(rocksdb_LIBRARY rocksdb REQUIRED)
+need_library(unistring uninorm.h)
+need_library(cctz cctz/time_zone.h)
+
+unset(rocksdb_LIBRARY CACHE) # the option may have changed
+if(CAUCUS_STATIC_ROCKSDB)
+  need_library(rocksdb rocksdb/db.h librocksdb.a)
 else()
-  find_library(rocksdb_LIBRARY librocksdb.a REQUIRED)
+  need_library(rocksdb rocksdb/db.h)
 endif()
-target_link_libraries(RocksDB::rocksdb INTERFACE "${rocksdb_LIBRARY}"
-                      bz2 lz4 snappy z zstd Threads::Threads)
+if(rocksdb_LIBRARY MATCHES "\\.a$")
+  target_link_libraries(rocksdb INTERFACE bz2 lz4 snappy z zstd Threads::Threads)
+endif()
+add_library(RocksDB::rocksdb ALIAS rocksdb)
 
-find_library(mimalloc_LIBRARY mimalloc REQUIRED)
+execute_process(COMMAND node --version OUTPUT_VARIABLE node_version ERROR_QUIET)
+string(REGEX MATCH "[0-9.]+" node_version "${node_version}")
+if(NOT node_version VERSION_GREATER_EQUAL 18.19)
+  list(APPEND missing "Node.js 18.19 or newer, as the first node on the PATH")
+endif()
+foreach(program npm bash flock)
+  find_program(${program}_PROGRAM ${program})
+  if(NOT ${program}_PROGRAM)
+    list(APPEND missing ${program})
+  endif()
+endforeach()
 
-# For libraries that have no pkg-config file.
-function(find_plain_library name header)
-  find_path(${name}_INCLUDE_DIR ${header} REQUIRED)
-  find_library(${name}_LIBRARY ${name} REQUIRED)
-  add_library(${name} INTERFACE)
-  target_include_directories(${name} SYSTEM INTERFACE "${${name}_INCLUDE_DIR}")
-  target_link_libraries(${name} INTERFACE "${${name}_LIBRARY}")
-endfunction()
-find_plain_library(unistring uninorm.h)
-find_plain_library(cctz cctz/time_zone.h)
-
-# Only data: the emoji codes of Slack (docs/internals/decisions/0038).
-find_file(emoji_CODEMAP emoji_codemap.go REQUIRED
-          PATHS /usr/share/gocode/src/github.com/kyokomi/emoji
-          PATH_SUFFIXES v2)
+# Optional. caucusd is a little faster with it (docs/internals/decisions/0102).
+find_library(mimalloc_LIBRARY mimalloc)
 
 # Optional, for `caucus probe sockets --by uring`; a program built without it
 # prints an error there. Static, so that the program needs no library at run
 # time.
 find_path(uring_INCLUDE_DIR liburing.h)
 find_library(uring_LIBRARY liburing.a)
+
+# Searches again each time, because CAF_ROOT may have changed.
+macro(find_caf)
+  unset(CAF_DIR CACHE)
+  find_package(CAF ${caf_version} EXACT CONFIG QUIET COMPONENTS core io ${ARGN})
+endmacro()
+
+if(CAF_ROOT)
+  find_caf(PATHS "${CAF_ROOT}" NO_DEFAULT_PATH)
+elseif(NOT CAUCUS_SANITIZE MATCHES "thread") # an installed CAF is not instrumented
+  find_caf()
+endif()
+find_package(CRaft ${craft_version} EXACT QUIET)
+# The cache holds only libraries for this machine.
+if(NOT CAF_FOUND AND (CAF_ROOT OR CMAKE_CROSSCOMPILING))
+  list(APPEND missing "CAF ${caf_version} in CAF_ROOT=${CAF_ROOT}")
+endif()
+if(NOT CRaft_FOUND AND (CRAFT_ROOT OR CMAKE_CROSSCOMPILING))
+  list(APPEND missing "a static C-Raft ${craft_version} in CRAFT_ROOT=${CRAFT_ROOT}")
+endif()
+
+if(missing)
+  list(JOIN missing "\n  " lines)
+  message(FATAL_ERROR "Caucus needs these, but CMake cannot find them:\n  ${lines}\n"
+    "Install them with their headers, or add their prefix to CMAKE_PREFIX_PATH. "
+    "scripts/deps/packages.sh lists Debian's packages.")
+endif()
+
+if(NOT CAF_FOUND)
+  caucus_provide_caf(own_caf)
+  find_caf(REQUIRED PATHS "${own_caf}" NO_DEFAULT_PATH)
+endif()
+if(NOT CRaft_FOUND)
+  caucus_provide_craft(CRAFT_ROOT)
+  find_package(CRaft ${craft_version} EXACT QUIET REQUIRED)
+endif()
+message(STATUS "Using CAF: ${CAF_DIR}")
+message(STATUS "Using C-Raft: ${CRaft_LIBRARY}")
+message(STATUS "Using RocksDB: ${rocksdb_LIBRARY}")

@@ -49,7 +49,6 @@ endfunction()
 
 # Makes the library caucus_web: all files of the browser client, as bytes.
 function(caucus_web_library)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   set(bundle "${PROJECT_BINARY_DIR}/web")
   set(script "${PROJECT_SOURCE_DIR}/scripts/bundle_web.sh")
   file(GLOB bundler CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/web/bundler/*")
@@ -72,14 +71,14 @@ endfunction()
 
 # Makes the table that net/slack/emoji_codes.cpp includes.
 function(caucus_add_emoji_codes target)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  set(script "${PROJECT_SOURCE_DIR}/cmake/emoji_codes.py")
+  set(web "${PROJECT_SOURCE_DIR}/web")
   set(table "${PROJECT_BINARY_DIR}/emoji/emoji_codes.inc")
   file(MAKE_DIRECTORY "${PROJECT_BINARY_DIR}/emoji")
   add_custom_command(
     OUTPUT "${table}"
-    COMMAND Python3::Interpreter "${script}" "${emoji_CODEMAP}" "${table}"
-    DEPENDS "${emoji_CODEMAP}" "${script}"
+    COMMAND "${PROJECT_SOURCE_DIR}/scripts/bundle_web.sh" "${table}" emoji_codes.js
+    DEPENDS "${web}/bundler/emoji_codes.js" "${web}/bundler/emoji_table.js"
+            "${web}/package-lock.json"
     COMMENT "Reading emoji codes")
   target_sources(${target} PRIVATE "${table}")
   set_source_files_properties(

@@ -1,6 +1,4 @@
 # Tests: tests/ mirrors the folders. Each library has a doctest program NAME_test.
-# Benchmarks: bench/*.cpp become one Google Benchmark program, bench/load/ the
-# load generator caucus_rooms.
 # Folders whose library links CAF get CAUCUS_TEST_WITH_CAF=1 in the shared
 # tests/main.cpp, which then registers our message types.
 enable_testing()
@@ -18,7 +16,6 @@ set(caucus_sanitizer_environment
     "ASAN_OPTIONS=strict_string_checks=1:detect_stack_use_after_return=1"
     "UBSAN_OPTIONS=print_stacktrace=1"
     "TSAN_OPTIONS=ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_error=1")
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # Compiles tests/main.cpp once; test programs link the result.
 function(caucus_test_main name)
@@ -140,23 +137,3 @@ target_link_libraries(caucusd-older PRIVATE caucus_node)
 add_test(NAME bench_report COMMAND Python3::Interpreter
   "${PROJECT_SOURCE_DIR}/bench/report/report_test.py")
 set_tests_properties(bench_report PROPERTIES LABELS unit)
-
-if(CAUCUS_BENCH)
-  file(GLOB benches CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/bench/*.cpp")
-  if(benches)
-    find_package(benchmark REQUIRED)
-    add_executable(caucus_bench "${PROJECT_SOURCE_DIR}/bench/main.cpp" ${benches})
-    target_link_libraries(caucus_bench PRIVATE caucus_node Boost::headers
-                          OpenSSL::SSL RocksDB::rocksdb benchmark::benchmark)
-  endif()
-  # The load generator for Caucus and for the servers that it is compared with.
-  file(GLOB rooms CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/bench/load/*.cpp")
-  add_executable(caucus_rooms ${rooms})
-  target_link_libraries(caucus_rooms PRIVATE caucus_cli CLI11::CLI11
-                        nlohmann_json::nlohmann_json)
-  # Fills a node's data folder faster than clients could.
-  file(GLOB filler CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/bench/fill/*.cpp")
-  add_executable(caucus_fill ${filler})
-  target_link_libraries(caucus_fill PRIVATE caucus_node caucus_cli CLI11::CLI11
-                        nlohmann_json::nlohmann_json)
-endif()

@@ -1,17 +1,22 @@
 # shellcheck shell=bash
 # Builds a preset of CMakePresets.json. Source lib.sh first.
+. "$root/scripts/container.sh"
 
 # Installs missing dependencies, runs CMake if needed, and builds.
 # Usage: build_preset quick|plain|dev|release|tsan [words for install.sh]...
 # If the array `targets` is set, builds only these targets.
 build_preset() {
-  local preset="$1" words=("${@:2}")
+  local preset="$1" code=0
+  shift
   case "$preset" in
     quick | plain | dev | release) ;;
-    tsan) words+=(tsan) ;;
+    tsan) set -- "$@" tsan ;;
     *) fail "unknown preset '$preset'; use quick, plain, dev, release or tsan" ;;
   esac
-  "$root/scripts/deps/install.sh" "${words[@]}"
+  [ -z "${DEV_ENGINE:-}" ] || continue_in_container "$@"
+  "$root/scripts/deps/install.sh" "$@" || code=$?
+  [ "$code" != "$unsuitable_system" ] || continue_in_container "$@"
+  [ "$code" = 0 ] || exit "$code"
   configure_preset "$preset"
   say "building $preset"
   # One job per core and no more: a file that includes Beast takes over 1 GB.

@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
 # Fetches the page's libraries if they are missing, and bundles the page. The build
-# runs this. Usage: bundle_web.sh FOLDER
+# runs this. Usage: bundle_web.sh FOLDER, or for another script of web/bundler/:
+# bundle_web.sh OUTPUT SCRIPT
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 . "$root/scripts/lib.sh"
 . "$root/scripts/deps/node.sh"
 
-has_node 18.20 && command -v npm >/dev/null \
-  || fail "building the page needs npm, and Node.js 18.20 or newer as the first node on the PATH; to install them, run: scripts/deps/install.sh"
+has_node 18.19 && command -v npm >/dev/null \
+  || fail "building the page needs npm, and Node.js 18.19 or newer as the first node on the PATH; to install them, run: scripts/deps/install.sh"
 {
   flock 9 # all presets share web/node_modules
   install_npm_packages "$root/web"
 } 9<"$root/web"
-exec node "$root/web/bundler/bundle.js" "$1"
+exec node "$root/web/bundler/${2:-bundle.js}" "$1"

@@ -13,7 +13,7 @@
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 . "$root/scripts/lib.sh"
-. "$root/scripts/deps/apt_private.sh"
+. "$root/scripts/deps/apt_mirror.sh"
 
 suite=bookworm
 cache=
@@ -32,10 +32,10 @@ done
 # certificates, which a proxy may need.
 make_root() {
   local mirror
-  mirror=$(apt_mirror_of "$(. /etc/os-release && echo "$VERSION_CODENAME")")
+  mirror=$(find_apt_mirror)
   [ -n "$mirror" ] || fail "apt knows no Debian mirror on this machine"
   say "making a bare $suite root"
-  debootstrap --variant=minbase "$suite" "$1" "${mirror%%|*}" >"$1.log" 2>&1 \
+  debootstrap --variant=minbase "$suite" "$1" "$mirror" >"$1.log" 2>&1 \
     || { tail -n 20 "$1.log" >&2; fail "debootstrap failed"; }
   apt-config dump Acquire >"$1/etc/apt/apt.conf.d/90machine"
   cp /etc/resolv.conf "$1/etc/resolv.conf"

@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # Functions and settings for all scripts: messages, cache folder, root rights.
+# On the way to container.sh, all code must also run on macOS: bash 3.2, BSD tools.
 
 # Tools must not translate their messages or complain about a missing locale.
-# ccache reuses an object only under the same locale name.
-export LC_ALL=C.UTF-8 LANG=C.UTF-8
+# ccache reuses an object only under the same locale name. Older macOS lacks this one.
+{ export LC_ALL=C.UTF-8 LANG=C.UTF-8; } 2>/dev/null
 
 # Services and minimal systems may start this script without HOME.
 HOME="${HOME:-$(getent passwd "$(id -u)" | cut -d: -f6)}"
@@ -11,11 +12,23 @@ export HOME
 # shellcheck disable=SC2034 # for those that source this file
 caucus_cache="${XDG_CACHE_HOME:-$HOME/.cache}/caucus"
 
+# install.sh exits with this code if the system does not offer what Caucus needs.
+# shellcheck disable=SC2034
+unsuitable_system=3
+
 say() { printf '==> %s\n' "$*"; }
 
 fail() {
   printf 'error: %s\n' "$*" >&2
   exit 1
+}
+
+# Prints PATH as the user finds it. It differs only in the container of ./dev.
+path_on_host() {
+  case "$1" in
+    "$root"/build/*) echo "${DEV_HOST_BUILD:-$root/build}${1#"$root"/build}" ;;
+    *) echo "$1" ;;
+  esac
 }
 
 # Prints the version of these sources, such as 1.0.0 or 1.0.0-rc.1.
@@ -55,7 +68,7 @@ with_progress() {
     "$@"
     return
   fi
-  echo "    all output: $log"
+  echo "    all output: $(path_on_host "$log")"
   if ! "$@" 2>&1 | tee "$log" | sample_lines; then
     tail -n 40 "$log" >&2
     return 1
@@ -104,6 +117,7 @@ announce() {
     case "$line" in
       *msg=listening*)
         url="${line#*url=}"
+        url="${CAUCUS_CLIENT_URL:-$url}"
         say "Caucus is at ${url%% *} (Ctrl-C stops it)"
         ;;
       *" msg=setup link="*)

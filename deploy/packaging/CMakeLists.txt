@@ -5,8 +5,6 @@ set(FORMAT "" CACHE STRING "deb or tarball")
 set(VERSION "" CACHE STRING "What caucusd --version says")
 set(MAINTAINER "" CACHE STRING "NAME <ADDRESS> of who makes the package")
 set(PROGRAMS "" CACHE PATH "The build folder with caucusd, caucus and web/")
-set(CAF_LICENSE "" CACHE FILEPATH "The licence of CAF")
-set(CRAFT_LICENSE "" CACHE FILEPATH "The licence of C-Raft")
 project(caucus LANGUAGES C)
 
 file(REAL_PATH ../.. tree)
@@ -15,6 +13,7 @@ set(CMAKE_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS OWNER_READ OWNER_WRITE
 include(GNUInstallDirs)
 include(contents.cmake)
 include(manuals.cmake)
+include("${tree}/cmake/pinned.cmake")
 
 caucus_install_manuals("${PROGRAMS}")
 # Laid out as in the source tree, so that the guides' links to these work. Links
@@ -31,12 +30,15 @@ install(DIRECTORY "${tree}/deploy/prometheus" "${tree}/deploy/grafana"
 
 install_licence(caucus "${tree}/LICENSE")
 install_licence(web-page "${PROGRAMS}/web/licenses.txt")
-install_licence(actor-framework "${CAF_LICENSE}")
-install_licence(raft "${CRAFT_LICENSE}")
-# Static libraries, header-only libraries and data of cmake/dependencies.cmake.
+# An installed CAF or C-Raft lacks its licence.
+caucus_fetch_source(caf "${PROJECT_BINARY_DIR}/caf")
+caucus_fetch_source(craft "${PROJECT_BINARY_DIR}/craft")
+install_licence(actor-framework "${PROJECT_BINARY_DIR}/caf/LICENSE")
+install_licence(raft "${PROJECT_BINARY_DIR}/craft/LICENSE")
+# Static and header-only libraries of cmake/dependencies.cmake.
 foreach(part include/boost/version.hpp include/CLI/CLI.hpp include/fmt/core.h
              include/liburing.h include/nlohmann/json.hpp include/rocksdb/db.h
-             include/spdlog/spdlog.h share/gocode/src/github.com/kyokomi/emoji)
+             include/spdlog/spdlog.h)
   install_licence_of("/usr/${part}")
 endforeach()
 

@@ -1,5 +1,5 @@
-// Finds emoji codes in a text. The build makes their table from a Debian
-// package (docs/internals/decisions/0038).
+// Finds emoji codes in a text. The build makes their table from the
+// page's emoji data (docs/internals/decisions/0038).
 #include "net/slack/emoji_codes.hpp"
 
 #include "support/encoding/utf8.hpp"

@@ -14,6 +14,7 @@ step() {
   summary+=("$(printf '%-6s %5d s  ./dev %s' "$result" $((SECONDS - start)) "$*")")
 }
 
+step check workflow
 step build release caucusd caucus caucus-redis caucus_bench caucus_rooms caucus_fill
 step build plain # finds forgotten includes
 step test --sanitize process browser

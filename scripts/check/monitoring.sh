@@ -3,7 +3,6 @@
 # CAUCUSD may name a program that is built already. Source lib.sh first.
 
 [ $# = 0 ] || fail "usage: ./dev check monitoring"
-. "$root/scripts/deps/apt_private.sh"
 . "$root/scripts/deps/node.sh"
 . "$root/scripts/deps/packages.sh"
 . "$root/scripts/deps/servers.sh"

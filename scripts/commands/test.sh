@@ -9,32 +9,33 @@ failed=0
 
 # Adds the counts that count_tests.py finds in LOG. A failed run without a
 # counted failure adds one.
-# Usage: add_counts NAME EXIT_CODE FORMAT LOG
+# Usage: add_counts EXIT_CODE FORMAT LOG
 add_counts() {
-  local name="$1" code="$2" p f
-  read -r p f < <(python3 "$root/scripts/count_tests.py" "$3" "$4")
+  local code="$1" p f
+  read -r p f < <(python3 "$root/scripts/count_tests.py" "$2" "$3")
   [ "$code" = 0 ] || [ "$f" != 0 ] || f=1
   passed=$((passed + p))
   failed=$((failed + f))
-  echo "$name: $p passed, $f failed, ${SECONDS}s since the start"
 }
 
 run_unit() {
   local code=0 log="$root/build/$preset/Testing/Temporary/LastTest.log"
   say "unit tests"
   rm -f "$log"
-  ctest --test-dir "$root/build/$preset" -L unit \
+  ctest --test-dir "$root/build/$preset" -L unit --progress \
     --output-on-failure --no-tests=error --parallel "$(nproc)" || code=$?
-  add_counts "unit tests" "$code" ctest "$log"
+  add_counts "$code" ctest "$log"
+  echo "all output: $(path_on_host "$log")"
+  echo "unit tests: $passed passed, $failed failed"
 }
 
 # Usage: run_node_tests KIND[/NAME]...
 run_node_tests() {
   local code=0 log="$root/build/$preset/node_tests.log"
   say "$* tests"
-  "$root/scripts/process_tests.sh" "$root/build/$preset/caucusd" "$@" 2>&1 \
-    | tee "$log" || code=$?
-  add_counts "$* tests" "$code" node "$log"
+  rm -f "$log"
+  TEST_LOG="$log" "$root/scripts/process_tests.sh" "$root/build/$preset/caucusd" "$@" || code=$?
+  add_counts "$code" node "$log"
 }
 
 preset=quick
@@ -49,7 +50,8 @@ words=()
 for choice in "$@"; do
   # tests/process/messages/talk_test.mjs becomes process/messages/talk.
   if [[ -f "$choice" && "$choice" == *_test.mjs ]]; then
-    choice="$(realpath --relative-to="$root/tests" "$choice")"
+    choice="$(cd "$(dirname "$choice")" && pwd -P)/${choice##*/}"
+    choice="${choice#"$(cd "$root" && pwd -P)"/tests/}"
     choice="${choice%_test.mjs}"
   elif [[ "$choice" == */* ]]; then
     fail "there is no test file '$choice'; name one such as tests/process/messages/talk_test.mjs"
@@ -64,7 +66,7 @@ done
 targets=()
 [ -z "$with_unit" ] || targets+=(unit_tests)
 [ ${#node_tests[@]} = 0 ] || targets+=(caucusd caucusd-older caucus caucus-redis)
-build_preset "$preset" "${words[@]}"
+build_preset "$preset" ${words[@]+"${words[@]}"}
 [ -z "$with_unit" ] || run_unit
 [ ${#node_tests[@]} = 0 ] || run_node_tests "${node_tests[@]}"
 echo "$passed passed, $failed failed"

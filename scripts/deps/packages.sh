@@ -3,36 +3,32 @@
 # and node.sh first.
 
 # Prints the packages of GROUP; leaves out tools that are already there.
+# 'a>=2|b' means version 2 or newer of a, or else b.
 packages_of() {
   case "$1" in
     compiler)
-      echo g++ cmake ninja-build ca-certificates curl
+      echo 'g++>=12' 'cmake>=3.25' ninja-build ca-certificates curl
       ;;
     build)
       echo mold ccache git python3 pkg-config
-      echo librocksdb-dev nlohmann-json3-dev doctest-dev libbenchmark-dev
+      echo 'librocksdb-dev>=7.8' nlohmann-json3-dev doctest-dev libbenchmark-dev
       echo libsodium-dev libssl-dev libjwt-dev libcli11-dev libspdlog-dev libfmt-dev libncurses-dev liburing-dev
-      echo libcurl4-openssl-dev libunistring-dev libzip-dev libhiredis-dev libsqlite3-dev
+      echo libcurl4-openssl-dev libunistring-dev libzip-dev libhiredis-dev 'libsqlite3-dev>=3.40'
       echo libxml2-dev libmimalloc-dev libcctz-dev tzdata
-      # They bundle the page, and run the process and browser tests.
-      has_node 18.20 || echo nodejs
+      # They bundle the page.
+      has_node 18.19 || echo 'nodejs>=18.19'
       command -v npm >/dev/null || echo npm
-      # Only its table of emoji codes is used; it needs no Go.
-      echo golang-github-kyokomi-emoji-dev
       # Debian 12's default is Boost 1.74, whose Beast is too old for Caucus.
-      if [ "$VERSION_ID" = 12 ]; then
-        echo libboost1.81-dev
-      else
-        echo libboost-dev libraft-dev
-      fi
+      echo 'libboost-dev>=1.81|libboost1.81-dev'
       ;;
     format)
       # scripts/check/formats.py parses our headers with it.
       echo python3-clang
       # Other versions of clang-format format the same code differently.
-      [ "$VERSION_ID" != 12 ] || echo clang-format-14
+      command -v clang-format-14 >/dev/null || keep_offered clang-format-14
       ;;
     node)
+      has_node 18.20 || echo 'nodejs>=18.20'
       # Some tests cut nodes off from each other with network namespaces.
       command -v ip >/dev/null || echo iproute2
       # python.sh installs the Python client.
@@ -74,14 +70,58 @@ packages_of() {
   esac
 }
 
-# Prints those of the given packages that are not installed.
-missing_packages() {
-  local package states
-  # shellcheck disable=SC2016 # dpkg-query expands this, not the shell
-  states=$(dpkg-query -W -f ' ${Package}=${db:Status-Status} ' "$@" 2>/dev/null) || true
-  for package in "$@"; do
-    [[ "$states" == *" $package=installed "* ]] || echo "$package"
+# Prints the first package of WANTED that is new enough, or fails. VERSIONS has
+# lines of "NAME VERSION". Usage: choose_package WANTED VERSIONS
+choose_package() {
+  local choice name version
+  for choice in ${1//|/ }; do
+    while read -r name version; do
+      [ "$name" = "${choice%>=*}" ] || continue
+      [ "$name" = "$choice" ] || dpkg --compare-versions "${version#*:}" ge "${choice#*>=}" || continue
+      echo "$name"
+      return
+    done <<<"$2"
   done
+  return 1
+}
+
+# Prints the names in the given words of packages_of.
+package_names() { tr ' |' '\n' <<<"$*" | sed 's/>=.*//'; }
+
+# Prints those of the given packages that are not installed, or too old.
+missing_packages() {
+  local package versions
+  # shellcheck disable=SC2016,SC2046 # dpkg-query expands this, not the shell
+  versions=$(dpkg-query -W -f '${db:Status-Status} ${Package} ${Version}\n' $(package_names "$@") 2>/dev/null \
+    | sed -n 's/^installed //p') || true
+  for package in "$@"; do
+    choose_package "$package" "$versions" >/dev/null || echo "$package"
+  done
+}
+
+# Prints "NAME VERSION" for those of the given packages that apt can install.
+offered_versions() {
+  # shellcheck disable=SC2046 # one word per package
+  apt-cache -o APT::Cmd::Pattern-Only=true policy $(package_names "$@") \
+    | awk '/^[^ ]/ { name = $1; sub(/:.*/, "", name) } $1 == "Candidate:" && $2 != "(none)" { print name, $2 }'
+}
+
+# Prints PACKAGE if apt can install it.
+keep_offered() { choose_package "$1" "$(offered_versions "$1")" || true; }
+
+# Reads the package lists if there are none, as in a new container. Old lists are
+# good enough to judge a system, and asking them needs no root rights.
+need_package_lists() { [ -n "$(apt-cache madison dpkg-dev)" ] || update_apt; }
+
+# Prints the name to install for each of the given packages. Refuses the system if
+# apt lacks one.
+resolve_packages() {
+  local package versions lacking=()
+  versions=$(offered_versions "$@")
+  for package in "$@"; do
+    choose_package "$package" "$versions" || lacking+=("$package")
+  done
+  [ ${#lacking[@]} = 0 ] || refuse_system "its apt does not offer ${lacking[*]}"
 }
 
 apt_get() {
@@ -96,18 +136,40 @@ update_apt() {
   apt_get update || say "apt-get update reported errors; trying to install anyway"
 }
 
+# Prints the missing packages of the given groups.
+missing_in_groups() {
+  local group
+  # shellcheck disable=SC2046 # one word per package
+  missing_packages $(for group in "$@"; do packages_of "$group"; done)
+}
+
+refuse_system() {
+  say "this system is not suitable: $1. Only ./dev run and ./dev test work here, in a container" >&2
+  exit "$unsuitable_system"
+}
+
+# Exits unless this system has or offers all packages of the given groups. It
+# installs nothing, so a system that is refused stays as it was.
+check_system() {
+  local missing
+  command -v apt-get >/dev/null && command -v dpkg-query >/dev/null || refuse_system "it has no apt"
+  missing=$(missing_in_groups "$@")
+  [ -n "$missing" ] || return 0
+  need_package_lists
+  # shellcheck disable=SC2086 # one word per package
+  resolve_packages $missing >/dev/null
+}
+
 # Installs the missing packages of the given groups; prints nothing if none is
 # missing.
 install_packages() {
-  local group wanted=() missing
-  for group in "$@"; do
-    # shellcheck disable=SC2207 # package names hold no spaces
-    wanted+=($(packages_of "$group"))
-  done
-  missing=$(missing_packages "${wanted[@]}")
+  local missing
+  missing=$(missing_in_groups "$@")
   [ -n "$missing" ] || return 0
-  say "installing Debian packages:" $missing
   update_apt
+  # shellcheck disable=SC2086 # one word per package
+  missing=$(resolve_packages $missing)
+  say "installing Debian packages:" $missing
   # shellcheck disable=SC2086 # one word per package
   apt_get install -y --no-install-recommends $missing \
     || fail "apt-get could not install the following packages, see its errors above:" $missing

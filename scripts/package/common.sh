@@ -31,16 +31,9 @@ prepare_packaging() {
 
 # Runs the project in deploy/packaging/. Usage: run_cpack deb|tarball FILE
 run_cpack() {
-  local dir="$work/cpack-$1" craft=
-  . /etc/os-release
-  . "$root/scripts/deps/apt_private.sh"
-  . "$root/scripts/deps/caf.sh"
-  . "$root/scripts/deps/craft.sh"
-  fetch_caf "$work/caf" # an installed CAF lacks its licence
-  [ "$VERSION_ID" != 12 ] || craft="$caucus_cache/craft-$craft_version"
+  local dir="$work/cpack-$1"
   cmake -G Ninja -S "$root/deploy/packaging" -B "$dir" "-DFORMAT=$1" "-DVERSION=$version" \
-    "-DPROGRAMS=$programs" "-DCAF_LICENSE=$work/caf/LICENSE" \
-    "-DCRAFT_LICENSE=$craft/usr/share/doc/libraft-dev/copyright" \
+    "-DPROGRAMS=$programs" \
     "-DMAINTAINER=The Caucus authors <${DEBEMAIL:-$(git_here log -1 --format=%ce)}>" >/dev/null
   cmake --build "$dir"
   # Without fakeroot, the files in a tarball would belong to whoever has built it.

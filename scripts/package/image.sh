@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# ./dev package image: see deploy/packaging/image/. Needs no daemon and no registry.
+# ./dev package image: see the Dockerfile. Needs no daemon and no registry.
 
 [ -f "$tarball" ] || fail "the image is made from the tarball; run ./dev package tarball"
-mkdir "$work/context"
-cp "$tarball" "$work/context/"
+mkdir -p "$work"/unpacked/{empty,tarball}
+tar -xf "$tarball" -C "$work/unpacked/tarball"
 
 # A store of its own leaves the user's images alone. vfs works on any file system.
 podman=(podman --root "$work/store" --runroot "$work/run" --tmpdir "$work/podman"
@@ -11,7 +11,8 @@ podman=(podman --root "$work/store" --runroot "$work/run" --tmpdir "$work/podman
 names=("localhost/caucus:$version" localhost/caucus:latest)
 "${podman[@]}" build --quiet --format docker --layers=false --isolation chroot \
   --timestamp "$SOURCE_DATE_EPOCH" --label "org.opencontainers.image.version=$version" \
-  "${names[@]/#/--tag=}" --file "$root/deploy/packaging/image/Dockerfile" "$work/context" >/dev/null
+  "${names[@]/#/--tag=}" --build-context "unpacked=$work/unpacked" \
+  --file "$root/Dockerfile" "$work/unpacked" >/dev/null
 # Not compressed: the podman of Debian 12 fails to load it with gzip, and is slow with xz.
 "${podman[@]}" save --quiet "${names[@]}" >"$image"
 # Without root rights, only podman can remove the files of the image's user.

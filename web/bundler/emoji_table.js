@@ -10,20 +10,23 @@ const VERSION_MAX = 15;
 /** Skin tones and hair styles, which are only parts of emoji. */
 const COMPONENTS = 2;
 
+export const DATA = require("emojibase-data/en/data.json");
+/** Slack's codes, then GitHub's. */
+export const CODE_LISTS = ["iamcal", "github"].map(
+  name => require(`emojibase-data/en/shortcodes/${name}.json`));
+
+/** Keyboards send 👍 without this selector, and reactions compare bytes. */
+export const typedForm = emoji => emoji.replace(/^(\p{Emoji_Presentation})\ufe0f$/u, "$1");
+
 /** Returns [{emoji, label, group, codes, tags}], in Unicode's order. */
 export function readEmoji() {
-  // Slack's codes, then GitHub's.
-  const codeLists = ["iamcal", "github"].map(
-    name => require(`emojibase-data/en/shortcodes/${name}.json`));
-  return require("emojibase-data/en/data.json")
+  return DATA
     .filter(({ group = COMPONENTS, version }) =>
       group !== COMPONENTS && version <= VERSION_MAX)
     .sort((a, b) => a.order - b.order)
     .map(({ emoji, label, group, hexcode, tags = [] }) => ({
-      // Keyboards send 👍 without this selector, and reactions compare bytes.
-      emoji: emoji.replace(/^(\p{Emoji_Presentation})\ufe0f$/u, "$1"),
-      label, group,
-      codes: [...new Set(codeLists.flatMap(list => list[hexcode] ?? []))],
+      emoji: typedForm(emoji), label, group,
+      codes: [...new Set(CODE_LISTS.flatMap(list => list[hexcode] ?? []))],
       tags: tags.filter(tag => !label.split(" ").includes(tag)).join(" "),
     }));
 }

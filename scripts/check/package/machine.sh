@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Boots a bare Debian with a real systemd, in a container without a network.
 # Source assert.sh first.
-. "$root/scripts/deps/apt_private.sh"
+. "$root/scripts/deps/apt_mirror.sh"
 
 # Prints where the .deb installs. One that is built on Debian 13 needs its C library.
 list_suites() {
@@ -11,13 +11,13 @@ list_suites() {
 # Usage: make_bare_root SUITE FOLDER
 make_bare_root() {
   local mirror
-  mirror=$(apt_mirror_of "$(. /etc/os-release && echo "$VERSION_CODENAME")")
+  mirror=$(find_apt_mirror)
   [ -n "$mirror" ] || fail "apt knows no Debian mirror on this machine"
   say "making a bare $1 root, once"
   apt-config dump Acquire >"$work/apt.conf"
   rm -rf --one-file-system "$2.new"
   unshare --mount mmdebstrap --quiet --variant=minbase --include=systemd-sysv,dbus \
-    --aptopt="$work/apt.conf" --dpkgopt=force-unsafe-io "$1" "$2.new" "${mirror%%|*}"
+    --aptopt="$work/apt.conf" --dpkgopt=force-unsafe-io "$1" "$2.new" "$mirror"
   echo "127.0.0.1 localhost" >"$2.new/etc/hosts" # an installer would write it
   mv "$2.new" "$2"
 }

@@ -9,7 +9,7 @@ import { binary } from "../lib/node.mjs";
 import { rest } from "../lib/wait.mjs";
 
 const imageEnv = Object.fromEntries(
-  readFileSync(new URL("../../../deploy/packaging/image/Dockerfile", import.meta.url), "utf8")
+  readFileSync(new URL("../../../Dockerfile", import.meta.url), "utf8")
     .match(/^ENV (.*\\\n)*.*/m)[0].match(/\w+=\S+/g).map((pair) => pair.split("=")));
 
 /// The downward API.

@@ -1,0 +1,15 @@
+# Benchmarks: bench/*.cpp become one Google Benchmark program.
+file(GLOB benches CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/bench/*.cpp")
+add_executable(caucus_bench "${PROJECT_SOURCE_DIR}/bench/main.cpp" ${benches})
+target_link_libraries(caucus_bench PRIVATE caucus_node Boost::headers
+                      OpenSSL::SSL RocksDB::rocksdb benchmark::benchmark)
+# The load generator for Caucus and for the servers that it is compared with.
+file(GLOB rooms CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/bench/load/*.cpp")
+add_executable(caucus_rooms ${rooms})
+target_link_libraries(caucus_rooms PRIVATE caucus_cli CLI11::CLI11
+                      nlohmann_json::nlohmann_json)
+# Fills a node's data folder faster than clients could.
+file(GLOB filler CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/bench/fill/*.cpp")
+add_executable(caucus_fill ${filler})
+target_link_libraries(caucus_fill PRIVATE caucus_node caucus_cli CLI11::CLI11
+                      nlohmann_json::nlohmann_json)

@@ -1,0 +1,190 @@
+# Fetches CAF and C-Raft, and builds each once into the cache that all build
+# folders share (docs/internals/decisions/0048).
+#
+# `cmake -P cmake/pinned.cmake` builds only CAF, which needs only a compiler. So
+# ./dev can do that while it installs the other libraries.
+cmake_minimum_required(VERSION 3.25)
+
+# Exact, because actors/runtime/ uses CAF's internals.
+set(caf_version 0.18.7)
+set(caf_files_sha256 1496ac09ff37772d8289db76ccd08c40ffd2720aaf9d97ce4c75907a07f2bc73)
+set(caf_in_debian a/actor-framework/actor-framework_${caf_version}.orig.tar.gz)
+set(caf_upstream https://github.com/actor-framework/actor-framework/archive/refs/tags/${caf_version}.tar.gz)
+
+# Exact, because 0.15 can lose committed entries, and later versions have other
+# rules about who frees memory.
+set(craft_version 0.22.1)
+set(craft_files_sha256 2063078943579b8c758f311e5db723806624f69cc9ac39681bfc77892c575d2b)
+set(craft_in_debian r/raft/raft_${craft_version}.orig.tar.gz)
+set(craft_upstream https://github.com/cowsql/raft/archive/refs/tags/v${craft_version}.tar.gz)
+
+if(NOT "$ENV{XDG_CACHE_HOME}" STREQUAL "")
+  set(caucus_cache "$ENV{XDG_CACHE_HOME}/caucus")
+else()
+  set(caucus_cache "$ENV{HOME}/.cache/caucus")
+endif()
+
+# Downloads the archive of LIBRARY from the machine's Debian mirror, if it has one.
+# apt does that itself, because it knows the proxy and the password.
+function(caucus_download_from_debian library file)
+  cmake_host_system_information(RESULT suite QUERY DISTRIB_VERSION_CODENAME)
+  execute_process(COMMAND apt-get indextargets --no-release-info --format "$(REPO_URI)"
+                          "Release: ${suite}" "Component: main"
+                  OUTPUT_VARIABLE mirrors ERROR_QUIET)
+  if(mirrors MATCHES "^[^\n]+")
+    execute_process(COMMAND /usr/lib/apt/apt-helper -qq -o APT::Sandbox::User=root download-file
+                            "${CMAKE_MATCH_0}pool/main/${${library}_in_debian}" "${file}")
+  endif()
+endfunction()
+
+function(caucus_download_from_upstream library file)
+  file(DOWNLOAD "${${library}_upstream}" "${file}" TLS_VERIFY ON INACTIVITY_TIMEOUT 60
+       STATUS status)
+  if(NOT status MATCHES "^0;")
+    list(GET status 1 reason)
+    message(STATUS "Cannot download ${${library}_upstream}: ${reason}")
+    file(REMOVE "${file}")
+  endif()
+endfunction()
+
+# Unpacks ARCHIVE into FOLDER. Sets OUT to whether it has exactly the files of
+# LIBRARY. Times, owners and modes do not count. A link or a device changes the hash.
+function(caucus_unpack out library archive folder)
+  set(${out} FALSE PARENT_SCOPE)
+  if(NOT EXISTS "${archive}")
+    return()
+  endif()
+  file(REMOVE_RECURSE "${folder}")
+  file(MAKE_DIRECTORY "${folder}")
+  # Not file(ARCHIVE_EXTRACT), which would follow a path with ".." out of FOLDER.
+  execute_process(WORKING_DIRECTORY "${folder}" OUTPUT_VARIABLE hash COMMAND sh -c [[
+    tar -xf "$0" --strip-components=1 --no-same-owner --exclude=.git && {
+      find . ! -type d ! -type f
+      find . -type f -print0 | LC_ALL=C sort -z | xargs -0 -r sha256sum
+    } | sha256sum]] "${archive}")
+  if(hash MATCHES "^${${library}_files_sha256} ")
+    set(${out} TRUE PARENT_SCOPE)
+  else()
+    message(STATUS "Ignoring ${archive}: it lacks the pinned files")
+    file(REMOVE_RECURSE "${folder}")
+  endif()
+endfunction()
+
+# Unpacks the source of LIBRARY (caf or craft) into FOLDER, from the first archive
+# that has the right files. That archive stays in the cache.
+function(caucus_fetch_source library folder)
+  set(name "${library}-${${library}_version}")
+  set(archive "${caucus_cache}/archives/${name}.tar.gz")
+  file(LOCK "${caucus_cache}/tmp/archives.lock" GUARD FUNCTION)
+  caucus_unpack(is_unpacked ${library} "${archive}" "${folder}")
+  if(is_unpacked)
+    return()
+  endif()
+  file(MAKE_DIRECTORY "${caucus_cache}/archives")
+  foreach(origin debian upstream)
+    message(STATUS "Looking for the source of ${name}: ${origin}")
+    file(REMOVE "${archive}.new")
+    cmake_language(CALL caucus_download_from_${origin} ${library} "${archive}.new")
+    caucus_unpack(is_unpacked ${library} "${archive}.new" "${folder}")
+    if(is_unpacked)
+      file(RENAME "${archive}.new" "${archive}")
+      return()
+    endif()
+  endforeach()
+  string(TOUPPER "${library}_ROOT" variable)
+  message(FATAL_ERROR "Cannot get the source of ${name}. Check the network and run this "
+    "again. Or save any archive of that release as ${archive}, or set ${variable} to "
+    "the prefix of an installed one.")
+endfunction()
+
+# Runs one step of a library's build, and shows its output only if it fails.
+function(caucus_run_cmake name)
+  # -w: new compilers print hundreds of harmless warnings about CAF.
+  execute_process(COMMAND "${CMAKE_COMMAND}" -E env --unset=DESTDIR CXXFLAGS=-w
+                          "${CMAKE_COMMAND}" ${ARGN}
+                  RESULT_VARIABLE status OUTPUT_VARIABLE output ERROR_VARIABLE output)
+  if(NOT status EQUAL 0)
+    message(NOTICE "${output}")
+    message(FATAL_ERROR "Cannot build ${name}. The errors are above.")
+  endif()
+endfunction()
+
+# Builds LIBRARY into the folder NAME of the cache, unless that folder was built on
+# this system with this RECIPE. The other arguments are options for CMake.
+function(caucus_build_once library name recipe)
+  set(prefix "${caucus_cache}/${name}")
+  set(work "${caucus_cache}/tmp/${name}")
+  cmake_host_system_information(RESULT system QUERY DISTRIB_ID)
+  cmake_host_system_information(RESULT release QUERY DISTRIB_VERSION_ID)
+  cmake_host_system_information(RESULT processor QUERY OS_PLATFORM)
+  string(REPLACE x86_64 amd64 processor "${processor}") # as in existing caches
+  string(STRIP "${name} ${system}-${release} ${processor} ${recipe}" stamp)
+  file(LOCK "${work}.lock" GUARD FUNCTION)
+  if(EXISTS "${prefix}/.stamp")
+    file(STRINGS "${prefix}/.stamp" old_stamp)
+    if(old_stamp STREQUAL stamp)
+      return()
+    endif()
+  endif()
+
+  file(REMOVE_RECURSE "${work}")
+  caucus_fetch_source(${library} "${work}/source")
+  message(STATUS "Building ${name} into ${prefix}, once")
+  set(options ${ARGN} --no-warn-unused-cli "-DCMAKE_INSTALL_PREFIX=${prefix}")
+  string(REPLACE " Multi-Config" "" CMAKE_GENERATOR "${CMAKE_GENERATOR}")
+  foreach(tool GENERATOR MAKE_PROGRAM C_COMPILER CXX_COMPILER)
+    if(CMAKE_${tool})
+      list(APPEND options "-DCMAKE_${tool}=${CMAKE_${tool}}")
+    endif()
+  endforeach()
+  set(jobs "$ENV{CMAKE_BUILD_PARALLEL_LEVEL}")
+  if(NOT jobs)
+    include(ProcessorCount)
+    ProcessorCount(jobs)
+  endif()
+  caucus_run_cmake(${name} -B "${work}/build" ${options})
+  caucus_run_cmake(${name} --build "${work}/build" --parallel ${jobs})
+  file(REMOVE_RECURSE "${prefix}")
+  caucus_run_cmake(${name} --install "${work}/build")
+  # Last, so that the next run repeats an interrupted build.
+  file(WRITE "${prefix}/.stamp" "${stamp}\n")
+  file(REMOVE_RECURSE "${work}")
+endfunction()
+
+# Sets OUT to the prefix of our own CAF.
+function(caucus_provide_caf out)
+  set(name caf-${caf_version})
+  set(unity "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/caf_unity.cmake")
+  # caf_unity.cmake raises the files that matter to -O2.
+  set(options -DCMAKE_BUILD_TYPE=Release "-DCMAKE_CXX_FLAGS_RELEASE=-Og -DNDEBUG")
+  if(CAUCUS_SANITIZE MATCHES "thread")
+    # Without an instrumented CAF the thread sanitizer cannot see how actors
+    # pass messages on, and reports races that do not exist.
+    string(APPEND name -tsan)
+    set(options -DCMAKE_BUILD_TYPE=RelWithDebInfo "-DCMAKE_CXX_FLAGS=-fsanitize=thread -g1 -w")
+  endif()
+  list(APPEND options -DBUILD_SHARED_LIBS=OFF -DCMAKE_INSTALL_LIBDIR=lib -DCAF_LOG_LEVEL=QUIET
+       -DCAF_ENABLE_TESTING=OFF -DCAF_ENABLE_EXAMPLES=OFF -DCAF_ENABLE_TOOLS=OFF)
+  list(JOIN options " " recipe)
+  execute_process(COMMAND grep -v "^#" "${unity}" COMMAND cksum OUTPUT_VARIABLE checksum)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${unity}")
+  # An option that does not change what we link stays out of the recipe: a new
+  # recipe makes every machine build CAF again.
+  caucus_build_once(caf ${name} "${recipe} ${checksum}" ${options}
+                    -S "${caucus_cache}/tmp/${name}/source"
+                    "-DCMAKE_PROJECT_INCLUDE=${unity}" -DCAF_ENABLE_OPENSSL_MODULE=OFF)
+  set(${out} "${caucus_cache}/${name}" PARENT_SCOPE)
+endfunction()
+
+# Sets OUT to the prefix of our own C-Raft.
+function(caucus_provide_craft out)
+  set(name craft-${craft_version})
+  # Any other text as the recipe makes every machine build C-Raft again.
+  caucus_build_once(craft ${name} "" -S "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/craft"
+                    "-DSOURCE=${caucus_cache}/tmp/${name}/source")
+  set(${out} "${caucus_cache}/${name}/usr" PARENT_SCOPE)
+endfunction()
+
+if(CMAKE_SCRIPT_MODE_FILE STREQUAL CMAKE_CURRENT_LIST_FILE)
+  caucus_provide_caf(prefix)
+endif()

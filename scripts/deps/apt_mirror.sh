@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# Finds the machine's Debian mirror, for the checks that make a bare root.
+
+# Prints the address of the mirror that has the machine's own suite.
+find_apt_mirror() {
+  # sed reads all input, because apt-get fails if its pipe is closed early.
+  # shellcheck disable=SC2016 # apt-get expands this, not the shell
+  apt-get indextargets --format '$(REPO_URI)' "Component: main" \
+    "Release: $(. /etc/os-release && echo "$VERSION_CODENAME")" | sed -n 1p
+}
