@@ -1,5 +1,6 @@
 // One request over HTTP.
 
+import { bearer } from "./checks.js";
 import { CaucusError } from "./errors.js";
 import { toJson } from "./json.js";
 
@@ -29,6 +30,11 @@ export function post(fetch, url, fields, headers) {
     headers: { "Content-Type": "application/json", ...headers },
     body: toJson(fields),
   });
+}
+
+/** A request without a body, as the holder of `token`. */
+export function askWith(token, fetch, method, url) {
+  return fetchJson(fetch, url, { method, headers: { Authorization: bearer(token) } });
 }
 
 /** Returns a `fetch` whose requests also end when `signal` aborts. Only for the

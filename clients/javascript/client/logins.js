@@ -1,12 +1,8 @@
 // Requests over HTTP about a user's own logins. caucus.d.ts documents each function.
 
-import { bearer, checkedId, checkedOptions, TOKEN_FIELDS } from "./checks.js";
-import { fetchJson } from "./http.js";
+import { checkedId, checkedOptions, TOKEN_FIELDS } from "./checks.js";
+import { askWith } from "./http.js";
 import { nodesOf } from "./node_list.js";
-
-function askWith(token, fetch, method, path) {
-  return fetchJson(fetch, path, { method, headers: { Authorization: bearer(token) } });
-}
 
 export async function logins(base, fields, fetch = globalThis.fetch) {
   const { token } = checkedOptions(fields, ...TOKEN_FIELDS);

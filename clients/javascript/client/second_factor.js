@@ -1,15 +1,14 @@
 // Requests over HTTP about a user's second factor. caucus.d.ts documents each function.
 
-import { bearer, checkedOptions, TOKEN_FIELDS } from "./checks.js";
-import { fetchJson, post } from "./http.js";
+import { checkedOptions, TOKEN_FIELDS } from "./checks.js";
+import { askWith, post } from "./http.js";
 import { nodesOf } from "./node_list.js";
 
 const PATH = "/api/v1/second-factor";
 
 export async function secondFactor(base, fields, fetch = globalThis.fetch) {
   const { token } = checkedOptions(fields, ...TOKEN_FIELDS);
-  return fetchJson(nodesOf(base).repeating(fetch), PATH,
-                   { headers: { Authorization: bearer(token) } });
+  return askWith(token, nodesOf(base).repeating(fetch), "GET", PATH);
 }
 
 export async function startSecondFactor(base, fields, fetch = globalThis.fetch) {
