@@ -88,9 +88,9 @@ cxx_files() {
   done
 }
 
-# Prints COUNT free ports. They are below the range from which the system takes
-# ports for outgoing connections, and above 10080, the highest port that browsers
-# refuse. Usage: free_ports COUNT
+# Prints COUNT free ports. They are below those of the tests and of outgoing
+# connections, and above 10080, the highest port that browsers refuse.
+# Usage: free_ports COUNT
 free_ports() {
   python3 - "$1" <<'PY'
 import random, socket, sys
@@ -98,7 +98,7 @@ held = []
 while len(held) < int(sys.argv[1]):
     s = socket.socket()
     try:
-        s.bind(("127.0.0.1", random.randrange(10100, 30000)))
+        s.bind(("127.0.0.1", random.randrange(10100, 20000)))
         held.append(s)
     except OSError:
         s.close()

@@ -44,7 +44,7 @@ def fail(text):
 def pick_port(taken):
     """Returns a free port. See free_ports in lib.sh for the range."""
     while True:
-        port = random.randrange(10100, 30000)
+        port = random.randrange(10100, 20000)
         with socket.socket() as probe:
             try:
                 probe.bind(("127.0.0.1", port))

@@ -26,28 +26,37 @@ export const password = "correct horse battery";
 /// Without other work on the machine, it takes a second.
 export const promptMs = 9000;
 
-/// These are above 10080, the highest port that `fetch` and browsers refuse.
-const ports = { first: 10100, count: 20000 };
-let lastPort = randomInt(ports.count);
+/// Above the ports of `free_ports` in scripts/lib.sh, and below the kernel's range for
+/// outgoing connections. So nobody else takes a port while its node is down.
+const ports = { first: 20000, blocks: 250, perBlock: 50 };
 
-/// Returns a port that nobody listens on, and never the same one twice: the
-/// node may begin to listen much later. It is below the kernel's range for
-/// outgoing connections, so that none of them takes it while a node is down.
-export async function freePort() {
-  for (;;) {
-    lastPort = (lastPort + 1) % ports.count;
-    const port = ports.first + lastPort;
-    const server = createServer();
-    server.listen(port, "127.0.0.1");
-    try {
-      await once(server, "listening");
-    } catch {
-      continue; // in use
+/// Returns a server that listens, or null if the address is in use.
+async function tryListen(...address) {
+  const server = createServer().listen(...address).unref();
+  return once(server, "listening").then(() => server, (error) =>
+    error.code === "EADDRINUSE" ? null : Promise.reject(error));
+}
+
+/// Test files run side by side, and a port looks free while its node is down. So each
+/// process reserves whole blocks. The lock is an abstract socket, which ends with it.
+async function* reservedPorts() {
+  const start = randomInt(ports.blocks);
+  for (let i = 0; i < ports.blocks; ++i) {
+    const first = ports.first + (start + i) % ports.blocks * ports.perBlock;
+    if (!await tryListen(`\0caucus-test-ports-${first}`)) continue;
+    for (let port = first; port < first + ports.perBlock; ++port) {
+      const server = await tryListen(port, "127.0.0.1");
+      if (!server) continue;
+      await once(server.close(), "close");
+      yield port;
     }
-    server.close();
-    await once(server, "close");
-    return port;
   }
+}
+const ownPorts = reservedPorts();
+
+/// Returns a port that nobody listens on, and that no other call in any test returns.
+export async function freePort() {
+  return (await ownPorts.next()).value ?? assert.fail("all ports for tests are taken");
 }
 
 export function tempDir() {
