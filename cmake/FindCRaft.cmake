@@ -10,13 +10,15 @@ include(FindPackageHandleStandardArgs)
 unset(CRaft_INCLUDE_DIR CACHE)
 unset(CRaft_LIBRARY CACHE)
 if(CRAFT_ROOT)
-  find_path(CRaft_INCLUDE_DIR raft.h PATHS "${CRAFT_ROOT}/include" NO_DEFAULT_PATH)
+  find_path(CRaft_INCLUDE_DIR raft.h PATHS "${CRAFT_ROOT}/include"
+            NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH)
 else()
   find_path(CRaft_INCLUDE_DIR raft.h)
 endif()
 
 if(CRaft_INCLUDE_DIR)
-  find_library(CRaft_LIBRARY libraft.a PATHS "${CRaft_INCLUDE_DIR}/.." NO_DEFAULT_PATH
+  find_library(CRaft_LIBRARY libraft.a PATHS "${CRaft_INCLUDE_DIR}/.."
+               NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH
                PATH_SUFFIXES "lib/${CMAKE_LIBRARY_ARCHITECTURE}" lib64 lib)
   foreach(part MAJOR MINOR RELEASE)
     file(STRINGS "${CRaft_INCLUDE_DIR}/raft.h" line

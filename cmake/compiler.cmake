@@ -49,6 +49,10 @@ set(CMAKE_CXX_ARCHIVE_FINISH "")
 add_compile_options(-Wall -Wextra -Wpedantic
                     $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor>
                     $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual>)
+if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+  # Captures keep objects alive, and the page's files are long strings.
+  add_compile_options(-Wno-unused-lambda-capture -Wno-overlength-strings)
+endif()
 if(CAUCUS_WERROR)
   # These two warn about libstdc++ 12 without cause when sanitizers are on.
   add_compile_options(-Werror -Wno-error=maybe-uninitialized

@@ -106,16 +106,15 @@ macro(find_caf)
 endmacro()
 
 if(CAF_ROOT)
-  find_caf(PATHS "${CAF_ROOT}" NO_DEFAULT_PATH)
+  find_caf(PATHS "${CAF_ROOT}" NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH)
 elseif(NOT CAUCUS_SANITIZE MATCHES "thread") # an installed CAF is not instrumented
   find_caf()
 endif()
 find_package(CRaft ${craft_version} EXACT QUIET)
-# The cache holds only libraries for this machine.
-if(NOT CAF_FOUND AND (CAF_ROOT OR CMAKE_CROSSCOMPILING))
+if(NOT CAF_FOUND AND CAF_ROOT)
   list(APPEND missing "CAF ${caf_version} in CAF_ROOT=${CAF_ROOT}")
 endif()
-if(NOT CRaft_FOUND AND (CRAFT_ROOT OR CMAKE_CROSSCOMPILING))
+if(NOT CRaft_FOUND AND CRAFT_ROOT)
   list(APPEND missing "a static C-Raft ${craft_version} in CRAFT_ROOT=${CRAFT_ROOT}")
 endif()
 
@@ -128,7 +127,7 @@ endif()
 
 if(NOT CAF_FOUND)
   caucus_provide_caf(own_caf)
-  find_caf(REQUIRED PATHS "${own_caf}" NO_DEFAULT_PATH)
+  find_caf(REQUIRED PATHS "${own_caf}" NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH)
 endif()
 if(NOT CRaft_FOUND)
   caucus_provide_craft(CRAFT_ROOT)

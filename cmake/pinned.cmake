@@ -24,6 +24,12 @@ else()
   set(caucus_cache "$ENV{HOME}/.cache/caucus")
 endif()
 
+# Ends the name of a library's folder in the cache.
+set(caucus_target_suffix "")
+if(CMAKE_CROSSCOMPILING)
+  set(caucus_target_suffix -${CMAKE_SYSTEM_PROCESSOR})
+endif()
+
 # Downloads the archive of LIBRARY from the machine's Debian mirror, if it has one.
 # apt does that itself, because it knows the proxy and the password.
 function(caucus_download_from_debian library file)
@@ -114,6 +120,7 @@ endfunction()
 function(caucus_build_once library name recipe)
   set(prefix "${caucus_cache}/${name}")
   set(work "${caucus_cache}/tmp/${name}")
+  set(CMAKE_SYSROOT "") # or CMake describes the system in there, also in later calls
   cmake_host_system_information(RESULT system QUERY DISTRIB_ID)
   cmake_host_system_information(RESULT release QUERY DISTRIB_VERSION_ID)
   cmake_host_system_information(RESULT processor QUERY OS_PLATFORM)
@@ -132,7 +139,7 @@ function(caucus_build_once library name recipe)
   message(STATUS "Building ${name} into ${prefix}, once")
   set(options ${ARGN} --no-warn-unused-cli "-DCMAKE_INSTALL_PREFIX=${prefix}")
   string(REPLACE " Multi-Config" "" CMAKE_GENERATOR "${CMAKE_GENERATOR}")
-  foreach(tool GENERATOR MAKE_PROGRAM C_COMPILER CXX_COMPILER)
+  foreach(tool GENERATOR MAKE_PROGRAM C_COMPILER CXX_COMPILER TOOLCHAIN_FILE)
     if(CMAKE_${tool})
       list(APPEND options "-DCMAKE_${tool}=${CMAKE_${tool}}")
     endif()
@@ -153,7 +160,7 @@ endfunction()
 
 # Sets OUT to the prefix of our own CAF.
 function(caucus_provide_caf out)
-  set(name caf-${caf_version})
+  set(name caf-${caf_version}${caucus_target_suffix})
   set(unity "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/caf_unity.cmake")
   # caf_unity.cmake raises the files that matter to -O2.
   set(options -DCMAKE_BUILD_TYPE=Release "-DCMAKE_CXX_FLAGS_RELEASE=-Og -DNDEBUG")
@@ -178,7 +185,7 @@ endfunction()
 
 # Sets OUT to the prefix of our own C-Raft.
 function(caucus_provide_craft out)
-  set(name craft-${craft_version})
+  set(name craft-${craft_version}${caucus_target_suffix})
   # Any other text as the recipe makes every machine build C-Raft again.
   caucus_build_once(craft ${name} "" -S "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/craft"
                     "-DSOURCE=${caucus_cache}/tmp/${name}/source")

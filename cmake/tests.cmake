@@ -34,7 +34,9 @@ function(caucus_tests name main)
   add_dependencies(unit_tests ${name}_test)
   target_link_libraries(${name}_test PRIVATE ${main} caucus_${name} ${ARGN})
   # Tests are long and run once, so compiling them costs more than running them.
-  target_compile_options(${name}_test PRIVATE -Og)
+  if(CAUCUS_SANITIZE)
+    target_compile_options(${name}_test PRIVATE -Og)
+  endif()
   add_test(NAME ${name} COMMAND ${name}_test)
   set_tests_properties(${name} PROPERTIES LABELS unit TIMEOUT 600
     ENVIRONMENT "${caucus_sanitizer_environment}")

@@ -3,20 +3,21 @@
 . "$root/scripts/container.sh"
 
 # Installs missing dependencies, runs CMake if needed, and builds.
-# Usage: build_preset quick|plain|dev|release|tsan [words for install.sh]...
+# Usage: build_preset PRESET [words for install.sh]...
 # If the array `targets` is set, builds only these targets.
 build_preset() {
   local preset="$1" code=0
   shift
   case "$preset" in
     quick | plain | dev | release) ;;
-    tsan) set -- "$@" tsan ;;
-    *) fail "unknown preset '$preset'; use quick, plain, dev, release or tsan" ;;
+    tsan | clang | arm64) set -- "$@" "$preset" ;;
+    *) fail "unknown preset '$preset'; use quick, plain, dev, release, tsan, clang or arm64" ;;
   esac
   [ -z "${DEV_ENGINE:-}" ] || continue_in_container "$@"
   "$root/scripts/deps/install.sh" "$@" || code=$?
   [ "$code" != "$unsuitable_system" ] || continue_in_container "$@"
   [ "$code" = 0 ] || exit "$code"
+  [ "$preset" != arm64 ] || "$root/scripts/deps/arm64_sysroot.sh" "$root/build/arm64/sysroot"
   configure_preset "$preset"
   say "building $preset"
   # One job per core and no more: a file that includes Beast takes over 1 GB.

@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
 # Tests that Caucus builds and runs on a fresh machine. Installs a minimal
 # Debian into a folder, clones the committed tree into it and runs a command
-# there. Needs root rights, debootstrap and the machine's Debian mirror. Removes
-# everything afterwards.
+# there, as an ordinary user who may use sudo. Needs root rights, debootstrap and
+# the machine's Debian mirror. Removes everything afterwards.
 #
 # Usage: clean_root_test.sh [--suite bookworm|trixie] [--with-cache DIR]
 #                           [--keep] [smoke | COMMAND ARGS...]
 # The default command is ./dev test. "smoke" starts ./dev run and waits until
 # its page answers. --with-cache keeps the built dependencies and ccache in DIR
-# for the next run; without it everything is built again. --keep does not remove
-# the Debian folder.
+# for the next run, and gives DIR to that user; without it everything is built
+# again. --keep does not remove the Debian folder.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 . "$root/scripts/lib.sh"
@@ -35,15 +35,18 @@ make_root() {
   mirror=$(find_apt_mirror)
   [ -n "$mirror" ] || fail "apt knows no Debian mirror on this machine"
   say "making a bare $suite root"
-  debootstrap --variant=minbase "$suite" "$1" "$mirror" >"$1.log" 2>&1 \
+  debootstrap --variant=minbase --include=sudo "$suite" "$1" "$mirror" >"$1.log" 2>&1 \
     || { tail -n 20 "$1.log" >&2; fail "debootstrap failed"; }
   apt-config dump Acquire >"$1/etc/apt/apt.conf.d/90machine"
   cp /etc/resolv.conf "$1/etc/resolv.conf"
   echo "127.0.0.1 localhost" >"$1/etc/hosts" # an installer would write it
-  mkdir -p "$1/usr/local/share/ca-certificates" "$1/root/.cache"
+  chroot "$1" useradd --create-home --uid 1000 ann
+  echo 'ann ALL=(ALL) NOPASSWD: ALL' >"$1/etc/sudoers.d/ann"
+  mkdir -p "$1/usr/local/share/ca-certificates" "$1/home/ann/.cache"
   find /usr/local/share/ca-certificates -name '*.crt' \
     -exec cp -t "$1/usr/local/share/ca-certificates/" {} +
-  git clone -q "$root" "$1/root/caucus"
+  git clone -q --no-hardlinks "$root" "$1/home/ann/caucus"
+  chown -R 1000:1000 "$1/home/ann" ${cache:+"$cache"}
 }
 
 # Runs in separate namespaces, so its mounts and processes end with it. Removing
@@ -54,12 +57,12 @@ inside='
   mount --rbind /dev "$1/dev"
   mount -t tmpfs tmpfs "$1/dev/shm"
   mount -t proc proc "$1/proc"
-  [ -z "$2" ] || mount --bind "$2" "$1/root/.cache"
+  [ -z "$2" ] || mount --bind "$2" "$1/home/ann/.cache"
   dir="$1"
   shift 2
-  exec chroot "$dir" /usr/bin/env -i HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin \
+  exec chroot --userspec=1000:1000 "$dir" /usr/bin/env -i HOME=/home/ann PATH=/usr/bin:/bin \
     ${NODE_EXTRA_CA_CERTS:+NODE_EXTRA_CA_CERTS="$NODE_EXTRA_CA_CERTS"} \
-    /bin/sh -c "cd /root/caucus && exec \"\$@\"" sh "$@"'
+    /bin/sh -c "cd /home/ann/caucus && exec \"\$@\"" sh "$@"'
 
 run_inside() {
   unshare --mount --pid --fork --kill-child bash -c "$inside" bash "$dir" "$cache" "$@"

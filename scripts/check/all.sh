@@ -17,7 +17,7 @@ step() {
 step check workflow
 step build release caucusd caucus caucus-redis caucus_bench caucus_rooms caucus_fill
 step build plain # finds forgotten includes
-step test --sanitize process browser
+step test --sanitize
 step check package
 step check upgrade
 step check s3
@@ -27,6 +27,8 @@ step check helm
 step check sim
 step check fuzz
 step check tsan
+step check clang
+step check arm64
 printf '%s\n' "${summary[@]}"
 [ "$failures" = 0 ] || fail "$failures of ${#summary[@]} steps failed; their errors are above"
 say "all steps passed"

@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
 # Installs the dependencies that this machine lacks; a second run is instant.
-# Usage: install.sh [format|node|browser|openapi|package|package-check|redis|servers|tsan]...
-# Always installs the compiler and the libraries. The words add tools: for ./dev
-# check, for process tests, for browser tests, for generated clients, for making
-# and checking packages, for ./dev simple, for the tests of
-# the proxy and of hooks, and a CAF for the thread sanitizer.
+# Usage: install.sh [GROUP | servers | tsan]...
+# Always installs the compiler and the libraries. A GROUP of packages.sh adds its
+# packages. `servers` adds those for the tests of the proxy and of hooks, and
+# `tsan` a CAF for the thread sanitizer.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
@@ -16,10 +15,9 @@ main() {
   local word groups=(build) sanitizers=("") with_servers=
   for word in "$@"; do
     case "$word" in
-      format | node | browser | openapi | package | package-check | redis) groups+=("$word") ;;
       servers) with_servers=1 ;;
       tsan) sanitizers+=(thread) ;;
-      *) fail "install.sh: unknown word '$word'; use format, node, browser, openapi, package, package-check, redis, servers or tsan" ;;
+      *) packages_of "$word" >/dev/null && groups+=("$word") ;;
     esac
   done
   check_system compiler "${groups[@]}"

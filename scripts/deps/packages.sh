@@ -10,14 +10,17 @@ packages_of() {
       echo 'g++>=12' 'cmake>=3.25' ninja-build ca-certificates curl
       ;;
     build)
-      echo mold ccache git python3 pkg-config
-      echo 'librocksdb-dev>=7.8' nlohmann-json3-dev doctest-dev libbenchmark-dev
-      echo libsodium-dev libssl-dev libjwt-dev libcli11-dev libspdlog-dev libfmt-dev libncurses-dev liburing-dev
-      echo libcurl4-openssl-dev libunistring-dev libzip-dev libhiredis-dev 'libsqlite3-dev>=3.40'
-      echo libxml2-dev libmimalloc-dev libcctz-dev tzdata
+      echo mold ccache git python3 pkg-config tzdata
       # They bundle the page.
       has_node 18.19 || echo 'nodejs>=18.19'
       command -v npm >/dev/null || echo npm
+      packages_of libraries
+      ;;
+    libraries)
+      echo 'librocksdb-dev>=7.8' nlohmann-json3-dev doctest-dev libbenchmark-dev
+      echo libsodium-dev libssl-dev libjwt-dev libcli11-dev libspdlog-dev libfmt-dev libncurses-dev liburing-dev
+      echo libcurl4-openssl-dev libunistring-dev libzip-dev libhiredis-dev 'libsqlite3-dev>=3.40'
+      echo libxml2-dev libmimalloc-dev libcctz-dev
       # Debian 12's default is Boost 1.74, whose Beast is too old for Caucus.
       echo 'libboost-dev>=1.81|libboost1.81-dev'
       ;;
@@ -66,7 +69,14 @@ packages_of() {
       # It has the server too (scripts/commands/simple.sh), but no service.
       echo redis-tools
       ;;
-    *) fail "unknown package group '$1'; use compiler, build, format, node, browser, openapi, package, package-check or redis" ;;
+    clang)
+      # Debian 12's default is Clang 14, which lacks parts of C++20.
+      echo clang-19
+      ;;
+    arm64)
+      echo g++-aarch64-linux-gnu qemu-user mmdebstrap
+      ;;
+    *) fail "unknown package group '$1'" ;;
   esac
 }
 

@@ -71,10 +71,11 @@ bool two_changes_at_once(std::uint64_t seed) {
     }
   auto change = who;
   change[4].voter = true;
-  if (!propose(sim, *old, change)
-      || !sim.run_until_true(15'000, [&] { return sim.leader() != old; }))
+  if (!propose(sim, *old, change) || !sim.run_until_true(15'000, [&] {
+        return sim.leader() && sim.leader() != old;
+      }))
     return false;
-  const auto next = *sim.leader();
+  const auto next = sim.leader().value();
   sim.run(1000); // it hears from the other two voters
   std::size_t away = 0;
   while (away == *old || away == next)

@@ -38,17 +38,18 @@ export class Cluster {
   }
 
   /// Starts one more node without waiting for it. `links` is the HOST:PORT for
-  /// connections between nodes; `wrap` and `program`: see Node. `files` is the
+  /// connections between nodes; `wrap`, `program` and `realHashes`: see Node. `files` is the
   /// value of --files, or null for none. `expect` is that of --bootstrap-expect.
   /// A node that `begins` founds the cluster alone, and so becomes node 0.
   async launch({ begins = false, expect = begins ? 1 : 0, args = [], data = tempDir(),
-    host = "127.0.0.1", links, wrap, program, files = this.filesDir } = {}) {
+    host = "127.0.0.1", links, wrap, program, realHashes, files = this.filesDir } = {}) {
     const node = new Node({
       data,
       port: await freePort(),
       host,
       wrap,
       program,
+      realHashes,
       args: ["--cluster-listen", links ?? `${host}:${await freePort()}`,
         "--cluster-name", this.name, ...(expect ? [`--bootstrap-expect=${expect}`] : []),
         ...(files && !args.includes("--files") ? ["--files", files] : []), ...args],
