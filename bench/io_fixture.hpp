@@ -66,14 +66,17 @@ private:
   frame_counter& counter_;
 };
 
-/// A fake router: it ignores sessions and gives empty answers.
+/// A fake router: it ignores sessions, confirms sends, and gives empty answers.
 class quiet_router_state {
 public:
   static inline const char* name = "quiet_router";
   explicit quiet_router_state(router_actor::pointer) {}
   router_actor::behavior_type make_behavior() {
     return {
-      [](const conv_call&) { return frame::reply{frame::done{}}; },
+      [](const conv_call& call) {
+        return frame::reply{
+          frame::msg_sent{call.conv, message_seq{1}, message_id{1}}};
+      },
       [](const user_call&) { return frame::reply{frame::done{}}; },
       [](const session_up&) {},
       [](const session_down&) {},
@@ -92,6 +95,7 @@ public:
       [](const list_events&) { return frame::reply{frame::event_page{}}; },
       [](const webhook_call&) { return webhook_answer{}; },
       [](const read_credentials&) { return storage::credentials_row{}; },
+      [](const read_user_logins&) { return user_logins{}; },
       [](const check_token&) { return frame::reply{frame::done{}}; },
       [](const leadership&) {},
       [](const leader_change&) {},
@@ -125,8 +129,8 @@ public:
     caf::anon_send_exit(services_->actors.router,
                         caf::exit_reason::user_shutdown);
     relay_ = nullptr;
-    services_->actors.clear();
     system_.await_all_actors_done();
+    services_->actors.clear(); // not earlier: running actors read it
     guard_.reset();
     thread_.join();
   }
@@ -135,6 +139,7 @@ public:
   io_fixture& operator=(const io_fixture&) = delete;
 
   caf::actor_system& system() { return system_; }
+  io_unit& unit() { return unit_; }
   const services_ptr& services() { return services_; }
   const relay_actor& relay() { return relay_; }
   frame_counter& frames() { return frames_; }

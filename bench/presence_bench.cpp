@@ -25,6 +25,7 @@ public:
       [](const read_users&) { return std::vector<user_row>{}; },
       [](const read_list&) { return list_part{}; },
       [](const read_credentials&) { return storage::credentials_row{}; },
+      [](const read_user_logins&) { return user_logins{}; },
       [](const check_token&) { return frame::reply{frame::done{}}; },
       [](const read_members&) { return std::vector<user_id>{}; },
       [](const read_feed&) { return feed_part{}; },

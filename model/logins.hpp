@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace caucus {
 
@@ -26,21 +27,33 @@ struct login_info {
   std::string agent{};
   /// Its first token is from before the list, and so has no serial.
   bool is_adopted = false;
-  /// It has registered a push device. Never stored: the store fills it in.
-  bool has_pushes = false;
 
-  /// Pushes outlast a token. So an expired login stays while it has a device,
-  /// or a thief could read along unseen.
-  [[nodiscard]] bool is_over(unix_ms now) const {
-    return expires_ms <= now && !has_pushes;
-  }
-
-  /// Whether `expire_logins` would remove it, or its address.
+  /// Whether `expire_logins` would remove its address.
   [[nodiscard]] bool awaits_expiry(unix_ms now) const {
-    return is_over(now) || (expires_ms <= now && !address.empty());
+    return expires_ms <= now && !address.empty();
   }
 
   bool operator==(const login_info&) const = default;
+};
+
+/// A login, and what the user's devices say about it. Never stored.
+struct login_state {
+  static constexpr version_number added_in = 3;
+
+  login_info login{};
+  bool has_pushes = false; // it has registered a push device
+
+  /// Pushes outlast a token. So the list shows an expired login while it has a
+  /// device, or a thief could read along unseen.
+  [[nodiscard]] bool is_over(unix_ms now) const {
+    return login.expires_ms <= now && !has_pushes;
+  }
+};
+
+struct user_logins {
+  static constexpr version_number added_in = 3;
+
+  std::vector<login_state> all{}; // the last renewed one last
 };
 
 } // namespace caucus

@@ -146,6 +146,8 @@ struct member_row {
   silenced_seqs silenced{};
   /// A device may show a push, so the user's shard must hear of the next read.
   bool has_notification = false;
+  /// The head when the member came in. 0: a founder, or a member since rc.1.
+  message_seq joined_after{};
 
   static constexpr std::tuple added_fields{
     added_field{&member_row::changed_at, 3},
@@ -155,7 +157,8 @@ struct member_row {
     added_field{&member_row::sent_ahead, 3},
     added_field{&member_row::unread_replies, 3},
     added_field{&member_row::silenced, 3},
-    added_field{&member_row::has_notification, 3}};
+    added_field{&member_row::has_notification, 3},
+    added_field{&member_row::joined_after, 3}};
 
   bool operator==(const member_row&) const = default;
 };

@@ -137,14 +137,15 @@ task<> end_own_login(account_steps& steps, auth::claims who,
 account_task read_logins(account_steps& steps, auth::claims who,
                          storage::credentials_row row, net::caller from) {
   AWAIT(require_listed(steps, who, row, from));
-  auto found = AWAIT(steps.ask_router(read_credentials{who.user, true}));
-  std::erase_if(found.logins, [now = steps.services().now()](auto& login) {
-    if (login.expires_ms <= now) // `expire_logins` comes some hours later
-      login.address.clear();
-    return login.is_over(now);
-  });
+  auto found = AWAIT(steps.ask_router(read_user_logins{who.user}));
+  const auto now = steps.services().now();
+  std::erase_if(found.all,
+                [now](const login_state& state) { return state.is_over(now); });
+  for (auto& state : found.all)
+    if (state.login.awaits_expiry(now)) // `expire_logins` comes hours later
+      state.login.address.clear();
   auto answer = account_success(who.user);
-  answer.logins.assign(found.logins.rbegin(), found.logins.rend());
+  answer.logins.assign(found.all.rbegin(), found.all.rend());
   answer.own_login = who.token.hash;
   co_return answer;
 }

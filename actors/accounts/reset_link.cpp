@@ -40,9 +40,9 @@ task<bool> check_reset_maker(account_steps& steps, reset_link link,
       co_return reset_is_gone();
     co_return false;
   }
-  // Ending a person's sessions also ends the links that a thief made in one.
+  // Ending a login also ends the links that a thief has made in it.
   const auto maker_login = AWAIT(steps.require_credentials(link.by));
-  if (!maker_login.tokens.is_current(credentials.reset->by_token))
+  if (!maker_login.tokens.allows(credentials.reset->by_token))
     co_return reset_is_gone();
   const auto maker = AWAIT(steps.read_user(link.by));
   if (maker.disabled || maker.role == user_role::member)

@@ -215,6 +215,19 @@ void client_calls::ask_for_admission() {
   });
 }
 
+/// Writes do not wait for admission. If the check of their token did, a session
+/// that has missed its logout could go on writing.
+void client_calls::admit_token_checks(tickets& admitted) {
+  std::erase_if(unadmitted_, [&](ticket id) {
+    const bool is_check = calls_.call(id).message.match_elements<check_token>();
+    if (is_check)
+      admitted.push_back(id);
+    return is_check;
+  });
+  if (unadmitted_.empty())
+    client_.services->admission->cancel(waiter_);
+}
+
 /// The due calls, without those that must wait for the admission queue.
 client_calls::tickets client_calls::take_admitted() {
   auto admitted = lease_ ? std::exchange(unadmitted_, {}) : tickets{};
@@ -224,6 +237,8 @@ client_calls::tickets client_calls::take_admitted() {
       ask_for_admission();
     (can_wait && !lease_ ? unadmitted_ : admitted).push_back(id);
   }
+  if (!admitted.empty() && !unadmitted_.empty())
+    admit_token_checks(admitted);
   for (const auto id : admitted)
     leased_calls_ += keeps_lease(calls_.call(id)) ? 1 : 0;
   if (leased_calls_ == 0)

@@ -97,6 +97,7 @@ public:
 private:
   [[nodiscard]] tickets take_admitted();
   void ask_for_admission();
+  void admit_token_checks(tickets& admitted);
   void return_lease();
   [[nodiscard]] const conv_id* conversation_of(ticket id);
   [[nodiscard]] bool fits_window(ticket id) const;

@@ -127,22 +127,28 @@ void client_session::check_first_token() {
 
 /// Asks the user's shard something that decides whether the session begins.
 void client_session::check_hello(caf::message question) {
-  auto then = [this](const frame::reply* reply, const caf::error& why) {
-    if (reply == nullptr)
-      return on_hello_check_failed(to_errc(why), text_of(why));
-    if (const auto* own = std::get_if<frame::user_reply>(reply)) {
-      hello_->units = presence_units(own->row.conversations.all);
-      if (const auto& reset = own->row.last_reset;
-          reset
-          && client_.node().now() - reset->at_ms
-               < in_ms(limits::reset_notice_time))
-        hello_->last_reset = reset;
-      hello_->large_groups = own->large_groups;
-      hello_->units += reading{.rows = own->large_groups.size()}.units();
-    }
-    learn_user_row(*reply);
-    begin_session();
-  };
+  auto then
+    = [this, question](const frame::reply* reply, const caf::error& why) {
+        // A new setting reaches only the sessions that have begun.
+        if (question.match_elements<check_token>()
+            && question.get_as<check_token>(0).second_factor
+                 != client_.node().settings.second_factor())
+          return check_first_token();
+        if (reply == nullptr)
+          return on_hello_check_failed(to_errc(why), text_of(why));
+        if (const auto* own = std::get_if<frame::user_reply>(reply)) {
+          hello_->units = presence_units(own->row.conversations.all);
+          if (const auto& reset = own->row.last_reset;
+              reset
+              && client_.node().now() - reset->at_ms
+                   < in_ms(limits::reset_notice_time))
+            hello_->last_reset = reset;
+          hello_->large_groups = own->large_groups;
+          hello_->units += reading{.rows = own->large_groups.size()}.units();
+        }
+        learn_user_row(*reply);
+        begin_session();
+      };
   calls_.begin({}, {std::move(question), {}, then});
 }
 

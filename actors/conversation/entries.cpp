@@ -43,7 +43,8 @@ command make_command(const conv_call& call, const frame::msg_close& request) {
                        .from = call.user,
                        .target = request.seq,
                        .status = request.status,
-                       .privileged = call.privileged};
+                       .privileged = call.privileged,
+                       .length = request.length};
 }
 
 command make_command(const conv_call& call, const frame::msg_delete& request) {

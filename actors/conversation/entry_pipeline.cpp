@@ -274,8 +274,8 @@ void entry_pipeline::finish_entry(const draft& made,
   else
     context_.finish(made.promise, std::move(reply));
   welcome(std::move(newcomers));
-  if (entry.as<edit_entry>() != nullptr)
-    return send_edit(entry);
+  if (entry.as<edit_entry>() != nullptr || entry.as<click_entry>() != nullptr)
+    return send_edit_or_click(entry);
   if (!changes.removed.empty())
     return send_removal(written, earlier_removal);
   auto receivers = context_.cached->readers_of(entry.seq);
@@ -327,14 +327,17 @@ void entry_pipeline::finish_import(const draft& made,
                         context_.ordered(head));
 }
 
-/// Members who cannot read the message get the entry without its text.
-void entry_pipeline::send_edit(conv_entry entry) {
-  auto& edit = std::get<edit_entry>(entry.content);
-  context_.send_frame(context_.cached->readers_of(edit.target),
+/// Members who cannot read the message get the entry without its content.
+void entry_pipeline::send_edit_or_click(conv_entry entry) {
+  const auto target = entry.target().value();
+  context_.send_frame(context_.cached->readers_of(target),
                       net::encode_event(context_.conv, entry),
                       context_.ordered(entry.seq));
-  edit = {.target = edit.target, .stream = edit.stream};
-  if (const auto others = context_.cached->kept_from(edit.target);
+  if (auto* edit = entry.as<edit_entry>())
+    *edit = {.target = target, .stream = edit->stream};
+  else
+    std::get<click_entry>(entry.content) = {.target = target};
+  if (const auto others = context_.cached->kept_from(target);
       others.group || !others.users->empty())
     context_.send_frame(others, net::encode_event(context_.conv, entry),
                         context_.ordered(entry.seq));

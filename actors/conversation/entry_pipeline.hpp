@@ -60,7 +60,7 @@ private:
   void answer_change(const draft& made, const std::vector<user_id>& users,
                      membership_row membership, frame::reply reply);
   void finish_import(const draft& made, const import_result& imported);
-  void send_edit(conv_entry entry);
+  void send_edit_or_click(conv_entry entry);
   void send_removal(const entry_result& written, message_seq earlier_removal);
   void welcome(std::vector<user_id> newcomers);
 

@@ -8,12 +8,18 @@
 
 namespace caucus {
 
+namespace storage {
+class node_store;
+}
+
 struct maintenance_deps {
   services_ptr services;
   storage::state_store* state = nullptr;
   const storage::purge_store* purges = nullptr;
   file_deleter_actor file_deleter;
+  storage::node_store* facts = nullptr;
   std::shared_ptr<const auth::token_authority> tokens{};
+  bool trusts_clock = false; // --trust-clock
 };
 
 /// Reads the disk, so it has a thread of its own. Starts with its first tick.

@@ -119,10 +119,13 @@ struct read_users {
 /// Answers the user's credentials, or errc::user_not_found.
 struct read_credentials {
   user_id user;
-  bool with_logins = false; // fills `credentials_row::logins`
+};
 
-  static constexpr std::tuple added_fields{
-    added_field{&read_credentials::with_logins, 3}};
+/// Answers the user's logins. An unknown user has none.
+struct read_user_logins {
+  static constexpr version_number added_in = 3;
+
+  user_id user;
 };
 
 /// Answers the members of those conversations that `member` is in: sorted,

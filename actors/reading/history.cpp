@@ -215,6 +215,11 @@ void history_reader::fill(frame::history_page& page,
     std::ranges::reverse(entries);
   for (auto& entry : entries) {
     work_.rows += fill_change(store_, conv_, entry);
+    if (auto* click = entry.as<click_entry>();
+        click != nullptr && click->target < conv_.first_seq)
+      if (const auto self = store_.member(conv_.conv, user_);
+          self && click->target < self->first_seq) // hidden, not only expired
+        *click = {.target = click->target};
     page.more = !complete_and_fit(page, entry, limit);
     if (page.more)
       break;

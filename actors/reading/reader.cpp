@@ -192,8 +192,6 @@ load_credentials(storage::state_store& store, const read_credentials& query) {
   auto row = store.credentials(query.user);
   if (!row)
     return caf::make_error(errc::user_not_found);
-  if (query.with_logins)
-    row->logins = store.logins_of(query.user);
   return std::move(*row);
 }
 
@@ -231,6 +229,9 @@ public:
       [this](const read_credentials& query)
         -> caf::result<storage::credentials_row> {
         return load_credentials(*state_, query);
+      },
+      [this](const read_user_logins& query) {
+        return state_->logins_of(query.user);
       },
       [this](const check_token& request) -> caf::result<frame::reply> {
         if (is_outdated(request))

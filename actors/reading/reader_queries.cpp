@@ -77,6 +77,7 @@ frame::conv_summary summarize(storage::state_store& store,
   out.delivered = self.delivered;
   out.read = self.read;
   out.role = self.role;
+  out.joined_after = self.joined_after;
   out.folder = self.folder;
   if (self.drafted_at != log_index{})
     out.draft = store.draft(membership.conv, self.user);
@@ -112,7 +113,8 @@ load_summary(storage::state_store& store, const user_id& user,
     self = member_row{.user = user,
                       .delivered = row->head,
                       .read = row->head,
-                      .read_ordinal = row->ordinal};
+                      .read_ordinal = row->ordinal,
+                      .joined_after = row->head};
   if (!self)
     return std::nullopt;
   return summarize(

@@ -52,7 +52,7 @@ public:
     return {[this](const lease_ids& request) { return lease(request); },
             [this](caf::tick_atom) {
               timer_armed_ = false;
-              retry();
+              retry(deps_.now());
             }};
   }
 
@@ -77,9 +77,9 @@ private:
     return promise;
   }
 
-  void retry() {
+  void retry(unix_ms now) {
     for (auto& [request, promise] : std::exchange(waiting_, {})) {
-      if (auto got = logic_.lease(deps_.now(), request.count, request.floor))
+      if (auto got = logic_.lease(now, request.count, request.floor))
         promise.deliver(*got);
       else
         waiting_.push_back({request, std::move(promise)});
@@ -130,7 +130,9 @@ private:
         [this](std::int64_t horizon_ms) {
           extending_ = false;
           logic_.horizon_persisted(horizon_ms);
-          retry();
+          // If the clock has passed it during a slow sync, it would pass the
+          // next horizon too. So those who have waited get slightly older ids.
+          retry(std::min(deps_.now(), horizon_ms - 1));
         },
         [this](const caf::error&) {
           extending_ = false;

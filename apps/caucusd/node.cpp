@@ -382,7 +382,8 @@ void node::start_shards(std::vector<shard_log> logs) {
 void node::start_jobs() {
   services_->actors.maintenance = keep(spawn_maintenance(
     *system_, {services_, &db_->state(), &db_->purges(),
-               keep(spawn_file_deleter(*system_, services_)), tokens_}));
+               keep(spawn_file_deleter(*system_, services_)), &db_->node(),
+               tokens_, options_.trusts_clock}));
   services_->actors.purger
     = keep(spawn_purger(*system_, services_, &db_->purges(), index_.get()));
   services_->actors.purge_coordinator

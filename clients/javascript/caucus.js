@@ -121,7 +121,7 @@ export class CaucusClient extends Commands {
     this.on("state", () => this.#keeper.stop()); // until the next `hello`
     this.#inbox = new Inbox({
       ...shared, random: this.#options.random, longestHole: this.#options.longestHole,
-      onMarked: conv => this.#onMarked(conv),
+      onMarked: conv => this.#onMarked(conv), hasAll: () => this.#catchUp.hasAll,
       emit: (name, detail) => this.emit(name, detail),
     });
     this.#catchUp = new CatchUp({

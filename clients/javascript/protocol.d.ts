@@ -973,6 +973,10 @@ export interface SyncRow<B = Body> {
   public?: true;
   /** What a member may do in a group. */
   role?: MemberRole;
+  /** A deleted conversation had this id. Entries before this seq were its own. */
+  start?: number;
+  /** The caller became a member after this entry. */
+  joined_after?: number;
   /** The conversation has no entry before this seq. */
   first_seq: number;
   /** A seq, or 0 for none. */
@@ -1362,6 +1366,8 @@ export interface MsgCloseFields {
   seq: number;
   /** How a streamed message has ended. */
   status?: ClosedStatus;
+  /** Closes the message only if its text has so many bytes. */
+  length?: number;
   /** In whose name a service writes. The user need not be a member. Others may not use it. */
   from?: string;
 }
@@ -1488,6 +1494,10 @@ export interface ConversationRow<B = Body> {
   public?: true;
   /** What a member may do in a group. */
   role?: MemberRole;
+  /** A deleted conversation had this id. Entries before this seq were its own. */
+  start?: number;
+  /** The caller became a member after this entry. */
+  joined_after?: number;
   /** The conversation has no entry before this seq. */
   first_seq: number;
   /** A seq, or 0 for none. */
@@ -3825,11 +3835,13 @@ export interface Methods<B = Body> {
    * The first close wins. A reader may only cancel.
    *
    * Fails with `message_not_found`: There is no such message.
-   * Fails with `conflict`: The message was not streamed.
+   * Fails with `conflict`: The message was not streamed, or its text has another `length`.
    * @param conv A conversation's id, opaque to clients.
    * @param seq An entry's position in its conversation's log.
    * @param status How a streamed message has ended. */
   closeMessage(conv: string, seq: number, status?: ClosedStatus, options?: {
+    /** Closes the message only if its text has so many bytes. */
+    length?: number;
     /** In whose name a service writes. The user need not be a member. Others may not use it. */
     from?: string;
   }): Promise<StreamClosed>;

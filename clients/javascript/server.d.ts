@@ -43,9 +43,8 @@ export interface CheckRequest<B = Body> {
   mentions?: string[];
   mentions_all?: "here" | "everyone";
   /** A file that the sender cannot attach has only its `id`. */
-  files?: { id: string; name?: string; type?: string; size?: number }[];
+  files?: { id: string; thumbnail?: string; name?: string; type?: string; size?: number }[];
   reply_to?: number;
-  thread_only?: boolean;
   actions?: { id: string; label: string }[];
   link_preview?: { url: string; host: string; title: string; description?: string; picture?: string };
   /** The name that the post of an incoming hook has chosen. */

@@ -6,7 +6,8 @@ info:
   license:
     name: MIT
   description: |
-    A client talks to a node over one WebSocket.
+    A client talks to a node over one WebSocket. The other channels are requests that
+    a node sends to back ends.
 
     Any release may add fields. Clients MUST ignore fields that they do not know.
     The node refuses unknown fields in commands that change something.
@@ -477,6 +478,29 @@ channels:
         $ref: "#/components/messages/event.msg.appended"
       event.conv.joined:
         $ref: "#/components/messages/event.conv.joined"
+  webhook:
+    address: null
+    title: A POST to the `url` of a webhook
+    description: Answer with a status from 200 to 299. Otherwise the events come again.
+    messages:
+      webhook.events:
+        $ref: "#/components/messages/webhook.events"
+  check:
+    address: null
+    title: A POST to the `url` of a check
+    description: Answer with the status 200. Otherwise the node follows `on_failure`.
+    messages:
+      check.request:
+        $ref: "#/components/messages/check.request"
+      check.answer:
+        $ref: "#/components/messages/check.answer"
+  push:
+    address: null
+    title: A POST to the `url` of a device of the kind `webhook`
+    description: The other kinds of devices get the same JSON through their push service.
+    messages:
+      push.notification:
+        $ref: "#/components/messages/push.notification"
 operations:
   events:
     action: send
@@ -513,6 +537,25 @@ operations:
       - $ref: "#/channels/client/messages/event.conv.expired"
       - $ref: "#/channels/client/messages/event.msg.appended"
       - $ref: "#/channels/client/messages/event.conv.joined"
+  webhook:
+    action: send
+    channel:
+      $ref: "#/channels/webhook"
+  check:
+    action: send
+    channel:
+      $ref: "#/channels/check"
+    messages:
+      - $ref: "#/channels/check/messages/check.request"
+    reply:
+      channel:
+        $ref: "#/channels/check"
+      messages:
+        - $ref: "#/channels/check/messages/check.answer"
+  push:
+    action: send
+    channel:
+      $ref: "#/channels/push"
   hello:
     action: receive
     channel:
@@ -904,7 +947,7 @@ operations:
       The first close wins. A reader may only cancel.
 
       - `message_not_found`: There is no such message.
-      - `conflict`: The message was not streamed.
+      - `conflict`: The message was not streamed, or its text has another `length`.
     x-errors:
       - message_not_found
       - conflict
@@ -1943,6 +1986,24 @@ components:
       location: $message.payload#/re
       description: The same number in the answer.
   messages:
+    webhook.events:
+      headers:
+        $ref: "#/components/schemas/WebhookHeaders"
+      payload:
+        $ref: "#/components/schemas/WebhookEvents"
+    check.request:
+      headers:
+        $ref: "#/components/schemas/WebhookHeaders"
+      payload:
+        $ref: "#/components/schemas/MessageCheck"
+    check.answer:
+      payload:
+        $ref: "#/components/schemas/CheckAnswer"
+    push.notification:
+      headers:
+        $ref: "#/components/schemas/PushHeaders"
+      payload:
+        $ref: "#/components/schemas/PushNotification"
     reply.error:
       payload:
         $ref: "#/components/schemas/ErrorReply"
@@ -3125,6 +3186,23 @@ components:
       type: object
       additionalProperties: true
       description: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node keeps it byte for byte.
+    CheckAnswer:
+      type: object
+      required:
+        - action
+      properties:
+        action:
+          type: string
+          enum:
+            - allow
+            - refuse
+            - replace
+        reason:
+          type: string
+          description: "With `refuse`: the `text` of the sender's error."
+        body:
+          $ref: "#/components/schemas/Body"
+          description: "With `replace`: the node stores this instead."
     CheckName:
       type: string
       maxLength: 64
@@ -4329,6 +4407,12 @@ components:
           description: As in `conv.put`.
         role:
           $ref: "#/components/schemas/MemberRole"
+        start:
+          $ref: "#/components/schemas/Seq"
+          description: A deleted conversation had this id. Entries before this seq were its own.
+        joined_after:
+          $ref: "#/components/schemas/Seq"
+          description: The caller became a member after this entry.
         first_seq:
           $ref: "#/components/schemas/FirstSeq"
         head:
@@ -6667,6 +6751,65 @@ components:
             type: integer
             minimum: 0
           description: The counts that the poll has now. Absent if it is gone.
+    MessageCheck:
+      description: A message that is not stored yet.
+      type: object
+      required:
+        - type
+        - conv
+        - from
+        - body
+      properties:
+        type:
+          type: string
+          const: message.check
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        from:
+          $ref: "#/components/schemas/UserId"
+        body:
+          $ref: "#/components/schemas/Body"
+        cid:
+          $ref: "#/components/schemas/Cid"
+        seq:
+          $ref: "#/components/schemas/Seq"
+          description: The request is about an edit of this message.
+        mentions:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserId"
+        mentions_all:
+          $ref: "#/components/schemas/MentionScope"
+        files:
+          type: array
+          items:
+            description: A file that the sender cannot attach has no name, type and size.
+            type: object
+            required:
+              - id
+            properties:
+              id:
+                $ref: "#/components/schemas/FileId"
+              thumbnail:
+                $ref: "#/components/schemas/FileId"
+              name:
+                type: string
+              type:
+                type: string
+              size:
+                type: integer
+                minimum: 0
+        link_preview:
+          $ref: "#/components/schemas/LinkCard"
+        actions:
+          type: array
+          items:
+            $ref: "#/components/schemas/Action"
+        reply_to:
+          $ref: "#/components/schemas/Seq"
+        hook:
+          type: string
+          description: The name under which an incoming hook posts.
     MessageClosedEvent:
       type: object
       description: A streamed message has ended.
@@ -7148,6 +7291,10 @@ components:
           $ref: "#/components/schemas/Seq"
         status:
           $ref: "#/components/schemas/ClosedStatus"
+        length:
+          type: integer
+          minimum: 0
+          description: Closes the message only if its text has so many bytes.
         from:
           $ref: "#/components/schemas/Author"
     MsgCloseReply:
@@ -8103,6 +8250,16 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Profile"
+    PushHeaders:
+      type: object
+      additionalProperties: true
+      required:
+        - caucus-signature
+      properties:
+        caucus-signature:
+          description: The time, and the HMAC-SHA256 of `SECONDS.BODY` with the device's `secret`.
+          type: string
+          pattern: ^t=[0-9]+,v1=[0-9a-f]{64}$
     PushKind:
       type: string
       enum:
@@ -8111,6 +8268,79 @@ components:
         - fcm
         - apns
       description: The service that reaches a device.
+    PushNotification:
+      oneOf:
+        - description: The newest unread message of a conversation that is meant for the user.
+          type: object
+          required:
+            - type
+            - user
+            - conv
+            - kind
+            - seq
+            - reason
+            - from
+            - unread
+          properties:
+            type:
+              type: string
+              const: message
+            user:
+              $ref: "#/components/schemas/UserId"
+            conv:
+              $ref: "#/components/schemas/ConvId"
+            kind:
+              $ref: "#/components/schemas/Kind"
+            title:
+              $ref: "#/components/schemas/Title"
+            seq:
+              $ref: "#/components/schemas/Seq"
+            cause:
+              $ref: "#/components/schemas/Seq"
+              description: A close, or an edit that adds a mention.
+            thread:
+              $ref: "#/components/schemas/Seq"
+            reason:
+              type: string
+              enum:
+                - message
+                - thread
+                - mention
+            from:
+              type: string
+            from_name:
+              type: string
+            text:
+              type: string
+              description: Only in Web Push.
+            unread:
+              type: integer
+              minimum: 1
+        - description: The user has read the conversation.
+          type: object
+          required:
+            - type
+            - user
+            - conv
+          properties:
+            type:
+              type: string
+              const: clear
+            user:
+              $ref: "#/components/schemas/UserId"
+            conv:
+              $ref: "#/components/schemas/ConvId"
+        - description: From `push.test`.
+          type: object
+          required:
+            - type
+            - user
+          properties:
+            type:
+              type: string
+              const: test
+            user:
+              $ref: "#/components/schemas/UserId"
     PushRegisterCommand:
       type: object
       description: Registers a device for pushes.
@@ -8799,6 +9029,12 @@ components:
           description: As in `conv.put`.
         role:
           $ref: "#/components/schemas/MemberRole"
+        start:
+          $ref: "#/components/schemas/Seq"
+          description: A deleted conversation had this id. Entries before this seq were its own.
+        joined_after:
+          $ref: "#/components/schemas/Seq"
+          description: The caller became a member after this entry.
         first_seq:
           $ref: "#/components/schemas/FirstSeq"
         head:
@@ -8994,6 +9230,19 @@ components:
       type: string
       maxLength: 250
       description: What a group is about. In a command or in `conv.updated`, an empty one removes the topic.
+    TruncatedEvent:
+      description: An event that was too large. It has all its fields except objects and lists.
+      type: object
+      additionalProperties: true
+      required:
+        - ev
+        - truncated
+      properties:
+        ev:
+          type: string
+        truncated:
+          type: boolean
+          const: true
     TypingCommand:
       type: object
       description: Says that the caller is typing, or has stopped.
@@ -9603,3 +9852,35 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Token"
+    WebhookEvents:
+      type: object
+      required:
+        - events
+      properties:
+        events:
+          description: The stored events of the feed, without `cursor`.
+          type: array
+          items:
+            anyOf:
+              - $ref: "#/components/schemas/TruncatedEvent"
+              - $ref: "#/components/schemas/Event"
+    WebhookHeaders:
+      description: As in the Standard Webhooks specification.
+      type: object
+      additionalProperties: true
+      required:
+        - webhook-id
+        - webhook-timestamp
+        - webhook-signature
+      properties:
+        webhook-id:
+          type: string
+          minLength: 1
+        webhook-timestamp:
+          type: string
+          pattern: ^[0-9]+$
+          description: Seconds since 1970.
+        webhook-signature:
+          description: For each secret, the HMAC-SHA256 of `ID.TIMESTAMP.BODY` in base64.
+          type: string
+          pattern: ^v1,[A-Za-z0-9+/]{43}=( v1,[A-Za-z0-9+/]{43}=)*$

@@ -29,7 +29,7 @@ tags:
   - name: files
     description: Uploads by tus 1.0.0, and downloads.
   - name: webhooks
-    description: These need a service key, or an operator's token.
+    description: These need a service key, or an operator's token. `asyncapi.yaml` has the requests that a webhook gets.
   - name: hooks
     description: For tools that post to Slack or Mattermost.
   - name: operators
@@ -5412,6 +5412,12 @@ components:
           description: As in `conv.put`.
         role:
           $ref: "#/components/schemas/MemberRole"
+        start:
+          $ref: "#/components/schemas/Seq"
+          description: A deleted conversation had this id. Entries before this seq were its own.
+        joined_after:
+          $ref: "#/components/schemas/Seq"
+          description: The caller became a member after this entry.
         first_seq:
           $ref: "#/components/schemas/FirstSeq"
         head:
@@ -7748,6 +7754,11 @@ components:
           $ref: "#/components/schemas/Seq"
         status:
           $ref: "#/components/schemas/ClosedStatus"
+        length:
+          type: integer
+          minimum: 0
+          description: Closes the message only if its text has so many bytes.
+          format: int64
         from:
           $ref: "#/components/schemas/Author"
     MsgDeleteCommand:
@@ -9608,6 +9619,12 @@ components:
           description: As in `conv.put`.
         role:
           $ref: "#/components/schemas/MemberRole"
+        start:
+          $ref: "#/components/schemas/Seq"
+          description: A deleted conversation had this id. Entries before this seq were its own.
+        joined_after:
+          $ref: "#/components/schemas/Seq"
+          description: The caller became a member after this entry.
         first_seq:
           $ref: "#/components/schemas/FirstSeq"
         head:

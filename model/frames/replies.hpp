@@ -255,11 +255,13 @@ struct conv_summary {
   std::string draft{};
   std::vector<unread_reply> unread_replies{};
   std::optional<alert> news{}; // only for the pusher. `last` is its message
+  message_seq joined_after{};
 
   static constexpr std::tuple added_fields{
     added_field{&conv_summary::folder, 3}, added_field{&conv_summary::draft, 3},
     added_field{&conv_summary::unread_replies, 3},
-    added_field{&conv_summary::news, 3}};
+    added_field{&conv_summary::news, 3},
+    added_field{&conv_summary::joined_after, 3}};
 
   void describe(auto& d) const {
     d.object("ConversationRow", "A conversation as the caller sees it.");
@@ -272,6 +274,11 @@ struct conv_summary {
     d.optional("open", api::when(is_group, conv.open), api::open);
     d.optional("public", is_group && conv.is_public, "As in `conv.put`.");
     d.optional("role", api::when(is_group, role), api::role);
+    d.optional("start", conv.start,
+               "A deleted conversation had this id. Entries before this seq "
+               "were its own.");
+    d.optional("joined_after", joined_after,
+               "The caller became a member after this entry.");
     d.required("first_seq", conv.first_seq, api::first_seq);
     d.required("head", conv.head, api::head);
     d.required("delivered", delivered, api::head);

@@ -68,6 +68,9 @@ struct msg_close {
   message_seq seq{};
   std::optional<stream_status> status{}; // as in close_message
   user_id from{};                        // as in msg_send
+  std::optional<std::uint64_t> length{}; // as in close_message
+
+  static constexpr std::tuple added_fields{added_field{&msg_close::length, 3}};
 
   static constexpr declaration declared{.name = "msg.close",
                                         .site = runs_at::conversation,
@@ -86,9 +89,12 @@ struct msg_close {
     d.required("conv", conv);
     d.required("seq", seq);
     d.optional("status", status, api::closed_status);
+    d.optional("length", length,
+               "Closes the message only if its text has so many bytes.");
     d.optional("from", from, api::author);
     d.error(errc::message_not_found, "There is no such message.");
-    d.error(errc::conflict, "The message was not streamed.");
+    d.error(errc::conflict,
+            "The message was not streamed, or its text has another `length`.");
   }
 
   void named_rights(auto& need) const {

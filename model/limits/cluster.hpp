@@ -34,7 +34,8 @@ inline constexpr auto control_tick = 250ms;
 inline constexpr auto control_interval = 2s;
 /// How long a node trusts its map without hearing the leading controller.
 /// Beyond: the settings may have changed, so it removes nothing by them, and
-/// answers registrations and sign-ons with `unavailable`.
+/// answers registrations and sign-ons with `unavailable`. After a start, logins
+/// wait this long for the first map.
 inline constexpr auto map_lease = 3 * control_interval;
 /// How often a rebalancer checks the groups that its node leads.
 inline constexpr auto rebalancer_tick = 250ms;

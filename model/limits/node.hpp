@@ -45,7 +45,7 @@ inline constexpr std::size_t actors_per_burst = 64;
 /// between two such lines. Events in between go into the next line.
 inline constexpr auto event_gather = 2s;
 inline constexpr auto event_repeat_min = 10s;
-/// Shortest time between two warnings that the clock is behind message ids.
+/// Shortest time between two equal warnings about the clock.
 inline constexpr auto clock_warning_interval = 10min;
 
 // -- the disk -----------------------------------------------------------------

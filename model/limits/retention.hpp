@@ -31,5 +31,9 @@ inline constexpr std::uint64_t expired_count_exact = 500;
 /// has lasted for `clock_jump_wait`.
 inline constexpr std::chrono::minutes clock_jump_max{1};
 inline constexpr std::chrono::hours clock_jump_wait{24};
+/// A node stores the time of retention this often. At a start, the date may be
+/// `clock_stop_max` later than that. Beyond: the rest counts as a jump.
+inline constexpr std::chrono::minutes clock_store_interval{5};
+inline constexpr std::chrono::minutes clock_stop_max{10};
 
 } // namespace caucus::limits

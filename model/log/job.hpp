@@ -128,11 +128,15 @@ struct job_queue {
   /// Whether the leader should start a purge. Purges start at every multiple of
   /// half the `interval`. So a node purges all of its shards together, a
   /// restart delays nothing, and the other half is left for the work.
+  /// `started_ms`: when this leader last started one, or 0. Otherwise each
+  /// removal by a clock that lags, as that of retention may, would start one.
   [[nodiscard]] bool needs_purge(unix_ms now,
-                                 std::chrono::milliseconds interval) const {
+                                 std::chrono::milliseconds interval,
+                                 unix_ms started_ms = 0) const {
     const auto period = interval.count() / 2;
     return removed > purge_through && !has_purge()
-           && removed_ms / period != now / period;
+           && removed_ms / period != now / period
+           && (started_ms == 0 || started_ms / period != now / period);
   }
   bool operator==(const job_queue&) const = default;
 };

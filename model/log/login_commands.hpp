@@ -35,7 +35,8 @@ struct end_login {
   bool others = false; // ends all logins except `id`
 };
 
-/// Removes the logins that are over, and the addresses of other expired ones.
+/// Removes the addresses and programs of expired logins. The logins stay:
+/// `now_ms` may be wrong, and a token without its login is invalid for good.
 struct expire_logins {
   static constexpr unsigned wire_id = 199;
   static constexpr version_number added_in = 3;

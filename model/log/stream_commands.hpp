@@ -39,6 +39,11 @@ struct close_message {
   unix_ms ts = 0;
   bool privileged = false;
   bool may_cancel = true; // `from` has that right
+  /// Present: an open message must have so many bytes of text.
+  std::optional<std::uint64_t> length{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&close_message::length, 3}};
 };
 
 using commands_of_streams = std::variant<append_texts, close_message>;

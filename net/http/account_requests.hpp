@@ -94,7 +94,7 @@ struct account_answer {
   std::string url{};                // only at the start of a single sign-on
   conv_id conv{};                   // the group that a new user has joined
   invite_preview invite{}; // only for an invite link: `user` has made it
-  std::vector<login_info> logins{};
+  std::vector<login_state> logins{};
   std::uint64_t own_login = 0; // the id of the caller's, among `logins`
   second_factor_facts second_factor{};
 };

@@ -215,6 +215,8 @@ http_response http_json(std::string body) {
 }
 
 http_response http_error(errc code, std::string_view text) {
+  if (code == errc::overloaded) // no client knows that code
+    code = errc::unavailable;
   return http_problem(http_status_of(code), code, text);
 }
 

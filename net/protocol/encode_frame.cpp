@@ -100,8 +100,17 @@ std::size_t size_hint(const conv_id& conv, const conv_entry& entry) {
   const auto* message = entry.as<message_entry>();
   if (message == nullptr)
     return 0;
-  return message->body.size() + message->cid.size() + conv.value().size()
-         + entry.from.value().size() + message->mentions.size() * 24 + 176;
+  auto size = message->body.size() + message->cid.size() + conv.value().size()
+              + entry.from.value().size() + message->mentions.size() * 24 + 176;
+  if (const auto& card = message->card)
+    size += card->url.size() + card->host.size() + card->title.size()
+            + card->description.size() + card->picture.value().size() + 80;
+  if (const auto& buttons = message->buttons) {
+    size += buttons->allowed.size() * 24 + 40;
+    for (const auto& action : buttons->actions)
+      size += action.id.size() + action.label.size() + 24;
+  }
+  return size;
 }
 
 /// The size of the row's object, with a comma behind it.

@@ -24,7 +24,7 @@ tags:
   - { name: accounts, description: "Users, passwords and tokens." }
   - { name: commands, description: Commands of `asyncapi.yaml` for back ends and other programs without a WebSocket. }
   - { name: files, description: "Uploads by tus 1.0.0, and downloads." }
-  - { name: webhooks, description: "These need a service key, or an operator's token." }
+  - { name: webhooks, description: "These need a service key, or an operator's token. `asyncapi.yaml` has the requests that a webhook gets." }
   - { name: hooks, description: For tools that post to Slack or Mattermost. }
   - { name: operators, description: "These need an operator's token, from `caucus admin token`. Those about the cluster and its nodes also take an admin's key." }
   - { name: probes, description: For load balancers and Prometheus. }

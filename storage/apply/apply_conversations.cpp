@@ -452,6 +452,8 @@ struct conversation_commands : state_machine {
         continue;
       member_row member{.user = user, .delivered = head, .read = head};
       member.read_ordinal = row.ordinal;
+      if (version_ >= stamps_version)
+        member.joined_after = row.head;
       member.muted_until_ms = note_arrival(row, command, user);
       if (policy_of(row).history == history_mode::joined)
         member.first_seq = next;

@@ -99,13 +99,13 @@ struct login_commands : state_machine {
     if (!load(rows))
       return {.error = errc::user_not_found};
     const auto before = rows.logins.all;
-    rows.take_if([&](login_info login) {
-      login.has_pushes = rows.devices.has_login(login.id);
-      return login.is_over(command.now_ms);
-    });
-    for (auto& login : rows.logins.all)
-      if (login.expires_ms <= command.now_ms)
+    for (auto& login : rows.logins.all) {
+      if (login.awaits_expiry(command.now_ms))
         login.address.clear();
+      const login_state state{login, rows.devices.has_login(login.id)};
+      if (state.is_over(command.now_ms)) // the list no longer shows it
+        login.agent.clear();
+    }
     if (rows.logins.all == before)
       return {};
     store(rows);

@@ -127,6 +127,11 @@ struct stream_commands : state_machine {
       return {.units = reading{.bytes = message->body.size()}.units(),
               .content
               = stream_result{{stream_outcome{.state = *message->stream}}}};
+    if (stream_row stream;
+        command.length
+        && view_.read(keys_.stream(command.conv, command.target), stream)
+        && stream.length() != *command.length)
+      return refused(errc::conflict, "the message's text has another length");
     return close(at, command, status, target);
   }
 

@@ -141,7 +141,11 @@ struct user_commands : state_machine {
       = has_account
           ? count_membership(account, is_listed ? &before : nullptr, membership)
           : membership;
-    counted.changed_at = stamp();
+    // `sync` takes a new stamp for a joining, but this group has only grown.
+    counted.changed_at
+      = is_listed && membership.has_channel && !before.has_channel
+          ? before.changed_at
+          : stamp();
     if (!membership.gone || !takes_no_rows(account))
       view_.put(membership.gone ? left_key : listed_key, counted);
     // If the user has devices, tell the new conversation about them.

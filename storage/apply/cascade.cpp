@@ -165,15 +165,26 @@ struct owner_cascade : state_machine {
         view_.erase(keys_.deleted(gone.row.conv, run));
   }
 
+  /// A `cid` stays while a retry may come, but without the hash, from which a
+  /// short text could be guessed. That of an import goes, so that a second
+  /// import can bring the message back.
   void on(rows_of<data_table::dedupe>, const gone_messages& gone) {
     for (const auto& entry : gone.messages) {
       const auto* message = entry.as<message_entry>();
-      const auto& cid = message != nullptr
-                          ? message->cid
-                          : std::get<tombstone_entry>(entry.content).cid;
+      const auto* tombstone = entry.as<tombstone_entry>();
+      const auto& cid = message != nullptr ? message->cid : tombstone->cid;
+      const bool may_be_retried
+        = version_ >= cascade_version
+          && !(message != nullptr ? message->imported : tombstone->imported);
       // After limits::dedupe_age_max, a newer message may have the same cid.
       const auto key = keys_.dedupe(gone.row.conv, entry.from, cid);
-      if (dedupe_row row; view_.read(key, row) && row.seq == entry.seq)
+      dedupe_row row;
+      if (!view_.read(key, row) || row.seq != entry.seq)
+        continue;
+      row.body_hash = 0;
+      if (may_be_retried && !row.is_too_old(view_.clock(shard_, keys_).seconds))
+        view_.put(key, row);
+      else
         view_.erase(key);
     }
   }

@@ -87,15 +87,9 @@ std::optional<apply_result>
 state_machine::first_result(const row_key<dedupe_row>& dedupe_key,
                             std::uint64_t hash, std::uint32_t now) {
   dedupe_row before;
-  if (!view_.read(dedupe_key, before))
+  if (!view_.read(dedupe_key, before) || before.is_too_old(now))
     return std::nullopt;
-  // Uses the time of the log, not a clock: all replicas must agree, and a wrong
-  // clock must not let a message in twice. Signed, because a repaired log
-  // starts its time again from zero.
-  if (std::chrono::seconds{std::int64_t{now} - before.log_seconds}
-      > limits::dedupe_age_max)
-    return std::nullopt;
-  if (before.body_hash != hash)
+  if (before.body_hash != hash && before.body_hash != 0) // 0: it has expired
     return refused(errc::conflict,
                    "this cid was used before for something else");
   return apply_result{.content

@@ -99,6 +99,14 @@ std::uint64_t message_hash(std::string_view body,
   return hash + reply_to.value();
 }
 
+// Uses the time of the log, not a clock: all replicas must agree, and a wrong
+// clock must not let a message in twice. Signed, because a repaired log starts
+// its time again from zero.
+bool dedupe_row::is_too_old(std::uint32_t now) const {
+  return std::chrono::seconds{std::int64_t{now} - log_seconds}
+         > limits::dedupe_age_max;
+}
+
 bool log_clock::advance(unix_ms entry_ms) {
   constexpr auto step_max = in_ms(limits::log_step_max);
   const auto step = entry_ms - wall_ms;

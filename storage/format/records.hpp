@@ -54,15 +54,12 @@ struct credentials_row {
   /// The list covers every login. False: the account may have tokens from
   /// before the list, and has had no login since.
   bool lists_all_logins = false;
-  /// Never stored here: only for `read_credentials::with_logins`.
-  std::vector<login_info> logins{};
   /// With one, every valid token was issued after a one-time code.
   std::optional<second_factor_row> second_factor{};
 
   static constexpr std::tuple added_fields{
     added_field{&credentials_row::rehash_mark, 3},
     added_field{&credentials_row::lists_all_logins, 3},
-    added_field{&credentials_row::logins, 3},
     added_field{&credentials_row::second_factor, 3}};
 };
 
@@ -96,6 +93,9 @@ struct dedupe_row {
   std::uint64_t body_hash = 0;   // `message_hash`
   std::uint32_t log_seconds = 0; // the shard's `log_clock` at that time
   unix_ms ts = 0;                // the time that belongs to `id`
+
+  /// Whether the `cid` counts as new at this time of the shard's `log_clock`.
+  [[nodiscard]] bool is_too_old(std::uint32_t now) const;
 };
 
 /// A shard's own clock: how long it has been in use. Only its log entries move

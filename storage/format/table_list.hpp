@@ -82,7 +82,7 @@ CAUCUS_TABLE(23, deleted, deleted_row, (conv_id conv, uint64_t run),
 CAUCUS_TABLE(5, dedupe, dedupe_row, (conv_id conv, user_id from, key_text cid),
   .conversation = erased,
   .deleted_message = kept("a retry must not bring it back"),
-  .expired_message = by_handler,
+  .expired_message = by_handler.except("if a retry may still come"),
   .person = kept("expires"),
   .purge = purged::when_erased)
 

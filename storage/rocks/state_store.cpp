@@ -345,13 +345,14 @@ std::optional<credentials_row> state_store::credentials(const user_id& user) {
                  &credentials_row::user, user);
 }
 
-std::vector<login_info> state_store::logins_of(const user_id& user) {
+user_logins state_store::logins_of(const user_id& user) {
   const auto shard = shard_of(user);
-  auto row = find<data_table::logins>(shard, user).value_or(logins_row{});
-  if (const auto devices = find<data_table::devices>(shard, user))
-    for (auto& login : row.all)
-      login.has_pushes = devices->has_login(login.id);
-  return std::move(row.all);
+  const auto row = find<data_table::logins>(shard, user).value_or(logins_row{});
+  const auto devices = find<data_table::devices>(shard, user);
+  user_logins found;
+  for (const auto& login : row.all)
+    found.all.push_back({login, devices && devices->has_login(login.id)});
+  return found;
 }
 
 std::vector<membership_row>
@@ -456,6 +457,10 @@ std::optional<job_row> state_store::job(shard_id shard, std::uint64_t number) {
 
 std::uint32_t state_store::log_seconds(shard_id shard) {
   return table_.log_seconds(shard);
+}
+
+unix_ms state_store::last_entry_ms(shard_id shard) {
+  return find<data_table::log_clock>(shard).value_or(log_clock{}).wall_ms;
 }
 
 std::vector<user_id> state_store::online_users(shard_id shard,

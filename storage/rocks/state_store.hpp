@@ -122,8 +122,7 @@ public:
                                    std::size_t limit);
   std::optional<user_row> user(const user_id& user);
   std::optional<credentials_row> credentials(const user_id& user);
-  /// The last renewed one last, and with `has_pushes`.
-  std::vector<login_info> logins_of(const user_id& user);
+  user_logins logins_of(const user_id& user);
   std::optional<sweep_row> sweep(shard_id shard, const user_id& user);
   /// The conversations that a user is in, sorted by id, starting after `after`.
   std::vector<membership_row> conversations_of(const user_id& user,
@@ -155,6 +154,8 @@ public:
   std::optional<job_row> job(shard_id shard, std::uint64_t number);
   /// A shard's own time (`log_clock`). 0 until it applies an entry.
   [[nodiscard]] std::uint32_t log_seconds(shard_id shard);
+  /// The wall clock of the last entry that has moved that time. 0: none has.
+  [[nodiscard]] unix_ms last_entry_ms(shard_id shard);
   /// A user's contacts, sorted by name, starting after `after`.
   std::vector<user_id> contacts_of(const user_id& user, std::string_view after,
                                    std::size_t limit);

@@ -49,6 +49,7 @@ link_target to_actor_of_node(const actor_registry& actors,
     case caf::type_id_v<read_conversation>:
     case caf::type_id_v<read_feed>:
     case caf::type_id_v<read_credentials>:
+    case caf::type_id_v<read_user_logins>:
     case caf::type_id_v<check_token>: return to(actors.reader());
     case caf::type_id_v<snapshot_chunk_request>:
       return to(actors.snapshot_source);

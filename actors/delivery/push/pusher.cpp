@@ -8,6 +8,7 @@
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/alert_finder.hpp"
 #include "actors/services/requests.hpp"
+#include "storage/apply/access_rules.hpp"
 
 #include <list>
 #include <random>
@@ -432,6 +433,16 @@ private:
                                &push_device::clears);
   }
 
+  /// Whoever cannot open a session must not read along through pushes.
+  [[nodiscard]] bool is_locked_out(const user_row& user) const {
+    const auto rule = deps_.settings.second_factor();
+    if (user.disabled || rule == second_factor_rule::optional)
+      return user.disabled;
+    const auto login = deps_.state->credentials(user.user);
+    return login && !login->second_factor
+           && storage::needs_second_factor(rule, user, *login);
+  }
+
   /// Ends the try, and returns true, if the user must get no push now.
   bool hold(const job_key& key, const job_ptr& job) {
     const auto user
@@ -440,7 +451,7 @@ private:
     if (!is_upgraded()
         && (until != 0 || user.status != presence_status::offline))
       postpone(key, job, mono_now(self_) + in_ms(limits::push_recheck));
-    else if (user.disabled || user.is_active || until != 0)
+    else if (user.is_active || until != 0 || is_locked_out(user))
       finish(key, job, until);
     else
       return false;

@@ -19,6 +19,8 @@ public:
     const bool is_large = !std::holds_alternative<start_purge>(*next);
     charge({is_large ? limits::job_step_entries : 0, 1});
     AWAIT(commit_here(shard, *next));
+    if (!is_large)
+      purge_started_ms_[shard.value()] = std::get<start_purge>(*next).now_ms;
     co_return limits::job_step_pause;
   }
 
@@ -26,7 +28,8 @@ private:
   std::optional<command> find_command(shard_id shard) {
     const auto queue = store_.jobs(shard);
     const auto now = services_.now();
-    if (queue.needs_purge(now, services_.settings.get().purge_interval))
+    if (queue.needs_purge(now, services_.settings.get().purge_interval,
+                          purge_started_ms_[shard.value()]))
       return start_purge{now};
     if (queue.size() > 0)
       return advance_job{};
@@ -59,6 +62,7 @@ private:
 
   /// Up to this entry, a shard needs no `start_directory`.
   std::array<log_index, limits::shard_count> directory_checked_{};
+  std::array<unix_ms, limits::shard_count> purge_started_ms_{};
 };
 
 class stream_closer : public shard_task {

@@ -111,7 +111,7 @@ void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
   // A back end chooses the owners of its groups itself.
   if (group && member->role == member_role::owner && group->owner_count == 1
       && !is_named(conv_) && !is_disk_full)
-    if (const auto heir = find_heir(work))
+    if (const auto heir = find_heir(*group, work))
       return add_call(work, user,
                       frame::conv_roles{.conv = conv_,
                                         .members = {*heir},
@@ -128,13 +128,15 @@ void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
 }
 
 /// Prefers admins, and then whoever has read furthest. Skips disabled accounts.
-/// Muted members come last.
-/// Returns nobody yet if it has added to `work.candidates`.
-std::optional<user_id> shard_sweep::find_heir(sweep_work& work) const {
+/// Muted members come last. Anybody can join an open group, so there only
+/// admins inherit. Returns nobody yet if it has added to `work.candidates`.
+std::optional<user_id> shard_sweep::find_heir(const conversation_row& group,
+                                              sweep_work& work) const {
   auto members = store_->members(conv_, {}, limits::members_max.after);
   work.rows += members.size();
-  std::erase_if(members, [this](const member_row& member) {
-    return member.role == member_role::owner || people_.contains(member.user);
+  std::erase_if(members, [&](const member_row& member) {
+    return member.role == member_role::owner || people_.contains(member.user)
+           || (group.open && member.role != member_role::admin);
   });
   std::ranges::stable_sort(
     members, std::greater{}, [this](const member_row& member) {

@@ -73,7 +73,8 @@ private:
 
   void sweep_votes(sweep_work& work) const;
   void begin_phase(phase next);
-  std::optional<user_id> find_heir(sweep_work& work) const;
+  std::optional<user_id> find_heir(const conversation_row& group,
+                                   sweep_work& work) const;
   void add_call(sweep_work& work, const user_id& user, frame::op op) const;
   user_id find_author(const conv_entry& entry, sweep_work& work) const;
   [[nodiscard]] bool erases(const user_id& user) const;

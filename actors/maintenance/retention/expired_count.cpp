@@ -61,7 +61,7 @@ struct expired_counter {
       seq += stride;
       if (!entry || !entry->is_message())
         continue;
-      if (sent_time_of(*entry) > now - age_s * 1000)
+      if (sent_time_of(*entry, now) > now - age_s * 1000)
         break;
       if (const auto* message = entry->as<message_entry>()) {
         count.items += stride;

@@ -9,10 +9,15 @@
 
 namespace caucus {
 
-/// An imported time in the future must not hold back all later messages.
-unix_ms sent_time_of(const conv_entry& entry) {
-  return std::min(snowflake::display_time(entry.id, entry.ts),
-                  snowflake::time_of(entry.id));
+unix_ms sent_time_of(const conv_entry& entry, unix_ms now) {
+  const auto id_time = snowflake::time_of(entry.id);
+  // A leader whose clock is behind gives old times, but ids never fall. An id
+  // that is ahead of `now` says nothing.
+  if (const auto* message = entry.as<message_entry>();
+      message != nullptr && !message->imported && id_time <= now)
+    return id_time;
+  // An imported time in the future must not hold back all later messages.
+  return std::min(snowflake::display_time(entry.id, entry.ts), id_time);
 }
 
 expiry_work expiry_scan::take_step() {
@@ -57,7 +62,7 @@ message_seq expiry_scan::find_first_kept(const conversation_row& conv) {
     const auto entry = store_.entry(conv, seq);
     if (!entry) // the leader has just removed it
       break;
-    if (sent_time_of(*entry) <= now_ - in_ms(keep))
+    if (sent_time_of(*entry, now_) <= now_ - in_ms(keep))
       first_kept = next_seq(seq);
     else if (entry->is_message())
       break;

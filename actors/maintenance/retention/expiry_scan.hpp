@@ -11,7 +11,7 @@
 namespace caucus {
 
 /// The time by which an entry expires.
-[[nodiscard]] unix_ms sent_time_of(const conv_entry& entry);
+[[nodiscard]] unix_ms sent_time_of(const conv_entry& entry, unix_ms now);
 
 struct expiry_work {
   std::vector<expire_entries> commands{};

@@ -1,5 +1,5 @@
-// The task that removes expired logins, so that the address of a person who
-// never comes back does not stay.
+// The task that removes the addresses and programs of expired logins, so that
+// those of a person who never comes back do not stay.
 #include "actors/maintenance/shard_task.hpp"
 
 #include <algorithm>
@@ -21,12 +21,14 @@ public:
       co_return limits::login_expiry_pause;
     }
     const auto now = context_.trusted_now();
-    const auto is_due
-      = [now](const login_info& login) { return login.awaits_expiry(now); };
+    const auto is_due = [now](const login_state& state) {
+      return state.login.awaits_expiry(now)
+             || (state.is_over(now) && !state.login.agent.empty());
+    };
     std::vector<task<>> parts;
     for (const auto& name : users)
       if (const user_id user{name};
-          std::ranges::any_of(store_.logins_of(user), is_due))
+          std::ranges::any_of(store_.logins_of(user).all, is_due))
         parts.push_back(expire(shard, {user, now}));
     charge({2 * users.size(), parts.size()});
     AWAIT(when_all_ended(std::move(parts)));

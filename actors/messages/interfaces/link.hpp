@@ -39,6 +39,7 @@ using link_actor = caf::typed_actor<
   caf::result<conv_snapshot>(read_conversation),
   caf::result<feed_part>(read_feed),
   caf::result<storage::credentials_row>(read_credentials),
+  caf::result<user_logins>(read_user_logins),
   caf::result<frame::reply>(check_token),
   // To the peer's snapshot source.
   caf::result<snapshot_chunk>(snapshot_chunk_request),

@@ -42,6 +42,7 @@ using router_actor = caf::typed_actor<
   caf::result<webhook_answer>(webhook_call),
   // To a reader on the node that leads the user's shard.
   caf::result<storage::credentials_row>(read_credentials),
+  caf::result<user_logins>(read_user_logins),
   caf::result<frame::reply>(check_token),
   // INTERNAL: from a shard of this node: it has started or stopped serving.
   caf::result<void>(leadership),

@@ -99,12 +99,13 @@ public:
           });
       },
       [this](const read_credentials& query) {
-        return forward_to_leader<storage::credentials_row>(
-          query, shard_of(query.user), reader_here());
+        return ask_about_login<storage::credentials_row>(query);
+      },
+      [this](const read_user_logins& query) {
+        return ask_about_login<user_logins>(query);
       },
       [this](const check_token& request) {
-        return forward_to_leader<frame::reply>(request, shard_of(request.user),
-                                               reader_here());
+        return ask_about_login<frame::reply>(request);
       },
       [this](const leadership& leadership) { on_leadership(leadership); },
       [this](const leader_change& change) { on_leader_change(change); },
@@ -128,6 +129,17 @@ private:
     if (!target)
       return caf::make_error(errc::unavailable);
     return forward(self_, target, message);
+  }
+
+  /// The settings may have changed while this node was down, so logins wait for
+  /// the map. After limits::map_lease, the node goes on like one that is cut
+  /// off.
+  template <class R, class Message>
+  caf::result<R> ask_about_login(const Message& message) {
+    if (services_->settings.map_lease_end == 0
+        && mono_now(self_) - started_at_ < in_ms(limits::map_lease))
+      return caf::make_error(errc::unavailable);
+    return forward_to_leader<R>(message, shard_of(message.user), reader_here());
   }
 
   template <class Message>
@@ -359,6 +371,7 @@ private:
   leader_table leaders_;
   scatter_gather scatter_gather_{self_, services_->actors, leaders_};
   feed_readers feed_{self_, *services_, leaders_};
+  const mono_ms started_at_ = mono_now(self_);
   /// How many relays have not told a new leader their sessions yet.
   struct session_round {
     log_term term;

@@ -127,6 +127,13 @@ public:
     }
   }
 
+  bool is_open_to_all() {
+    http_.set_deadline(steady_clock::now() + answer_patience);
+    const auto reply
+      = require_success(http_.send("GET", "/api/v1/register", {}));
+    return json_view::parse(reply.body)["registration"].text() == "open";
+  }
+
 private:
   http_reply send_tus(std::string_view method, const std::string& path,
                       const upload_details& details, std::string body,
@@ -193,6 +200,9 @@ node_api open_http_api(const service_options& options) {
           },
           [api](const std::string& path, std::ostream& into) {
             return api->download(path, into);
+          },
+          [api] {
+            return retry_through_outage([&] { return api->is_open_to_all(); });
           }};
 }
 

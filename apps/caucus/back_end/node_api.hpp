@@ -37,6 +37,8 @@ struct node_api {
   /// it.
   std::function<std::string(const std::string& path, std::ostream& into)>
     download{};
+  /// Whether anybody can register.
+  std::function<bool()> is_open_to_all{};
 };
 
 } // namespace caucus::cli

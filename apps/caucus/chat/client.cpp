@@ -360,6 +360,9 @@ void client::take_append(const packet& packet) {
 }
 
 void client::take_row(const row& from) {
+  if (const auto* before = registry_.at(from.conv);
+      before != nullptr && before->known() && before->about.start < from.start)
+    drop(from.conv, {.code = "not_member"}); // it was deleted
   const auto start = from.from_seq == 0 ? from.head : from.from_seq - 1;
   auto& conversation = registry_.ensure(from.conv, start);
   conversation.take_row(from);

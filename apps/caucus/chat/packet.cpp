@@ -105,8 +105,9 @@ static void from_json(const json& in, entry& into) {
 
 static void from_json(const json& in, row& into) {
   const fields copy{in};
-  CAUCUS_COPY_FIELDS(conv, kind, title, peer, head, read, unread, members, last,
-                     messages, first_seq, from_seq, to_seq, unread_replies)
+  CAUCUS_COPY_FIELDS(conv, kind, title, peer, start, head, read, unread,
+                     members, last, messages, first_seq, from_seq, to_seq,
+                     unread_replies)
 }
 
 static void from_json(const json& in, member& into) {

@@ -100,6 +100,7 @@ struct row {
   std::string kind{}; // direct or group
   std::string title{};
   std::string peer{};
+  std::uint64_t start = 0; // rises if the id goes to a new conversation
   std::uint64_t head = 0;
   std::uint64_t read = 0;
   std::uint64_t unread = 0;

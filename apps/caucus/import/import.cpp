@@ -7,6 +7,7 @@
 #include "model/ids.hpp"
 #include "support/encoding/json_view.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
@@ -26,6 +27,7 @@ struct import_options {
   std::vector<std::string> existing_users{};
   std::string existing_users_file{};
   std::vector<std::string> renames{}; // OLD=NEW
+  bool allows_open_registration = false;
 };
 
 id_options read_id_options(const import_options& options) {
@@ -81,17 +83,32 @@ void require_service(const node_api& node) {
       throw std::runtime_error{"an import needs a key with the role service"};
 }
 
+/// Call it after `require_service`, so that a wrong key is the first error.
+void refuse_open_registration(const node_api& node,
+                              const import_options& options) {
+  if (!options.allows_open_registration && node.is_open_to_all())
+    throw std::runtime_error{
+      "nothing was imported, because anybody could register at this server and "
+      "read the public channels.\nRun `caucus admin settings registration "
+      "invite` first, or add --allow-open-registration."};
+}
+
 import_summary import_source(const import_options& options) {
   const auto node = open_http_api(options.service);
   const auto existing_users = read_existing_users(options);
   if (options.source == "caucus") {
     require_service(node);
+    refuse_open_registration(node, options);
     return import_caucus_export(open_folder(options.file), existing_users,
                                 node);
   }
   std::ifstream file;
   const auto from = open_export(options, file);
   require_service(node);
+  if (std::ranges::count(from->rooms, room_kind::public_channel,
+                         &old_room::kind)
+      > 0)
+    refuse_open_registration(node, options);
   progress meter{from->unit};
   return import_history(*from, existing_users, node,
                         [&] { meter.show(from->done, from->total); });
@@ -175,6 +192,10 @@ runner add_import(CLI::App& app) {
     add_account_options(*each, into);
     if (each != &own)
       add_rename_option(*each, into);
+    if (each != &redis)
+      each->add_flag("--allow-open-registration", into.allows_open_registration,
+                     "Import public channels although anybody can register and "
+                     "read them");
     add_service_options(*each, into.service);
   }
   return [options] { return import_chats(*options); };

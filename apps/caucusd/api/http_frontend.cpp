@@ -32,7 +32,8 @@ on_response answer_surely(on_response done) {
   };
 }
 
-/// Checks an operator's token or a key. Needs no shard, and so no majority.
+/// Checks an operator's token or a key. Needs no shard. Only a key needs a
+/// majority, once after the node's start.
 errc check_privilege(api_context& at, std::string_view token, access needed) {
   const auto& tokens = *at.parts->tokens;
   const auto now = at.services().now();
@@ -44,6 +45,9 @@ errc check_privilege(api_context& at, std::string_view token, access needed) {
     code = tokens.verify(token, now, at.sender);
   if (!is_key || code != errc::none)
     return code;
+  // The key may have been removed while this node was down.
+  if (at.services().settings.map_lease_end == 0)
+    return errc::unavailable;
   const auto given = at.sender.role == user_role::service ? access::service_keys
                                                           : access::admin_keys;
   return given == needed ? errc::none : errc::forbidden;
@@ -81,8 +85,6 @@ void send_result(task<Result> work, const api_context& at,
     else if (at.services().status.stopping && retryable(code_of(result))
              && !is_privileged(at.request->declared.sender))
       done(net::http_error(errc::shutting_down, {}));
-    else if (code_of(result) == errc::overloaded) // no client knows that code
-      done(net::http_error(errc::unavailable, text_of(result.error())));
     else
       done(net::http_error(code_of(result), text_of(result.error())));
   });

@@ -151,6 +151,11 @@ void describe_options(CLI::App& app, config& c) {
     .add_flag("--repair", c.repair,
               "repair a damaged store, list what is lost, and end")
     ->configurable(false);
+  app
+    .add_flag("--trust-clock", c.trusts_clock,
+              "the date at the start is right: after a long stop, remove old "
+              "messages at once")
+    ->envname(env_of("trust-clock"));
   add(app, "initial-registration", c.initial_registration,
       "like --registration, but only for a server that has no such setting yet")
     ->check(CLI::IsMember(find_setting("registration")->type.choices));

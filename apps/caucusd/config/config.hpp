@@ -82,6 +82,7 @@ struct config {
   std::string
     files{}; // see storage/files/store_url.hpp; empty: in the data folder
   bool repair = false;
+  bool trusts_clock = false;
   std::string log_level = "info";
   access_config access{};
   backup_config backup{};

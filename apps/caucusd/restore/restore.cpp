@@ -147,7 +147,11 @@ public:
     if (plan_.source_of(control_shard) == nullptr)
       request_.progress("no copy contains the webhooks");
     write_files(dir);
-    if (!token_key_.empty())
+    if (token_key_.empty())
+      request_.progress(
+        "if you add a copy of token.key, take the newest one: an "
+        "older one makes ended keys valid again");
+    else
       stop_if(auth::store_secret(token_key_file(dir), token_key_));
     const auto db = open(dir);
     storage::offline_store store{*db};

@@ -53,10 +53,9 @@ export function onClick(client, handler) {
   const events = new Emitter();
   const stopHandler = events.on("click", handler);
   let queue = Promise.resolve(); // keeps the order while missed clicks are loaded
-  const stopEntries = client.on("entries", ({ conversation, entries, changed, pageAfter }) => {
+  const stopEntries = client.on("entries", ({ conversation, entries, pageAfter }) => {
     // A page has only the outcome of clicks, so they must come from the log itself.
-    const hasMissed = pageAfter !== undefined
-      && [...entries, ...changed].some(({ counts, decided }) => counts || decided);
+    const hasMissed = pageAfter !== undefined && pageAfter + entries.length < conversation.log.seen;
     const clicks = hasMissed
       ? readClicks(client, conversation.conv, pageAfter, conversation.log.seen)
       : entries.filter(isClick);

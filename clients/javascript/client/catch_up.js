@@ -143,8 +143,9 @@ export class CatchUp {
       this.runWithin();
     if (isListed || this.#cursor === null || ev === "mark" || ev === "conv.removed")
       return true;
-    // Only the cursor knows which earlier entries the client has missed.
-    const isNew = this.hasAll || ev === "conv.added"
+    // Only the cursor knows which earlier entries the client has missed. Even
+    // `conv.added` may be of an old group, which has grown large.
+    const isNew = (this.hasAll && !(seq > 1))
       || (ev === "conv.member_added" && members.includes(me));
     if (isNew && !this.#isBehind && !this.#isRunning && !this.#deferred.has(conv))
       return true;

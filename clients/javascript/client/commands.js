@@ -94,7 +94,7 @@ export class Commands {
 
   async closeMessage(conv, seq, status, options = {}) {
     return this._write("msg.close", { conv, seq, status },
-      checkedOptions(options, "from"));
+      checkedOptions(options, "length", "from"));
   }
 
   async act(conv, seq, action, options = {}) {

@@ -188,7 +188,8 @@ export class Connection {
   }
 
   #write(batch) {
-    if (this.#ended)
+    // A socket is closing (2) some time before `onclose`, which fails these commands.
+    if (this.#ended || this.#socket.readyState >= 2)
       return;
     this.#socket.send(batch.length === 1 ? batch[0] : `[${batch.join(",")}]`);
   }

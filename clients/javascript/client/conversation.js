@@ -6,7 +6,7 @@ import { mentionsUser, messageSeqOf } from "./mentions.js";
 import { MessageLog } from "./message_log.js";
 import { dropReplies, followReplies, takeListedReplies } from "./threads.js";
 
-const ROW_FIELDS = ["kind", "title", "peer", "creator", "created", "open",
+const ROW_FIELDS = ["kind", "title", "peer", "creator", "created", "start", "open",
                     "public", "role", "members", "data"];
 
 const SMALL_GROUP_MAX = 100;
@@ -37,6 +37,8 @@ export class Conversation {
   keepMessagesS = 0;
   members = 0;
   created = 0;
+  /** Rises if the conversation is deleted, and a new one takes its id. */
+  start = 0;
   /** The product's own object; null if there is none. */
   data = null;
   /** The id of the group's picture, or null. */
@@ -165,11 +167,6 @@ export class Conversation {
   /** Lists are sorted by this time, in ms since 1970. */
   get activeAt() {
     return this.last?.ts ?? this.created;
-  }
-
-  /** Whether this one was deleted, and the row is of a new one with its id. */
-  isReplacedBy({ created, first_seq }) {
-    return !this.unknown && created > this.created && first_seq > 1;
   }
 
   /** Takes over a row of `conv.list`, `conv.info` or `sync`. */

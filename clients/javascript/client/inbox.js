@@ -19,6 +19,12 @@ function startOf({ from_seq, head }) {
   return from_seq === undefined ? head : from_seq - 1;
 }
 
+/** The same if the user has joined since the client began: all entries from
+ * then on are news. */
+function startOfJoined(row) {
+  return Math.min(startOf(row), Math.max(row.joined_after ?? 0, row.first_seq - 1));
+}
+
 export class Inbox {
   /** The user's own id; null before the first `hello` succeeds. */
   me = null;
@@ -29,14 +35,17 @@ export class Inbox {
   #outbox;
   #timers;
   #emit;
+  #hasAll;
   #holes;
   #streams;
   /** conv -> {promise, isStale, wasAdded}: the requests for rows. */
   #asked = new Map();
 
   /** `emit(name, detail)`: for the events that caucus.js lists.
-   * `onMarked(conv)`: the node may have stored a mark, for which it sends no event. */
-  constructor({ socket, outbox, timers, random, emit, onMarked, longestHole }) {
+   * `onMarked(conv)`: the node may have stored a mark, for which it sends no event.
+   * `hasAll()`: all conversations were listed, so any other is new. */
+  constructor({ socket, outbox, timers, random, emit, onMarked, hasAll, longestHole }) {
+    this.#hasAll = hasAll;
     this.#socket = socket;
     this.#outbox = outbox;
     this.#timers = timers;
@@ -137,11 +146,13 @@ export class Inbox {
    * has nothing of this conversation. */
   takeRow(row, isFirst = false) {
     const { conv, head } = row;
-    if (!isFirst && this.conversations.get(conv)?.isReplacedBy(row))
-      this.drop(conv); // `gone` has it only if `since` has named it
+    const before = this.conversations.get(conv);
+    if (!isFirst && before?.unknown === false && before.start < row.start)
+      this.drop(conv);
     let one = this.conversations.get(conv);
     if (!one) {
-      one = new Conversation(conv, startOf(row), this.me);
+      const hasJoined = row.messages ? !row.changed : this.#hasAll();
+      one = new Conversation(conv, hasJoined ? startOfJoined(row) : startOf(row), this.me);
       this.conversations.set(conv, one);
       isFirst = true;
     }

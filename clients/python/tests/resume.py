@@ -107,7 +107,7 @@ async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
             for resume in ("continue", "replace"):
                 await restart_in_mid_answer(scene, resume)
                 await restart_after_the_close(scene, resume)
-            for piece, is_done in (("x", False), ("ü", False), ("x", True)):
+            for piece, is_done in (("x", False), ("ü", False), ("", False), ("x", True)):
                 await lose_to_another_writer(scene, piece, is_done)
             await shut_down(scene)
     print("all worked")

@@ -64,7 +64,7 @@ async def main(url: str, speaker_token: str, listener_token: str, listener: str,
             speaking = asyncio.create_task(speak(speaker, conv, count))
             await listen(first, 0, half)
         # As if the program had started again: it continues where it was.
-        async with CaucusClient(url, listener_token, since=first.since) as second:
+        async with CaucusClient(url, listener_token, since=first.position) as second:
             await listen(second, half, count)
             await speaking
             await stream(speaker, second, conv)

@@ -107,7 +107,7 @@ class Order(unittest.IsolatedAsyncioTestCase):
     async def ask(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
         self.asked.append(op)
         if op == "conv.info":
-            return {"kind": "direct" if fields["conv"] == "d" else "group", "head": 2}
+            return {"head": 2} if fields["conv"] == "d" else {"head": 69, "joined_after": 69}
         if op == "msg.history":
             if fields["conv"] == "d":
                 return {"messages": [{"conv": "d", "seq": 1}, {"conv": "d", "seq": 2}]}
@@ -162,7 +162,7 @@ class Order(unittest.IsolatedAsyncioTestCase):
         self.inbox.take({"ev": "message", **self.entry(3)})
         self.assertEqual(await self.seqs(1), [3])
 
-    async def test_a_new_conversation_begins_with_its_first_event(self) -> None:
+    async def test_a_new_group_begins_where_the_user_joined(self) -> None:
         self.inbox.take({"ev": "message", "conv": "h", "seq": 70})
         self.inbox.take({"ev": "message", "conv": "h", "seq": 71})
         self.assertEqual(await self.seqs(2), [70, 71])
@@ -185,17 +185,19 @@ class Order(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(self.inbox.since, {"g": 4})
 
     async def test_a_refused_cursor_brings_entries_that_reuse_a_seq(self) -> None:
-        old, new = ({"conv": "g", "seq": seq, "ts": ts} for seq, ts in ((2, 50), (3, 70)))
-        ask = mock.AsyncMock(side_effect=[
+        old, new = ({"conv": "g", "seq": seq, "id": id} for seq, id in ((2, "50"), (3, "70")))
+        ask = mock.AsyncMock(side_effect=2 * [
             CaucusError("cursor_expired"), {"messages": [old, new]},
             {"conversations": [{"conv": "g", "head": 3, "first_seq": 1, "messages": [new]}]}])
-        inbox = Inbox(ask, {})
-        self.addCleanup(asyncio.create_task(inbox.run()).cancel)
-        inbox.start_at([{"conv": "g", "head": 3, "last": {"ts": 60}}], "before")
-        inbox.catch_up()
-        self.assertEqual((await inbox.next())["ts"], 70)
-        self.assertEqual([call.args[1] for call in ask.mock_calls[::2]],
-                         [{"cursor": "before"}, {"since": {"g": 2}}])
+        running = Inbox(ask, {})
+        running.start_at([{"conv": "g", "head": 3, "last": {"id": "60"}}], "before")
+        for inbox in (running, Inbox(ask, running.position)):
+            self.addCleanup(asyncio.create_task(inbox.run()).cancel)
+            inbox.catch_up()
+            self.assertEqual((await inbox.next())["id"], "70")
+        self.assertEqual([call.args[1] for call in ask.mock_calls if call.args[0] == "sync"],
+                         [{"cursor": "before"}, {"since": {"g": 2}},
+                          {"cursor": "before", "after": "~"}, {"since": {"g": 2}}])
 
     async def test_a_damaged_cursor_falls_back_to_since_once(self) -> None:
         ask = mock.AsyncMock(side_effect=CaucusError("bad_request"))
@@ -206,16 +208,43 @@ class Order(unittest.IsolatedAsyncioTestCase):
         self.assertEqual([call.args[1] for call in ask.mock_calls],
                          [{"cursor": "damaged"}, {"since": {"g": 3}}])
 
-    async def test_a_direct_conversation_that_began_offline_comes_whole(self) -> None:
-        first, second = ({"conv": "d", "seq": seq} for seq in (1, 2))
-        row = {"conv": "d", "kind": "direct", "head": 2, "first_seq": 1, "from_seq": 2,
-               "messages": [second]}
+    async def test_a_group_that_a_restore_has_lost_is_forgotten(self) -> None:
         inbox = Inbox(mock.AsyncMock(side_effect=[
-            {"conversations": [row]}, {"messages": [first, second]}]), {})
+            CaucusError("cursor_expired"), CaucusError("conv_not_found"), {"conversations": []}]), {})
+        inbox.start_at([{"conv": "g", "head": 3}], "before")
         self.addCleanup(asyncio.create_task(inbox.run()).cancel)
-        inbox.start_at([], "before")
         inbox.catch_up()
-        self.assertEqual((await inbox.next())["seq"], 1)
+        self.assertEqual(await inbox.next(), {"ev": "conv.removed", "conv": "g"})
+        self.assertEqual(inbox.since, {})
+
+    def sync_with(self, since: dict[str, int], **row: Any) -> None:
+        """A new inbox gets a row of `g` that has only the newest message."""
+        async def ask(op: str, fields: dict[str, Any]) -> dict[str, Any]:
+            return await self.ask(op, fields) if op != "sync" else {"conversations": [{
+                "conv": "g", "head": 250, "first_seq": 1, "from_seq": 250,
+                "messages": [self.entry(250)], **row}]}
+
+        self.inbox = Inbox(ask, since)
+        self.addCleanup(asyncio.create_task(self.inbox.run()).cancel)
+        self.inbox.catch_up()
+
+    async def test_a_conversation_that_began_offline_comes_from_the_joining(self) -> None:
+        self.sync_with({})
+        self.assertEqual(await self.seqs(250), list(range(1, 251)))
+        self.sync_with({}, joined_after=10)
+        self.assertEqual(await self.seqs(240), list(range(11, 251)))
+
+    async def test_tells_of_a_deleted_conversation_whose_id_a_new_one_has(self) -> None:
+        self.sync_with({"g": 3}, start=5, first_seq=6)
+        self.assertEqual(await self.inbox.next(), {"ev": "conv.removed", "conv": "g"})
+        self.assertEqual(await self.seqs(1), [6])
+
+    async def test_an_error_ends_the_events_instead_of_leaving_a_gap(self) -> None:
+        inbox = Inbox(mock.AsyncMock(side_effect=CaucusError("internal")), {"g": 3})
+        inbox.take({"ev": "message", **self.entry(5)})
+        await inbox.run()
+        with self.assertRaises(CaucusError):
+            await inbox.next()
 
     async def test_a_member_who_is_back_gets_no_entry_twice(self) -> None:
         self.inbox.take({"ev": "conv.removed", "conv": "g"})

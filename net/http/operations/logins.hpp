@@ -7,6 +7,7 @@ namespace caucus::http_ops {
 
 struct listed_login : login_info {
   bool is_own = false;
+  bool has_pushes = false;
 
   void describe(auto& d) const {
     d.object("ListedLogin", "One login, with all its tokens.");
@@ -31,8 +32,8 @@ struct listed_login : login_info {
 struct listed_logins : net::account_answer {
   void describe(auto& d) const {
     std::vector<listed_login> rows;
-    for (const auto& login : logins)
-      rows.push_back({login, login.id == own_login});
+    for (const auto& [login, has_pushes] : logins)
+      rows.push_back({login, login.id == own_login, has_pushes});
     d.object("LoginList", "The last renewed login comes first.");
     d.required("logins", rows);
   }

@@ -388,6 +388,39 @@ TEST_CASE_FIXTURE(connection_fixture,
 }
 
 TEST_CASE_FIXTURE(connection_fixture,
+                  "a crowd does not delay the check of a writer's token") {
+  std::vector<caf::typed_response_promise<frame::reply>> calls;
+  script.on_conv_late = [&calls](auto to) { calls.push_back(std::move(to)); };
+  const auto thief = enter("eve", out);
+  for (std::size_t i = 0; i < limits::admitted_users_max; ++i)
+    say(enter(("u" + std::to_string(i)).c_str(), std::make_shared<fake_sink>()),
+        R"({"op":"conv.info","conv":"g:1"})");
+  script.on_check = [](const check_token&) -> caf::result<frame::reply> {
+    return caf::make_error(errc::bad_token);
+  };
+  tell(thief, announce_sessions{});
+  run();
+  CHECK_FALSE(out->closed);
+  say(thief, R"({"op":"msg.send","conv":"g:2","body":{},"cid":"1"})");
+  CHECK(out->closed == net::close_code::unauthorized);
+}
+
+TEST_CASE_FIXTURE(connection_fixture,
+                  "a hello follows a setting that changes during its check") {
+  script.on_check
+    = [this](const check_token& check) -> caf::result<frame::reply> {
+    if (check.second_factor == second_factor_rule::all)
+      return caf::make_error(errc::bad_token);
+    auto settings = services->settings.get();
+    settings.second_factor = second_factor_rule::all;
+    services->settings.set(settings);
+    return frame::reply{frame::done{}};
+  };
+  say(connect(out), hello("ann"));
+  CHECK(out->closed == net::close_code::unauthorized);
+}
+
+TEST_CASE_FIXTURE(connection_fixture,
                   "the hellos of one user hold up nobody else") {
   script.on_check = [](const check_token&) { // never answers
     return caf::delegated<frame::reply>{};

@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <vector>
 
@@ -29,12 +30,14 @@ public:
     if (fail)
       return {"no space"};
     ++puts;
+    on_put();
     rows[std::string{key}] = std::string{value};
     return {};
   }
   std::map<std::string, std::string> rows;
   bool fail = false;
   int puts = 0;
+  std::function<void()> on_put = [] {};
 };
 
 /// Leases an id at each tick.
@@ -90,6 +93,19 @@ TEST_CASE_FIXTURE(fixture, "many leases need few syncs") {
     CHECK(ask<id_lease>(sequencer, lease_ids{64, {}}));
   }
   CHECK(store.puts <= 41); // two per second
+}
+
+TEST_CASE_FIXTURE(fixture, "a lease comes although syncs outlast the horizon") {
+  auto sequencer = start();
+  run();
+  now += 10'000;
+  store.puts = 0;
+  store.on_put = [this] { now += store.puts < 10 ? 2'000 : 0; };
+  const auto asked_at = now;
+  const auto lease = ask<id_lease>(sequencer, lease_ids{1, {}});
+  REQUIRE(lease);
+  CHECK(snowflake::time_of(lease->first) >= asked_at);
+  CHECK(store.puts == 1);
 }
 
 TEST_CASE_FIXTURE(fixture, "ids after a restart are above earlier ones") {

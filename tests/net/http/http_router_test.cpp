@@ -132,6 +132,11 @@ TEST_CASE_FIXTURE(rig, "a request without a token or with an invalid body does "
   CHECK(service.calls.empty());
 }
 
+TEST_CASE("no client gets the code `overloaded`") {
+  const auto answer = caucus::net::http_error(caucus::errc::overloaded, {});
+  CHECK(json::parse(answer.body)["code"] == "unavailable");
+}
+
 TEST_CASE_FIXTURE(rig, "a refusal keeps its code, text and status") {
   const std::pair<errc, unsigned> table[]{
     {errc::user_exists, 409},     {errc::bad_request, 400},

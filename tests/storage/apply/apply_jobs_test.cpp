@@ -156,6 +156,9 @@ TEST_CASE_FIXTURE(
   CHECK_FALSE(queue().needs_purge(noon + in_ms(11h), 24h));
   CHECK(queue().needs_purge(noon + in_ms(12h), 24h));
   CHECK(queue().needs_purge(noon - in_ms(48h), 24h)); // a clock was ahead
+  // One purge in each half of the interval is enough.
+  CHECK_FALSE(queue().needs_purge(noon + in_ms(13h), 24h, noon + in_ms(12h)));
+  CHECK(queue().needs_purge(noon + in_ms(24h), 24h, noon + in_ms(12h)));
   run(start_purge{noon});
   CHECK_FALSE(queue().needs_purge(noon + in_ms(48h), 24h));
 }

@@ -71,6 +71,18 @@ TEST_CASE_FIXTURE(hall, "a join into a large group is only in the feed") {
         == std::vector{zoe});
 }
 
+TEST_CASE_FIXTURE(hall, "the growth of a group is no joining for `sync`") {
+  test::machine_fixture home{shard_of(zoe)};
+  const auto stamp_after = [&home](bool has_channel) {
+    home.run(put_membership{zoe, {.conv = group, .has_channel = has_channel}});
+    return home.row<membership_row>(home.keys.user_conversation(zoe, group))
+      ->changed_at;
+  };
+  const auto joined = stamp_after(false);
+  CHECK(joined != log_index{});
+  CHECK(stamp_after(true) == joined);
+}
+
 TEST_CASE_FIXTURE(hall, "the last join or leave wins in the user's list") {
   create(small + 1);
   std::vector<membership_row> changes;

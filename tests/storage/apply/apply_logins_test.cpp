@@ -148,19 +148,28 @@ TEST_CASE_FIXTURE(of_ann, "whatever revokes all tokens empties the list") {
   CHECK(run(record_login{ann, {2}, 0}).error == errc::bad_token);
 }
 
-TEST_CASE_FIXTURE(of_ann, "an expired login stays only while it has a device, "
-                          "and loses its address") {
-  log_in(1, 10);
-  add_device("phone", log_in(2, 10));
-  log_in(3, 20);
+TEST_CASE_FIXTURE(of_ann, "an expired login loses its address, but no clock "
+                          "revokes its tokens") {
+  const auto token = log_in(1, 10);
+  log_in(2, 20);
   CHECK_FALSE(run(expire_logins{ann, 9 + week}).fresh);
   run(expire_logins{ann, 10 + week});
-  REQUIRE(rule().login_ids == id_list{2, 3});
+  REQUIRE(rule().login_ids == id_list{1, 2});
   CHECK(listed()[0].address.empty());
   CHECK(listed()[1].address == "192.0.2.1");
-  run(unregister_device{ann, "phone"});
-  run(expire_logins{ann, 20 + week});
-  CHECK_FALSE(row<logins_row>(keys.logins(ann)));
+  CHECK(rule().allows(token));
+}
+
+TEST_CASE_FIXTURE(of_ann, "a full list drops an expired login first") {
+  agent = "Firefox";
+  log_in(1, 10);
+  agent = "curl";
+  const auto oldest_valid = log_in(2, 20 + week);
+  for (std::uint64_t id = 3; id <= limits::logins_max.in(newest_version) + 1;
+       ++id)
+    log_in(id, 20 + week);
+  CHECK(rule().login_ids.front() == 2);
+  CHECK(rule().allows(oldest_valid));
 }
 
 TEST_CASE_FIXTURE(from_rc1, "one row stands for the tokens from before the "

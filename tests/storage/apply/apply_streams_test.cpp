@@ -75,6 +75,16 @@ TEST_CASE_FIXTURE(answer, "an append adds only what is new at its offset") {
   CHECK_FALSE(message().edited_ms);
 }
 
+TEST_CASE_FIXTURE(answer, "a close with `length` spares a longer text") {
+  append(2, "!");
+  close_message command{
+    .conv = group, .from = bob, .target = first, .id = next(), .length = 2};
+  CHECK(run(command).error == errc::conflict);
+  CHECK(message().is_open());
+  command.length = 3;
+  CHECK(run(command).fresh);
+}
+
 TEST_CASE_FIXTURE(answer, "a repeated append is compared across chunks") {
   std::string text = "Hi";
   for (int i = 0; i < 700; ++i)

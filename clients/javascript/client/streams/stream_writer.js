@@ -93,7 +93,7 @@ function commandsFor(persist, conv, options) {
     send: fields => persist("msg.send", {
       ...options, ...fields, conv, stream: true, body: { ...options.body, text: "" } }),
     append: (seq, fields) => persist("msg.append", { ...shared, seq, ...fields }),
-    close: (seq, status) => persist("msg.close", { ...shared, seq, status }),
+    close: (seq, status, fields) => persist("msg.close", { ...shared, seq, status, ...fields }),
     delete: seq => persist("msg.delete", { conv, seq }),
     async readText(seq) {
       const { messages } = await persist("msg.get", { conv, seqs: [seq], seen: seq });
@@ -109,6 +109,8 @@ const otherWriterError = () => new CaucusError("conflict", "Another writer has t
  * another instance of the back end may be writing to it. */
 async function writeAll(message, seq, source, { offset = 0, isShared = false } = {}) {
   let isComplete = false;
+  // `length` spares the answer of a writer that is ahead.
+  const close = status => message.close(seq, status, isShared && { length: offset });
   source.readAll();
   try {
     for (let text; (text = await source.take()) !== null;) {
@@ -125,12 +127,12 @@ async function writeAll(message, seq, source, { offset = 0, isShared = false } =
     if (isShared && code === "conflict")
       throw error; // a close would end the other writer's answer
     if (code !== "closed") {
-      await message.close(seq, "failed").catch(() => {}); // or else the node closes it later
+      await close("failed").catch(() => {}); // or else the node closes it later
       throw error;
     }
   }
   // If it is closed already, this only asks how it has ended.
-  const { status, length } = await message.close(seq, "done");
+  const { status, length } = await close("done");
   if (isShared && status === "done" && (!isComplete || length !== offset))
     throw otherWriterError();
   return { seq, status, length };

@@ -75,16 +75,18 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     `url` may be several addresses, which are tried in turn. If none of them can
     ever work, `connect` raises a CaucusError `cannot_connect`.
 
-    `since` says where to begin: the newest `seq` that you have, by `conv`. Save
-    `client.since` when you have handled an event, to continue there after a
-    restart. Without it, the client begins now.
+    Save `client.position` when you have handled an event, and pass it as `since` to
+    continue there after a restart. Without `since`, the client begins now. It may
+    also be the newest `seq` that you have, by `conv`, but that cannot show whether
+    the operator has restored a backup. A conversation that `since` lacks begins
+    where the user joined it.
     """
 
     _reread_s = 5.0  # only for events that a lost connection has missed
 
     def __init__(self, url: str | Iterable[str],
                  token: str | Callable[[], Awaitable[str] | str], *,
-                 since: Mapping[str, int] | None = None,
+                 since: str | Mapping[str, int] | None = None,
                  device: str = "") -> None:
         self.me = ""  # the user's own id, once connected
         self.hello: dict[str, Any] = {}  # its last answer: `role`, `may_invite`, ...
@@ -102,7 +104,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         self._device = device
         self._session: dict[str, bool] = {}  # the fields of `session.set`
         self._begins_now = since is None
-        self._inbox = Inbox(self._ask_for_ever, dict(since or {}))
+        self._inbox = Inbox(self._ask_for_ever, {} if since is None else since)
         self._typists = Typists(self._inbox.take)
         self._watched: set[str] = set()
         self._awaited: dict[asyncio.Event, tuple[str, int]] = {}  # `conv` and `seq`
@@ -115,6 +117,11 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     def since(self) -> dict[str, int]:
         """The newest `seq` of each conversation that the program has got."""
         return self._inbox.since
+
+    @property
+    def position(self) -> str:
+        """Says which events the program has got. Save it, and pass it as `since`."""
+        return self._inbox.position
 
     async def connect(self) -> None:
         """Returns once connected. Raises a CaucusError if the token is wrong."""

@@ -417,6 +417,7 @@ class Commands(Sender):
         seq: int,
         status: types.ClosedStatus | None = None,
         *,
+        length: int | None = None,
         author: str | None = None,
     ) -> types.StreamClosed:
         """Ends a streamed message.
@@ -424,17 +425,20 @@ class Commands(Sender):
         The first close wins. A reader may only cancel.
 
         Fails with `message_not_found`: There is no such message.
-        Fails with `conflict`: The message was not streamed.
+        Fails with `conflict`: The message was not streamed, or its text has another
+        `length`.
 
         `conv`: A conversation's id, opaque to clients.
         `seq`: An entry's position in its conversation's log.
         `status`: How a streamed message has ended.
+        `length`: Closes the message only if its text has so many bytes.
         `author`: In whose name a service writes. The user need not be a member. Others may
         not use it."""
         return cast(types.StreamClosed, await self._persist("msg.close", **{
             "conv": conv,
             "seq": seq,
             **given(status=status),
+            **given(length=length),
             **author_field(author),
         }))
 

@@ -1,10 +1,10 @@
 """Puts events into order: each entry of a conversation once, without holes."""
 
 import asyncio
-import contextlib
+import json
 import math
 import random
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping
 from typing import Any
 
 from .errors import CaucusError
@@ -23,6 +23,8 @@ _TOUCHED_MAX = 4
 checkpoint moves it, so that the next connection need not repeat them."""
 _CHECKPOINT_S = 30.0
 _SOON_S = 0.5
+_AFTER_ALL = "~"
+"""Sorts after every `conv`."""
 
 
 def _text_of(body: dict[str, Any]) -> str:
@@ -38,13 +40,16 @@ class Inbox:
     """
 
     def __init__(self, ask: Callable[[str, dict[str, Any]], Awaitable[dict[str, Any]]],
-                 since: dict[str, int]) -> None:
-        self.since = since  # the newest `seq` that the program has, by `conv`
-        self._seen = dict(since)  # also of events that wait in `_ready`
+                 since: str | Mapping[str, int]) -> None:
+        saved: dict[str, Any] = json.loads(since) if isinstance(since, str) else {"since": since}
+        self.since: dict[str, int] = dict(saved["since"])  # the newest `seq` that the program has
+        self._seen = dict(self.since)  # also of events that wait in `_ready`
         self._left: dict[str, int] = {}  # the same for conversations that the user has left
         self._cursor: str | None = None  # without one, `sync` names all of `_seen`
+        # It may cover events that the program never got, so it can only show a restore.
+        self._saved_cursor: str | None = saved.get("cursor")
         self._touched: set[str] = set()  # conversations with entries since the cursor
-        self._newest_ts = 0  # of all entries so far
+        self._newest_id = int(saved.get("id", 0))  # of all entries so far
         self._timer: asyncio.TimerHandle | None = None  # for the next `sync`
         # The bytes of each open message that were passed on, by `conv` and `seq`.
         self._lengths: dict[tuple[str, int], int] = {}
@@ -52,6 +57,12 @@ class Inbox:
         self._raw: asyncio.Queue[dict[str, Any] | None] = asyncio.Queue()  # None: catch up
         self._ready: asyncio.Queue[dict[str, Any] | Exception] = asyncio.Queue()
         self._has_room = asyncio.Event()
+
+    @property
+    def position(self) -> str:
+        """What a new inbox needs as `since`, to go on after the last `next`."""
+        return json.dumps({"since": self.since, "cursor": self._cursor or self._saved_cursor,
+                           "id": str(self._newest_id)})
 
     async def next(self) -> dict[str, Any]:
         """Returns the next event for the program, or raises what ended them."""
@@ -97,7 +108,7 @@ class Inbox:
             conv, head = row["conv"], row["head"]
             self.since.setdefault(conv, head)
             self._seen[conv] = max(head, self._seen.get(conv, 0))
-            self._newest_ts = max(self._newest_ts, row.get("last", {}).get("ts", 0))
+            self._newest_id = max(self._newest_id, int(row.get("last", {}).get("id", 0)))
 
     async def run(self) -> None:
         """Puts events into order until it is cancelled."""
@@ -118,7 +129,8 @@ class Inbox:
             return
         if "seq" in event:
             if conv not in self._seen:
-                await self._begin(conv, event["seq"] - 1)
+                await self._begin(conv)
+                self._seen.setdefault(conv, event["seq"] - 1)
             await self._fill(conv, event["seq"] - 1)
             await self._put_entry(event)
             self._touched.add(conv)
@@ -128,33 +140,44 @@ class Inbox:
         if event["ev"] == "conv.removed" and conv in self._seen:
             self._leave(conv)
         await self._put(event)
-        if (event["ev"] == "conv.added" and event["kind"] == "direct"
-                and conv not in self._seen):
-            await self._begin(conv, 0)
+        if event["ev"] == "conv.added" and conv not in self._seen:
+            await self._begin(conv)
 
     def _leave(self, conv: str) -> None:
-        """If the user comes back, the row of `sync` repeats old messages."""
+        """If the user turns out to be a member still, no entry may come twice."""
         self._left[conv] = self._seen.pop(conv)
         if len(self._left) > _LEFT_MAX:
             del self._left[next(iter(self._left))]
 
-    async def _begin(self, conv: str, before: int) -> None:
-        """Begins a new conversation behind `before`; a direct one with its first
-        message. That may be older than the connection, and `sync` may have been
-        too early for it."""
+    async def _ask_as_member(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
+        """Returns {} if the user is no longer in the conversation. Any other error
+        ends the events, because to go on would leave a gap."""
         try:
-            row = await self._ask("conv.info", {"conv": conv})
-        except CaucusError:  # the user is no longer in it
-            row = {}
-        self._seen[conv] = before
-        if row.get("kind") == "direct":
-            self._seen[conv] = 0
+            return await self._ask(op, fields)
+        except CaucusError as error:
+            if error.code != "conv_not_found":
+                raise
+            return {}
+
+    async def _begin(self, conv: str) -> None:
+        """Loads a new conversation. Its first entries may be older than the connection,
+        and `sync` may have been too early for them."""
+        if row := await self._ask_as_member("conv.info", {"conv": conv}):
+            self._begin_at_joining(conv, row)
             await self._fill(conv, row["head"])
 
-    async def _put(self, event: dict[str, Any]) -> None:
-        while self._ready.qsize() >= _READY_MAX:
+    def _begin_at_joining(self, conv: str, row: dict[str, Any]) -> None:
+        left_at = self._left.pop(conv, 0)
+        self._seen[conv] = max(row.get("joined_after", 0), row.get("start", 0),
+                               left_at if left_at <= row["head"] else 0)
+
+    async def _wait_for_program(self, waiting_max: int) -> None:
+        while self._ready.qsize() > waiting_max:
             self._has_room.clear()
             await self._has_room.wait()
+
+    async def _put(self, event: dict[str, Any]) -> None:
+        await self._wait_for_program(_READY_MAX - 1)
         self._track_open_messages(event)
         self._ready.put_nowait(event)
 
@@ -162,7 +185,7 @@ class Inbox:
         conv, seq = entry["conv"], entry["seq"]
         if seq > self._seen[conv]:
             self._seen[conv] = seq
-            self._newest_ts = max(self._newest_ts, entry.get("ts", 0))
+            self._newest_id = max(self._newest_id, int(entry.get("id", 0)))
             entry.setdefault("ev", "message")  # pages leave it out
             await self._put(entry)
 
@@ -170,15 +193,12 @@ class Inbox:
         """Loads the entries up to `head` that are missing. Those before the
         conversation's `first_seq` are gone, and the node skips them."""
         while self._seen[conv] < head:
-            try:
-                page = await self._ask("msg.history", {
-                    "conv": conv, "after": self._seen[conv], "seen": head,
-                    "limit": 100, "entries": True})
-            except CaucusError:  # the user is no longer in it
-                page = {"messages": []}
-            for entry in page["messages"]:
+            page = await self._ask_as_member("msg.history", {
+                "conv": conv, "after": self._seen[conv], "seen": head,
+                "limit": 100, "entries": True})
+            for entry in page.get("messages", ()):
                 await self._put_entry(entry)
-            if not page["messages"]:
+            if not page.get("messages"):
                 self._seen[conv] = head
 
     def _plan_sync(self, seconds: float) -> None:
@@ -196,6 +216,8 @@ class Inbox:
             self._timer.cancel()
             self._timer = None
         try:
+            if self._saved_cursor:
+                await self._ask("sync", {"cursor": self._saved_cursor, "after": _AFTER_ALL})
             await self._read_changes()
         except CaucusError as error:
             if error.code == "cursor_expired":
@@ -204,6 +226,7 @@ class Inbox:
                 raise
             self._cursor = None
             await self._read_changes()
+        self._saved_cursor = None
         self._touched.clear()
 
     async def _read_changes(self) -> None:
@@ -214,9 +237,7 @@ class Inbox:
             page = await self._ask("sync", {
                 name: value for name, value in fields.items() if value})
             for conv in page.get("gone", []):
-                if conv in self._seen:
-                    self._leave(conv)
-                    await self._put({"ev": "conv.removed", "conv": conv})
+                await self._remove(conv)
             for row in page["conversations"]:
                 await self._take_row(row)
             if page.get("partial"):
@@ -226,22 +247,35 @@ class Inbox:
                 self._cursor = cursor
                 return
 
+    async def _remove(self, conv: str) -> None:
+        if conv in self._seen:
+            self._leave(conv)
+            await self._put({"ev": "conv.removed", "conv": conv})
+
     async def _rewind(self) -> None:
         """The operator has restored a backup, so a `seq` that the program has may now
-        belong to another entry. Such an entry is younger than all that it has."""
-        for conv in list(self._seen):
-            with contextlib.suppress(CaucusError):  # `sync` says that it is gone
-                self.since[conv] = self._seen[conv] = await self._last_old_seq(conv)
-        self._left.clear()
+        belong to another entry. Such an entry has a higher `id` than all that it has."""
+        await self._wait_for_program(0)  # or a waiting event would raise `since` again
+        for seqs in (self._seen, self._left):
+            for conv, seq in list(seqs.items()):
+                if (last := await self._last_old_seq(conv, seq)) is not None:
+                    seqs[conv] = last
+                else:  # if the user comes back, it begins at the joining
+                    await self._remove(conv)
+                    self._left.pop(conv, None)
+                    self.since.pop(conv, None)
+        self.since.update(self._seen)
         self._lengths.clear()
 
-    async def _last_old_seq(self, conv: str) -> int:
-        seq = self._seen[conv]
+    async def _last_old_seq(self, conv: str, seq: int) -> int | None:
+        """None: the user is not in the conversation."""
         while seq > 0:
-            page = await self._ask("msg.history", {
+            page = await self._ask_as_member("msg.history", {
                 "conv": conv, "before": seq + 1, "limit": 20, "entries": True})
+            if not page:
+                return None
             for entry in reversed(page["messages"]):
-                if not self._newest_ts or entry["ts"] <= self._newest_ts:
+                if not self._newest_id or int(entry["id"]) <= self._newest_id:
                     return int(entry["seq"])
             seq = page["from_seq"] - 1 if page["more"] else 0
         return 0
@@ -261,12 +295,12 @@ class Inbox:
 
     async def _take_row(self, row: dict[str, Any]) -> None:
         conv, head = row["conv"], row["head"]
-        if self._cursor and row.get("kind") == "direct":
-            self._seen.setdefault(conv, 0)  # a new one's row has only the newest messages
-        # Unknown, or the operator has restored an older copy: begin with the row.
-        if conv not in self._seen or head < self._seen[conv]:
-            left_at = self._left.pop(conv, 0)
-            self._seen[conv] = max(row["from_seq"] - 1, left_at if left_at <= head else 0)
+        if 0 < self._seen.get(conv, 0) < row.get("start", 0):
+            await self._remove(conv)  # it was deleted, and a new one has its id
+        if conv not in self._seen:
+            self._begin_at_joining(conv, row)
+        elif head < self._seen[conv]:  # the operator has restored an older copy
+            self._seen[conv] = row["from_seq"] - 1
         self._seen[conv] = max(self._seen[conv], row["first_seq"] - 1)
         for entry in row["messages"]:
             if entry["seq"] > self._seen[conv] + 1:
@@ -305,7 +339,8 @@ class Inbox:
     async def _take_append(self, event: dict[str, Any]) -> None:
         conv, seq = event["conv"], event["seq"]
         if conv not in self._seen:
-            await self._begin(conv, seq - 1)
+            await self._begin(conv)
+            self._seen.setdefault(conv, seq - 1)
         await self._fill(conv, seq)
         if event["offset"] > self._lengths.get((conv, seq), -1):
             await self._load_text(conv, seq)
@@ -313,12 +348,9 @@ class Inbox:
             await self._put_text(conv, seq, event["offset"], event["text"])
 
     async def _load_text(self, conv: str, seq: int) -> None:
-        try:
-            page = await self._ask("msg.get", {
-                "conv": conv, "seqs": [seq], "seen": self._seen[conv]})
-        except CaucusError:  # the user is no longer in it
-            return
-        for message in page["messages"]:
+        page = await self._ask_as_member("msg.get", {
+            "conv": conv, "seqs": [seq], "seen": self._seen[conv]})
+        for message in page.get("messages", ()):
             if message.get("stream") == "open":
                 await self._put_text(conv, seq, 0, _text_of(message["body"]))
 

@@ -207,9 +207,26 @@ class StreamCommands(Commands):
                          author: str | None, *, is_shared: bool) -> StreamResult:
         """Appends the source after `text`, and closes the message. `is_shared`: another
         instance of the back end may be writing to it, or may go on with it later."""
+        length = len(text.encode())
+
+        async def append_all() -> bool:
+            """Returns False if somebody has closed the message before the end."""
+            nonlocal length
+            async with contextlib.aclosing(_join_pieces(source)) as pieces:
+                async for piece in pieces:
+                    try:
+                        answer = await self.append(conv, seq, length, piece, author=author)
+                    except CaucusError as error:
+                        if error.code == "closed":
+                            return False
+                        raise
+                    length += len(piece.encode())
+                    if is_shared and answer["length"] > length:
+                        raise CaucusError("conflict", _OTHER_WRITER)
+            return True
+
         try:
-            length = await self._append_all(conv, seq, len(text.encode()), source, author,
-                                            is_shared=is_shared)
+            is_complete = await append_all()
         except (Exception, asyncio.CancelledError) as error:
             is_cancelled = isinstance(error, asyncio.CancelledError)
             is_conflict = isinstance(error, CaucusError) and error.code == "conflict"
@@ -219,27 +236,12 @@ class StreamCommands(Commands):
                 raise
             with contextlib.suppress(CaucusError, TimeoutError):
                 async with asyncio.timeout(_ABORT_S):
-                    await self.close_message(
-                        conv, seq, "cancelled" if is_cancelled else "failed", author=author)
+                    await self.close_message(conv, seq, "cancelled" if is_cancelled else "failed",
+                                             author=author, length=length if is_shared else None)
             raise
-        end = await self.close_message(conv, seq, "done", author=author)
-        if is_shared and end["status"] == "done" and end["length"] != length:
+        # `length` spares the answer of a writer that is ahead.
+        end = await self.close_message(conv, seq, "done", author=author,
+                                       length=length if is_shared else None)
+        if is_shared and end["status"] == "done" and (not is_complete or end["length"] != length):
             raise CaucusError("conflict", _OTHER_WRITER)
         return {"conv": conv, "seq": seq, "status": end["status"], "length": end["length"]}
-
-    async def _append_all(self, conv: str, seq: int, offset: int, source: Source,
-                          author: str | None, *, is_shared: bool) -> int | None:
-        """Returns the length at the end of the source, or None if somebody has closed
-        the message before."""
-        async with contextlib.aclosing(_join_pieces(source)) as texts:
-            async for text in texts:
-                try:
-                    answer = await self.append(conv, seq, offset, text, author=author)
-                except CaucusError as error:
-                    if error.code == "closed":
-                        return None
-                    raise
-                offset += len(text.encode())
-                if is_shared and answer["length"] > offset:
-                    raise CaucusError("conflict", _OTHER_WRITER)
-        return offset

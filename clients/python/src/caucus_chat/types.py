@@ -1125,6 +1125,8 @@ SyncRow = TypedDict("SyncRow", {
     "open": NotRequired[bool],
     "public": NotRequired[Literal[True]],
     "role": NotRequired[MemberRole],
+    "start": NotRequired[int],
+    "joined_after": NotRequired[int],
     "first_seq": int,
     "head": int,
     "delivered": int,
@@ -1168,6 +1170,8 @@ removes the topic.
 `open`: Everyone who knows the group's id may join.
 `public`: As in `conv.put`.
 `role`: What a member may do in a group.
+`start`: A deleted conversation had this id. Entries before this seq were its own.
+`joined_after`: The caller became a member after this entry.
 `first_seq`: The conversation has no entry before this seq.
 `head`: A seq, or 0 for none.
 `delivered`: A seq, or 0 for none.
@@ -1326,6 +1330,8 @@ ConversationRow = TypedDict("ConversationRow", {
     "open": NotRequired[bool],
     "public": NotRequired[Literal[True]],
     "role": NotRequired[MemberRole],
+    "start": NotRequired[int],
+    "joined_after": NotRequired[int],
     "first_seq": int,
     "head": int,
     "delivered": int,
@@ -1361,6 +1367,8 @@ removes the topic.
 `open`: Everyone who knows the group's id may join.
 `public`: As in `conv.put`.
 `role`: What a member may do in a group.
+`start`: A deleted conversation had this id. Entries before this seq were its own.
+`joined_after`: The caller became a member after this entry.
 `first_seq`: The conversation has no entry before this seq.
 `head`: A seq, or 0 for none.
 `delivered`: A seq, or 0 for none.

@@ -91,6 +91,26 @@ TEST_CASE_FIXTURE(
   CHECK(waiting() == 0);
 }
 
+TEST_CASE_FIXTURE(pusher_fixture,
+                  "a user who lacks a required second factor gets no push") {
+  run_at(shard_of(bob), set_password{bob, "hash", 0, 2});
+  set_device("phone"); // the new password has removed it
+  settle();
+  auto settings = services->settings.get();
+  std::size_t expected = 0;
+  SUBCASE("required of all") {
+    settings.second_factor = second_factor_rule::all;
+  }
+  SUBCASE("required only of admins") {
+    settings.second_factor = second_factor_rule::admins;
+    expected = 1;
+  }
+  services->settings.set(settings);
+  say();
+  settle();
+  CHECK(sender->requests.size() == expected);
+}
+
 TEST_CASE_FIXTURE(pusher_fixture, "a failed device does not delay the others") {
   set_device("pad");
   say();

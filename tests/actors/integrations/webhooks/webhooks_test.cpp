@@ -55,6 +55,7 @@ public:
       [this](const list_events& query) { return events(query.request); },
       test::no_webhooks,
       test::no_credentials,
+      test::no_logins,
       test::no_check,
       test::no_leadership,
       test::no_leader_change,

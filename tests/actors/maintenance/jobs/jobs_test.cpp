@@ -64,7 +64,7 @@ struct three_nodes : test::replica_cluster {
     here.services->actors.transfers = caf::actor_cast<transfers_actor>(helper);
     runners.push_back(keep(spawn_maintenance(
       system(), {here.services, &db.state(), &db.purges(),
-                 caf::actor_cast<file_deleter_actor>(helper)})));
+                 caf::actor_cast<file_deleter_actor>(helper), &db.node()})));
   }
   void announce_leader() {
     const auto& runner = runners.at(leader().value());

@@ -86,6 +86,14 @@ TEST_CASE_FIXTURE(scene, "sweep: the last owner passes the group on") {
     filler.talk(group, bob, 1);
     disabled = bob;
   }
+  SUBCASE("but not to a mere member of an open group") {
+    REQUIRE(
+      at_group(update_conversation{.conv = group, .from = ann, .open = true})
+        .error
+      == errc::none);
+    filler.talk(group, eve, 1);
+    expected = member_role::member;
+  }
   SUBCASE("but only leaves on a full disk") {
     filler.talk(group, eve, 1);
     is_disk_full = true;

@@ -69,7 +69,7 @@ TEST_CASE_FIXTURE(fixture, "a count says what a shorter time would remove") {
   CHECK(count(true).is_partial);
 }
 
-TEST_CASE_FIXTURE(fixture, "old entries expire in steps, and leave no rows") {
+TEST_CASE_FIXTURE(fixture, "old entries expire in steps, with their rows") {
   send();
   const message_seq first{1};
   put(pin_message{
@@ -83,10 +83,38 @@ TEST_CASE_FIXTURE(fixture, "old entries expire in steps, and leave no rows") {
   CHECK(expire(1h) == 2);
   CHECK(store.conversation(tea)->pins.empty());
   using storage::data_table;
-  for (const auto table :
-       {data_table::message, data_table::change, data_table::dedupe,
-        data_table::reply, data_table::report})
+  for (const auto table : {data_table::message, data_table::change,
+                           data_table::reply, data_table::report})
     CHECK(store.positions(shard_of(tea), {table, {}, {}}, {}, 1).empty());
+}
+
+TEST_CASE_FIXTURE(fixture, "a retry does not bring an expired message back") {
+  append_message sent{tea, ann, "c", "{}", {}, next_id()};
+  const import_messages imported{
+    tea, {{next_id(), ann, "i", "{}", {}, now}}, true};
+  put(sent);
+  put(imported);
+  now += in_ms(1h);
+  REQUIRE(expire(1h) == 1);
+  const auto retry = fill.put(shard_of(tea), sent);
+  REQUIRE(retry.as<duplicate_result>() != nullptr);
+  CHECK(retry.as<duplicate_result>()->seq == message_seq{1});
+  CHECK(fill.put(shard_of(tea), imported).fresh); // but a second import does
+  sent.body = R"({"text":"a guess"})"; // nothing is left to compare it with
+  CHECK(fill.put(shard_of(tea), sent).as<duplicate_result>() != nullptr);
+}
+
+TEST_CASE_FIXTURE(fixture, "a leader's old date does not expire a message") {
+  now += in_ms(48h);
+  put(append_message{.conv = tea,
+                     .from = ann,
+                     .cid = "c",
+                     .body = "{}",
+                     .id = next_id(),
+                     .ts = now - in_ms(24h)});
+  CHECK(expire(1h) == 0);
+  now += in_ms(1h);
+  CHECK(expire(1h) == 1);
 }
 
 TEST_CASE_FIXTURE(fixture, "readers see a beginning after an expiry") {
@@ -147,6 +175,25 @@ TEST_CASE("retention ignores a jump of the clock until it has lasted a day") {
   CHECK(clock.read(900, 6) == 900);
   CHECK(clock.read(year, 7) == 901);
   CHECK(clock.read(year + day, 7 + day) == year + day);
+}
+
+TEST_CASE("a long stop counts as a jump, and its wait survives restarts") {
+  constexpr auto month = in_ms(30 * 24h);
+  constexpr auto half_day = in_ms(limits::clock_jump_wait) / 2;
+  constexpr auto stop = in_ms(limits::clock_stop_max);
+  retention_clock first;
+  first.resume({1000}, 0);
+  SUBCASE("a short stop does not") {
+    CHECK(first.read(stop, 0) == stop);
+  }
+  SUBCASE("a further jump waits again") {
+    CHECK(first.read(month, 0) == 1000 + stop);
+    CHECK(first.read(month + half_day, half_day) == 1000 + stop + half_day);
+    retention_clock second;
+    second.resume(first.current(), 0);
+    CHECK(second.read(9 * month, 0) == 1000 + 2 * stop + half_day);
+    CHECK(second.read(9 * month, half_day) == month + stop + 2 * half_day);
+  }
 }
 
 } // namespace retention_test

@@ -1,4 +1,5 @@
 // Tests where the router sends calls and queries.
+#include "actors/services/requests.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"
 #include "tests/fixtures/cluster/link_nodes.hpp"
 
@@ -225,6 +226,20 @@ TEST_CASE_FIXTURE(with_router,
   REQUIRE(done);
   CHECK(done->fresh);
   CHECK(disk->user(user_id{"ann"})->last_seen_ms == 5);
+}
+
+TEST_CASE_FIXTURE(with_router,
+                  "after a start, logins wait for the map, but not for ever") {
+  const check_token check{user_id{"ann"}, {}};
+  other->settings.map_lease_end = 0;
+  CHECK(code_of(ask<frame::reply>(router, check)) == errc::unavailable);
+  SUBCASE("the map comes") {
+    other->settings.map_lease_end = INT64_MAX;
+  }
+  SUBCASE("the control group has no leader") {
+    advance(limits::map_lease);
+  }
+  CHECK(code_of(ask<frame::reply>(router, check)) == errc::none);
 }
 
 TEST_CASE_FIXTURE(with_router,

@@ -134,6 +134,17 @@ TEST_CASE("the remaining pages of missed messages are requested") {
   CHECK(rig.user.client().state() == client_state::online);
 }
 
+TEST_CASE("a new conversation replaces the deleted one that had its id") {
+  chat_rig rig;
+  rig.begin(json::array({chat_rig::row("a", 1)}));
+  rig.lose();
+  auto row = chat_rig::row("a", 3);
+  row.update({{"start", 3}, {"first_seq", 4}});
+  rig.answer(come_back(rig),
+             {{"conversations", json::array({row})}, {"more", false}});
+  CHECK(rig.user.client().registry().at("a")->number == 2);
+}
+
 TEST_CASE("a client that cannot catch up connects again") {
   chat_rig rig{{"http://one", "http://two"}};
   rig.begin(json::array({chat_rig::row("a", 1)}));
