@@ -1,6 +1,7 @@
 // Measures CBOR: converting the frame of one message, which happens once for
 // each I/O thread, and decoding a command. For comparison, it also decodes the
 // same command from JSON.
+#include "bench/sample_send.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/encoding/cbor.hpp"
 
@@ -17,9 +18,6 @@ constexpr auto event
     R"("id":"251376386965516289","ts":1764000001000,"from":"ann",)"
     R"("cid":"6f1c1d4e-3b1a-4f5e-9a51-0f6a2c1f7b11",)"
     R"("body":{"text":"hello, how are you today?"}})";
-constexpr auto command = R"({"op":"msg.send","rid":7,"conv":"d:ann:bob",)"
-                         R"("cid":"6f1c1d4e-3b1a-4f5e-9a51-0f6a2c1f7b11",)"
-                         R"("body":{"text":"hello, how are you today?"}})";
 
 void event_to_cbor(benchmark::State& state) {
   const std::string json{event};
@@ -35,8 +33,8 @@ void decode(benchmark::State& state, const std::string& frame) {
     benchmark::DoNotOptimize(net::decode_frame(frame));
   state.counters["bytes"] = static_cast<double>(frame.size());
 }
-BENCHMARK_CAPTURE(decode, json, std::string{command});
-BENCHMARK_CAPTURE(decode, cbor, json_to_cbor(command));
+BENCHMARK_CAPTURE(decode, json, std::string{sample_send});
+BENCHMARK_CAPTURE(decode, cbor, json_to_cbor(sample_send));
 
 } // namespace
 

@@ -1,11 +1,10 @@
 // Sends one frame to N connection actors, from the relay's mailbox to N
 // outboxes. The baseline enqueues the same shared message N times.
-#include "actors/runtime/scheduler.hpp"
 #include "bench/io_fixture.hpp"
 
 #include <benchmark/benchmark.h>
 
-#include <algorithm>
+#include <vector>
 
 namespace caucus::bench {
 
@@ -39,28 +38,40 @@ BENCHMARK(fan_out_to_connections)
   ->Arg(10000)
   ->UseRealTime();
 
-/// Actors that do nothing with the frame.
+class bare_receiver : public caf::event_based_actor {
+public:
+  bare_receiver(caf::actor_config& config, frame_counter* frames)
+    : caf::event_based_actor(config), frames_(frames) {}
+
+  caf::behavior make_behavior() override {
+    return {[this](const delivery&) { frames_->add(); }};
+  }
+
+private:
+  frame_counter* frames_;
+};
+
+/// Like the relay, it sends on the thread on which the receivers run.
 void bare_enqueue(benchmark::State& state) {
-  caf::actor_system_config cfg;
-  load_scheduler(cfg);
-  cfg.set("caf.scheduler.max-threads", 1);
-  caf::actor_system sys{cfg};
+  io_fixture services{0};
   std::vector<caf::actor> actors;
   for (std::int64_t i = 0; i < state.range(0); ++i)
-    actors.push_back(sys.spawn<caf::lazy_init>([](caf::event_based_actor*) {
-      return caf::behavior{[](const delivery&) {}};
-    }));
+    actors.push_back(spawn_pinned<pinned<bare_receiver>>(
+      services.system(), services.unit(), &services.frames()));
   const auto msg = caf::make_message(sample_frame());
-  for (auto _ : state)
-    for (const auto& actor : actors)
-      actor->enqueue(nullptr, caf::make_message_id(), msg, nullptr);
+  for (auto _ : state) {
+    services.frames().expect(actors.size());
+    services.unit().after_ready_actors([&] {
+      for (const auto& actor : actors)
+        actor->enqueue(nullptr, caf::make_message_id(), msg, nullptr);
+    });
+    services.frames().wait();
+  }
   state.SetItemsProcessed(state.iterations() * state.range(0));
   for (const auto& actor : actors)
     caf::anon_send_exit(actor, caf::exit_reason::kill);
 }
-// The number of rounds is fixed because nothing slows the sender down: in a
-// longer run the mailboxes would keep growing.
-BENCHMARK(bare_enqueue)->Arg(1000)->Iterations(200)->UseRealTime();
+BENCHMARK(bare_enqueue)->Arg(1000)->UseRealTime();
 
 } // namespace
 

@@ -1,12 +1,16 @@
 // Sends items of 200 bytes from one node to another over a real link on
 // loopback, with and without TLS. The argument is the number of items sent at
 // once. Both nodes run in this process, so the figures include both ends.
+// The baseline writes the same bytes to a TCP socket.
 #include "actors/runtime/scheduler.hpp"
 #include "bench/io_fixture.hpp"
 #include "tests/fixtures/cluster/gate_node.hpp"
 #include "tests/fixtures/cluster/link_nodes.hpp"
 
 #include <benchmark/benchmark.h>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/read.hpp>
+#include <boost/asio/write.hpp>
 
 #include <chrono>
 #include <thread>
@@ -59,8 +63,8 @@ public:
     caf::anon_send_exit(keeper_, caf::exit_reason::user_shutdown);
     for (const auto& each : all_)
       caf::anon_send_exit(each, caf::exit_reason::kill);
-    parts_.services->actors.clear();
     system_.await_all_actors_done();
+    parts_.services->actors.clear(); // not earlier: running actors read it
     end_remoting(system_);
   }
 
@@ -125,8 +129,8 @@ void send_over(benchmark::State& state, const remoting_options& near,
   from.learn(map);
   to.learn(map);
   const auto link = from.link_to(node_id{1});
-  if (!link) {
-    state.SkipWithError("the link does not stand");
+  if (!link || !to.link_to(node_id{0})) {
+    state.SkipWithError("the link did not come up");
     return;
   }
   const auto count = static_cast<std::uint64_t>(state.range(0));
@@ -153,6 +157,39 @@ void link_tls(benchmark::State& state) {
             test::on_loopback(files.node("n1")));
 }
 BENCHMARK(link_tls)->Arg(1)->Arg(32)->Arg(256)->Arg(4096)->UseRealTime();
+
+/// Writes as many items at once as the link does. The argument must be a
+/// multiple of that.
+void bare_socket(benchmark::State& state) {
+  namespace asio = boost::asio;
+  using tcp = asio::ip::tcp;
+  asio::io_context context;
+  tcp::acceptor acceptor{context, {asio::ip::address_v4::loopback(), 0}};
+  tcp::socket out{context};
+  out.connect(acceptor.local_endpoint());
+  out.set_option(tcp::no_delay{true});
+  auto in = acceptor.accept();
+  const std::string batch(limits::link_batch_items_max * item_bytes, 'x');
+  const auto batches
+    = static_cast<std::size_t>(state.range(0)) / limits::link_batch_items_max;
+  frame_counter arrived;
+  std::thread reader{[&] {
+    std::string bytes(batch.size(), '\0');
+    boost::system::error_code end;
+    while (asio::read(in, asio::buffer(bytes), end) == bytes.size())
+      arrived.add();
+  }};
+  for (auto _ : state) {
+    arrived.expect(batches);
+    for (std::size_t i = 0; i < batches; ++i)
+      asio::write(out, asio::buffer(batch));
+    arrived.wait();
+  }
+  state.SetItemsProcessed(state.iterations() * state.range(0));
+  out.close();
+  reader.join();
+}
+BENCHMARK(bare_socket)->Arg(4096)->UseRealTime();
 
 } // namespace
 

@@ -1,8 +1,9 @@
 # Benchmarks: bench/*.cpp become one Google Benchmark program.
 file(GLOB benches CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/bench/*.cpp")
-add_executable(caucus_bench "${PROJECT_SOURCE_DIR}/bench/main.cpp" ${benches})
-target_link_libraries(caucus_bench PRIVATE caucus_node Boost::headers
+add_executable(caucus_bench ${benches})
+target_link_libraries(caucus_bench PRIVATE caucus_actors Boost::headers
                       OpenSSL::SSL RocksDB::rocksdb benchmark::benchmark)
+target_precompile_headers(caucus_bench REUSE_FROM caucus_actors)
 # The load generator for Caucus and for the servers that it is compared with.
 file(GLOB rooms CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/bench/load/*.cpp")
 add_executable(caucus_rooms ${rooms})

@@ -3,7 +3,8 @@
 Exit code 1: a node lost messages or reported errors, or a full run lacks a
 figure.
 
-Usage: python3 bench/report begin FOLDER     notes the state of the machine
+Usage: python3 bench/report actors PROGRAM   runs caucus_bench, and prints one table
+       python3 bench/report begin FOLDER     notes the state of the machine
        python3 bench/report table FOLDER     prints the tables
        python3 bench/report write FOLDER PAGE.html NUMBERS.json
        python3 bench/report compare BEFORE.json AFTER.json
@@ -15,6 +16,7 @@ import json
 import pathlib
 import sys
 
+from actors import actor_rows, measure_medians
 from compare import figure_changes, part_changes
 from document import document_files
 from figures import bad_parts
@@ -43,6 +45,8 @@ def show(run):
 
 def main(arguments):
     match arguments:
+        case ["actors", program]:
+            print(as_text(actor_rows(measure_medians(program))))
         case ["begin", folder]:
             (pathlib.Path(folder) / "facts.json").write_text(
                 json.dumps({**facts_of_here(), "whole": True}))

@@ -221,7 +221,7 @@ def growth(run):
 
 def actors(run):
     rate = run.actor("fan_out_to_connections/1000")
-    bare = run.actor("bare_enqueue/1000/iterations:200")
+    bare = run.actor("bare_enqueue/1000")
     yield at_most("F8 fan-out to actors, per recipient", rate and 1e6 / rate,
                   "us", 0.5, "a bare enqueue", bare and 1e6 / bare)
     bare = run.actor("bare_request")

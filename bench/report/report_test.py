@@ -1,6 +1,7 @@
 """Tests of the benchmark report."""
 import json
 import pathlib
+import re
 import sys
 import tempfile
 import unittest
@@ -8,6 +9,7 @@ import xml.etree.ElementTree as xml
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 
+from actors import ROWS, actor_rows, measure_ns  # noqa: E402
 from compare import figure_changes, part_changes  # noqa: E402
 from document import document_files, with_table  # noqa: E402
 from figures import all_figures, bad_parts  # noqa: E402
@@ -197,6 +199,54 @@ class Report(unittest.TestCase):
             self.assertEqual(json.loads(path.read_text())["facts"], FACTS)
             rows = list(figure_rows(Run.of_file(path)))
         self.assertEqual(rows[1][-1], "yes")
+
+
+class ActorTable(unittest.TestCase):
+    NAMES = {name for row in ROWS for name in (row.name, row.limit.name)}
+
+    def measure(self, script, **options):
+        """Measures the benchmark `a/1` with a shell script as the program."""
+        with tempfile.TemporaryDirectory() as folder:
+            program = pathlib.Path(folder) / "bench"
+            program.write_text(f"#!/bin/sh\n{script}\n")
+            program.chmod(0o700)
+            return measure_ns(program, "a/1", **options)
+
+    @staticmethod
+    def printing(*rows):
+        return f"echo '{json.dumps({'benchmarks': rows})}'"
+
+    def test_six_actors_stand_beside_their_limits_in_80_columns(self):
+        times = {name: 1200 if name.startswith("bare_") else 15_000
+                 for name in self.NAMES}
+        lines = as_text(actor_rows(times)).split("\n")
+        self.assertEqual([line.split()[0] for line in lines[1:]],
+                         ["connection", "presence", "conversation", "sequencer",
+                          "fan-out", "link"])
+        self.assertRegex(lines[1], "15,000 ns +CAF request: 1,200 ns +12.5x$")
+        self.assertLessEqual(max(map(len, lines)), 80)
+
+    def test_each_benchmark_of_the_table_exists(self):
+        code = "".join(path.read_text() for path in ROOT.glob("bench/*.cpp"))
+        for name in self.NAMES:
+            function, _, argument = name.partition("/")
+            self.assertRegex(code, re.escape(f"BENCHMARK({function})")
+                             + (rf"[^;]*Arg\({argument}\)" if argument else ";"))
+
+    def test_a_rate_becomes_the_time_of_one_operation(self):
+        row = {"name": "a/1/real_time", "items_per_second": 2e6}
+        self.assertEqual(self.measure(self.printing(row)), 500)
+
+    def test_a_benchmark_without_a_figure_is_an_error_that_names_it(self):
+        failed = {"name": "a/1", "items_per_second": 2e6, "error_occurred": True,
+                  "error_message": "refused"}
+        for script, why in ((self.printing(failed), "has no result\nrefused"),
+                            (self.printing(), "has no result"),
+                            ("echo no match >&2; exit 1", "ended with code 1\nno match")):
+            with self.assertRaisesRegex(SystemExit, "a/1 " + why):
+                self.measure(script)
+        with self.assertRaisesRegex(SystemExit, "a/1 did not end"):
+            self.measure("exec sleep 60", seconds_max=0.01)
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@ import json
 import os
 import pathlib
 import platform
+import re
 import subprocess
 
 
@@ -52,10 +53,11 @@ class Run:
         return value
 
     def actor(self, name, key="items_per_second"):
-        """The value KEY of the Google Benchmark result NAME, or None."""
+        """The value KEY of the Google Benchmark result NAME. None if it is
+        missing or has failed."""
         for row in self.get("actors", "benchmarks") or []:
-            if row.get("name", "").removesuffix("/real_time") == name:
-                return row.get(key)
+            if re.sub(r"/(real_time|iterations:\d+)", "", row["name"]) == name:
+                return None if row.get("error_occurred") else row.get(key)
         return None
 
     def curve(self, prefix, *path):

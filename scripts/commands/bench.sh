@@ -1,27 +1,29 @@
 # shellcheck shell=bash
-# ./dev bench: a few benchmarks of actors, then of nodes through sockets.
-# ./dev bench --full: all benchmarks; writes bench/report.html and report.json.
-# ./dev bench --compare A B: shows two such .json files side by side.
-# ./dev bench --day: people online for each core; see scripts/bench/day.sh.
-# ./dev bench --choose: prints the table of docs/guides/choose.md.
-# ./dev bench --readme: rewrites the figures and the chart of README.md.
+# ./dev bench: measures the actors. bench/README.md lists the options.
 
-if [ "${1:-}" = --help ] || [ "${1:-}" = -h ]; then
-  echo "Usage: ./dev bench [--full | --day | --choose | --readme | --compare BEFORE.json AFTER.json]"
-  echo "Other options, such as --benchmark_filter=REGEX, are Google Benchmark's."
-  exit 0
-fi
-
-if [ "${1:-}" = --compare ]; then
-  [ $# = 3 ] || fail "usage: ./dev bench --compare BEFORE.json AFTER.json"
-  python3 "$root/bench/report" compare "$2" "$3"
-  exit 0
-fi
-
-# shellcheck disable=SC2034 # build_preset reads it
-targets=(caucusd caucus caucus-redis caucus_bench caucus_rooms caucus_fill)
-build_preset release
 bench="$root/build/release/caucus_bench"
+# shellcheck disable=SC2034 # build_preset reads `targets`
+case "${1:-}" in
+  "" | --benchmark_*) targets=(caucus_bench) ;;
+  --sockets) targets=(caucusd caucus) ;;
+  --full | --day | --choose | --readme)
+    targets=(caucusd caucus caucus-redis caucus_bench caucus_rooms caucus_fill)
+    ;;
+  --compare)
+    [ $# = 3 ] || fail "usage: ./dev bench --compare BEFORE.json AFTER.json"
+    exec python3 "$root/bench/report" compare "$2" "$3"
+    ;;
+  -h | --help)
+    echo "Usage: ./dev bench [--sockets | --full | --day | --choose | --readme | --compare A.json B.json]"
+    echo "With Google Benchmark's options, such as --benchmark_filter=REGEX, it prints that library's output."
+    exit 0
+    ;;
+  *) fail "unknown option '$1'; see ./dev bench --help" ;;
+esac
+build_preset release
+
+[ -n "${1:-}" ] || exec python3 "$root/bench/report" actors "$bench"
+[[ "$1" != --benchmark_* ]] || exec "$bench" "$@"
 
 if [ "${1:-}" = --choose ]; then
   python3 "$root/bench/choose.py" "$root/build/release"
@@ -68,9 +70,8 @@ if [ "${1:-}" = --full ]; then
   exit 0
 fi
 
-"$bench" --benchmark_min_time=0.2 "$@"
-# These two start nodes of their own, load them through WebSockets and print a
-# table: first one node, then a cluster of three.
+# --sockets: these two start nodes of their own, load them through WebSockets and
+# print a table: first one node, then a cluster of three.
 result=0
 "$root/scripts/bench/load.sh" || result=1
 "$root/scripts/bench/cluster.sh" || result=1
