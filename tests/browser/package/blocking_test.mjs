@@ -277,7 +277,8 @@ describe("a message of long ago", () => {
     node.conversations.get("c").log = [];
     node.reachable = false;
     node.drop();
-    await timers.advance(8 * 24 * 3600 * 1000);
+    await timers.advance(LONG_MS);
+    timers.sleep(8 * 24 * 3600 * 1000);
     node.reachable = true;
     await timers.advance(LONG_MS);
     assert.deepEqual(textsOf(node), []);

@@ -54,6 +54,21 @@ it("brings every missed message, in pages, also of unlisted conversations", asyn
   assert.deepEqual([node.count("conv.list"), node.count("msg.history")], [1, 0]);
 });
 
+it("brings all messages since the user joined, offline or online", async () => {
+  for (const node of [oneConversation(1), manyConversations()]) {
+    const { timers, shown } = await connected(node);
+    const texts = Array.from({ length: 70 }, (_, i) => `text ${i + 11}`);
+    node.addConversation("offline", 80, { joined_after: 10 });
+    await reconnect(node, timers);
+    assert.deepEqual(shown.splice(0), texts);
+    node.addConversation("online", 79, { joined_after: 10 });
+    node.tell({ ev: "conv.added", conv: "online" });
+    node.tellEntry(node.append("online", "ben", "text 80"));
+    await timers.advance(LONG_MS);
+    assert.deepEqual(shown, texts);
+  }
+});
+
 it("an event of an unlisted conversation does not hide a lost one", async () => {
   const node = manyConversations();
   const { timers, shown } = await connected(node);
@@ -142,7 +157,7 @@ it("forgets a deleted conversation whose id a new one has taken", async () => {
   const node = new FakeNode();
   node.addConversation("c", 1, { data: { order: 1 }, read: 1 });
   const { client, timers } = await connected(node);
-  node.addConversation("c", 3, { created: 2, first_seq: 3 });
+  node.addConversation("c", 3, { start: 2, first_seq: 3 });
   await reconnect(node, timers);
   const { data, read } = client.conversations.get("c");
   assert.deepEqual([data, read], [null, 0]);

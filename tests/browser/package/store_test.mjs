@@ -93,7 +93,7 @@ describe("a snapshot", () => {
     store.watchConversation("late");
     await settled();
     assert.equal(store.conversation("late"), null);
-    node.addConversation("late", 3, { rights: ["send"] });
+    node.addConversation("late", 3, { rights: ["send"], joined_after: 3 });
     node.tell({ ev: "conv.added", conv: "late" });
     await settled();
     const { messages, rights } = store.conversation("late");

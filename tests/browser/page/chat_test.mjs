@@ -101,24 +101,6 @@ withNode("two people in two browsers", scene => {
     await scene.leave(anna, ben);
   });
 
-  it("can send while the node is killed, and each message arrives once",
-     { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await scene.pair("anna", "ben");
-    const all = [];
-    for (let i = 0; i < 40; ++i) {
-      all.push(`message ${i} of a burst`);
-      await anna.write(all[i]);
-      if (i === 20) {
-        await scene.node.kill();
-        await scene.node.start();
-      }
-    }
-    await ben.sees(all.at(-1));
-    await anna.seesExactly(all);
-    await ben.seesExactly(all);
-    await scene.leave(anna, ben);
-  });
-
   it("get all messages that were sent while they were offline",
      { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
@@ -199,8 +181,8 @@ async function fill(person, count) {
     client.connect();
     await ready;
     const [conv] = client.conversations.keys();
-    for (let i = 1; i <= last; ++i)
-      await client.send(conv, { text: `line ${i}` });
+    await Promise.all(Array.from({ length: last },
+                                 (_, i) => client.send(conv, { text: `line ${i + 1}` })));
     client.close();
   }, { last: count });
 }

@@ -13,20 +13,21 @@ function wasTold({ page }, text) {
   return page.locator(".toast", { hasText: text }).waitFor({ state: "attached" });
 }
 
-/** Anna and Ben have a group, and both have it open. Clara is not a member. */
-async function groupOfTwo(scene) {
-  const [anna, ben, clara] = await scene.people("anna", "ben", "clara");
+/** Anna and Ben have a group, and both have it open. `strangers` are not members. */
+async function groupOfTwo(scene, ...strangers) {
+  const people = await scene.people("anna", "ben", ...strangers);
+  const [anna, ben] = people;
   await anna.startConversation([ben.name], "Lunch");
   await anna.write("Where?");
   await ben.open("Lunch");
   await ben.sees("Where?");
-  return [anna, ben, clara];
+  return people;
 }
 
 withNode("a group", scene => {
   it("can have new members, who can read the earlier messages",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await groupOfTwo(scene);
+    const [anna, ben, clara] = await groupOfTwo(scene, "clara");
     await (await anna.openGroup()).getByLabel("Add people").fill(clara.name);
     await anna.page.getByRole("button", { name: "Add", exact: true }).click();
     await anna.member(clara.name).waitFor();
@@ -46,7 +47,7 @@ withNode("a group", scene => {
 
   it("can remove members, who then see nothing of it",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await groupOfTwo(scene);
+    const [anna, ben] = await groupOfTwo(scene);
     const dialog = await anna.openGroup();
     await dialog.getByRole("button", { name: `Remove ${ben.name}` }).click();
     await anna.confirm("Remove");
@@ -64,12 +65,12 @@ withNode("a group", scene => {
     await ben.page.getByRole("button", { name: "Join" })
       .filter({ visible: true }).click();
     await wasTold(ben, /\w/);
-    await scene.leave(anna, ben, clara);
+    await scene.leave(anna, ben);
   });
 
   it("needs an owner, who can make another one and leave",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await groupOfTwo(scene);
+    const [anna, ben] = await groupOfTwo(scene);
     const dialog = await anna.openGroup();
     const leaveGroup = async () => {
       await dialog.getByRole("button", { name: "Leave group" }).click();
@@ -89,11 +90,11 @@ withNode("a group", scene => {
     await ben.page.getByRole("button", { name: "Save title" }).click();
     await ben.closeGroup();
     await ben.row("Dinner").waitFor();
-    await scene.leave(anna, ben, clara);
+    await scene.leave(anna, ben);
   });
 
   it("lets an admin do what the role allows", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await groupOfTwo(scene);
+    const [anna, ben, clara] = await groupOfTwo(scene, "clara");
     await ben.openGroup();
     assert.equal(await ben.page.getByLabel("Add people")
       .filter({ visible: true }).count(), 0);
@@ -116,7 +117,7 @@ withNode("a group", scene => {
 
   it("can be joined by its link if it is open, and can get a new title",
      { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await groupOfTwo(scene);
+    const [anna, ben, clara] = await groupOfTwo(scene, "clara");
     const link = anna.page.url();
     await clara.page.goto(link);
     const join = clara.page.getByRole("button", { name: "Join" })
@@ -146,7 +147,7 @@ withNode("a group", scene => {
   });
 
   it("shows the status that each member has chosen", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await groupOfTwo(scene);
+    const [anna, ben] = await groupOfTwo(scene);
     await anna.seesStatus("2 members, 2 online");
     await ben.chooseStatus("Do not disturb");
     await anna.seesStatus("2 members, 1 online");
@@ -154,6 +155,6 @@ withNode("a group", scene => {
     await anna.member(ben.name).getByText("Do not disturb").waitFor();
     await ben.chooseStatus("Invisible");
     await anna.member(ben.name).getByText(/Last seen|Offline/).waitFor();
-    await scene.leave(anna, ben, clara);
+    await scene.leave(anna, ben);
   });
 });

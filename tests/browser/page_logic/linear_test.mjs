@@ -64,7 +64,8 @@ describe("the time for a text is in proportion to its length", () => {
   for (const [name, format] of Object.entries(FORMATTERS))
     it(name, () => {
       const noiseMs = name === "parseText" ? PARSER_NOISE_MS : NOISE_MS;
-      for (const parts of TEXTS) {
+      // The page calls `withIds` only for a text with an @. Others would just test the parser again.
+      for (const parts of TEXTS.filter(parts => name !== "withIds" || `${parts}`.includes("@"))) {
         const what = `${name} of ${JSON.stringify(parts)}`;
         const shortMs = timeOf(
           format, textOfLength(MESSAGE_LENGTH, parts), noiseMs);

@@ -10,6 +10,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 
+import { exchange } from "../../process/lib/contract/contract_http.mjs";
 import { preload } from "../../process/lib/faults/preload.mjs";
 import { until } from "../../process/lib/wait.mjs";
 
@@ -106,7 +107,7 @@ export class Caucusd {
 
   async #ready() {
     try {
-      return (await fetch(`${this.url}readyz`)).status === 200;
+      return (await exchange(`${this.url}readyz`)).status === 200;
     } catch {
       return false;
     }

@@ -19,6 +19,11 @@ export class FakeTimers {
     this.#pending.delete(handle);
   }
 
+  /** Moves the clock and runs nothing, like a device that sleeps. */
+  sleep(ms) {
+    this.#now += ms;
+  }
+
   /** Runs all callbacks that are due, in order, and waits for their
    * promises. */
   async advance(ms) {
@@ -29,7 +34,7 @@ export class FakeTimers {
         .sort(([, a], [, b]) => a.at - b.at);
       if (!due)
         break;
-      this.#now = due[1].at;
+      this.#now = Math.max(this.#now, due[1].at);
       this.#pending.delete(due[0]);
       due[1].callback();
       await settled();

@@ -4,6 +4,7 @@
 import { randomUUID } from "node:crypto";
 
 import { Client } from "../../process/lib/client.mjs";
+import { fetch } from "../../process/lib/contract/contract_http.mjs";
 import { PASSWORD, Person } from "./person.mjs";
 
 export class GroupScene {

@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
+import { createRequire } from "node:module";
 
-import { chromium } from "playwright-core";
+// With `import`, Node would first search megabytes of code for their exports.
+const { chromium } = createRequire(import.meta.url)("playwright-core");
 
 export const PASSWORD = "correct horse 9";
 /** Much more than any step takes, for machines that are busy. */

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { after, before, beforeEach, describe } from "node:test";
 
 import { Client } from "../../process/lib/client.mjs";
+import { fetch } from "../../process/lib/contract/contract_http.mjs";
 import { Caucusd } from "./caucusd.mjs";
 import { DESK, launchBrowser, PASSWORD, Person } from "./person.mjs";
 

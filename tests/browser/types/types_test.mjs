@@ -4,16 +4,17 @@
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
          writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 
-import ts from "typescript";
-
 import * as front from "../../../clients/javascript/caucus.js";
 import { CaucusServer } from "../../../clients/javascript/server.js";
 
+// With `import`, Node would first search megabytes of code for their exports.
+const ts = createRequire(import.meta.url)("typescript");
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const read = path => readFileSync(join(ROOT, path), "utf8");
 

@@ -169,6 +169,17 @@ test("a link belongs to its maker's current tokens, however it was made", async 
   }
 });
 
+test("a link ends with the login that has made it, and with no other", async () => {
+  const [maker, { user }] = [await newPerson({ role: "admin" }), await newPerson()];
+  const other = await node.login(maker.user);
+  const link = await maker.ask("user.reset", { user });
+  await backEnd(node, maker.token)("DELETE", "logins/others");
+  assert.equal(await statusAt(other, "logins"), 401);
+  assert.equal((await check(link)).status, 200);
+  await backEnd(node, (await node.login(maker.user)).token)("DELETE", "logins/others");
+  assert.equal((await check(link)).status, 403);
+});
+
 test("only an operator's link opens an account without a login", async () => {
   const [admin, user] = [await newPerson({ role: "admin" }), "unclaimed"];
   for (const fields of [{}, { password_hash: "" }]) {

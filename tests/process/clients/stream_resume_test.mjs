@@ -91,6 +91,23 @@ test("a writer that another has overtaken gets conflict, and leaves the message 
   }
 });
 
+test("a writer that is done does not close the message of one that is ahead", async () => {
+  const seq = await begin("Gr");
+  await assert.rejects(bot.stream(conv, async function* () {
+    await bot.append(conv, seq, 2, "üß");
+  }, { cid, resume: "continue" }), { code: "conflict" });
+  assert.deepEqual(await shown(), ["Grüß (open)"]);
+});
+
+test("a writer that fails does not close the message of one that is ahead", async () => {
+  const seq = await begin("Gr");
+  await assert.rejects(bot.stream(conv, async function* () {
+    await bot.append(conv, seq, 2, "üß");
+    throw new Error("the model is gone");
+  }, { cid, resume: "continue" }), /the model is gone/);
+  assert.deepEqual(await shown(), ["Grüß (open)"]);
+});
+
 test("a writer gets conflict if the message is done with another writer's text", async () => {
   await begin("Gr");
   await assert.rejects(bot.stream(conv, async function* () {

@@ -1,6 +1,7 @@
 // Nodes whose clocks are hours or days ahead, and are corrected while they run.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { addKey } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { Node } from "../lib/node.mjs";
@@ -55,6 +56,38 @@ test("messages have the right time after the node's clock was corrected", async 
   } finally {
     await node.remove();
   }
+});
+
+test("a node that starts with a date in the future keeps its messages", async (t) => {
+  const node = await Node.start({ args: ["--keep-messages", "30d"], wrap: clocks.wrap("future") });
+  t.after(() => node.remove());
+  const key = { user: "shop", token: await addKey(node, "shop") };
+  const conv = "a:kept";
+  let shop = await Client.open(node, key);
+  await shop.ask("conv.put", { conv, members: ["shop"] });
+  const { seq } = await shop.send(conv, "today");
+  const firstSeq = async () => (await shop.ask("msg.history", { conv, after: 0 })).first_seq;
+  // The second start finds a message of the wrong date, too.
+  for (const start of [1, 2]) {
+    await node.stop();
+    clocks.set("future", 365 * day);
+    await node.up();
+    shop = await Client.open(node, key);
+    await shop.send(conv, "next year");
+    // Retention has run once this has gone.
+    const old = `a:old-${start}`;
+    await shop.ask("conv.put", { conv: old, members: ["shop"] });
+    await shop.ask("msg.import",
+      { conv: old, messages: [{ from: "shop", cid: "c", body: {}, ts: Date.now() - 31 * day }] });
+    await shop.event("the expiry", (e) => e.ev === "conv.expired" && e.conv === old);
+    assert(await firstSeq() <= seq);
+  }
+  assert.match(node.said, /msg=clock_jumped/);
+  await node.stop();
+  node.args = [...node.args, "--trust-clock"];
+  await node.up();
+  shop = await Client.open(node, key);
+  await until("the expiry", async () => await firstSeq() > seq);
 });
 
 test("a leader whose clock is 8 days ahead stores no message twice", async () => {

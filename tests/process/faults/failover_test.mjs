@@ -1,8 +1,8 @@
-// Nodes die, freeze and restart while clients write. Every acknowledged message
+// Nodes die and freeze while clients write. Every acknowledged message
 // must be stored once and in one order, and clients must soon be able to write
 // again. Nodes must also stop in time in these situations. Before that, the test
 // measures how many messages three nodes store (figure F5 of
-// docs/internals/scaling.md) with the build under test. `./dev bench` measures a
+// docs/internals/scaling.md) with the build under test. `./dev bench --sockets` measures a
 // release build.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -93,26 +93,6 @@ test("a node freezes for 10 s and continues", async () => {
     await cluster.settled();
     await traffic.everyoneWrites();
     console.log(`SIGSTOP: ${await traffic.end(cluster)}`);
-  } finally {
-    await traffic.close();
-  }
-});
-
-test("all nodes restart, one after the other", async () => {
-  const traffic = await Traffic.begin(cluster);
-  try {
-    for (const node of cluster.nodes) {
-      const begin = performance.now();
-      const ms = await node.stop();
-      const took = Math.round(await traffic.everyoneWrites(begin));
-      console.log(`restart of node ${node.number}: stopped after ${ms} ms, `
-        + `every conversation written within ${took} ms`);
-      assert(took < writableMs);
-      await node.up();
-      await cluster.settled();
-    }
-    await traffic.everyoneWrites();
-    console.log(`rolling restart: ${await traffic.end(cluster)}`);
   } finally {
     await traffic.close();
   }

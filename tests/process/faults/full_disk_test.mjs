@@ -67,7 +67,7 @@ test("a single node refuses writes before its disk is full", async (t) => {
     let ann = await Client.open(node, account);
     const { conv } = await ann.ask("conv.create",
       { kind: "group", members: [], title: "Tea" });
-    leave(96 << 20);
+    leave(76 << 20);
     const text = "x".repeat(15000);
     const acked = [];
     let refusal, took;

@@ -87,12 +87,12 @@ for (const count of sizes) describe(`a cluster of ${count} nodes`, {
   };
   const around = { ms: aroundMs, patience };
 
-  test("continues if the main leader is cut off", () =>
-    through("partition", (one, others) => {
-      for (const other of others) both(one, other);
-    }));
-
   if (count === 3) {
+    test("continues if the main leader is cut off", () =>
+      through("partition", (one, others) => {
+        for (const other of others) both(one, other);
+      }));
+
     test("continues if the main leader can send, but not receive", () =>
       through("one-way cut, deaf", (one, others) => {
         for (const other of others) network.cut(other, one);

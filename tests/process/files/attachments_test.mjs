@@ -220,6 +220,7 @@ test("a file that no message names goes after a day", async (t) => {
   await node.stop();
   assert(isStored(unsent));
   node.wrap = clocks.wrap("tomorrow", 25 * 3600000);
+  node.args = [...node.args, "--trust-clock"];
   await node.up();
   await until("the collector", () => !isStored(unsent));
   assert(isStored(sent));
@@ -227,7 +228,7 @@ test("a file that no message names goes after a day", async (t) => {
 
 test("a report ends after 90 days, and its file goes with it", async (t) => {
   const clocks = new WrongClocks();
-  const aging = await Node.start({ wrap: clocks.wrap("aging") });
+  const aging = await Node.start({ args: ["--trust-clock"], wrap: clocks.wrap("aging") });
   t.after(async () => { await aging.remove(); clocks.remove(); });
   const account = { user: "shop", token: await addKey(aging, "shop") };
   let service = await Client.open(aging, account);

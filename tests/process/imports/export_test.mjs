@@ -116,7 +116,7 @@ async function importWithoutFilm(t) {
   }).listen(0, "127.0.0.1");
   t.after(() => proxy.close());
   await once(proxy, "listening");
-  return caucus("import", "caucus", join(dir, "first"), "--key", fresh.key,
+  return caucus("import", "caucus", join(dir, "first"), "--key", fresh.key, "--allow-open-registration",
     "--url", `http://127.0.0.1:${proxy.address().port}`);
 }
 

@@ -14,7 +14,7 @@ const exports = fileURLToPath(new URL("../../exports/", import.meta.url));
 let node, service, key, dir, zip;
 
 const run = (kind, file, ...more) =>
-  caucus("import", kind, file, "--url", node.http, "--key", key, ...more);
+  caucus("import", kind, file, "--url", node.http, "--key", key, "--allow-open-registration", ...more);
 
 before(async () => {
   node = await Node.start();
@@ -41,6 +41,13 @@ after(async () => {
 const history = async (conv) =>
   (await service.ask("msg.history", { conv })).messages
     .filter(({ ev }) => ev === undefined);
+
+test("public channels do not go to a server at which anybody can register", async () => {
+  const { code, text } = await caucus("import", "slack", zip, "--url", node.http, "--key", key);
+  assert.equal(code, 1);
+  assert.match(text, /nothing was imported.*settings registration invite/s);
+  assert.equal(await service.refusal("user.info", { user: "ann" }), "user_not_found");
+});
 
 test("an export of Slack arrives with its authors and times", async () => {
   const { code, text } = await run("slack", zip);

@@ -85,17 +85,33 @@ export class Client {
   /// Sends a command. Returns the `ok` part of the answer, or throws Refused or
   /// Gone. If asyncapi.yaml forbids the command, the node must refuse it.
   ask(op, fields = {}, ms = longMs) {
+    const command = { op, rid: this.#nextRid, ...fields };
+    const answer = this.#expectAnswer(command, ms);
+    this.#write(command);
+    return answer;
+  }
+
+  /// Like `ask`, for several commands in one frame. Returns a promise for each.
+  askTogether(commands) {
+    const frame = commands.map((command, i) => ({ rid: this.#nextRid + i, ...command }));
+    const answers = frame.map((command) => this.#expectAnswer(command, longMs));
+    this.#write(frame);
+    return answers;
+  }
+
+  #expectAnswer(command, ms) {
+    const { op } = command;
     const rid = this.#nextRid++;
-    const command = { op, rid, ...fields };
-    const reply = new Promise((resolve, reject) => {
+    return within(ms, `an answer to ${op}`, new Promise((resolve, reject) => {
       if (this.#broken) return reject(this.#broken);
       if (this.closed) return reject(new Gone(`${op}: the socket has ended`));
-      const fault = commandFault(command);
-      this.#asked.set(rid, { op, fault, resolve, reject });
-      this.#socket.send(
-        this.#cbor ? encode(command) : JSON.stringify(command));
-    });
-    return within(ms, `an answer to ${op}`, reply);
+      this.#asked.set(rid, { op, fault: commandFault(command), resolve, reject });
+    }));
+  }
+
+  #write(frame) {
+    if (!this.#broken && !this.closed)
+      this.#socket.send(this.#cbor ? encode(frame) : JSON.stringify(frame));
   }
 
   /// Sends a command that the node must refuse. Returns the error code.

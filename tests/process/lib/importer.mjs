@@ -52,6 +52,7 @@ export class Importer {
 
   /// Returns { code, text }.
   run(...args) {
+    if (args[0] !== "redis") args.push("--allow-open-registration");
     return caucus("import", ...args, "--url", this.node.http, "--key", this.key);
   }
 

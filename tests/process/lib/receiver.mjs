@@ -6,6 +6,7 @@ import { createDecipheriv, createECDH, createHmac, createPublicKey, hkdfSync,
   randomBytes, timingSafeEqual, verify } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
+import { checkOutbound } from "./contract/contract.mjs";
 import { until } from "./wait.mjs";
 
 const secret = "a secret of a webhook";
@@ -68,8 +69,10 @@ export class Receiver {
     let notification;
     try {
       assert.equal(request.method, "POST");
-      notification = request.headers["content-encoding"] === "aes128gcm"
-        ? this.#open(request.headers, body) : this.#check(request.headers, body);
+      const { headers } = request;
+      const isWebPush = headers["content-encoding"] === "aes128gcm";
+      notification = isWebPush ? this.#open(headers, body) : this.#check(headers, body);
+      checkOutbound("push.notification", notification, isWebPush ? undefined : headers);
     } catch (error) {
       notification = { fault: String(error) }; // shown by a test that waits for a notification
     }

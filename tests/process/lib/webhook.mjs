@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
+import { checkOutbound } from "./contract/contract.mjs";
 import { until } from "./wait.mjs";
 
 /// Sends a request about webhooks. Tries again while no node leads the control
@@ -66,6 +67,8 @@ export class WebhookReceiver {
 
   #check({ method, headers }, body) {
     assert.equal(method, "POST");
+    const content = JSON.parse(body);
+    checkOutbound(content.events ? "webhook.events" : "check.request", content, headers);
     const id = headers["webhook-id"];
     const time = headers["webhook-timestamp"];
     assert(Math.abs(Date.now() / 1000 - time) < 60);

@@ -115,20 +115,23 @@ async function run({ op, fields, sender }, scene, at = node) {
 const counters = ["work_units", "rows_read", "rows_written", "row_bytes_read",
   "row_bytes_written"];
 
-/// The node's counters, when the outbox and the presence have finished.
-async function atRest() {
+/// The node's counters, when the outbox and the presence have finished. Background
+/// work pauses between its steps, so only more `polls` show that it has ended too.
+async function atRest(polls = 2) {
   let before = await node.counters(...counters);
   let rests = 0;
   return until("the node to rest", async () => {
     const [last, now] = [before, await node.counters(...counters)];
     before = now;
-    rests = now[2] === last[2] && now[1] - last[1] < idleRows ? rests + 1 : 0;
-    return rests === 2 && now;
+    const [, rowsRead, rowsWritten, bytesRead] = now.map((count, i) => count - last[i]);
+    rests = rowsWritten === 0 && rowsRead < idleRows && bytesRead < idleBytes ? rests + 1 : 0;
+    return rests === polls && now;
   }, { pause: 60, ms: 120000 });
 }
 
 /// An idle node reads its cluster map now and then.
 const idleRows = 200;
+const idleBytes = 64 << 10;
 
 /// What one unit may cause at most: about four times what it stands for
 /// (model/frames/cost.hpp).
@@ -138,13 +141,13 @@ for (const command of commands)
   test(`law 2: ${command.name} costs what it causes`, async (t) => {
     // Late work of an earlier command may fall into one count, but not into all.
     let seen;
-    for (let tries = 0; tries < 3; ++tries) {
+    for (const polls of [2, 10, 25]) {
       const scene = await prepare(command);
-      const before = await atRest();
+      const before = await atRest(polls);
       await run(command, scene);
       const [units, ...work] = (await atRest()).map((now, i) => now - before[i]);
       seen = `${units} units: ${work.map((n, i) => `${n} ${counters[i + 1]}`).join(", ")}`;
-      const idle = [2 * idleRows, 0, 64 << 10, 0];
+      const idle = [2 * idleRows, 0, idleBytes, 0];
       if (work.every((n, i) => n <= units * perUnit[i] + idle[i])) return t.diagnostic(seen);
     }
     assert.fail(seen);

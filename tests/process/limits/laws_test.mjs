@@ -3,8 +3,9 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
-import { Client } from "../lib/client.mjs";
+import { Client, Refused } from "../lib/client.mjs";
 import { commands, forgetful, outcome, poll } from "../lib/commands.mjs";
+import { exchange } from "../lib/contract/contract_http.mjs";
 import { Node } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { parallel, until } from "../lib/wait.mjs";
@@ -40,18 +41,29 @@ before(async () => {
 });
 after(() => node?.remove());
 
-/// A new scene for lib/commands.mjs, whose message is by `author`.
-async function newScene({ open = false, author = "author", stream } = {}) {
-  const user = `user-${++count}`;
-  const [{ conv }] = await Promise.all([shop.ask("conv.create", { kind: "group", open,
-    members: ["member", "author", "admin", "owner", "heir", "victim"] }),
-  shop.ask("user.put", { user, restricted: false })]);
+/// Size does not matter to these laws, and they need thousands of scenes.
+const actions = [{ id: poll.actions[0].id, label: "Tea" }];
+
+/// A new group whose message is by `author`. It has an admin and plain members
+/// only `withAllRanks`, because each member is a write to another shard.
+async function newGroup({ open = false, author = "author", stream, withAllRanks = true }) {
+  const { conv } = await shop.ask("conv.create", { kind: "group", open,
+    members: [...withAllRanks ? ["member", "author", "admin"] : [], "owner", "heir", "victim"] });
   const [, , , { seq }] = await Promise.all([
     shop.ask("conv.update", { conv, members: ["owner", "heir"], role: "owner" }),
-    shop.ask("conv.update", { conv, members: ["admin"], role: "admin" }),
+    withAllRanks && shop.ask("conv.update", { conv, members: ["admin"], role: "admin" }),
     shop.ask("conv.leave", { conv }),
-    shop.send(conv, "first", { cid: "first", stream, ...poll, ...(author !== "shop" && { as: author }) })]);
-  return { conv, seq, user, members: ["victim"], strangers: ["guest"], cid: "c1" };
+    shop.send(conv, "first", { cid: "first", stream, actions, ...(author !== "shop" && { as: author }) })]);
+  return { conv, seq };
+}
+
+/// A new scene for lib/commands.mjs. `group` has the options of its group, or is
+/// false for none.
+async function newScene(group = {}) {
+  const user = `user-${++count}`;
+  const [made] = await Promise.all([group && newGroup(group),
+    shop.ask("user.put", { user, restricted: false })]);
+  return { ...made, user, members: ["victim"], strangers: ["guest"], cid: "c1" };
 }
 
 /// Gives the scene a hook, or an invite link by `as`, if one of the commands needs it.
@@ -217,7 +229,7 @@ test("laws 3 and 7: keys, webhooks and backups are not for admins, and leave a l
 // -- laws 4 and 5 -------------------------------------------------------------
 
 /// Leaves out what differs between two scenes with the same history.
-const comparable = (value, { conv, user }) => JSON.parse(JSON.stringify(value,
+const comparable = (value, { conv = "CONV", user }) => JSON.parse(JSON.stringify(value,
   (key, part) => /^(id|ts|created|last_seen|edited|deleted|status|token|code|path|expires|expires_ms|token_s|cursor)$/
     .test(key) ? undefined : part)
   .replaceAll(conv, "CONV").replaceAll(user, "USER").replace(/g:\w{20,}/g, "NEW"));
@@ -230,7 +242,9 @@ async function play(list, { together }) {
   const by = isAboutUser || list.some(({ sender }) => sender !== "everybody")
     ? "shop" : "owner";
   const stream = list.some(({ needsStream }) => needsStream);
-  const plain = { ...await newScene({ open: true, author: by, stream }), token: tokens[by] };
+  const needsGroup = !isAboutUser || list.some(({ needsLink }) => needsLink);
+  const plain = { token: tokens[by],
+    ...await newScene(needsGroup && { open: true, author: by, stream, withAllRanks: false }) };
   // Later commands may overtake a mark that still has to rise (decision 0098).
   if (["mark.read", "mark.delivered"].includes(list[0].op) && by === "owner")
     await clients.owner.ask("mark.read", { conv: plain.conv, seq: plain.seq });
@@ -238,25 +252,22 @@ async function play(list, { together }) {
   const scene = await withLink(await withFile(plain, list, uploader), list,
     list.some(({ op }) => op === "invite.revoke") ? plain.user : "owner");
   const { conv, user } = scene;
-  const steps = list.map(({ op, fields, sender }) => ({ op, rid: 1e6 + ++count,
+  const steps = list.map(({ op, fields, sender }) => ({ op,
     ...fields(scene), as: isAboutUser && sender === "everybody" ? user : undefined }));
   const answers = [];
-  for (const frame of together ? [steps] : steps.map((step) => [step])) {
-    clients[by].raw(JSON.stringify(frame));
-    for (const { rid } of frame) {
-      const { ok, err } = await clients[by].event("an answer", ({ re }) => re === rid);
-      answers.push(err?.code ?? ok);
-    }
-  }
+  for (const frame of together ? [steps] : steps.map((step) => [step]))
+    answers.push(...await Promise.all(clients[by].askTogether(frame).map((answer) =>
+      answer.catch((error) => error instanceof Refused ? error.code : Promise.reject(error)))));
   // Over HTTP, because one connection has only four pages at a time.
-  const state = await (await fetch(`${node.http}/api/v1/commands`, { method: "POST",
+  const { status, text } = await exchange(`${node.http}/api/v1/commands`, { method: "POST",
     headers: { authorization: `Bearer ${tokens.shop}` },
     body: JSON.stringify(isAboutUser
       ? [{ op: "user.info", user }, { op: "contact.list", as: user }, { op: "conv.list", as: user }]
       : ["conv.info", "conv.members", "msg.history", "conv.pins"].map((op) => ({ op, conv }))),
-  })).json();
+  });
+  assert.equal(status, 200, text);
   const idCount = new Set(answers.flatMap(({ id }) => id ?? [])).size;
-  return comparable({ answers, idCount, state }, scene);
+  return comparable({ answers, idCount, state: JSON.parse(text) }, scene);
 }
 
 const forgetEvents = () => Object.values(clients).forEach((one) => { one.events = []; });

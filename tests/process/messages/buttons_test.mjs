@@ -54,6 +54,20 @@ test("a program gets the click by socket and by webhook, and a restricted user m
   await bot.close();
 });
 
+test("with hidden history, a new member learns no vote in an earlier poll", async () => {
+  const conv = await newGroup({ members: ["ann"], history: "joined" });
+  const poll = await shop.send(conv, question, { actions });
+  await shop.addMembers(conv, ["bob"]);
+  const [old, late] = await Promise.all(["ann", "bob"].map(async (user) => Client.open(node, await shop.token(user))));
+  const { seq } = await click(ann, poll, "yes");
+  for (const [reader, expected] of [[old, ["yes", [1, 0]]], [late, ["", undefined]]]) {
+    const event = await reader.event("the click", ({ ev }) => ev === "message.acted");
+    const { messages } = await reader.ask("msg.history", { conv, after: seq - 1, entries: true });
+    for (const { action, counts } of [event, messages[0]]) assert.deepEqual([action, counts], expected);
+    await reader.close();
+  }
+});
+
 test("each reader finds the counts and only their own vote, wherever the poll appears", async () => {
   const conv = await newGroup();
   const poll = await shop.send(conv, question, { actions });
@@ -126,6 +140,11 @@ test("onClick gets each click once and in order, also those during a lost connec
   assert.deepEqual(heard, ["bot yes", "ann yes", "bob no", "ann no", "bob "]);
   const { counts, chosen } = bot.conversations.get(conv).log.at(poll.seq);
   assert.deepEqual([counts, chosen], [[1, 1], "yes"]);
+  bot.close();
+  await click(bob, poll, "yes");
+  await shop.deleteMessage(conv, poll.seq);
+  bot.connect();
+  await until("the click on a message that was deleted since", () => heard[5] === "bob yes");
 });
 
 test("waitForDecision ends with the winner, with a deletion, or with its signal", async (t) => {

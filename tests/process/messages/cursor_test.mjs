@@ -120,5 +120,11 @@ test("a removal comes once", async () => {
   assert.deepEqual(await sync(), { rows: [], gone: [] });
 });
 
+test("the row of somebody who has joined says where", async () => {
+  const conv = groups[5];
+  const { seq } = await ann.ask("conv.add", { conv, members: ["bob"] });
+  await until("the row", async () => (await sync()).rows[0]?.joined_after === seq - 1);
+});
+
 test("another user's cursor is refused", async () =>
   assert.equal(await ann.refusal("sync", { cursor }), "bad_request"));

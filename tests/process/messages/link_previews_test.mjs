@@ -199,6 +199,7 @@ test("a card that is not sent expires with its picture", async () => {
   assert(isStored(card.picture));
   await node.stop();
   clocks.set("node", 25 * 3600_000);
+  node.args = [...node.args, "--trust-clock"];
   await node.up();
   await until("the picture to go", () => !isStored(card.picture));
   shop = await Client.open(node, { user: "shop", token: key });

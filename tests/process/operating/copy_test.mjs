@@ -83,7 +83,8 @@ async function loseAndCopy(cluster) {
 }
 
 test("a copy survives the death of the receiver and of the sender", async () => {
-  const cluster = await Cluster.start(1);
+  // With the usual limit, a fast machine would wait, and send many messages twice.
+  const cluster = await Cluster.start(1, { args: ["--user-commands-per-second", "0"] });
   let traffic;
   try {
     traffic = await Traffic.begin(cluster, { users: 3, pause: 400 });

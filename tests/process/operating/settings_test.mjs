@@ -15,7 +15,7 @@ import { parallel, until } from "../lib/wait.mjs";
 /// A new option belongs here only if nodes may differ in it, and no client gains or
 /// loses anything by choosing its node. The cluster stores `files` in a way of its own.
 const machineOptions = RegExp(`^(${[
-  "help|version|config|repair|log-level|data|files|min-free|block-cache-mib|.*-threads|backup-.*",
+  "help|version|config|repair|trust-clock|log-level|data|files|min-free|block-cache-mib|.*-threads|backup-.*",
   "listen|client-url|(client-)?tls-.*|.*-proxy|unlimited-address|metrics-token-file",
   "initial-registration|node|zone|bootstrap-expect|cluster-.*|discovery-.*"].join("|")})$`);
 

@@ -125,17 +125,16 @@ async function exhaust(node, own, op) {
   const ask = () =>
     (op === "hello" ? Client.open(node, account) : own.ask(op, worst[op]()));
   // One at a time, these would not reach the limit on a slow machine.
-  const together = ["conv.info", "mark.read"].includes(op) ? 200 : 0;
-  for (;;)
-    try {
-      await Promise.allSettled(Array.from({ length: together }, ask));
-      await ask();
-    } catch (error) {
+  const together = ["conv.info", "mark.read"].includes(op) ? 200 : 1;
+  let paidUntil = 0;
+  while (paidUntil === 0)
+    await Promise.all(Array.from({ length: together }, () => ask().catch((error) => {
+      if (error.code === "too_many_in_flight") return;
       assert.equal(error.code, "rate_limited", op);
-      const bucketMs = 2000;
-      return unitsPerSecond
-        * (bucketMs + Date.now() - began + error.retryAfterMs) / 1000;
-    }
+      paidUntil = Math.max(paidUntil, Date.now() + error.retryAfterMs);
+    })));
+  const bucketMs = 2000;
+  return unitsPerSecond * (bucketMs + paidUntil - began) / 1000;
 }
 
 test("a command costs what it causes", async () => {

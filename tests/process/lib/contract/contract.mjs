@@ -73,3 +73,11 @@ export function broken(fault) {
   if (reported.length < 20) reported.push(fault);
   return new Broken(fault);
 }
+
+/// Throws if a request of the node to a webhook, a check or a device violates its
+/// message, such as `check.request`. Web Push has no such `headers`.
+export function checkOutbound(name, content, headers) {
+  const fault = messageFault(name, content)
+    ?? (headers && asyncapi.fault(messages[name].headers.$ref, headers));
+  if (fault) throw broken(fault);
+}

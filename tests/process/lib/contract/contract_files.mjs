@@ -1,41 +1,56 @@
 // Reads asyncapi.yaml and openapi.yaml, and validates values with them.
+//
+// Each test file is a process of its own, and would need over a second to parse
+// them and to compile their schemas. So the results are kept in node_modules/.cache.
 import { createHash } from "node:crypto";
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import Ajv from "ajv/dist/2020.js";
 
+const require = createRequire(import.meta.url);
 const root = new URL("../../../../", import.meta.url);
 
 /// Returns a file of the repository as text.
 export const readText = (path) => readFileSync(new URL(path, root), "utf8");
 
-/// Reads a YAML file. This takes half a second, and each test file is a process
-/// of its own. So the result is kept in node_modules/.cache, under the file's
-/// hash.
-export async function parsed(path) {
-  const text = readText(path);
-  const hash = createHash("sha256").update(text).digest("hex");
-  const folder = fileURLToPath(new URL("../../node_modules/.cache", import.meta.url));
-  const kept = `${folder}/${hash}.json`;
-  try {
-    return JSON.parse(readFileSync(kept, "utf8"));
-  } catch { // not cached yet
-    const doc = (await import("yaml")).parse(text);
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(`${kept}.${process.pid}`, JSON.stringify(doc));
-    renameSync(`${kept}.${process.pid}`, kept);
-    return doc;
+/// Names the cache of a file of the repository. A change to the file, or to this
+/// code, starts a new one.
+const cacheOf = (path) => createHash("sha256").update(readFileSync(new URL(path, root)))
+  .update(readFileSync(new URL(import.meta.url))).digest("hex");
+
+/// Loads a module from the cache. If it is missing, `makeText` returns its text.
+function loadCached(name, makeText) {
+  const file = fileURLToPath(new URL("../../node_modules/.cache/", import.meta.url)) + name;
+  if (!existsSync(file)) {
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(`${file}.${process.pid}`, makeText());
+    renameSync(`${file}.${process.pid}`, file);
   }
+  return require(file);
 }
 
-// Each test file compiles the schemas that it uses again, so that must be cheap.
-const ajv = new Ajv({ strict: true, strictTypes: false, strictRequired: false,
-  formats: { binary: true, int64: true }, validateSchema: false,
-  inlineRefs: false, code: { optimize: false } });
-// Tells Ajv that these keys are not misspelt keywords of a schema.
-ajv.addVocabulary(["asyncapi", "openapi", "info", "defaultContentType",
-  "servers", "tags", "channels", "operations", "paths", "components",
-  "discriminator"]);
+/// Reads a YAML file.
+export const parsed = (path) => loadCached(`${cacheOf(path)}/doc.json`,
+  () => JSON.stringify(require("yaml").parse(readText(path))));
+
+/// Returns a function that makes the text of a module from a schema of `doc`.
+function makeCompiler(doc) {
+  const Ajv = require("ajv/dist/2020.js");
+  const ajv = new Ajv({ strict: true, strictTypes: false, strictRequired: false,
+    formats: { binary: true, int64: true }, validateSchema: false,
+    inlineRefs: false, code: { optimize: false, source: true } });
+  // Tells Ajv that these keys are not misspelt keywords of a schema.
+  ajv.addVocabulary(["asyncapi", "openapi", "info", "defaultContentType",
+    "servers", "tags", "channels", "operations", "paths", "components",
+    "discriminator"]);
+  ajv.addSchema(strict(structuredClone(doc)), "doc");
+  return (pointer) => {
+    const check = ajv.getSchema(`doc${pointer}`);
+    if (!check) throw new Error(`no schema at ${pointer}`);
+    return require("ajv/dist/standalone")(ajv, check);
+  };
+}
 
 /// Forbids unknown fields, so that a test finds a field that is missing in the
 /// file. The files themselves allow them: later versions may have more.
@@ -47,12 +62,15 @@ function strict(doc) {
   return doc;
 }
 
-export class Contract {
+class Contract {
+  #cache;
+  #compile;
   #compiled = new Map();
 
-  constructor(name, doc) {
-    Object.assign(this, { name, doc });
-    ajv.addSchema(doc, name);
+  constructor(name) {
+    this.name = name;
+    this.doc = parsed(`docs/reference/${name}`);
+    this.#cache = cacheOf(`docs/reference/${name}`);
   }
 
   /// Returns the value at a JSON pointer such as `#/components/schemas/User`.
@@ -74,8 +92,8 @@ export class Contract {
   fault(pointer, value) {
     let check = this.#compiled.get(pointer);
     if (!check) {
-      check = ajv.getSchema(`${this.name}${pointer}`);
-      if (!check) throw new Error(`no schema at ${pointer}`);
+      check = loadCached(`${this.#cache}/${encodeURIComponent(pointer)}.cjs`,
+        () => (this.#compile ??= makeCompiler(this.doc))(pointer));
       this.#compiled.set(pointer, check);
     }
     return check(value) ? null : words(check.errors, value);
@@ -92,10 +110,8 @@ function words(errors, value) {
     text.length > 300 ? `${text.slice(0, 300)}...` : text}`;
 }
 
-const [socket, http] = await Promise.all(
-  ["docs/reference/asyncapi.yaml", "docs/reference/openapi.yaml"].map(parsed));
-export const asyncapi = new Contract("asyncapi.yaml", strict(socket));
-export const openapi = new Contract("openapi.yaml", strict(http));
+export const asyncapi = new Contract("asyncapi.yaml");
+export const openapi = new Contract("openapi.yaml");
 
 /// Yields every object and array inside `node`, each with its JSON pointer.
 export function* nodes(node, path = "#") {

@@ -1,5 +1,6 @@
 // Checks HTTP requests and answers against docs/reference/openapi.yaml.
 import assert from "node:assert/strict";
+import { Agent, request } from "node:http";
 import { openapi } from "./contract_files.mjs";
 
 const routes = Object.entries(openapi.doc.paths).map(([path, methods]) => ({
@@ -76,14 +77,30 @@ export function httpFault(method, path, body, { status, headers, text }) {
         place(operation.requestBody, ...here, "requestBody"), body));
 }
 
-/// Like the global `fetch`, for answers that are text. Throws if the answer, or
-/// a request that the node accepted, violates docs/reference/openapi.yaml.
-export async function fetch(url, options = {}) {
-  const reply = await globalThis.fetch(url, options);
-  const { method = "GET", body } = options;
+const agent = new Agent({ keepAlive: true, timeout: 4000 }); // closes only idle connections
+
+/// Sends a request without any check. Returns { status, headers, text }.
+export function exchange(url, { method, body, headers, signal } = {}) {
+  const bytes = body && Buffer.from(body); // with a string, Node would send the headers as UTF-8
+  const content = bytes && { "content-type": "text/plain", "content-length": bytes.length };
+  return new Promise((resolve, reject) =>
+    request(url, { method, signal, agent, headers: { ...content, ...headers } }, (reply) => {
+      let text = "";
+      reply.setEncoding("utf8").on("data", (piece) => (text += piece)).on("error", reject)
+        .on("end", () => resolve({ status: reply.statusCode, text,
+          headers: { get: (name) => reply.headers[name.toLowerCase()] ?? null } }));
+    }).on("error", reject).end(bytes));
+}
+
+/// Like the global `fetch`, for requests and answers that are text, with a third
+/// of its CPU time. Throws if the answer, or a request that the node accepted,
+/// violates docs/reference/openapi.yaml.
+export async function fetch(url, { method = "GET", body, ...options } = {}) {
+  const reply = await exchange(url, { method, body, ...options });
   const path = new URL(url).pathname;
-  const fault = httpFault(method, path, body, { status: reply.status,
-    headers: reply.headers, text: await reply.clone().text() });
+  const fault = httpFault(method, path, body, reply);
   assert(!fault, `${method} ${path}: ${fault}`);
-  return reply;
+  const { status, headers, text } = reply;
+  return { status, headers, ok: status < 300,
+    text: async () => text, json: async () => JSON.parse(text) };
 }

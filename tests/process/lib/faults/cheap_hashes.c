@@ -4,6 +4,7 @@
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <sodium.h>
+#include <string.h>
 
 int crypto_pwhash_str(char out[crypto_pwhash_STRBYTES], const char* password,
                       unsigned long long size, unsigned long long passes,
@@ -11,6 +12,16 @@ int crypto_pwhash_str(char out[crypto_pwhash_STRBYTES], const char* password,
   __typeof__(crypto_pwhash_str)* real = dlsym(RTLD_NEXT, "crypto_pwhash_str");
   return real(out, password, size, crypto_pwhash_OPSLIMIT_MIN,
               crypto_pwhash_MEMLIMIT_MIN);
+}
+
+// The node checks the password of an unknown user against a hash of full cost
+// that nothing matches. Its salt is all zeros.
+int crypto_pwhash_str_verify(const char* hash, const char* password,
+                             unsigned long long size) {
+  __typeof__(crypto_pwhash_str_verify)* real
+    = dlsym(RTLD_NEXT, "crypto_pwhash_str_verify");
+  return strstr(hash, "$AAAAAAAAAAAAAAAAAAAAAA$") ? -1
+                                                  : real(hash, password, size);
 }
 
 // Otherwise each login would replace such a hash.

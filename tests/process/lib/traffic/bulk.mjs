@@ -8,13 +8,13 @@ import { readAll } from "../log.mjs";
 import { shardOf } from "../shards.mjs";
 import { parallel, until } from "../wait.mjs";
 
-const textBytes = 16000; // a body may have 16 KiB, including the JSON around the text
+const blobBytes = 16000; // a body may have 16 KiB, including the JSON around the blob
 const width = 2; // messages in flight: each becomes an entry of its own in the log
 
 /// Keeps only a hash of each body, because all bodies would take too much
 /// memory.
 const digest = (body) =>
-  createHash("sha256").update(body.text).digest("base64");
+  createHash("sha256").update(body.blob).digest("base64");
 
 /// Names two users whose direct conversation belongs to this shard.
 function pairIn(shard) {
@@ -37,17 +37,15 @@ export class Bulk {
     const { conv } = await client.ask("conv.create", { kind: "direct",
       members: [bulk.account.user.replace("-a", "-b")] });
     bulk.conv = conv;
-    await parallel(Array(Math.ceil(bytes / textBytes)).fill(), width,
+    await parallel(Array(Math.ceil(bytes / blobBytes)).fill(), width,
       (_, i) => bulk.#send(client, `${i}`));
     client.terminate();
     return bulk;
   }
 
   async #send(client, cid) {
-    // One word of a-z: each further word would cost units for the search index.
-    const letters = randomBytes(textBytes);
-    for (let i = 0; i < textBytes; ++i) letters[i] = 97 + letters[i] % 26;
-    const body = { text: letters.toString() };
+    // Not `text`, which every node would put into its search index.
+    const body = { blob: randomBytes(blobBytes * 3 / 4).toString("base64") };
     const record = this.history.invoked(this.account.user, this.conv, cid,
       digest(body));
     // The node may ask for a retry if the disk stalls.

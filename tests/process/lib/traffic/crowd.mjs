@@ -2,10 +2,9 @@
 // request, without the password hash that a registration would cost.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
-import { get } from "node:http";
 import { join } from "node:path";
+import { exchange } from "../contract/contract_http.mjs";
 import { tempDir } from "../node.mjs";
 import { claims, sign } from "../token.mjs";
 import { parallel } from "../wait.mjs";
@@ -30,15 +29,12 @@ export class Crowd {
     return { user, token };
   }
 
-  /// Makes the node create these users. Does not use `fetch`, which checks each
-  /// answer against the contract and needs several times the CPU.
+  /// Makes the node create these users. The answers are not checked against the
+  /// contract, which would cost CPU.
   async create(node, users) {
     await parallel(users, 50, async (user) => {
       const headers = { authorization: `Bearer ${this.account(user).token}` };
-      const [reply] = await once(get(`${node.http}/api/v1/sync`, { headers }),
-        "response");
-      await once(reply.resume(), "end");
-      assert.equal(reply.statusCode, 200, user);
+      assert.equal((await exchange(`${node.http}/api/v1/sync`, { headers })).status, 200, user);
     });
   }
 
