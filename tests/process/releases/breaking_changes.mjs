@@ -3,8 +3,9 @@
 // means the same. Tools such as oasdiff read only one of our two formats.
 import { isDeepStrictEqual } from "node:util";
 
+/// Only our own tests read `x-caucus`, so a release does not promise a route's price.
 const prose = new Set(["description", "summary", "title", "example", "examples", "tags",
-  "deprecated", "means", "x-enum-descriptions"]);
+  "deprecated", "means", "x-enum-descriptions", "x-caucus"]);
 /// Lists that may grow and change their order.
 const openLists = new Set(["enum", "oneOf", "anyOf", "parameters", "security", "x-close-codes"]);
 /// Keywords that restrict a value.
@@ -12,7 +13,9 @@ const restricts = new RegExp("^(type|const|enum|pattern|format|items|uniqueItems
   + "|(min|max|exclusive|dependent).*|(all|any|one)Of|not|if|then|else|propertyNames"
   + "|additionalProperties|security)$");
 /// The keys of these objects are names, not keywords.
-const maps = new Set(["properties", "paths", "messages", "headers", "mapping"]);
+const maps = new Set(["properties", "paths", "channels", "messages", "mapping"]);
+/// The messages that clients and back ends send to a node.
+const inputs = /^command\.|^check\.answer$/;
 
 /// Replaces each $ref by its target.
 function resolve(files, file, node) {
@@ -26,10 +29,9 @@ function resolve(files, file, node) {
   return { ...resolve(files, name || file, target), ...own };
 }
 
-/// The parts of a contract that clients rely on.
+/// The parts of a contract that clients and back ends rely on.
 function surface(files) {
-  const { address, messages, "x-close-codes": codes } = files["asyncapi.yaml"].channels.client;
-  return { ...resolve(files, "asyncapi.yaml", { address, messages, "x-close-codes": codes }),
+  return { channels: resolve(files, "asyncapi.yaml", files["asyncapi.yaml"].channels),
     securitySchemes: files["openapi.yaml"].components.securitySchemes,
     security: files["openapi.yaml"].security,
     paths: resolve(files, "openapi.yaml", files["openapi.yaml"].paths) };
@@ -64,11 +66,11 @@ function* compareKeyword(key, was, is, path, isInput) {
         yield `${path}/${Object(item) === item ? i : item} is gone or has changed`;
   } else if (maps.has(key)) {
     for (const name in was)
-      yield* compare(was[name], is[name], `${path}/${name}`, isInput || /^command\./.test(name));
+      yield* compare(was[name], is[name], `${path}/${name}`, isInput || inputs.test(name));
   } else {
     yield* compare(was, is, path, isInput);
     // A looser condition can make the whole schema stricter.
-    if (key === "not" || key === "if") yield* compare(is, was, path, isInput);
+    if (isInput && (key === "not" || key === "if")) yield* compare(is, was, path, isInput);
   }
 }
 

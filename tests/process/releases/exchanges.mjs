@@ -19,7 +19,7 @@ export async function send(node, { token, method, path, body }) {
 
 /// `value` without the fields that `known` lacks, which is all that an older
 /// client sees of it.
-function knownPart(value, known) {
+export function knownPart(value, known) {
   if (Object(value) !== value || Object(known) !== known) return value;
   if (Array.isArray(value)) return value.map((item, i) => knownPart(item, known[i]));
   return Object.fromEntries(

@@ -2,72 +2,101 @@
 // Usage: freeze.mjs FOLDER
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { adminAt } from "../lib/caucus.mjs";
 import { readText } from "../lib/contract/contract_files.mjs";
 import { SlowDisks } from "../lib/faults/slow_disk.mjs";
 import { Node, run, tempDir } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
-import { until } from "../lib/wait.mjs";
-import { isTransient, missingRows } from "./rows.mjs";
+import { rest, until } from "../lib/wait.mjs";
+import { WebSites, article } from "../lib/web_sites.mjs";
+import { checkFields, exportKinds, readExport, writeExports } from "./exports.mjs";
+import { isTransient, kindsOfRows, missingRows } from "./rows.mjs";
 import { signOnArgs, startProvider } from "./sign_on.mjs";
 import { Story } from "./story.mjs";
 
 const release = process.argv[2];
 const formats = readText("tests/formats.txt");
 // A small daily quota is stored after a few messages.
-const args = [...signOnArgs, "--push-private", "--stream-silence", "1h",
+const args = [...signOnArgs, "--push-private", "--webhook-private", "--stream-silence", "1h",
   "--registration", "open", "--user-bytes-per-day", "100000"];
 
-/// Waits until the node has all rows that are `wanted`, and leaves it frozen.
-async function freezeWithRows(node, wanted) {
-  let missing;
-  await until(() => `story.mjs to write these rows: ${missing}`, () => {
+/// Stops the node again and again, until `isDone` accepts the kinds of rows that it lacks.
+/// The node runs for much less than a slow sync in between, so no row passes unseen.
+function watchRows(node, what, isDone) {
+  return until(what, () => {
     process.kill(node.pid, "SIGSTOP");
-    missing = missingRows(node.data, formats).filter(wanted);
-    if (missing.length > 0) process.kill(node.pid, "SIGCONT");
-    return missing.length === 0;
+    const done = isDone(missingRows(node.data, formats));
+    process.kill(node.pid, "SIGCONT");
+    return done;
   }, { pause: 300 });
 }
 
 /// The feed stores its bounds only after days, or if it was switched off.
 async function switchFeedOn(node) {
-  await freezeWithRows(node, (kind) => kind === "data_table feed_bounds");
+  await watchRows(node, "the feed's bounds", (missing) => !missing.includes("data_table feed_bounds"));
   await node.kill();
-  node.args = args;
+  node.args = [...args, "--feed-days", "7"]; // without the option, the stored 0 would stay
   await node.up();
 }
 
-/// Kills the node, and packs the folder around its data.
-async function writeArchive(name, node, session) {
+/// Copies the data folder, as a crash would leave it, whenever it has a kind of row that no
+/// copy has yet. Maps the name of each copy to the exchanges that show its work done.
+async function catchWork(node, story) {
+  await watchRows(node, "an empty outbox", (missing) => missing.includes("data_table outbox"));
+  let wanted = kindsOfRows(formats).map(({ kind }) => kind).filter(isTransient);
+  // The commands get their ids from the horizon of this message, without a slow sync.
+  await story.sendMessage();
+  disks.slow("disk", 2000);
+  const afterWork = story.startWork();
+  await rest(1000);
+  const crashes = {};
+  await watchRows(node, () => `story.mjs to write these rows: ${wanted}`, (missing) => {
+    if (wanted.some((kind) => !missing.includes(kind))) {
+      const name = `crash-${Object.keys(crashes).length + 1}`;
+      execFileSync("cp", ["-a", node.data, join(node.data, "..", name)]);
+      crashes[name] = [...afterWork];
+      wanted = wanted.filter((kind) => missing.includes(kind));
+    }
+    return wanted.length === 0;
+  });
+  return crashes;
+}
+
+/// Kills the node, and packs these folders from beside its data.
+async function writeArchive(name, node, folders, session) {
   await node.kill();
-  const folder = dirname(node.data);
-  writeFileSync(join(folder, "session.json"), JSON.stringify(
+  const parent = dirname(node.data);
+  writeFileSync(join(parent, "session.json"), JSON.stringify(
     { nowMs: Date.now(), args, operator: adminToken(node), ...session }, null, 1));
-  execFileSync("tar", ["-C", folder, "--owner=0", "--group=0", "--sort=name", "--hard-dereference",
-    "-cJf", join(release, name), ...readdirSync(folder)]);
+  execFileSync("tar", ["-C", parent, "--owner=0", "--group=0", "--sort=name", "--hard-dereference",
+    "-cJf", join(release, name), "session.json", ...folders]);
 }
 
 async function freezeRows(node) {
   await switchFeedOn(node);
   const story = new Story(node);
   const exchanges = await story.tell({ purges: true });
-  await freezeWithRows(node, (kind) => !isTransient(kind));
-  process.kill(node.pid, "SIGCONT");
+  let lacking;
+  await watchRows(node, () => `story.mjs to write these rows: ${lacking}`,
+    (missing) => (lacking = missing.filter((kind) => !isTransient(kind))).length === 0);
   const backup = await adminAt(node, "backup", "--dir", join(node.data, "../backup"));
   assert.equal(backup.code, 0, backup.text);
   await story.prepareWork();
-  disks.slow("disk", 2000);
-  const afterWork = story.startWork();
-  await freezeWithRows(node, () => true);
-  await writeArchive("data.tar.xz", node, { exchanges, afterWork });
+  const crashes = await catchWork(node, story);
+  await writeArchive("data.tar.xz", node, ["backup", ...Object.keys(crashes)], { exchanges, crashes });
 }
 
 /// Without a purge, the logs keep the whole story.
 async function freezeLogs(node) {
-  const exchanges = await new Story(node).tell({ purges: false });
-  await writeArchive("logs.tar.xz", node, { exchanges });
+  const story = new Story(node);
+  const exchanges = await story.tell({ purges: false });
+  const folder = dirname(node.data);
+  await writeExports(node, story.key, folder);
+  checkFields(readExport(join(folder, "export")));
+  await writeArchive("logs.tar.xz", node, ["data", ...Object.keys(exportKinds)],
+    { exchanges, key: story.key });
 }
 
 async function withNode(options, freeze) {
@@ -82,11 +111,13 @@ async function withNode(options, freeze) {
 }
 
 assert.equal((await run(["--version"])).stdout, `caucusd ${basename(release)}\n`);
-const withProvider = await startProvider();
+const sites = await WebSites.start();
+sites.pages["/"] = article({ title: "News", description: "Of today" });
+const withServers = [...await startProvider(), ...sites.wrap];
 const disks = new SlowDisks();
 try {
-  await withNode({ wrap: withProvider, args }, freezeLogs);
-  await withNode({ wrap: [...disks.wrap("disk"), ...withProvider], args: ["--feed-days", "0"] },
+  await withNode({ wrap: withServers, args }, freezeLogs);
+  await withNode({ wrap: [...disks.wrap("disk"), ...withServers], args: ["--feed-days", "0"] },
     freezeRows);
 } finally {
   disks.remove();

@@ -13,7 +13,7 @@ const contractIn = async (folder) => ({
 const current = await contractIn("docs/reference");
 
 for (const { version } of releases.filter((one) => !isCandidate(one.version)))
-  test(`clients of ${version} go on working`, async () => {
+  test(`clients and back ends of ${version} go on working`, async () => {
     assert.deepEqual(breakingChanges(await contractIn(`tests/releases/${version}`), current), []);
   });
 
@@ -26,13 +26,19 @@ function reportAfter(change) {
 }
 
 test("the comparison allows additions and higher limits", () => {
-  assert.equal(reportAfter(({ MsgSendCommand, MsgSendReply, User, paths }) => {
+  assert.equal(reportAfter(({ MsgSendCommand, MsgSendReply, User, paths, ...more }) => {
     MsgSendCommand.properties.language = MsgSendReply.properties.language = { type: "string" };
     MsgSendCommand.required.pop();
     MsgSendReply.required.push("language");
     MsgSendCommand.properties.mentions.maxItems += 1;
     User.description = "Other words";
     paths["/api/v1/new"] = { get: {} };
+    paths["/api/v1/login"].post["x-caucus"].price = "another";
+    more.ErrorCode.enum.push("busy");
+    more.Failure.allOf.at(-1).if.properties.code.enum.push("busy"); // it has `retry`
+    more.MessageCheck.properties.language = { type: "string" };
+    more.CheckAnswer.properties.action.enum.push("hold");
+    more.PushNotification.oneOf.push({ type: "object" });
   }), "");
 });
 
@@ -53,6 +59,22 @@ test("the comparison finds each kind of break", () => {
     "enum/direct is gone", "has gained language", "maxItems is stricter", "uniqueItems is new",
     "has lost ok", "re/type has changed", "has a new required one"])
     assert(report.includes(line), `${line}:\n${report}`);
+});
+
+test("the comparison finds a break in the requests to webhooks, checks and devices", () => {
+  const report = reportAfter((schemas) => {
+    delete schemas.ConvJoinedEvent.properties.members;
+    schemas.WebhookHeaders.properties["webhook-signature"].pattern = "^v2,";
+    schemas.MessageCheck.required.pop();
+    schemas.CheckAnswer.required.push("reason");
+    schemas.PushHeaders.required = [];
+    delete schemas.PushNotification.oneOf[0].properties.unread;
+  });
+  for (const line of [/webhook.events\/payload.* is gone or has changed/,
+    /webhook.events\/headers.*webhook-signature\/pattern has changed/,
+    /check.request.* has lost body/, /check.answer.* has gained reason/,
+    /push.notification.* has lost caucus-signature/, /push.notification.*oneOf\/0 is gone/])
+    assert.match(report, line);
 });
 
 test("the comparison finds another way to log in, and an answer of a new type", () => {

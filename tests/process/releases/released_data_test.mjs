@@ -1,5 +1,5 @@
 // This build opens the data folder and the backup of every release, and answers
-// that release's requests as it did.
+// that release's requests as it did. It also reads and writes that release's export.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -7,10 +7,11 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { caucus } from "../lib/caucus.mjs";
 import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
-import { wordsIn } from "../lib/files.mjs";
+import { Importer } from "../lib/importer.mjs";
 import { Node, tempDir } from "../lib/node.mjs";
-import { until } from "../lib/wait.mjs";
-import { command, replay, send } from "./exchanges.mjs";
+import { replay } from "./exchanges.mjs";
+import { expectExport, exportKinds, readExport, writeExports } from "./exports.mjs";
+import * as rc1 from "./rc1.mjs";
 import { releases } from "./releases.mjs";
 import { dropTables, isTransient, missingRows } from "./rows.mjs";
 import { signOn, startProvider } from "./sign_on.mjs";
@@ -23,82 +24,90 @@ after(() => {
   rmSync(work, { recursive: true });
 });
 
-/// rc.1 did not know the right `mention_all`, which the members of its small groups have now.
-const withNewRight = (name, value) =>
-  name === "rights" && value.at?.(-1) === "cancel" ? [...value, "mention_all"] : value;
-
 /// Returns the archive's session.json, and `path` to name its files.
-function unpack(archive) {
+function unpack({ version, dir }, archive) {
   const folder = mkdtempSync(join(work, "release-"));
-  execFileSync("tar", ["-C", folder, "-xf", archive]);
+  execFileSync("tar", ["-C", folder, "-xf", join(dir, archive)]);
   const path = (name) => join(folder, name);
-  return { ...JSON.parse(readFileSync(path("session.json")), withNewRight), path };
+  const parse = version === rc1.version ? rc1.parseSession : JSON.parse;
+  return { ...parse(readFileSync(path("session.json"))), version, path };
 }
-
-/// In rc.1 the muted Dan joined by himself. Now Ann, who reads the pins, must add him.
-function withoutMutedJoin(exchanges) {
-  const { token } = exchanges.find(({ body }) => body?.op === "conv.pins");
-  return exchanges.map((exchange) => exchange.body?.op !== "conv.join" ? exchange
-    : { ...exchange, token, body: { ...exchange.body, op: "conv.add", members: ["dan"] } });
-}
-
-const secretsIn = (exchanges) => [
-  exchanges.find(({ body }) => body?.op === "invite.accept").body.code,
-  exchanges.find(({ path }) => path.startsWith("/hooks/")).path.split("/")[2]];
 
 /// The node's clock goes back to the release, so that nothing has expired.
-async function serve(t, { nowMs, args, operator, exchanges, path }, folder, more = []) {
+const wrapOf = ({ nowMs }) => [...clocks.wrap("release", nowMs - Date.now()), ...withProvider];
+
+async function start(t, session, folder) {
+  const node = await Node.start({ data: session.path(folder), args: session.args, wrap: wrapOf(session) });
+  t.after(() => node.remove());
+  return node;
+}
+
+async function expectAnswers(node, { version, nowMs, operator, exchanges }, more = []) {
   const operate = (method, route, answer) =>
     ({ token: operator, method, path: `/api/v1/admin/${route}`, status: 200, answer });
-  const wrap = [...clocks.wrap("release", nowMs - Date.now()), ...withProvider];
-  const node = await Node.start({ data: path(folder), args, wrap });
-  t.after(() => node.remove());
-  // First, so that the exchanges meet hooks and invites that have lost their clear copies.
-  if (folder === "restored")
-    await until("the secrets to leave the files", async () => {
-      await send(node, operate("POST", "purge"));
-      return (await wordsIn(node.data, secretsIn(exchanges))).length === 0;
-    }, { pause: 500 });
-  for (const exchange of [...withoutMutedJoin(exchanges), ...more]) await replay(node, exchange);
+  for (const exchange of [...exchanges, ...more]) await replay(node, exchange);
   assert.equal((await signOn(node, nowMs)).user, "sam");
   await replay(node, operate("POST", "upgrade/finish", {}));
   await replay(node, operate("GET", "cluster", { jobs: [] }));
-  // A token of the release gets a row of its own, beside the one for all earlier logins.
-  const { token } = exchanges.find(({ body }) => body?.op === "conv.pins");
-  const { answer } = await send(node, { token, method: "GET", path: "/api/v1/logins" });
-  assert(answer.logins[0].current);
-  assert.equal(answer.logins.at(-1).id, "0");
+  if (version === rc1.version) await rc1.expectEarlierLogins(node, exchanges);
 }
 
-for (const { version, dir } of releases) {
-  const session = unpack(join(dir, "data.tar.xz"));
+for (const release of releases) {
+  const { version, dir } = release;
+  const session = unpack(release, "data.tar.xz");
   const { path } = session;
+  const crashes = Object.keys(session.crashes);
+  const formats = readFileSync(join(dir, "formats.txt"), "utf8");
 
   test(`the data of ${version} has every kind of row`, () => {
-    const formats = readFileSync(join(dir, "formats.txt"), "utf8");
-    assert.deepEqual(missingRows(path("data"), formats), []);
-    if (version !== "1.0.0-rc.1") return; // later backups are no RocksDB
-    const missing = missingRows(path("backup/node-0"), formats);
-    assert(missing.length > 0 && missing.every(isTransient), `${missing}`);
+    const missing = crashes.map((name) => missingRows(path(name), formats));
+    assert.deepEqual(missing[0].filter((kind) => missing.every((kinds) => kinds.includes(kind))), []);
   });
 
-  test(`the backup of ${version} is restored`, async (t) => {
+  test(`the backup of ${version} is restored, with every kind of row that lasts`, async (t) => {
     for (const words of [["backup", "verify"], ["restore", "--data", path("restored")]]) {
       const { code, text } = await caucus("admin", ...words, "--from", path("backup"));
       assert.equal(code, 0, text);
     }
-    copyFileSync(path("data/token.key"), path("restored/token.key"));
-    const secrets = secretsIn(session.exchanges);
-    if (version === "1.0.0-rc.1") assert.deepEqual(await wordsIn(path("restored"), secrets), secrets);
-    await serve(t, session, "restored");
+    assert.deepEqual(missingRows(path("restored"), formats).filter((kind) => !isTransient(kind)
+      && !/^node_table|^data_table (control|node|placement)$/.test(kind)), []); // it is a new cluster
+    copyFileSync(path(`${crashes[0]}/token.key`), path("restored/token.key"));
+    const startNode = () => start(t, session, "restored");
+    await expectAnswers(
+      await (version === rc1.version ? rc1.hideSecrets(path("restored"), session, startNode) : startNode()),
+      session);
   });
 
-  test(`the data folder of ${version} opens, and its interrupted work is finished`, (t) =>
-    serve(t, session, "data", session.afterWork));
+  for (const name of crashes)
+    test(`the folder ${name} of ${version} opens, and its interrupted work is finished`, async (t) =>
+      expectAnswers(await start(t, session, name), session, session.crashes[name]));
 
-  test(`the log entries of ${version} are applied with the same result`, (t) => {
-    const logs = unpack(join(dir, "logs.tar.xz"));
+  test(`the log entries of ${version} are applied with the same result`, async (t) => {
+    const logs = unpack(release, "logs.tar.xz");
     dropTables(logs.path("data"));
-    return serve(t, logs, "data");
+    await expectAnswers(await start(t, logs, "data"), logs);
+  });
+
+  if (version === rc1.version) continue; // it has kept no export
+
+  test(`exports of the data of ${version} have all that its own had`, async (t) => {
+    const logs = unpack(release, "logs.tar.xz");
+    const folder = mkdtempSync(join(work, "exports-"));
+    await writeExports(await start(t, logs, "data"), logs.key, folder);
+    for (const name in exportKinds) expectExport(join(folder, name), readExport(logs.path(name)));
+  });
+
+  test(`an import of the export of ${version} brings all of it`, async (t) => {
+    const logs = unpack(release, "logs.tar.xz");
+    const target = await Importer.start({ wrap: wrapOf(logs) });
+    t.after(() => target.remove());
+    const { code, text } = await target.run("caucus", logs.path("export"));
+    assert.equal(code, 0, text);
+    const folder = mkdtempSync(join(work, "exports-"));
+    await writeExports(target.node, target.key, folder);
+    const released = readExport(logs.path("export"));
+    for (const row of Object.values(released).flat())
+      if (row.stream === "open") row.stream = "failed"; // its writer does not come along
+    expectExport(join(folder, "export"), released);
   });
 }

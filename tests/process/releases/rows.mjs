@@ -29,8 +29,15 @@ const variants = {
   32: entryKind,
 };
 
-/// Returns names such as "data_table hook" or "entry_content pin_entry".
-/// `formats` is the text of a formats.txt, which lists all kinds.
+/// Returns { kind, id } for all kinds of rows in the text of a formats.txt.
+export function kindsOfRows(formats) {
+  const lines = /^(?:storage::)?(\w+_table|entry_content|outbox_row|job_row) [=#](\d+) (\S+)$/gm;
+  return [...formats.matchAll(lines)]
+    .map(([, family, number, name]) => ({ kind: `${family} ${name}`, id: `${family} ${Number(number)}` }))
+    .filter(({ kind }) => !unreachable.includes(kind));
+}
+
+/// Returns kinds such as "data_table hook" or "entry_content pin_entry".
 export function missingRows(data, formats) {
   const found = new Set([
     ...scan(data, "node").map(([key]) => `node_table ${key[0]}`),
@@ -38,13 +45,9 @@ export function missingRows(data, formats) {
     ...scan(data, "data").flatMap(([key, value]) =>
       [`data_table ${key[6]}`, variants[key[6]]?.(value)]),
   ]);
-  const kinds = /^(?:storage::)?(\w+_table|entry_content|outbox_row|job_row) [=#](\d+) (\S+)$/gm;
-  return [...formats.matchAll(kinds)]
-    .filter(([, family, number]) => !found.has(`${family} ${Number(number)}`))
-    .map(([, family, , name]) => `${family} ${name}`)
-    .filter((kind) => !unreachable.includes(kind));
+  return kindsOfRows(formats).filter(({ id }) => !found.has(id)).map(({ kind }) => kind);
 }
 
-/// Rows of work in progress live for milliseconds. Only a crash catches them all.
+/// Rows of work in progress live for milliseconds. Only a crash catches them.
 export const isTransient = (kind) =>
   /^(outbox_row .*|job_row .*|data_table (outbox|unpushed|job|released_file|sweep))$/.test(kind);

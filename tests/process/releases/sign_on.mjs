@@ -1,4 +1,5 @@
-// The smallest OpenID Connect provider that a node accepts.
+// The smallest OpenID Connect provider that a node accepts. It also plays a device
+// and a check, because those need a lasting address too.
 import assert from "node:assert/strict";
 import { generateKeyPairSync, sign } from "node:crypto";
 import { once } from "node:events";
@@ -11,12 +12,15 @@ import { until } from "../lib/wait.mjs";
 const port = 10093;
 const issuer = `http://127.0.0.1:${port}`;
 export const signOnArgs = ["--oidc", `issuer=${issuer},client_id=chat`];
+export const deviceUrl = `${issuer}/push`;
+export const checkUrl = `${issuer}/check`;
 
 const { publicKey, privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
 const pages = {
   "/.well-known/openid-configuration": { issuer, authorization_endpoint: `${issuer}/auth`,
     token_endpoint: `${issuer}/token`, jwks_uri: `${issuer}/keys` },
   "/keys": { keys: [{ ...publicKey.export({ format: "jwk" }), kid: "k", alg: "RS256" }] },
+  "/check": { action: "replace", body: { text: "Checked" } },
 };
 
 /// Runs on a free port until the process ends. Returns the last part of a node's

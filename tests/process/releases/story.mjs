@@ -1,20 +1,24 @@
 // What people and a back end do in the test data of a release. A new kind of row
-// needs a step here that writes it, and an exchange that depends on it.
+// needs a step here that writes it, and an exchange that depends on it. A new field
+// of the export needs a step that sets it.
 import assert from "node:assert/strict";
+import { enroll } from "../lib/authenticator.mjs";
 import { addKey, backEnd } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { password } from "../lib/node.mjs";
 import { removalEnds } from "../lib/removals.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { addressOf, upload } from "../lib/uploads.mjs";
-import { parallel } from "../lib/wait.mjs";
+import { parallel, until } from "../lib/wait.mjs";
+import { pixel } from "../lib/web_sites.mjs";
 import { askWebhooks } from "../lib/webhook.mjs";
 import { command, replay, send } from "./exchanges.mjs";
-import { signOn } from "./sign_on.mjs";
+import { checkUrl, deviceUrl, signOn } from "./sign_on.mjs";
 
 const nowhere = "http://127.0.0.1:9/";
 const device = { device: "phone", kind: "webhook", url: nowhere, secret: "s".repeat(32) };
 const conv = "a:team";
+const actions = [{ id: "y", label: "Yes" }, { id: "n", label: "No" }];
 const range = (count) => [...Array(count).keys()];
 
 export class Story {
@@ -24,8 +28,12 @@ export class Story {
   #reads = [];
   /// Exchanges that change something, with the part of the answer that matters.
   #writes = [];
+  #pushedSeq;
 
   constructor(node) { this.#node = node; }
+
+  /// The key of the back end.
+  get key() { return this.#tokens.shop; }
 
   async #ask(user, op, fields) {
     const { answer } = await send(this.#node, command(this.#tokens[user], op, fields));
@@ -39,7 +47,31 @@ export class Story {
     return { ...command(this.#tokens[user], op, fields), status: 200, answer: { ok } };
   }
 
-  #operate(path) { return backEnd(this.#node, adminToken(this.#node))("POST", `admin/${path}`); }
+  #operate(path, method = "POST", body = undefined) {
+    return backEnd(this.#node, adminToken(this.#node))(method, `admin/${path}`, body);
+  }
+
+  #uploadPicture(metadata) {
+    return upload(this.#node, this.#tokens.ann, pixel, { filetype: "image/png", ...metadata });
+  }
+
+  /// Creates `count` accounts, and adds them to a group.
+  async #addCrowd(group, prefix, count) {
+    const users = range(count).map((i) => prefix + i);
+    await parallel(users, 16, (user) => this.#ask("shop", "user.put", { user }));
+    while (users.length > 0)
+      await this.#ask("shop", "conv.add", { conv: group, members: users.splice(0, 100) });
+  }
+
+  /// Returns the seq of a message that the user's device has taken.
+  async #pushTo(user, group) {
+    await this.#ask(user, "push.register", { ...device, url: deviceUrl, clears: true });
+    await this.#ask("shop", "conv.put", { conv: group, members: [user] });
+    const { seq } = await this.#ask("shop", "msg.send", { conv: group, cid: "ring", body: {} });
+    await until("the push", async () => (await this.#operate(`deliveries/${group}/${seq}`, "GET"))
+      .members.some(({ push }) => push === "sent"), { pause: 200 });
+    return seq;
+  }
 
   /// Writes all rows that last. Returns the exchanges that depend on them.
   async tell({ purges }) {
@@ -48,9 +80,12 @@ export class Story {
     if (purges) await this.#operate("purge");
     await this.#meet();
     await this.#talk();
+    await this.#askQuestions();
     await this.#shareFiles();
     await this.#moderate();
+    await this.#setRules();
     await this.#openDoors();
+    await this.#gatherCrowd();
     await this.#setPreferences();
     const recorded = await parallel(this.#reads, 1, async (request) => {
       const { status, answer } = await send(this.#node, request);
@@ -64,17 +99,28 @@ export class Story {
 
   async #openAccounts() {
     const node = this.#node;
-    for (const { user, token } of await node.accounts("ann", "bob", "cat", "dan", "eve", "fay"))
+    for (const { user, token } of await node.accounts("ann", "bob", "cat", "dan", "eve", "fay", "kim", "lou"))
       this.#tokens[user] = token;
     this.#tokens.shop = await addKey(node, "shop");
     await Client.open(node, await signOn(node, Date.now())); // stays online
     await this.#ask("shop", "user.put", { user: "buyer", name: "A Buyer", data: { plan: 2 },
       restricted: true, rights: { profile: true } });
-    await this.#ask("ann", "profile.set", { name: "Ann Åberg", about: "Tea" });
+    await this.#ask("ann", "profile.set",
+      { name: "Ann Åberg", about: "Tea", avatar: await this.#uploadPicture() });
     for (const user of ["ann", "buyer", "eve"]) this.#read("shop", "user.info", { user });
     this.#read("bob", "user.search", { text: "aberg" });
     this.#writes.push({ method: "POST", path: "/api/v1/login",
       body: { user: "ann", password }, status: 200, answer: { user: "ann" } });
+    await this.#ask("shop", "user.put", { user: "gone", disabled: true });
+    const kim = { user: "kim", password };
+    const { token, recovery_codes: [otp] } = await enroll(node, kim);
+    this.#tokens.kim = token;
+    const logIn = { method: "POST", path: "/api/v1/login" };
+    this.#writes.push({ ...logIn, body: kim, status: 401, answer: { code: "otp_required" } },
+      { ...logIn, body: { ...kim, otp }, status: 200, answer: { user: "kim" } });
+    await this.#operate("settings/server-name", "PUT", { value: "Story" });
+    this.#writes.push({ method: "GET", path: "/api/v1/register", status: 200,
+      answer: { server_name: "Story" } });
   }
 
   /// Comes early, because a purge empties the Raft logs.
@@ -100,7 +146,8 @@ export class Story {
     const club = await this.#ask("ann", "conv.create",
       { kind: "group", title: "Club", members: ["bob"] });
     await this.#ask("ann", "conv.add", { conv: club.conv, members: ["cat"] });
-    await this.#ask("ann", "conv.update", { conv: club.conv, keep_messages_s: 30 * 86400 });
+    await this.#ask("ann", "conv.update", { conv: club.conv, keep_messages_s: 30 * 86400,
+      topic: "Chess", avatar: await this.#uploadPicture({ conv: club.conv }) });
     const direct = await this.#ask("ann", "conv.create", { kind: "direct", members: ["bob"] });
     await this.#ask("ann", "msg.send", { conv: direct.conv, cid: "hi", body: { text: "Hi 👋" } });
     await this.#ask("ann", "contact.add", { user: "bob" });
@@ -127,6 +174,12 @@ export class Story {
     await this.#ask("cat", "msg.react", { conv, seq, reaction: "👍" });
     await this.#ask("ann", "msg.pin", { conv, seq });
     await say("cat", "reply", "Yes", { reply_to: seq });
+    const aside = await say("bob", "aside", "Soup?", { reply_to: seq, thread_only: true });
+    await this.#ask("cat", "mark.thread", { conv, seq: aside.seq, thread: seq });
+    await say("ann", "all", "Now!", { mentions_all: "everyone" });
+    const url = "http://news.test/";
+    const { code } = await this.#ask("ann", "link.preview", { conv, url });
+    await say("ann", "link", url, { link_preview: code });
     await this.#ask("cat", "msg.delete", { conv, seq: (await say("cat", "oops", "Oops")).seq });
     await this.#ask("dan", "mark.read", { conv, seq });
     const text = "word ".repeat(300);
@@ -137,14 +190,25 @@ export class Story {
     this.#read("ann", "msg.history", { conv, thread: seq });
     this.#read("ann", "conv.pins", { conv });
     this.#read("ann", "msg.search", { text: "noon" });
+    this.#read("bob", "mention.list");
     this.#writes.push(this.#exchange("ann", "msg.append",
       { conv, seq: open.seq, offset: text.length, text: "more" }));
+  }
+
+  async #askQuestions() {
+    const ask = async (cid, more) =>
+      (await this.#ask("ann", "msg.send", { conv, cid, body: { text: "Tea?" }, actions, ...more })).seq;
+    const seqs = [await ask("poll"), await ask("approval", { once: true, for: ["bob"] })];
+    for (const seq of seqs) await this.#ask("bob", "msg.act", { conv, seq, action: "y", cid: `${seq}` });
+    this.#read("bob", "msg.get", { conv, seqs });
   }
 
   async #shareFiles() {
     const [node, token] = [this.#node, this.#tokens.ann];
     const id = await upload(node, token, "Soup and bread", { conv, filename: "menu.txt" });
-    await this.#ask("ann", "msg.send", { conv, cid: "menu", body: {}, files: [{ id }] });
+    const photo = { id: await this.#uploadPicture({ conv, filename: "soup.png" }), width: 4, height: 3,
+      preview: "AAAA", thumbnail: await this.#uploadPicture({ conv }) };
+    await this.#ask("ann", "msg.send", { conv, cid: "menu", body: {}, files: [{ id }, photo] });
     const unsent = { conv, cid: "unsent", size: 9, name: "later.txt" };
     const begun = await this.#ask("ann", "file.begin", unsent);
     this.#read("ann", "file.info", { id });
@@ -163,20 +227,48 @@ export class Story {
         status: 403, answer: {} });
   }
 
+  async #setRules() {
+    const ruled = { conv: "a:ruled" };
+    await askWebhooks(this.#node, this.#tokens.shop, "PUT", "/rules", { url: checkUrl, check: {} });
+    await this.#ask("shop", "conv.put", { ...ruled, members: ["ann"], check: "rules", history: "joined" });
+    const replaced = { ...ruled, cid: "rude", body: { text: "Rude" } };
+    await this.#ask("ann", "msg.send", replaced);
+    await this.#ask("shop", "conv.add", { ...ruled, members: ["fay"] });
+    await this.#ask("shop", "conv.mute", { ...ruled, user: "fay", until: 4e12 });
+    await this.#ask("shop", "conv.put", { ...ruled, read_only: "members", rights: { pin: false } });
+    for (const user of ["ann", "fay"])
+      for (const op of ["conv.info", "msg.history"]) this.#read(user, op, ruled);
+  }
+
+  async #gatherCrowd() {
+    const crowd = { conv: "a:crowd" };
+    await this.#ask("shop", "conv.put", { ...crowd, members: ["kim"] });
+    await this.#addCrowd(crowd.conv, "fan", 100); // a large group
+    await this.#ask("kim", "msg.send", { ...crowd, cid: "1", body: { text: "Hello all" } });
+    for (const op of ["conv.info", "msg.history"]) this.#read("kim", op, crowd);
+  }
+
   async #openDoors() {
     const { code } = await this.#ask("ann", "invite.create", { conv, max_uses: 5 });
     const hook = await this.#ask("ann", "hook.create", { conv, name: "CI" });
+    await send(this.#node, { method: "POST", path: hook.path, body: { text: "Red" } });
     await askWebhooks(this.#node, this.#tokens.shop, "PUT", "/orders", { url: nowhere });
     this.#read("ann", "invite.list", { conv });
     this.#read("ann", "hook.list", { conv });
     this.#writes.push(this.#exchange("fay", "invite.accept", { code }),
       { method: "POST", path: hook.path, body: { text: "Green" }, status: 200, answer: "ok" },
       { token: this.#tokens.shop, method: "GET", path: "/api/v1/webhooks", status: 200,
-        answer: { webhooks: [{ name: "orders", url: nowhere }] } });
+        answer: { webhooks: [{ name: "rules" }, { name: "orders", url: nowhere }] } });
   }
 
   async #setPreferences() {
     await this.#ask("cat", "conv.notify", { conv, level: "mentions" });
+    await this.#ask("cat", "conv.move", { conv, folder: "favourites" });
+    await this.#ask("cat", "conv.draft", { conv, draft: { text: "I think" } });
+    await this.#ask("cat", "notifications.set",
+      { quiet_hours: { from: 1320, to: 420, time_zone: "Europe/Oslo" }, hide_text: true });
+    this.#read("cat", "notifications.get");
+    await this.#pushTo("lou", "a:pushed");
     await replay(this.#node, this.#exchange("dan", "conv.list", {}, { conversations: [] }));
     for (const user of ["ann", "bob", "cat", "dan"]) this.#read(user, "conv.list");
   }
@@ -184,9 +276,10 @@ export class Story {
   /// Makes a conversation that is too large to delete in one step, and people
   /// whom `tell` does not mention.
   async prepareWork() {
-    for (const { user, token } of await this.#node.accounts("gus", "hal", "ivy", "jon"))
+    for (const { user, token } of await this.#node.accounts("gus", "hal", "ivy", "jon", "max"))
       this.#tokens[user] = token;
     await this.#ask("hal", "push.register", device);
+    this.#pushedSeq = await this.#pushTo("max", "a:unread");
     await this.#ask("shop", "conv.put", { conv: "a:busy", members: ["gus", "hal"] });
     const liked = { conv: "a:liked" };
     await this.#ask("shop", "conv.put", liked);
@@ -202,26 +295,33 @@ export class Story {
       const id = await upload(this.#node, this.#tokens.gus, "x", large);
       await this.#ask("gus", "msg.send", { ...large, cid: `${i}`, body: {}, files: [{ id }] });
     }
+    await this.#addCrowd(large.conv, "extra", 1000); // more than one step of a job
   }
 
+  sendMessage() { return this.#ask("shop", "msg.send", { conv: "a:liked", cid: "2", body: {} }); }
+
   /// Starts each kind of work that goes on after its command. It does not wait,
-  /// because the node is about to be killed. Returns exchanges that show the
-  /// work done.
+  /// because the node is about to be killed. Returns a list of exchanges that show
+  /// the work done. It grows as the node confirms the commands.
   startWork() {
+    const afterWork = [];
+    const expect = (...exchange) => () => afterWork.push(this.#exchange(...exchange));
+    const onlyBusy = { conversations: [{ conv: "a:busy" }] };
     Promise.allSettled([
-      this.#ask("shop", "user.remove", { user: "jon", messages: "erase" }),
-      this.#ask("shop", "conv.delete", { conv: "a:large" }),
+      this.#ask("shop", "user.remove", { user: "jon", messages: "erase" })
+        .then(expect("shop", "user.info", { user: "jon" }, { removal: { done: 64, total: 64 } })),
+      this.#ask("shop", "conv.delete", { conv: "a:large" }).then(expect("gus", "conv.list", {}, onlyBusy)),
       this.#ask("shop", "msg.delete", { conv: "a:liked", seq: 1 }),
-      this.#ask("shop", "conv.add", { conv: "a:busy", members: ["ivy"] }),
+      this.#ask("shop", "conv.add", { conv: "a:busy", members: ["ivy"] })
+        .then(expect("ivy", "conv.list", {}, onlyBusy)),
       this.#ask("gus", "msg.send", { conv: "a:busy", cid: "last", body: { text: "Last" } }),
       this.#ask("gus", "push.register", device),
       this.#ask("hal", "contact.add", { user: "gus" }),
       this.#ask("ivy", "block.add", { user: "hal" }),
-      this.#operate("purge"),
+      this.#ask("max", "mark.read", { conv: "a:unread", seq: this.#pushedSeq }),
+      this.#node.post("/api/v1/register", { user: "ned", password }),
+      this.#operate("purge"), // it waits behind the jobs of the deletion
     ]);
-    const onlyBusy = { conversations: [{ conv: "a:busy" }] };
-    return [this.#exchange("gus", "conv.list", {}, onlyBusy),
-      this.#exchange("ivy", "conv.list", {}, onlyBusy),
-      this.#exchange("shop", "user.info", { user: "jon" }, { removal: { done: 64, total: 64 } })];
+    return afterWork;
   }
 }
