@@ -24,8 +24,10 @@ set(CMAKE_JOB_POOL_LINK link)
 
 # Links in a third of the time.
 find_program(MOLD_PROGRAM mold)
-if(MOLD_PROGRAM)
+if(MOLD_PROGRAM AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
+elseif(EXISTS /usr/libexec/mold/ld)
+  add_link_options(-B/usr/libexec/mold) # a cross compiler does not find ld.mold
 endif()
 
 # Full RELRO: the table of library functions is read-only once a program runs.

@@ -17,6 +17,11 @@ set(caucus_sanitizer_environment
     "UBSAN_OPTIONS=print_stacktrace=1"
     "TSAN_OPTIONS=ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_error=1")
 
+set(caucus_test_seconds 600)
+if(CMAKE_CROSSCOMPILING)
+  set(caucus_test_seconds 3600) # under an emulator
+endif()
+
 # Compiles tests/main.cpp once; test programs link the result.
 function(caucus_test_main name)
   add_library(${name} OBJECT "${PROJECT_SOURCE_DIR}/tests/main.cpp")
@@ -33,12 +38,12 @@ function(caucus_tests name main)
   add_executable(${name}_test ${sources})
   add_dependencies(unit_tests ${name}_test)
   target_link_libraries(${name}_test PRIVATE ${main} caucus_${name} ${ARGN})
-  # Tests are long and run once, so compiling them costs more than running them.
+  # With sanitizers, optimising the tests takes longer than it saves.
   if(CAUCUS_SANITIZE)
     target_compile_options(${name}_test PRIVATE -Og)
   endif()
   add_test(NAME ${name} COMMAND ${name}_test)
-  set_tests_properties(${name} PROPERTIES LABELS unit TIMEOUT 600
+  set_tests_properties(${name} PROPERTIES LABELS unit TIMEOUT ${caucus_test_seconds}
     ENVIRONMENT "${caucus_sanitizer_environment}")
 endfunction()
 

@@ -2,7 +2,8 @@
 # Tests that Caucus builds and runs on a fresh machine. Installs a minimal
 # Debian into a folder, clones the committed tree into it and runs a command
 # there, as an ordinary user who may use sudo. Needs root rights, debootstrap and
-# the machine's Debian mirror. Removes everything afterwards.
+# the machine's Debian mirror. Removes everything afterwards. That user skips the
+# tests that need network namespaces or mounts; `sudo ./dev test` includes them.
 #
 # Usage: clean_root_test.sh [--suite bookworm|trixie] [--with-cache DIR]
 #                           [--keep] [smoke | COMMAND ARGS...]

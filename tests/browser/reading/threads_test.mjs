@@ -95,7 +95,8 @@ withNode("threads", scene => {
     const { page } = anna;
     let isCut = false;
     let open;
-    await page.routeWebSocket(/ws/, socket => isCut ? socket.close() : open = socket.connectToServer());
+    // The page's end of the route. If the node's end closed first, Playwright would send into it.
+    await page.routeWebSocket(/ws/, socket => isCut ? socket.close() : (open = socket).connectToServer());
     await page.reload();
     await anna.connected();
     await page.locator(".thread").getByText("Count").waitFor();
