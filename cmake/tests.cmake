@@ -19,7 +19,10 @@ set(caucus_sanitizer_environment
 
 set(caucus_test_seconds 600)
 if(CMAKE_CROSSCOMPILING)
-  set(caucus_test_seconds 3600) # under an emulator
+  set(caucus_test_seconds 3600) # under qemu
+  # Debian 12's qemu lacks the socket option IP_MULTICAST_IF.
+  set(caucus_test_options --source-file-exclude=*/discovery_test.cpp)
+  message(STATUS "Leaving out discovery_test.cpp, which cannot run under qemu")
 endif()
 
 # Compiles tests/main.cpp once; test programs link the result.
@@ -42,7 +45,7 @@ function(caucus_tests name main)
   if(CAUCUS_SANITIZE)
     target_compile_options(${name}_test PRIVATE -Og)
   endif()
-  add_test(NAME ${name} COMMAND ${name}_test)
+  add_test(NAME ${name} COMMAND ${name}_test ${caucus_test_options})
   set_tests_properties(${name} PROPERTIES LABELS unit TIMEOUT ${caucus_test_seconds}
     ENVIRONMENT "${caucus_sanitizer_environment}")
 endfunction()
@@ -132,7 +135,7 @@ if(EXISTS "${PROJECT_SOURCE_DIR}/tests/main.cpp")
   endforeach()
 endif()
 
-add_test(NAME layers COMMAND Python3::Interpreter
+add_test(NAME layers COMMAND "${Python3_EXECUTABLE}"
   "${PROJECT_SOURCE_DIR}/scripts/check/layers.py" "${PROJECT_SOURCE_DIR}")
 set_tests_properties(layers PROPERTIES LABELS unit)
 
@@ -141,6 +144,6 @@ add_executable(caucusd-older "${PROJECT_SOURCE_DIR}/apps/caucusd/main.cpp"
                "${PROJECT_SOURCE_DIR}/tests/process/older/older_program.cpp")
 target_link_libraries(caucusd-older PRIVATE caucus_node)
 
-add_test(NAME bench_report COMMAND Python3::Interpreter
+add_test(NAME bench_report COMMAND "${Python3_EXECUTABLE}"
   "${PROJECT_SOURCE_DIR}/bench/report/report_test.py")
 set_tests_properties(bench_report PROPERTIES LABELS unit)
