@@ -114,9 +114,11 @@ test("the cursor finds the marks of others, but nothing that is private", async 
   assert.deepEqual((await sync()).rows, []);
 });
 
-test("a removal comes once", async () => {
+test("a removal comes, until the cursor has passed it", async () => {
   await ann.ask("conv.remove", { conv: groups[5], members: ["bob"] });
   await until("the removal", async () => (await sync()).gone.includes(groups[5]));
+  // A sync takes its position before it reads, so it can show a change that it does not cover.
+  await until("the cursor to pass it", async () => (await sync()).gone.length === 0);
   assert.deepEqual(await sync(), { rows: [], gone: [] });
 });
 
