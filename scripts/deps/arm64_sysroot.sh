@@ -23,6 +23,6 @@ with_progress "$sysroot.log" mmdebstrap --mode=chrootless --variant=extract --ar
 find "$sysroot" -lname '/*' -print0 | while IFS= read -r -d '' link; do
   ln -sfnr "$sysroot$(readlink "$link")" "$link"
 done
-# Debian 13 leaves this link to a package that no library needs.
+# The loader's path begins with /lib, which packages for a merged /usr do not make.
 [ -e "$sysroot/lib" ] || ln -s usr/lib "$sysroot/lib"
 echo "$packages" >"$sysroot/.packages"
