@@ -28,11 +28,6 @@ struct login_info {
   /// Its first token is from before the list, and so has no serial.
   bool is_adopted = false;
 
-  /// Whether `expire_logins` would remove its address.
-  [[nodiscard]] bool awaits_expiry(unix_ms now) const {
-    return expires_ms <= now && !address.empty();
-  }
-
   bool operator==(const login_info&) const = default;
 };
 
@@ -47,6 +42,16 @@ struct login_state {
   /// device, or a thief could read along unseen.
   [[nodiscard]] bool is_over(unix_ms now) const {
     return login.expires_ms <= now && !has_pushes;
+  }
+
+  /// What `expire_logins` leaves of the login.
+  [[nodiscard]] login_info kept_at(unix_ms now) const {
+    auto kept = login;
+    if (login.expires_ms <= now)
+      kept.address.clear();
+    if (is_over(now)) // the list no longer shows it
+      kept.agent.clear();
+    return kept;
   }
 };
 

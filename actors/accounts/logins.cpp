@@ -142,8 +142,7 @@ account_task read_logins(account_steps& steps, auth::claims who,
   std::erase_if(found.all,
                 [now](const login_state& state) { return state.is_over(now); });
   for (auto& state : found.all)
-    if (state.login.awaits_expiry(now)) // `expire_logins` comes hours later
-      state.login.address.clear();
+    state.login = state.kept_at(now); // `expire_logins` comes hours later
   auto answer = account_success(who.user);
   answer.logins.assign(found.all.rbegin(), found.all.rend());
   answer.own_login = who.token.hash;

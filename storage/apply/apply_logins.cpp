@@ -100,11 +100,8 @@ struct login_commands : state_machine {
       return {.error = errc::user_not_found};
     const auto before = rows.logins.all;
     for (auto& login : rows.logins.all) {
-      if (login.awaits_expiry(command.now_ms))
-        login.address.clear();
       const login_state state{login, rows.devices.has_login(login.id)};
-      if (state.is_over(command.now_ms)) // the list no longer shows it
-        login.agent.clear();
+      login = state.kept_at(command.now_ms);
     }
     if (rows.logins.all == before)
       return {};

@@ -22,8 +22,7 @@ public:
     }
     const auto now = context_.trusted_now();
     const auto is_due = [now](const login_state& state) {
-      return state.login.awaits_expiry(now)
-             || (state.is_over(now) && !state.login.agent.empty());
+      return state.kept_at(now) != state.login;
     };
     std::vector<task<>> parts;
     for (const auto& name : users)
