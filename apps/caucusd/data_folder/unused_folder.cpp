@@ -35,22 +35,32 @@ bool is_setting_used(const set_setting& setting) {
              && has_remote_store(decode_layout(setting.value)));
 }
 
-/// Whether a person or a conversation owns a row of the shard. After a power
-/// cut, a confirmed command may be only in the log.
-bool is_shard_used(storage::database& db, shard_id shard) {
-  constexpr storage::data_table tables[]{
-#define CAUCUS_TABLE(number, name, ...) storage::data_table::name,
-#include "storage/format/table_list.hpp"
+/// The commands that a node writes by itself do not count. Unreadable ones do.
+bool is_batch_used(std::string_view payload) {
+  using own_commands = joined_variant<
+    commands_of_control, commands_of_jobs, commands_of_retention,
+    std::variant<start_directory, expire_files, trim_feed, stop_feed>>::type;
+  const auto is_used = []<class Command>(const Command& one) {
+    if constexpr (std::is_same_v<Command, set_setting>)
+      return is_setting_used(one);
+    else
+      return !is_alternative<Command, own_commands>;
   };
-  for (const auto table : tables)
-    if (!storage::owners_of(table).of_shard
-        && !db.state().positions(shard, {table}, {}, 1).empty())
-      return true;
-  shard_log log;
-  return !db.log().load(shard, log).ok()
-         || std::ranges::any_of(log.entries, [&](const log_entry& entry) {
+  const auto commands = decode_batch(payload);
+  return !commands || std::ranges::any_of(*commands, [&](const command& one) {
+    return std::visit(is_used, static_cast<const command::base&>(one));
+  });
+}
+
+/// After a stop or a power cut, a confirmed command may be only in the log.
+bool is_log_used(storage::database& db, shard_id shard) {
+  std::vector<log_entry> unapplied;
+  const log_index first{db.state().applied(shard).value() + 1};
+  return !db.log()
+            .read(shard, first, log_index{~0ULL}, SIZE_MAX, unapplied)
+            .ok()
+         || std::ranges::any_of(unapplied, [](const log_entry& entry) {
               return entry.kind == entry_kind::command
-                     && entry.index > log.applied
                      && is_batch_used(*entry.payload);
             });
 }
@@ -98,20 +108,16 @@ void set_store_aside(const std::filesystem::path& data) {
 
 } // namespace
 
-bool is_batch_used(std::string_view payload) {
-  using own_commands = joined_variant<
-    commands_of_control, commands_of_jobs, commands_of_retention,
-    std::variant<start_directory, expire_files, trim_feed, stop_feed>>::type;
-  const auto is_used = []<class Command>(const Command& one) {
-    if constexpr (std::is_same_v<Command, set_setting>)
-      return is_setting_used(one);
-    else
-      return !is_alternative<Command, own_commands>;
+bool is_shard_used(storage::database& db, shard_id shard) {
+  constexpr storage::data_table tables[]{
+#define CAUCUS_TABLE(number, name, ...) storage::data_table::name,
+#include "storage/format/table_list.hpp"
   };
-  const auto commands = decode_batch(payload);
-  return !commands || std::ranges::any_of(*commands, [&](const command& one) {
-    return std::visit(is_used, static_cast<const command::base&>(one));
-  });
+  for (const auto table : tables)
+    if (!storage::owners_of(table).of_shard
+        && !db.state().positions(shard, {table}, {}, 1).empty())
+      return true;
+  return is_log_used(db, shard);
 }
 
 storage::database::result

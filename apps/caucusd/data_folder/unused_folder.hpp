@@ -7,9 +7,9 @@
 
 namespace caucus::node {
 
-/// Whether the payload of a log entry makes the folder count as used. The
-/// commands that a node writes by itself do not. Unreadable ones do.
-[[nodiscard]] bool is_batch_used(std::string_view payload);
+/// Whether the shard has something of a person, a conversation or an operator,
+/// in its tables or in its log. True if it cannot be read.
+[[nodiscard]] bool is_shard_used(storage::database& db, shard_id shard);
 
 /// Opens the store. If `cluster` asks for a cluster and the store is unused,
 /// moves it to the subfolder `unused-N` first, and opens an empty one.

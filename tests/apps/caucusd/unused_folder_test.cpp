@@ -8,11 +8,21 @@ namespace unused_folder_test {
 
 using namespace caucus;
 
+/// The node has stopped before it applied the entry.
+bool is_payload_used(const std::string& payload) {
+  const auto db
+    = storage::database::open({.dir = "/caucus", .in_memory = true}).db;
+  const log_entry entry{log_index{1}, log_term{1}, entry_kind::command,
+                        std::make_shared<const std::string>(payload)};
+  REQUIRE(db->log().create(control_shard, replica_id{1}, &entry).ok());
+  return node::is_shard_used(*db, control_shard);
+}
+
 bool is_used(const std::vector<command>& commands) {
   std::vector<std::string> encoded;
   for (const auto& one : commands)
     encoded.push_back(encode_command(one));
-  return node::is_batch_used(encode_batch(encoded));
+  return is_payload_used(encode_batch(encoded));
 }
 
 set_setting store_at(std::string url) {
@@ -31,7 +41,7 @@ TEST_CASE("one command of a person or an operator makes a folder used") {
   CHECK(is_used({start_directory{}, put_user{.user = user_id{"ann"}}}));
   CHECK(is_used({set_setting{std::string{setting_key_prefix} + "shop", "x"}}));
   CHECK(is_used({store_at("s3://files")}));
-  CHECK(node::is_batch_used("unreadable"));
+  CHECK(is_payload_used("unreadable"));
 }
 
 } // namespace unused_folder_test
