@@ -8,6 +8,7 @@ import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { readAll } from "../lib/log.mjs";
 import { Node, run } from "../lib/node.mjs";
+import { download, upload } from "../lib/uploads.mjs";
 
 const count = 500;
 
@@ -29,12 +30,14 @@ async function withMessages(work) {
     const client = await Client.open(node, ann);
     const { conv } = await client.ask("conv.create",
       { kind: "group", title: "t", members: [] });
+    const file = await upload(node, ann.token, "a file");
     const sent = [];
     for (let i = 0; i < count; ++i)
       sent.push(await client.send(conv, `message ${i} ${"x".repeat(100)}`));
+    const { cursor } = await client.ask("sync");
     client.terminate();
     await node.kill();
-    await work(node, ann, conv, sent);
+    await work(node, ann, conv, sent, { cursor, file });
   } finally {
     await node.remove();
   }
@@ -70,7 +73,7 @@ test("a few damaged bytes lose no message", () =>
   }));
 
 test("a large gap loses the messages in it and keeps the others", () =>
-  withMessages(async (node, ann, conv, sent) => {
+  withMessages(async (node, ann, conv, sent, { cursor, file }) => {
     damage(node, 30000);
     const said = await repair(node);
     assert.match(said, /Lost:/);
@@ -82,6 +85,10 @@ test("a large gap loses the messages in it and keeps the others", () =>
     assert(found.every((one) => one.body || one.deleted));
     const client = await Client.open(node, ann); // the conversation can continue
     assert.equal((await client.send(conv, "after")).seq, count + 1);
+    // The log is beyond the cursor again, but the client may have what was lost.
+    await assert.rejects(client.ask("sync", { cursor }), { code: "cursor_expired" });
+    assert.equal(`${await download(node, ann.token, file)}`, "a file");
+    await upload(node, ann.token, "another file");
     client.terminate();
   }));
 

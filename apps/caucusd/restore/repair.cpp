@@ -1,9 +1,12 @@
 // `caucusd --repair`: repairs a damaged store.
-#include "apps/caucusd/data_folder/repair.hpp"
+#include "apps/caucusd/restore/repair.hpp"
 
 #include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/restore/restored_control.hpp"
 #include "cluster/raft/raft_peer.hpp"
 #include "model/limits.hpp"
+#include "storage/files/folder.hpp"
+#include "storage/files/marker.hpp"
 #include "storage/repair/repair.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/folder_lock.hpp"
@@ -98,6 +101,8 @@ public:
               });
   }
 
+  [[nodiscard]] bool has_started() const { return who_.node.has_value(); }
+
 private:
   /// Loads the node's identity. If it is lost, derives it from the groups.
   std::string find_identity() {
@@ -135,6 +140,29 @@ private:
   std::vector<group> groups_; // by shard
 };
 
+/// New entries take the places of lost ones, which clients and webhooks may
+/// have seen. As after a restore, their cursors expire with the old cluster.
+void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
+  const restore_plan plan{{read_source(fresh, true)}};
+  const auto self = *plan.sources().front().owner.node;
+  const auto control = read_control(plan);
+  const auto opened = storage::database::open({.dir = fresh});
+  stop_if(opened.text);
+  auto& db = *opened.db;
+  stop_if(db.log().drop(control_shard).error);
+  stop_if(begin_raft_groups(db.log(), self));
+  write_control(control, db);
+  stop_if(db.log().sync().error);
+  stop_if(save_identity(db.node(), {self, cluster_id{random_number()}, {}}));
+  // It names the old cluster. The node writes it again.
+  fs::remove(data / files::local_folder / files::marker_name);
+  std::cout << "The node begins a new cluster, as after a restore.\n";
+  for (const auto& store : control.map.files)
+    if (!store.is_local())
+      std::cout << "It only reads the files in " << store.access.url
+                << ", until you run `caucus admin files move --take-over`.\n";
+}
+
 /// Copies the intact parts of the store in `data` to `fresh`. Prints what is
 /// lost. Returns whether the node was the only one of its cluster.
 bool make_fresh_store(const fs::path& data, const fs::path& fresh) {
@@ -144,11 +172,14 @@ bool make_fresh_store(const fs::path& data, const fs::path& fresh) {
   bool alone = true;
   try {
     stop_if(report.error);
-    const auto opened = storage::database::open({.dir = fresh});
+    auto opened = storage::database::open({.dir = fresh});
     stop_if(opened.text);
     finisher work{*opened.db, report.gone};
     work.run();
     alone = work.alone();
+    opened.db.reset();
+    if (alone && work.has_started() && !report.gone.empty())
+      begin_new_cluster(data, fresh);
   } catch (const std::exception& why) {
     std::error_code ignored;
     fs::remove_all(fresh, ignored);
