@@ -220,6 +220,9 @@ private:
       return refuse(error);
     keep_alive_ = parser_->get().keep_alive() && !context_.io.draining();
     is_head_ = parser_->get().method() == http::verb::head;
+    if (context_.io.has_hung_since(opened_))
+      return respond_and_end(
+        http_error(errc::unavailable, "the node has stood still; try again"));
     if (admitted_.wait_ms != 0) {
       context_.io.counters().limited.add();
       return respond_and_end(http_limited(admitted_.wait_ms));
@@ -616,6 +619,7 @@ private:
 
   Stream stream_;
   http_context& context_;
+  const mono_ms opened_ = context_.io.now();
   connection_slot slot_;
   const address_key peer_ = context_.guard.payer_of(stream_.address());
   chunk_handler on_chunk_{stream_.meter()}; // the parser only refers to it

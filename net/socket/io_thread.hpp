@@ -1,6 +1,7 @@
 // Everything that the sockets of one I/O thread share.
 #pragma once
 
+#include "model/limits.hpp"
 #include "model/message.hpp"
 #include "net/socket/server_counters.hpp"
 #include "net/socket/timer_wheel.hpp"
@@ -100,14 +101,26 @@ public:
 
   /// Starts the timer that advances the wheel every `timer_wheel::step_ms`.
   void start_ticker() {
+    is_ticking_ = true;
     ticker_.expires_after(std::chrono::milliseconds{timer_wheel::step_ms});
     ticker_.async_wait([this](boost::system::error_code error) {
       // A tick that was due before the cancellation arrives without an error.
       if (error || stopping_)
         return;
-      wheel_.advance(monotonic_ms());
+      const auto time = monotonic_ms();
+      if (is_after_hang(time))
+        backlog_end_ = time + in_ms(limits::hang_backlog_time);
+      wheel_.advance(time);
       start_ticker();
     });
+  }
+
+  /// Whether the input of a connection that began at `opened` may have waited
+  /// for limits::hang_time_max. Its client has long gone on at another node, so
+  /// a command could undo a newer one, such as a lock-out.
+  [[nodiscard]] bool has_hung_since(mono_ms opened) const {
+    return opened < backlog_end_
+           || (is_ticking_ && is_after_hang(monotonic_ms()));
   }
 
   /// Ends HTTP connections: idle ones now, the others after their next answer.
@@ -135,6 +148,10 @@ public:
   }
 
 private:
+  [[nodiscard]] bool is_after_hang(mono_ms time) const {
+    return time - now() > in_ms(limits::hang_time_max);
+  }
+
   void flush() {
     flushing_.swap(dirty_);
     for (const auto& socket : flushing_)
@@ -152,6 +169,8 @@ private:
   std::vector<std::shared_ptr<flushable>> flushing_;
   timer_wheel wheel_;
   std::minstd_rand random_;
+  mono_ms backlog_end_ = INT64_MIN; // of the last hang
+  bool is_ticking_ = false;         // tests move the wheel themselves
   bool draining_ = false;
   bool stopping_ = false;
 };

@@ -68,6 +68,7 @@ public:
     closing_ = now;
   }
 
+  [[nodiscard]] mono_ms opened() const noexcept { return opened_; }
   [[nodiscard]] bool is_identified() const noexcept { return expires_ != 0; }
   [[nodiscard]] bool writing() const noexcept { return writing_; }
 

@@ -191,9 +191,10 @@ private:
       filled_ = 0;
       return read();
     }
-    if (ws_.got_text() == cbor_) {
+    if (const bool is_stale = io_.has_hung_since(timer_.opened());
+        is_stale || ws_.got_text() == cbor_) {
       filled_ = 0;
-      close(close_code::unsupported_data);
+      close(is_stale ? close_code::going_away : close_code::unsupported_data);
       return read();
     }
     if (timer_.is_identified()) // the user pays, or `charge_site` follows

@@ -1,0 +1,40 @@
+// A node stands still until its clients have long gone elsewhere. What they have
+// left in its sockets must not undo what they did since.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { readFileSync, readdirSync } from "node:fs";
+import { request } from "node:http";
+import { test } from "node:test";
+import { addKey, call } from "../lib/back_end.mjs";
+import { Client } from "../lib/client.mjs";
+import { Node } from "../lib/node.mjs";
+import { rest, until } from "../lib/wait.mjs";
+
+const hangMs = 31000; // beyond limits::hang_time_max
+
+test("a node that wakes from a hang runs none of the commands that have waited", async (t) => {
+  const node = await Node.start();
+  t.after(() => node.remove());
+  const key = await addKey(node, "shop");
+  const shop = await Client.open(node, { user: "shop", token: key });
+  await shop.ask("user.put", { user: "eve", disabled: true });
+
+  process.kill(node.pid, "SIGSTOP");
+  let answer;
+  try {
+    await until("all threads to stop", () => readdirSync(`/proc/${node.pid}/task`).every((id) =>
+      /^State:\tT/m.test(readFileSync(`/proc/${node.pid}/task/${id}/status`, "utf8"))));
+    shop.raw(JSON.stringify({ rid: 99, op: "user.put", user: "eve", disabled: false }));
+    answer = once(request(`${node.http}/api/v1/users/eve`,
+      { method: "PUT", headers: { authorization: `Bearer ${key}` }, agent: false })
+      .end(JSON.stringify({ disabled: false })), "response");
+    await rest(hangMs);
+  } finally {
+    process.kill(node.pid, "SIGCONT");
+  }
+
+  assert.equal((await answer)[0].resume().statusCode, 503);
+  assert.equal((await shop.end()).code, 4000);
+  await node.ready();
+  assert.equal((await call(node, key, "GET", "users/eve")).body.disabled, true);
+});
