@@ -165,10 +165,14 @@ struct owner_cascade : state_machine {
         view_.erase(keys_.deleted(gone.row.conv, run));
   }
 
-  /// A `cid` stays while a retry may come, but without the hash, from which a
-  /// short text could be guessed. That of an import goes, so that a second
-  /// import can bring the message back.
   void on(rows_of<data_table::dedupe>, const gone_messages& gone) {
+    for (const auto& entry : gone.messages)
+      forget_hash(gone.row.conv, entry);
+  }
+
+  /// A `cid` stays while a retry may come, but without the hash. That of an
+  /// import goes, so that a second import can bring the message back.
+  void on(rows_of<data_table::dedupe>, const expired_messages& gone) {
     for (const auto& entry : gone.messages) {
       const auto* message = entry.as<message_entry>();
       const auto* tombstone = entry.as<tombstone_entry>();

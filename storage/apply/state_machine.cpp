@@ -85,15 +85,31 @@ void state_machine::append_entry(apply_view::cached_conversation& conv,
 
 std::optional<apply_result>
 state_machine::first_result(const row_key<dedupe_row>& dedupe_key,
-                            std::uint64_t hash, std::uint32_t now) {
+                            std::uint64_t hash, std::uint32_t now,
+                            cid_use use) {
   dedupe_row before;
   if (!view_.read(dedupe_key, before) || before.is_too_old(now))
     return std::nullopt;
-  if (before.body_hash != hash && before.body_hash != 0) // 0: it has expired
-    return refused(errc::conflict,
-                   "this cid was used before for something else");
+  if (before.body_hash == 0 ? use != cid_use::message
+                            : before.body_hash != hash)
+    return cid_conflict();
   return apply_result{.content
                       = duplicate_result{before.seq, before.id, before.ts}};
+}
+
+apply_result state_machine::cid_conflict() {
+  return refused(errc::conflict, "this cid was used before for something else");
+}
+
+void state_machine::forget_hash(const conv_id& conv,
+                                const conv_entry& message) {
+  const auto key
+    = keys_.dedupe(conv, message.from, message.as<message_entry>()->cid);
+  // After limits::dedupe_age_max, a newer message may have the same cid.
+  if (dedupe_row row; version_ >= cascade_version && view_.read(key, row)
+                      && row.seq == message.seq
+                      && std::exchange(row.body_hash, 0) != 0)
+    view_.put(key, row);
 }
 
 std::uint32_t state_machine::log_seconds(unix_ms at_ms) {

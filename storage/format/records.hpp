@@ -90,7 +90,7 @@ struct sweep_row {
 struct dedupe_row {
   message_seq seq;
   message_id id;
-  std::uint64_t body_hash = 0;   // `message_hash`
+  std::uint64_t body_hash = 0;   // 0: the message's first text is gone
   std::uint32_t log_seconds = 0; // the shard's `log_clock` at that time
   unix_ms ts = 0;                // the time that belongs to `id`
 

@@ -208,9 +208,9 @@ test("a late retry of an edit or a reaction does not undo newer ones", async () 
   const edit = (text, cid) => c.ask("msg.edit", { conv, seq, body: { text }, cid });
   const cid = randomUUID();
   const first = await edit("two", cid);
+  await assert.rejects(edit("four", cid), { code: "conflict" });
   await edit("three", randomUUID());
   assert.deepEqual(await edit("two", cid), first);
-  await assert.rejects(edit("four", cid), { code: "conflict" });
   const react = (on, id) =>
     c.ask("msg.react", { conv, seq, reaction: "+1", on, cid: id });
   const put = await react(true, "r1");

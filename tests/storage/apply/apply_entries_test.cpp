@@ -220,7 +220,9 @@ TEST_CASE_FIXTURE(talk, "a late retry of an edit does not undo a newer one") {
   const auto again = edit_as("e1", "{\"a\":2}");
   CHECK(again == apply_result{.content = test::position_in(done)});
   CHECK(message(1).body == "{\"a\":3}");
-  CHECK(edit_as("e1", "{\"a\":4}").error == errc::conflict);
+  CHECK(edit_as("e2", "{\"a\":3}").error == errc::none);
+  CHECK(edit_as("e2", "{\"a\":4}").error == errc::conflict);
+  CHECK(edit_as("e1", "{\"a\":4}") == again);                // its body is gone
   CHECK(edit_as("c1", "{\"a\":4}").error == errc::conflict); // of a message
 }
 

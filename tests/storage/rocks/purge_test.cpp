@@ -2,6 +2,7 @@
 #include "model/limits/jobs.hpp"
 #include "model/snowflake.hpp"
 #include "storage/rocks/purge_plan.hpp"
+#include "support/codec.hpp"
 #include "tests/storage/folder_fixture.hpp"
 #include "tests/storage/store_fixture.hpp"
 
@@ -150,6 +151,26 @@ TEST_CASE_FIXTURE(purged_node,
   CHECK_FALSE(has(secret));
   CHECK(has(harmless));
   CHECK_FALSE(db->purges().states().at(0).pending);
+}
+
+TEST_CASE_FIXTURE(purged_node,
+                  "a purge removes the hash from which a text can be guessed") {
+  const auto hash = to_bytes(message_hash(secret, {}));
+  const message_seq seq{1};
+  compact();
+  REQUIRE(has(hash));
+  SUBCASE("after a deletion") {
+    commit(delete_message{group, ann, seq, id});
+  }
+  SUBCASE("after an edit") {
+    commit(edit_message{group, ann, seq, harmless, id});
+  }
+  SUBCASE("after its expiry") {
+    commit(expire_entries{group, next_seq(seq), snowflake::epoch_ms + 2});
+  }
+  commit(start_purge{});
+  purge();
+  CHECK_FALSE(has(hash));
 }
 
 TEST_CASE_FIXTURE(purged_node,

@@ -56,10 +56,14 @@ async function deleteIfAllowed(message, seq) {
 }
 
 /** No command looks up a `cid`. But the node checks it before `reply_to`, so
- * the error of a send that cannot succeed tells us. */
+ * the answer to a send that cannot be stored tells us. */
 async function isCidUsed(message, cid) {
-  const error = await message.send({ cid, reply_to: UNUSED_SEQ }).catch(error => error);
-  if (error.code !== "conflict" && error.code !== "message_not_found")
-    throw error;
-  return error.code === "conflict";
+  try {
+    await message.send({ cid, reply_to: UNUSED_SEQ });
+    return true; // for a deleted message, any content is a retry
+  } catch (error) {
+    if (error.code !== "conflict" && error.code !== "message_not_found")
+      throw error;
+    return error.code === "conflict";
+  }
 }

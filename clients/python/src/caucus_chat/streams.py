@@ -88,15 +88,14 @@ async def _join_pieces(source: Source) -> AsyncGenerator[str, None]:
 
 async def _is_cid_used(send: _Send, cid: str) -> bool:
     """No command looks up a `cid`. But the node checks it before `reply_to`, so the
-    error of a send that cannot succeed tells us."""
+    answer to a send that cannot be stored tells us."""
     try:
         await send(cid=cid, reply_to=_UNUSED_SEQ)
     except CaucusError as error:
-        if error.code == "conflict":
-            return True
-        if error.code != "message_not_found":
+        if error.code not in ("conflict", "message_not_found"):
             raise
-    return False
+        return error.code == "conflict"
+    return True  # for a deleted message, any content is a retry
 
 
 class StreamCommands(Commands):
