@@ -40,7 +40,7 @@ make_root() {
     || { tail -n 20 "$1.log" >&2; fail "debootstrap failed"; }
   apt-config dump Acquire >"$1/etc/apt/apt.conf.d/90machine"
   cp /etc/resolv.conf "$1/etc/resolv.conf"
-  echo "127.0.0.1 localhost" >"$1/etc/hosts" # an installer would write it
+  echo "127.0.0.1 localhost $(uname -n)" >"$1/etc/hosts" # an installer would write it
   chroot "$1" useradd --create-home --uid 1000 ann
   echo 'ann ALL=(ALL) NOPASSWD: ALL' >"$1/etc/sudoers.d/ann"
   mkdir -p "$1/usr/local/share/ca-certificates" "$1/home/ann/.cache"
