@@ -474,30 +474,12 @@ struct message_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    auto result = apply_once(command, content_hash(command, version_),
+    auto result = apply_once(command, content_hash(command),
                              [&] { return charge_target(edit(at, command)); });
-    if (const auto* first = result.as<duplicate_result>();
-        first != nullptr && has_other_body(command, first->seq))
-      result = cid_conflict();
     // A late edit changes nothing, but may have put old text into the log.
     if (result.error != errc::forbidden && result.error != errc::refused)
       note_removed_text(snowflake::display_time(command.id, command.ts));
     return result;
-  }
-
-  /// Only the message has the body of an edit, and only until the next one. An
-  /// outside check may have replaced it.
-  bool has_other_body(const edit_message& retry, message_seq first) {
-    conv_entry change;
-    conv_entry target;
-    if (version_ < cascade_version || retry.checked
-        || !view_.read(keys_.change(retry.conv, first), change)
-        || !view_.read(keys_.message(retry.conv, retry.target), target))
-      return false;
-    const auto* message = target.as<message_entry>();
-    return message != nullptr && message->body != retry.body
-           && message->edited_ms
-                == snowflake::display_time(change.id, change.ts);
   }
 
   apply_result edit(const context& at, const edit_message& command) {
@@ -517,6 +499,13 @@ struct message_commands : state_machine {
       return refused(errc::forbidden, "nobody may edit the message of a hook");
     if (message->is_open())
       return refused(errc::conflict, "close the message before you edit it");
+    if (version_ >= last_edit_row::added_in) {
+      forget_hash(command.conv, target.from, message->cid);
+      forget_last_edit(command.conv, target);
+      if (!command.cid.empty())
+        view_.put(keys_.last_edit(command.conv, target.seq),
+                  last_edit_row{command.cid});
+    }
     return store_edit(at, command, target);
   }
 
@@ -535,7 +524,6 @@ struct message_commands : state_machine {
                                          command.from_text, old_body);
     if (target == before)
       return {};
-    forget_hash(command.conv, target);
     change.removes_card
       = message.card && !has_link(message.body, message.card->url);
     if (change.removes_card) {

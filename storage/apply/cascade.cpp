@@ -165,9 +165,15 @@ struct owner_cascade : state_machine {
         view_.erase(keys_.deleted(gone.row.conv, run));
   }
 
+  void on(rows_of<data_table::last_edit>, const gone_messages& gone) {
+    for (const auto& entry : gone.messages)
+      forget_last_edit(gone.row.conv, entry);
+  }
+
   void on(rows_of<data_table::dedupe>, const gone_messages& gone) {
     for (const auto& entry : gone.messages)
-      forget_hash(gone.row.conv, entry);
+      if (const auto* message = entry.as<message_entry>())
+        forget_hash(gone.row.conv, entry.from, message->cid);
   }
 
   /// A `cid` stays while a retry may come, but without the hash. That of an

@@ -85,31 +85,32 @@ void state_machine::append_entry(apply_view::cached_conversation& conv,
 
 std::optional<apply_result>
 state_machine::first_result(const row_key<dedupe_row>& dedupe_key,
-                            std::uint64_t hash, std::uint32_t now,
-                            cid_use use) {
+                            std::uint64_t hash, std::uint32_t now) {
   dedupe_row before;
   if (!view_.read(dedupe_key, before) || before.is_too_old(now))
     return std::nullopt;
-  if (before.body_hash == 0 ? use != cid_use::message
-                            : before.body_hash != hash)
-    return cid_conflict();
+  if (before.body_hash != hash && before.body_hash != 0) // see `forget_hash`
+    return refused(errc::conflict,
+                   "this cid was used before for something else");
   return apply_result{.content
                       = duplicate_result{before.seq, before.id, before.ts}};
 }
 
-apply_result state_machine::cid_conflict() {
-  return refused(errc::conflict, "this cid was used before for something else");
+void state_machine::forget_hash(const conv_id& conv, const user_id& from,
+                                const std::string& cid) {
+  const auto key = keys_.dedupe(conv, from, cid);
+  if (dedupe_row row;
+      view_.read(key, row) && std::exchange(row.body_hash, 0) != 0)
+    view_.put(key, row);
 }
 
-void state_machine::forget_hash(const conv_id& conv,
-                                const conv_entry& message) {
-  const auto key
-    = keys_.dedupe(conv, message.from, message.as<message_entry>()->cid);
-  // After limits::dedupe_age_max, a newer message may have the same cid.
-  if (dedupe_row row; version_ >= cascade_version && view_.read(key, row)
-                      && row.seq == message.seq
-                      && std::exchange(row.body_hash, 0) != 0)
-    view_.put(key, row);
+void state_machine::forget_last_edit(const conv_id& conv,
+                                     const conv_entry& message) {
+  const auto key = keys_.last_edit(conv, message.seq);
+  if (last_edit_row edit; view_.read(key, edit)) {
+    forget_hash(conv, message.from, edit.cid);
+    view_.erase(key);
+  }
 }
 
 std::uint32_t state_machine::log_seconds(unix_ms at_ms) {

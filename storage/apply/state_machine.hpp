@@ -161,16 +161,18 @@ protected:
   /// Advances the shard's log time to this entry's time, and returns it.
   std::uint32_t log_seconds(unix_ms at_ms);
 
-  enum class cid_use { message, change };
   /// The result of the first command with this `cid`, or the error `conflict`
   /// if its content was different. Empty if the `cid` is new.
   std::optional<apply_result>
   first_result(const row_key<dedupe_row>& dedupe_key, std::uint64_t hash,
-               std::uint32_t now, cid_use use = cid_use::message);
-  static apply_result cid_conflict();
+               std::uint32_t now);
   /// Somebody with the disk could guess a short text from its hash. So that
-  /// goes with the text, and any message with this `cid` then is a retry.
-  void forget_hash(const conv_id& conv, const conv_entry& message);
+  /// goes with the text, and any command with this `cid` then counts as a
+  /// retry.
+  void forget_hash(const conv_id& conv, const user_id& from,
+                   const std::string& cid);
+  /// The same for the message's last edit, if that had a `cid`.
+  void forget_last_edit(const conv_id& conv, const conv_entry& message);
   /// Calls `change` unless the same `cid` was applied before: a late retry must
   /// not undo newer changes. Commands that changed nothing are remembered too.
   apply_result apply_once(const auto& command, std::uint64_t hash,
@@ -179,7 +181,7 @@ protected:
       return change();
     const auto key = keys_.dedupe(command.conv, command.from, command.cid);
     const auto now = log_seconds(time_of_entry(command));
-    if (const auto first = first_result(key, hash, now, cid_use::change))
+    if (const auto first = first_result(key, hash, now))
       return *first;
     apply_result result = change();
     const auto* written = result.as<entry_result>();

@@ -31,16 +31,12 @@ buttons_hash(const std::optional<button_set>& buttons) {
          + (command.is_thread_only ? stable_hash("thread_only") : 0);
 }
 
-/// Without the body, except under rc.1: no deletion could find this hash.
-[[nodiscard]] inline std::uint64_t content_hash(const edit_message& command,
-                                                version_number version
-                                                = cascade_version) {
-  const auto start = "edit " + std::to_string(command.target.value()) + ' ';
-  if (version >= cascade_version)
-    return stable_hash(start);
+[[nodiscard]] inline std::uint64_t content_hash(const edit_message& command) {
   if (command.checked)
     return command.checked->sent_hash;
-  return stable_hash(start + command.body) + scope_hash(command.mentions_all)
+  return stable_hash("edit " + std::to_string(command.target.value()) + ' '
+                     + command.body)
+         + scope_hash(command.mentions_all)
          + (command.mentions ? message_hash("", *command.mentions) : 0);
 }
 

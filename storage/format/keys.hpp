@@ -41,6 +41,7 @@ constexpr auto added_values(data_table) {
                     added_value{data_table::mention, 3},
                     added_value{data_table::draft, 3},
                     added_value{data_table::logins, 3},
+                    added_value{data_table::last_edit, 3},
                     added_value{data_table::large_group, 3}};
 }
 

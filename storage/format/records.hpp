@@ -90,12 +90,19 @@ struct sweep_row {
 struct dedupe_row {
   message_seq seq;
   message_id id;
-  std::uint64_t body_hash = 0;   // 0: the message's first text is gone
+  std::uint64_t body_hash = 0;   // `content_hash`; 0: the text is gone
   std::uint32_t log_seconds = 0; // the shard's `log_clock` at that time
   unix_ms ts = 0;                // the time that belongs to `id`
 
   /// Whether the `cid` counts as new at this time of the shard's `log_clock`.
   [[nodiscard]] bool is_too_old(std::uint32_t now) const;
+};
+
+/// Leads from a message to the `dedupe_row` that has the hash of its body.
+struct last_edit_row {
+  static constexpr version_number added_in = 3;
+
+  std::string cid{};
 };
 
 /// A shard's own clock: how long it has been in use. Only its log entries move

@@ -81,9 +81,14 @@ CAUCUS_TABLE(23, deleted, deleted_row, (conv_id conv, uint64_t run),
   .purge = purged::when_erased)
 CAUCUS_TABLE(5, dedupe, dedupe_row, (conv_id conv, user_id from, key_text cid),
   .conversation = erased,
-  .deleted_message = by_handler.except("without the hash, so that no retry brings it back"),
+  .deleted_message = by_handler.since(cascade_version).except("without the hash, so that no retry brings it back"),
   .expired_message = by_handler.except("if a retry may still come"),
   .person = kept("expires"),
+  .purge = purged::when_erased)
+CAUCUS_TABLE(102, last_edit, last_edit_row, (conv_id conv, message_seq seq),
+  .conversation = erased.since(last_edit_row::added_in),
+  .deleted_message = by_handler.since(last_edit_row::added_in),
+  .expired_message = by_handler.since(last_edit_row::added_in),
   .purge = purged::when_erased)
 
 // -- people -------------------------------------------------------------------

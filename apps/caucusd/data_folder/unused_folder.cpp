@@ -54,11 +54,13 @@ bool is_batch_used(std::string_view payload) {
 
 /// After a stop or a power cut, a confirmed command may be only in the log.
 bool is_log_used(storage::database& db, shard_id shard) {
+  shard_log log; // has no payloads of commands
   std::vector<log_entry> unapplied;
-  const log_index first{db.state().applied(shard).value() + 1};
-  return !db.log()
-            .read(shard, first, log_index{~0ULL}, SIZE_MAX, unapplied)
-            .ok()
+  return !db.log().load(shard, log).ok()
+         || !db.log()
+               .read(shard, log_index{log.applied.value() + 1},
+                     log_index{~0ULL}, SIZE_MAX, unapplied)
+               .ok()
          || std::ranges::any_of(unapplied, [](const log_entry& entry) {
               return entry.kind == entry_kind::command
                      && is_batch_used(*entry.payload);

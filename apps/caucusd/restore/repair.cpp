@@ -1,6 +1,7 @@
 // `caucusd --repair`: repairs a damaged store.
 #include "apps/caucusd/restore/repair.hpp"
 
+#include "actors/backup/backup.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
 #include "apps/caucusd/restore/restored_control.hpp"
 #include "cluster/raft/raft_peer.hpp"
@@ -153,10 +154,14 @@ void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
   stop_if(begin_raft_groups(db.log(), self));
   write_control(control, db);
   stop_if(db.log().sync().error);
-  stop_if(save_identity(db.node(), {self, cluster_id{random_number()}, {}}));
+  stop_if(db.node().put(fact_last_backup, "0").error);
+  const cluster_id cluster{random_number()};
+  stop_if(save_identity(db.node(), {self, cluster, {}}));
   // It names the old cluster. The node writes it again.
-  fs::remove(data / files::local_folder / files::marker_name);
-  std::cout << "The node begins a new cluster, as after a restore.\n";
+  if (fs::remove(data / files::local_folder / files::marker_name))
+    files::sync_path(data / files::local_folder);
+  std::cout << "The node begins a new cluster, as after a restore: " << std::hex
+            << cluster.value() << std::dec << '\n';
   for (const auto& store : control.map.files)
     if (!store.is_local())
       std::cout << "It only reads the files in " << store.access.url

@@ -170,7 +170,7 @@ export class Story {
     const first = { conv, cid: "first", body: { text: "Lunch?" }, mentions: ["bob"] };
     const { seq } = await this.#ask("ann", "msg.send", first);
     this.#read("ann", "msg.send", first); // a retry gets the first answer
-    await this.#ask("ann", "msg.edit", { conv, seq, body: { text: "Lunch at noon?" } });
+    await this.#ask("ann", "msg.edit", { conv, seq, cid: "edit", body: { text: "Lunch at noon?" } });
     await this.#ask("cat", "msg.react", { conv, seq, reaction: "👍" });
     await this.#ask("ann", "msg.pin", { conv, seq });
     await say("cat", "reply", "Yes", { reply_to: seq });

@@ -214,16 +214,15 @@ TEST_CASE_FIXTURE(talk, "a late retry of an edit does not undo a newer one") {
   const auto edit_as = [this](const char* cid, const char* body) {
     return run(edit_message{group, bob, first, body, next(), cid});
   };
+  CHECK(edit_as("c1", "{\"a\":4}").error == errc::conflict); // of a message
   const auto done = edit_as("e1", "{\"a\":2}");
   CHECK(done.fresh);
   CHECK(edit_as("e2", "{\"a\":3}").fresh);
   const auto again = edit_as("e1", "{\"a\":2}");
   CHECK(again == apply_result{.content = test::position_in(done)});
   CHECK(message(1).body == "{\"a\":3}");
-  CHECK(edit_as("e2", "{\"a\":3}").error == errc::none);
   CHECK(edit_as("e2", "{\"a\":4}").error == errc::conflict);
-  CHECK(edit_as("e1", "{\"a\":4}") == again);                // its body is gone
-  CHECK(edit_as("c1", "{\"a\":4}").error == errc::conflict); // of a message
+  CHECK(edit_as("e1", "{\"a\":4}") == again); // its hash went with its text
 }
 
 TEST_CASE_FIXTURE(

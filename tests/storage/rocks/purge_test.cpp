@@ -1,6 +1,7 @@
 // Tests that a purge takes removed text out of real files.
 #include "model/limits/jobs.hpp"
 #include "model/snowflake.hpp"
+#include "storage/format/content_hash.hpp"
 #include "storage/rocks/purge_plan.hpp"
 #include "support/codec.hpp"
 #include "tests/storage/folder_fixture.hpp"
@@ -155,22 +156,28 @@ TEST_CASE_FIXTURE(purged_node,
 
 TEST_CASE_FIXTURE(purged_node,
                   "a purge removes the hash from which a text can be guessed") {
-  const auto hash = to_bytes(message_hash(secret, {}));
-  const message_seq seq{1};
+  const edit_message edit{group, ann, message_seq{2}, "a pin", id, "e"};
+  const auto of_send = to_bytes(message_hash(secret, {}));
+  const auto of_edit = to_bytes(content_hash(edit));
+  commit(edit);
   compact();
-  REQUIRE(has(hash));
+  REQUIRE(has(of_send));
+  REQUIRE(has(of_edit));
   SUBCASE("after a deletion") {
-    commit(delete_message{group, ann, seq, id});
+    for (const auto seq : {message_seq{1}, edit.target})
+      commit(delete_message{group, ann, seq, id});
   }
   SUBCASE("after an edit") {
-    commit(edit_message{group, ann, seq, harmless, id});
+    for (const auto seq : {message_seq{1}, edit.target})
+      commit(edit_message{group, ann, seq, "{}", id});
   }
   SUBCASE("after its expiry") {
-    commit(expire_entries{group, next_seq(seq), snowflake::epoch_ms + 2});
+    commit(expire_entries{group, message_seq{4}, snowflake::epoch_ms + 2});
   }
   commit(start_purge{});
   purge();
-  CHECK_FALSE(has(hash));
+  CHECK_FALSE(has(of_send));
+  CHECK_FALSE(has(of_edit));
 }
 
 TEST_CASE_FIXTURE(purged_node,

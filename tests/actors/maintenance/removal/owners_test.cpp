@@ -207,7 +207,7 @@ struct full_tables : node_tables {
                              .body = body,
                              .mentions = {bruno},
                              .files = {{attached}}});
-    run(shard, edit_message{group, alice, first, body + ' '});
+    run(shard, edit_message{group, alice, first, body + ' ', {}, "edit"});
     run(shard, pin_message{group, alice, first});
     const auto reply = send({.from = bruno, .body = "{}", .reply_to = first});
     for (const auto seq : {first, reply})
