@@ -200,9 +200,9 @@ task<list_choice> choose_newest(list_owner owner, frame::conv_list request) {
 
 task<frame::reply> list_conversations(list_owner owner,
                                       frame::conv_list request) {
-  const auto choose
-    = request.order == list_order::recent ? choose_newest : choose_by_id;
-  auto choice = AWAIT(choose(owner, request));
+  auto choice
+    = AWAIT(request.order == list_order::recent ? choose_newest(owner, request)
+                                                : choose_by_id(owner, request));
   if (choice.chosen.empty())
     co_return frame::with_units(std::move(choice.page), choice.work.units());
   const read_summaries query{owner.user, choice.chosen, owner.by};
