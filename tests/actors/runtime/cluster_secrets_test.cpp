@@ -83,9 +83,7 @@ TEST_CASE("the same secret gives TLS 1.3 with a key exchange") {
   const handshake made{first, second};
   CHECK(made.is_open());
   CHECK(SSL_version(made.client.get()) == TLS1_3_VERSION);
-  EVP_PKEY* share = nullptr;
-  CHECK(SSL_get_peer_tmp_key(made.client.get(), &share) == 1);
-  EVP_PKEY_free(share);
+  CHECK(SSL_get_negotiated_group(made.client.get()) != NID_undef);
 }
 
 TEST_CASE("a node dials with its first secret, and accepts all of them") {

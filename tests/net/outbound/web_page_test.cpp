@@ -94,7 +94,7 @@ TEST_CASE("a link leads only to the web, at a standard port") {
   CHECK(resolved("../e f.png#g") == "https://a.org/e%20f.png");
   CHECK(resolved("http://h.org:80?i=%20&j") == "http://h.org/?i=%20&j");
   CHECK(resolve_link("https://A.org/日本").value().host == "a.org");
-  for (const auto* link :
+  for (const std::string link :
        {"//h.org:22/", "http://h.org:443/", "http://u:p@h.org/", "/a\r\nX: y",
         "gopher://h.org/", "https://аpple.com/", "https://a.org\\@h.org/"})
     CHECK_MESSAGE(resolved(link).empty(), link);
