@@ -27,13 +27,15 @@ test("a node that wakes from a hang runs none of the commands that have waited",
     shop.raw(JSON.stringify({ rid: 99, op: "user.put", user: "eve", disabled: false }));
     answer = once(request(`${node.http}/api/v1/users/eve`,
       { method: "PUT", headers: { authorization: `Bearer ${key}` }, agent: false })
-      .end(JSON.stringify({ disabled: false })), "response");
+      .end(JSON.stringify({ disabled: false })), "response")
+      .then(([response]) => response.resume().statusCode, (error) => error.code);
     await rest(hangMs);
   } finally {
     process.kill(node.pid, "SIGCONT");
   }
 
-  assert.equal((await answer)[0].resume().statusCode, 503);
+  // The timeout of a request may come first, because it is over too.
+  assert([503, "ECONNRESET"].includes(await answer), `${await answer}`);
   assert.equal((await shop.end()).code, 4000);
   await node.ready();
   assert.equal((await call(node, key, "GET", "users/eve")).body.disabled, true);

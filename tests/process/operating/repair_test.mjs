@@ -30,7 +30,7 @@ async function withMessages(work) {
     const client = await Client.open(node, ann);
     const { conv } = await client.ask("conv.create",
       { kind: "group", title: "t", members: [] });
-    const file = await upload(node, ann.token, "a file");
+    const file = await upload(node, ann.token, "a file", { conv });
     const sent = [];
     for (let i = 0; i < count; ++i)
       sent.push(await client.send(conv, `message ${i} ${"x".repeat(100)}`));
@@ -88,7 +88,7 @@ test("a large gap loses the messages in it and keeps the others", () =>
     // The log is beyond the cursor again, but the client may have what was lost.
     await assert.rejects(client.ask("sync", { cursor }), { code: "cursor_expired" });
     assert.equal(`${await download(node, ann.token, file)}`, "a file");
-    await upload(node, ann.token, "another file");
+    await upload(node, ann.token, "another file", { conv });
     client.terminate();
   }));
 
