@@ -66,7 +66,7 @@ channels:
         means: an error in the node
       - code: 4000
         then: resume
-        means: the node stops or has hung; wait for the delay of any `goaway`
+        means: the node stops; wait for the delay of `goaway`
       - code: 4001
         then: resume
         means: the client read nothing for 60 s or lacks too much; it sees 1006

@@ -19,8 +19,7 @@ enum class close_code : std::uint16_t {
   too_big = 1009,
   /// The node has an internal error.
   internal = 1011,
-  /// The node is stopping, or has hung. Resume, after the delay of any
-  /// `goaway`.
+  /// The node is stopping. Resume after the delay that `goaway` gave.
   going_away = 4000,
   /// The client read nothing for `limits::stalled_reader_timeout`. Resume.
   stalled = 4001,

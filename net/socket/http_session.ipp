@@ -215,14 +215,13 @@ private:
     reading_ = false;
     if (over_)
       return;
+    if (context_.io.has_hung_since(opened_))
+      return cut();
     context_.io.counters().http_requests.add(error ? 0 : 1);
     if (error)
       return refuse(error);
     keep_alive_ = parser_->get().keep_alive() && !context_.io.draining();
     is_head_ = parser_->get().method() == http::verb::head;
-    if (context_.io.has_hung_since(opened_))
-      return respond_and_end(
-        http_error(errc::unavailable, "the node has stood still; try again"));
     if (admitted_.wait_ms != 0) {
       context_.io.counters().limited.add();
       return respond_and_end(http_limited(admitted_.wait_ms));

@@ -183,6 +183,8 @@ private:
       return;
     if (error)
       return finish(code_of(error));
+    if (io_.has_hung_since(timer_.opened()))
+      return finish(close_code::going_away);
     timer_.heard(io_.now());
     filled_ += size;
     io_.counters().bytes_in.add(size);
@@ -191,10 +193,9 @@ private:
       filled_ = 0;
       return read();
     }
-    if (const bool is_stale = io_.has_hung_since(timer_.opened());
-        is_stale || ws_.got_text() == cbor_) {
+    if (ws_.got_text() == cbor_) {
       filled_ = 0;
-      close(is_stale ? close_code::going_away : close_code::unsupported_data);
+      close(close_code::unsupported_data);
       return read();
     }
     if (timer_.is_identified()) // the user pays, or `charge_site` follows

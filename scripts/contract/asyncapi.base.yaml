@@ -55,7 +55,7 @@ channels:
       - { code: 1007, then: repair, means: text that is not UTF-8 }
       - { code: 1009, then: repair, means: a message above 64 KiB }
       - { code: 1011, then: resume, means: an error in the node }
-      - { code: 4000, then: resume, means: the node stops or has hung; wait for the delay of any `goaway` }
+      - { code: 4000, then: resume, means: the node stops; wait for the delay of `goaway` }
       - { code: 4001, then: resume, means: the client read nothing for 60 s or lacks too much; it sees 1006 }
       - { code: 4002, then: resume, means: two pings without an answer }
       - { code: 4003, then: resume, means: the user has too many connections to this node }

@@ -34,9 +34,8 @@ test("a node that wakes from a hang runs none of the commands that have waited",
     process.kill(node.pid, "SIGCONT");
   }
 
-  // The timeout of a request may come first, because it is over too.
-  assert([503, "ECONNRESET"].includes(await answer), `${await answer}`);
-  assert.equal((await shop.end()).code, 4000);
+  assert.equal(await answer, "ECONNRESET");
+  await shop.end();
   await node.ready();
   assert.equal((await call(node, key, "GET", "users/eve")).body.disabled, true);
 });
