@@ -24,6 +24,8 @@ namespace caucus {
 
 namespace {
 
+constexpr std::string_view last_backup_fact = "last_backup_ms";
+
 /// Keeps the tables of all nodes in reach frozen. Its functions block.
 class frozen_cluster {
 public:
@@ -134,7 +136,7 @@ public:
     : self_(self), deps_(std::move(deps)), services_(*deps_.services) {
     status_.is_on = deps_.target != nullptr;
     status_.last_ms
-      = parse_number<unix_ms>(deps_.facts->get(fact_last_backup).value_or(""))
+      = parse_number<unix_ms>(deps_.facts->get(last_backup_fact).value_or(""))
           .value_or(0);
     publish_status();
   }
@@ -283,7 +285,7 @@ private:
       return;
     publish_status();
     if (const auto stored
-        = deps_.facts->put(fact_last_backup, std::to_string(began_ms));
+        = deps_.facts->put(last_backup_fact, std::to_string(began_ms));
         !stored.ok())
       services_.events.add(log_level::warning, "backup_time_not_stored", {},
                            stored.error);

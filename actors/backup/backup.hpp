@@ -11,10 +11,6 @@
 
 namespace caucus {
 
-/// The name of a stored fact: when this node's last backup began, in ms since
-/// 1970. 0: it has made none.
-inline constexpr std::string_view fact_last_backup = "last_backup_ms";
-
 struct backup_deps {
   services_ptr services;
   cluster_id cluster;

@@ -1,9 +1,8 @@
 // `caucusd --repair`: repairs a damaged store.
 #include "apps/caucusd/restore/repair.hpp"
 
-#include "actors/backup/backup.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
-#include "apps/caucusd/restore/restored_control.hpp"
+#include "apps/caucusd/restore/restore.hpp"
 #include "cluster/raft/raft_peer.hpp"
 #include "model/limits.hpp"
 #include "storage/files/folder.hpp"
@@ -141,31 +140,24 @@ private:
   std::vector<group> groups_; // by shard
 };
 
-/// New entries take the places of lost ones, which clients and webhooks may
-/// have seen. As after a restore, their cursors expire with the old cluster.
+/// A store that has lost something has gone back in time, like a backup. So it
+/// needs the same care: old cursors must expire, and no stranger may take the
+/// name of a lost account.
 void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
-  const restore_plan plan{{read_source(fresh, true)}};
-  const auto self = *plan.sources().front().owner.node;
-  const auto control = read_control(plan);
-  const auto opened = storage::database::open({.dir = fresh});
-  stop_if(opened.text);
-  auto& db = *opened.db;
-  stop_if(db.log().drop(control_shard).error);
-  stop_if(begin_raft_groups(db.log(), self));
-  write_control(control, db);
-  stop_if(db.log().sync().error);
-  stop_if(db.node().put(fact_last_backup, "0").error);
-  const cluster_id cluster{random_number()};
-  stop_if(save_identity(db.node(), {self, cluster, {}}));
-  // It names the old cluster. The node writes it again.
+  const auto recovered = fresh / "recovered";
+  recover({.survivors = {fresh},
+           .to = recovered,
+           .gives_up_shards = true,
+           .is_store_only = true,
+           .progress = [](const std::string&) {}});
+  fs::remove_all(fresh / "db");
+  fs::rename(recovered / "db", fresh / "db");
+  // The file store's marker names the old cluster. The node writes a new one.
   if (fs::remove(data / files::local_folder / files::marker_name))
     files::sync_path(data / files::local_folder);
-  std::cout << "The node begins a new cluster, as after a restore: " << std::hex
-            << cluster.value() << std::dec << '\n';
-  for (const auto& store : control.map.files)
-    if (!store.is_local())
-      std::cout << "It only reads the files in " << store.access.url
-                << ", until you run `caucus admin files move --take-over`.\n";
+  std::cout << "The node begins a new cluster, as after a recovery. Uploads in "
+               "a bucket or a shared folder need `caucus admin files move "
+               "--take-over`.\n";
 }
 
 /// Copies the intact parts of the store in `data` to `fresh`. Prints what is

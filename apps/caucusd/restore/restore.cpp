@@ -182,7 +182,7 @@ private:
 
   void write_files(const fs::path& dir) {
     auto& layout = control_.map.files;
-    if (layout.empty())
+    if (layout.empty() || request_.is_store_only)
       return;
     // A backup would bring back deleted files, which no purge finds.
     const bool keeps_store = has_file_store();

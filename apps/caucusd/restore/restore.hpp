@@ -28,6 +28,7 @@ struct recovery {
   std::filesystem::path to{};
   bool gives_up_shards = false;     // those without a copy begin empty
   bool has_lost_file_store = false; // so the files come from the backup
+  bool is_store_only = false;       // files and token.key stay where they are
   restore_progress progress{};
   /// Gets a text that says what may be missing, before anything is written.
   /// Throws to stop. May be null.
