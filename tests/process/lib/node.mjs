@@ -30,22 +30,23 @@ export const promptMs = 9000;
 /// outgoing connections. So nobody else takes a port while its node is down.
 const ports = { first: 20000, blocks: 250, perBlock: 50 };
 
-/// Returns a server that listens, or null if the address is in use.
-async function tryListen(...address) {
-  const server = createServer().listen(...address).unref();
+/// Returns a server that listens, or null if the port is in use.
+async function tryListen(port) {
+  const server = createServer().listen(port, "127.0.0.1").unref();
   return once(server, "listening").then(() => server, (error) =>
     error.code === "EADDRINUSE" ? null : Promise.reject(error));
 }
 
 /// Test files run side by side, and a port looks free while its node is down. So each
-/// process reserves whole blocks. The lock is an abstract socket, which ends with it.
+/// process reserves whole blocks. The lock is a listener on the block's first port, which
+/// ends with the process. Node 18 has no abstract sockets.
 async function* reservedPorts() {
   const start = randomInt(ports.blocks);
   for (let i = 0; i < ports.blocks; ++i) {
     const first = ports.first + (start + i) % ports.blocks * ports.perBlock;
-    if (!await tryListen(`\0caucus-test-ports-${first}`)) continue;
-    for (let port = first; port < first + ports.perBlock; ++port) {
-      const server = await tryListen(port, "127.0.0.1");
+    if (!await tryListen(first)) continue;
+    for (let port = first + 1; port < first + ports.perBlock; ++port) {
+      const server = await tryListen(port);
       if (!server) continue;
       await once(server.close(), "close");
       yield port;
