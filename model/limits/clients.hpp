@@ -61,7 +61,7 @@ inline constexpr auto stalled_reader_timeout = 60s;
 inline constexpr auto close_timeout = 5s;
 /// Time to answer a command. Beyond: `timeout`, and the client may try again.
 inline constexpr auto command_timeout = 15s;
-/// How long a node may stand still. Beyond: it refuses all that its clients
+/// How long a node may stand still. Beyond: it ignores all that its clients
 /// have sent meanwhile, and they connect again.
 inline constexpr auto hang_time_max = 30s;
 /// Time to accept the connections that have waited during such a hang.

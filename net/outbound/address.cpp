@@ -137,7 +137,7 @@ std::string url_fault(const std::string& url, bool private_addresses) {
 std::optional<web_address> resolve_link(const std::string& link,
                                         const std::string& base) {
   constexpr std::size_t host_bytes_max = 253; // as in DNS
-  // libcurl 7.88 refuses these, but 8.14 escapes some.
+  // libcurl 7.88 refuses control characters, but 8.14 escapes some.
   if (std::ranges::any_of(link, [](unsigned char byte) { return byte < ' '; }))
     return std::nullopt;
   const url_handle parsed{curl_url(), curl_url_cleanup};

@@ -499,6 +499,7 @@ struct message_commands : state_machine {
       return refused(errc::forbidden, "nobody may edit the message of a hook");
     if (message->is_open())
       return refused(errc::conflict, "close the message before you edit it");
+    // Also if nothing changes: this edit's `cid` stores a hash of the text too.
     if (version_ >= last_edit_row::added_in) {
       forget_hash(command.conv, target.from, message->cid);
       forget_last_edit(command.conv, target);

@@ -166,9 +166,8 @@ protected:
   std::optional<apply_result>
   first_result(const row_key<dedupe_row>& dedupe_key, std::uint64_t hash,
                std::uint32_t now);
-  /// Somebody with the disk could guess a short text from its hash. So that
-  /// goes with the text, and any command with this `cid` then counts as a
-  /// retry.
+  /// Clears the hash of a removed text, because a short one could be guessed
+  /// from it. Any command with this `cid` then counts as a retry.
   void forget_hash(const conv_id& conv, const user_id& from,
                    const std::string& cid);
   /// The same for the message's last edit, if that had a `cid`.

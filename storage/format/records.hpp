@@ -98,7 +98,7 @@ struct dedupe_row {
   [[nodiscard]] bool is_too_old(std::uint32_t now) const;
 };
 
-/// Leads from a message to the `dedupe_row` that has the hash of its body.
+/// The `cid` of a message's last edit, so that its hash can be cleared later.
 struct last_edit_row {
   static constexpr version_number added_in = 3;
 

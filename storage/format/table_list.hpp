@@ -81,7 +81,7 @@ CAUCUS_TABLE(23, deleted, deleted_row, (conv_id conv, uint64_t run),
   .purge = purged::when_erased)
 CAUCUS_TABLE(5, dedupe, dedupe_row, (conv_id conv, user_id from, key_text cid),
   .conversation = erased,
-  .deleted_message = by_handler.since(cascade_version).except("without the hash, so that no retry brings it back"),
+  .deleted_message = by_handler.since(cascade_version).except("so that no retry brings it back, but without its hash"),
   .expired_message = by_handler.except("if a retry may still come"),
   .person = kept("expires"),
   .purge = purged::when_erased)

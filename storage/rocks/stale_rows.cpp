@@ -16,7 +16,7 @@ namespace {
 
 /// False for the rows that an edit or a deletion writes beside its message.
 bool may_replace_text(data_table table, std::string_view value) {
-  if (dedupe_row row; table == data_table::dedupe) // the hash goes with a text
+  if (dedupe_row row; table == data_table::dedupe) // see `forget_hash`
     return decode(value, row) && row.body_hash == 0;
   if (table != data_table::change)
     return owners_of(table).purge == purged::with_text;
