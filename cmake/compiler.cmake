@@ -17,10 +17,22 @@ if(CAUCUS_CCACHE AND CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${launcher})
 endif()
 
-# Only two link jobs run at once: each takes more memory than a compile job,
-# because several programs contain all of CAF and Beast.
+# Only two link jobs run at once: each takes much memory, because several
+# programs contain all of CAF and Beast.
 set_property(GLOBAL PROPERTY JOB_POOLS link=2)
 set(CMAKE_JOB_POOL_LINK link)
+
+# A group of sources takes up to 3 GB. A laptop's container often has many cores
+# and little memory, so memory limits the jobs too. Only Ninja knows pools.
+if(CMAKE_UNITY_BUILD)
+  cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
+  math(EXPR compile_jobs "${memory_mib} / 3072")
+  if(compile_jobs EQUAL 0)
+    set(compile_jobs 1)
+  endif()
+  set_property(GLOBAL APPEND PROPERTY JOB_POOLS compile=${compile_jobs})
+  set(CMAKE_JOB_POOL_COMPILE compile)
+endif()
 
 # Links in a third of the time.
 find_program(MOLD_PROGRAM mold)

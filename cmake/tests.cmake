@@ -30,6 +30,8 @@ function(caucus_test_main name)
   add_library(${name} OBJECT "${PROJECT_SOURCE_DIR}/tests/main.cpp")
   target_include_directories(${name} PUBLIC "${PROJECT_SOURCE_DIR}")
   target_link_libraries(${name} PUBLIC doctest::doctest ${ARGN})
+  # Compiles faster. An exception inside a CHECK then ends its test case.
+  target_compile_definitions(${name} PUBLIC DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
   # doctest puts __FILE__ into the tests. Without the path of this clone, other
   # clones can take them from the compiler cache.
   target_compile_options(

@@ -20,7 +20,7 @@ build_preset() {
   [ "$preset" != arm64 ] || "$root/scripts/deps/arm64_sysroot.sh" "$root/build/arm64/sysroot"
   configure_preset "$preset"
   say "building $preset"
-  # One job per core and no more: a file that includes Beast takes over 1 GB.
+  # Ninja would start more jobs than cores, which only costs memory.
   with_progress "$root/build/$preset/build.log" \
     ninja -j "$(nproc)" -C "$root/build/$preset" ${targets[@]+"${targets[@]}"} \
     || fail "building $preset failed; the errors are above"
