@@ -64,8 +64,6 @@ inline constexpr auto command_timeout = 15s;
 /// How long a node may stand still. Beyond: it ignores all that its clients
 /// have sent meanwhile, and they connect again.
 inline constexpr auto hang_time_max = 30s;
-/// Time to accept the connections that have waited during such a hang.
-inline constexpr auto hang_backlog_time = 1s;
 /// How long the node retries a command, and its pauses. Beyond: `unavailable`.
 inline constexpr auto command_retry_time = 10s;
 inline constexpr auto command_retry_min = 50ms;

@@ -109,7 +109,7 @@ public:
         return;
       const auto time = monotonic_ms();
       if (is_after_hang(time))
-        backlog_end_ = time + in_ms(limits::hang_backlog_time);
+        hang_end_ = time;
       wheel_.advance(time);
       start_ticker();
     });
@@ -119,8 +119,7 @@ public:
   /// for limits::hang_time_max. Its client has long gone on at another node, so
   /// a command could undo a newer one, such as a lock-out.
   [[nodiscard]] bool has_hung_since(mono_ms opened) const {
-    return opened < backlog_end_
-           || (is_ticking_ && is_after_hang(monotonic_ms()));
+    return opened < hang_end_ || (is_ticking_ && is_after_hang(monotonic_ms()));
   }
 
   /// Ends HTTP connections: idle ones now, the others after their next answer.
@@ -169,8 +168,8 @@ private:
   std::vector<std::shared_ptr<flushable>> flushing_;
   timer_wheel wheel_;
   std::minstd_rand random_;
-  mono_ms backlog_end_ = INT64_MIN; // of the last hang
-  bool is_ticking_ = false;         // tests move the wheel themselves
+  mono_ms hang_end_ = INT64_MIN; // of the last hang
+  bool is_ticking_ = false;      // tests move the wheel themselves
   bool draining_ = false;
   bool stopping_ = false;
 };

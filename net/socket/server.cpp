@@ -3,6 +3,7 @@
 
 #include "net/socket/http_context.hpp"
 #include "net/socket/io_thread.hpp"
+#include "net/socket/tcp_progress.hpp"
 #include "net/socket/tls_acceptor.hpp"
 #include "support/thread_name.hpp"
 
@@ -139,6 +140,10 @@ private:
   void hand_over(serving_thread& thread, tcp_socket socket) {
     auto& counters = io_.counters();
     counters.accepted.add();
+    // The kernel goes on taking connections and requests while a node hangs.
+    if (io_.has_hung_since(io_thread::monotonic_ms()
+                           - tcp_silence_ms(socket.native_handle())))
+      return;
     error_code ignored;
     if (!gauge_.enter(max_)) {
       counters.refused.add();

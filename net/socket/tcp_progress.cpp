@@ -8,12 +8,24 @@
 
 namespace caucus::net {
 
-std::uint64_t tcp_bytes_acked(int socket) noexcept {
+namespace {
+
+tcp_info read_tcp_info(int socket) noexcept {
   tcp_info info{};
   socklen_t size = sizeof(info);
   if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0)
-    return 0;
-  return info.tcpi_bytes_acked;
+    return {};
+  return info;
+}
+
+} // namespace
+
+std::uint64_t tcp_bytes_acked(int socket) noexcept {
+  return read_tcp_info(socket).tcpi_bytes_acked;
+}
+
+std::uint32_t tcp_silence_ms(int socket) noexcept {
+  return read_tcp_info(socket).tcpi_last_data_recv;
 }
 
 } // namespace caucus::net
