@@ -501,11 +501,11 @@ struct message_commands : state_machine {
       return refused(errc::conflict, "close the message before you edit it");
     // Also if nothing changes: this edit's `cid` stores a hash of the text too.
     if (version_ >= last_edit_row::added_in) {
-      forget_hash(command.conv, target.from, message->cid);
+      forget_hash(command.conv, target.from, message->cid, target.id);
       forget_last_edit(command.conv, target);
       if (!command.cid.empty())
         view_.put(keys_.last_edit(command.conv, target.seq),
-                  last_edit_row{command.cid});
+                  last_edit_row{command.cid, command.id});
     }
     return store_edit(at, command, target);
   }

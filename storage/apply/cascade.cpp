@@ -173,7 +173,7 @@ struct owner_cascade : state_machine {
   void on(rows_of<data_table::dedupe>, const gone_messages& gone) {
     for (const auto& entry : gone.messages)
       if (const auto* message = entry.as<message_entry>())
-        forget_hash(gone.row.conv, entry.from, message->cid);
+        forget_hash(gone.row.conv, entry.from, message->cid, entry.id);
   }
 
   /// A `cid` stays while a retry may come, but without the hash. That of an

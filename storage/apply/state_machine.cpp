@@ -97,10 +97,10 @@ state_machine::first_result(const row_key<dedupe_row>& dedupe_key,
 }
 
 void state_machine::forget_hash(const conv_id& conv, const user_id& from,
-                                const std::string& cid) {
+                                const std::string& cid, message_id id) {
   const auto key = keys_.dedupe(conv, from, cid);
-  if (dedupe_row row;
-      view_.read(key, row) && std::exchange(row.body_hash, 0) != 0)
+  if (dedupe_row row; view_.read(key, row) && row.id == id
+                      && std::exchange(row.body_hash, 0) != 0)
     view_.put(key, row);
 }
 
@@ -108,7 +108,7 @@ void state_machine::forget_last_edit(const conv_id& conv,
                                      const conv_entry& message) {
   const auto key = keys_.last_edit(conv, message.seq);
   if (last_edit_row edit; view_.read(key, edit)) {
-    forget_hash(conv, message.from, edit.cid);
+    forget_hash(conv, message.from, edit.cid, edit.id);
     view_.erase(key);
   }
 }

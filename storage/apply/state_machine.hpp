@@ -167,9 +167,11 @@ protected:
   first_result(const row_key<dedupe_row>& dedupe_key, std::uint64_t hash,
                std::uint32_t now);
   /// Clears the hash of a removed text, because a short one could be guessed
-  /// from it. Any command with this `cid` then counts as a retry.
+  /// from it. Any command with this `cid` then counts as a retry. `id` names
+  /// the text's command: after limits::dedupe_age_max, another may have its
+  /// `cid`.
   void forget_hash(const conv_id& conv, const user_id& from,
-                   const std::string& cid);
+                   const std::string& cid, message_id id);
   /// The same for the message's last edit, if that had a `cid`.
   void forget_last_edit(const conv_id& conv, const conv_entry& message);
   /// Calls `change` unless the same `cid` was applied before: a late retry must

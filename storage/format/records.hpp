@@ -103,6 +103,7 @@ struct last_edit_row {
   static constexpr version_number added_in = 3;
 
   std::string cid{};
+  message_id id{}; // of that edit
 };
 
 /// A shard's own clock: how long it has been in use. Only its log entries move

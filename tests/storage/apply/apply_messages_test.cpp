@@ -134,6 +134,20 @@ TEST_CASE_FIXTURE(chat, "a cid can be reused after its retention time") {
         == errc::conflict);
 }
 
+TEST_CASE_FIXTURE(chat, "a deletion leaves the hash of a cid's next owner") {
+  const auto old = test::position_in(run(said(ann, "of a send", "1")));
+  REQUIRE(
+    run(edit_message{group, ann, old.seq, "2", at(start + 1), "of an edit"})
+      .fresh);
+  pass(*this, start, age_max);
+  const auto later = start + age_max + 2000;
+  for (const auto* cid : {"of a send", "of an edit"})
+    REQUIRE(run(said(ann, cid, "3", later)).fresh);
+  REQUIRE(run(delete_message{group, ann, old.seq, at(later + 1)}).fresh);
+  for (const auto* cid : {"of a send", "of an edit"})
+    CHECK(run(said(ann, cid, "4", later + 2)).error == errc::conflict);
+}
+
 TEST_CASE_FIXTURE(chat, "an id from a slower clock does not expire cids") {
   run(said(ann, "c1", "1", start + 5000));
   CHECK_FALSE(run(said(ann, "c1", "1", start)).fresh);
