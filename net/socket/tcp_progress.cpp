@@ -25,7 +25,7 @@ std::uint64_t tcp_bytes_acked(int socket) noexcept {
 }
 
 std::uint32_t tcp_silence_ms(int socket) noexcept {
-  return read_tcp_info(socket).tcpi_last_data_recv;
+  return read_tcp_info(socket).tcpi_last_data_sent;
 }
 
 } // namespace caucus::net

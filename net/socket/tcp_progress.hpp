@@ -1,5 +1,5 @@
-// Asks the kernel whether the peer of a socket still reads, and when it last
-// wrote.
+// Asks the kernel about a socket: whether a slow reader still takes bytes, and
+// how long a new connection has waited.
 #pragma once
 
 #include <cstdint>
@@ -11,9 +11,9 @@ namespace caucus::net {
 /// if the kernel cannot tell. Costs a system call.
 [[nodiscard]] std::uint64_t tcp_bytes_acked(int socket) noexcept;
 
-/// Milliseconds since the peer's last bytes arrived, or else since it
-/// connected. Includes the time before `accept`. Returns 0 if the kernel cannot
-/// tell.
+/// Milliseconds since we last sent bytes. For a new socket, that is the age of
+/// its connection, with the time before `accept`. Returns 0 if the kernel
+/// cannot tell. Costs a system call.
 [[nodiscard]] std::uint32_t tcp_silence_ms(int socket) noexcept;
 
 } // namespace caucus::net
