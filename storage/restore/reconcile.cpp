@@ -115,6 +115,22 @@ public:
   /// A lost join stays lost, like any other.
   void mend(const newcomer&) {}
 
+  /// A stranger who registered a lost name would get its conversations and its
+  /// contacts. A repair can lose either of an account's two rows alone.
+  void reserve_lost_names() {
+    const auto check_first = [this](const names& key, const auto&) {
+      reserve_if_lost(user_id{key.first});
+    };
+    const auto check_second = [this](const names& key, const auto&) {
+      reserve_if_lost(user_id{key.second});
+    };
+    store_.scan<data_table::user>(check_first);
+    store_.scan<data_table::credentials>(check_first);
+    store_.scan<data_table::member>(check_second);
+    store_.scan<data_table::contact>(check_first);
+    store_.scan<data_table::contact>(check_second);
+  }
+
   void mend_sign_on_links() {
     store_.scan<data_table::credentials>(
       [this](const names& key, const credentials_row& login) {
@@ -146,6 +162,11 @@ private:
 
   const data_keys& keys_of(const auto& owner) const {
     return store_.keys(shard_of(owner));
+  }
+
+  void reserve_if_lost(const user_id& user) {
+    if (!state_.user(user) || !store_.find(keys_of(user).credentials(user)))
+      store_.commit(shard_of(user), reserve_names{{user}});
   }
 
   /// Later, such a row could overwrite a list that was mended.
@@ -196,8 +217,6 @@ private:
   }
 
   void mend_member(const conversation_row& conv, const user_id& user) {
-    if (!state_.user(user))
-      store_.commit(shard_of(user), reserve_names{{user}});
     if (!state_.membership(user, conv.conv)) {
       auto row = first_membership(conv, user, conv.created_ms, {});
       row.version = conv.head;
@@ -224,6 +243,7 @@ void reconcile_shards(offline_store& store, unix_ms now_ms) {
   reconciler work{store};
   work.skip_lost_versions();
   work.skip_lost_epochs(now_ms);
+  work.reserve_lost_names();
   work.revoke_fenced_keys(now_ms);
   work.mend_each_kind(outbox_row{}.work);
   work.mend_sign_on_links();

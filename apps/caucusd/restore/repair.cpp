@@ -117,7 +117,18 @@ private:
         who_.node = node_of(one.replica);
     if (who_.cluster == cluster_id{})
       who_.cluster = who_.map.cluster;
+    if (!who_.node)
+      take_only_member();
     return who_.node ? save_identity(db_.node(), who_) : std::string{};
+  }
+
+  /// If all groups have the same single member, that is this node.
+  void take_only_member() {
+    for (const auto& one : groups_)
+      if (!one.members.empty())
+        who_.node = node_of(one.members.front().id);
+    if (!alone())
+      who_.node.reset();
   }
 
   /// Registers the replica again if only its id is lost. Resets a group that
@@ -140,9 +151,10 @@ private:
   std::vector<group> groups_; // by shard
 };
 
-/// A store that has lost something has gone back in time, like a backup. So it
-/// needs the same care: old cursors must expire, and no stranger may take the
-/// name of a lost account.
+/// A repaired store may have gone back in time, like a backup. So it needs the
+/// same care: old cursors must expire, and no stranger may take the name of a
+/// lost account. No report can rule that out: one bad sector can take both
+/// copies of a shard's last entries, and nothing else mentions them.
 void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
   const auto recovered = fresh / "recovered";
   recover({.survivors = {fresh},
@@ -175,7 +187,7 @@ bool make_fresh_store(const fs::path& data, const fs::path& fresh) {
     work.run();
     alone = work.alone();
     opened.db.reset();
-    if (alone && work.has_started() && !report.gone.empty())
+    if (alone && work.has_started())
       begin_new_cluster(data, fresh);
   } catch (const std::exception& why) {
     std::error_code ignored;
@@ -185,8 +197,10 @@ bool make_fresh_store(const fs::path& data, const fs::path& fresh) {
   }
   list("Damaged, and restored from a second copy:", report.mended);
   list("Lost:", report.gone);
-  if (report.gone.empty())
-    std::cout << "Nothing is lost.\n";
+  std::cout << (report.gone.empty() ? "No loss was found"
+                                    : "No other loss was found")
+            << ", but recent changes can be lost without a trace. Check the "
+               "settings, the service keys and the disabled users.\n";
   return alone;
 }
 
@@ -243,9 +257,10 @@ void repair(const fs::path& data) {
   }
   std::cout
     << "This node belongs to a cluster with other nodes, and must not return "
-       "with an incomplete store. Remove "
+       "with an incomplete store. Move "
     << data.string()
-    << " and start the node again: the others send it all data. Only if all "
+    << " aside and start the node again: the others send it all data. Only if "
+       "all "
        "other nodes are lost, run: caucus admin restore --from "
     << fresh.string() << " --data NEWDIR\n";
 }

@@ -89,6 +89,9 @@ void write_control(restored_control control, storage::database& db) {
   std::erase_if(control.webhooks, [&db](const webhook& definition) {
     return db.state().is_fenced(shard_id{}, definition.provenance);
   });
+  // The link in an old log may have been used after this copy was made.
+  if (control.map.setup.empty())
+    control.map.setup = setup_on_demand;
   log_write job{.shard = control_shard};
   for (const auto& command : make_control_commands(control)) {
     const std::vector bytes{encode_command(command)};
@@ -97,9 +100,10 @@ void write_control(restored_control control, storage::database& db) {
        std::make_shared<const std::string>(encode_batch(bytes))});
   }
   stop_if(db.log().write({&job, 1}).error);
-  // Settings and keys must hold before the node has applied that log.
-  stop_if(save_map(
-    db.node(), {.keys = control.map.keys, .settings = control.map.settings}));
+  // These must hold before the node has applied that log.
+  stop_if(save_map(db.node(), {.keys = control.map.keys,
+                               .setup = control.map.setup,
+                               .settings = control.map.settings}));
 }
 
 } // namespace caucus::node

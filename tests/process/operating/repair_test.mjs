@@ -1,25 +1,31 @@
 // Damages the store of a single node. The node must say what to do, and
 // `--repair` must keep everything that is intact.
 import assert from "node:assert/strict";
-import { closeSync, openSync, readdirSync, statSync, writeSync } from "node:fs";
+import { closeSync, openSync, readdirSync, rmSync, statSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { Album, succeeds } from "../files/album.mjs";
+import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { readAll } from "../lib/log.mjs";
-import { Node, run } from "../lib/node.mjs";
+import { Node, password, run, tempDir } from "../lib/node.mjs";
+import { setupCode } from "../lib/setup.mjs";
 import { download, upload } from "../lib/uploads.mjs";
 
 const count = 500;
 
-/// Overwrites bytes in the middle of RocksDB's newest write-ahead log.
-function damage(node, bytes) {
+/// The path of RocksDB's newest write-ahead log.
+function walOf(node) {
   const db = join(node.data, "db");
-  const newest = readdirSync(db).filter((name) => name.endsWith(".log"))
-    .toSorted().at(-1);
-  const file = openSync(join(db, newest), "r+");
-  const { size } = statSync(join(db, newest));
-  writeSync(file, Buffer.alloc(bytes, 0x5a), 0, bytes, Math.floor(size / 2));
+  return join(db, readdirSync(db).filter((name) => name.endsWith(".log")).toSorted().at(-1));
+}
+
+const walSize = (node) => statSync(walOf(node)).size;
+
+function damage(node, bytes, offset = Math.floor(walSize(node) / 2)) {
+  const file = openSync(walOf(node), "r+");
+  writeSync(file, Buffer.alloc(bytes, 0x5a), 0, bytes, offset);
   closeSync(file);
 }
 
@@ -65,7 +71,7 @@ async function history(node, account, conv) {
 test("a few damaged bytes lose no message", () =>
   withMessages(async (node, ann, conv, sent) => {
     damage(node, 4);
-    assert.match(await repair(node), /Nothing is lost|log cannot be read/);
+    assert.match(await repair(node), /No loss was found|log cannot be read/);
     const found = await history(node, ann, conv);
     assert.deepEqual(found.map(({ seq, id, ts }) => [seq, id, ts]),
       sent.map(({ seq, id, ts }) => [seq, id, ts]));
@@ -90,6 +96,56 @@ test("a large gap loses the messages in it and keeps the others", () =>
     assert.equal(`${await download(node, ann.token, file)}`, "a file");
     await upload(node, ann.token, "another file", { conv });
     client.terminate();
+  }));
+
+test("after a loss, a member's name stays taken, and a shared folder can be taken over", async (t) => {
+  const folder = tempDir();
+  const node = await Node.start({ args: ["--files", folder] });
+  t.after(() => node.remove().finally(() => rmSync(folder, { recursive: true })));
+  const album = await Album.begin(node);
+  await album.add(node);
+  const begin = walSize(node);
+  await node.register("bob");
+  const end = walSize(node);
+  await album.ask(node, "conv.create", { kind: "group", title: "t", members: ["bob"] });
+  await node.kill();
+  damage(node, end - begin, begin);
+
+  assert.match(await repair(node), /--take-over/);
+  assert.equal((await node.post("/api/v1/login", { user: "bob", password })).status, 401);
+  assert.equal((await node.post("/api/v1/register", { user: "bob", password })).status, 409);
+  const activation = (await succeeds(caucus("admin", "invite", "bob", "--data", node.data))).trim();
+  assert.equal((await node.post("/api/v1/register", { user: "bob", password, activation })).status, 201);
+  await album.untilOff(node, /another cluster/);
+  await succeeds(adminAt(node, "files", "move", "--take-over", folder));
+  await album.untilOff(node, /^$/); // no reason: the node has checked the store again
+  await album.add(node);
+  await album.check(node);
+});
+
+test("a loss that leaves no trace ends old cursors, and the used setup link stays used", async (t) => {
+  const node = await Node.start();
+  t.after(() => node.remove());
+  const album = await Album.begin(node);
+  const setup = await setupCode(node);
+  const begin = walSize(node);
+  assert.equal((await node.post("/api/v1/register", { user: "root", password, setup })).status, 201);
+  const end = walSize(node);
+  await album.send(node);
+  const { cursor } = await album.ask(node, "sync");
+  await node.kill();
+  damage(node, end - begin, begin);
+
+  assert.match(await repair(node), /lost without a trace/);
+  await assert.rejects(album.ask(node, "sync", { cursor }), { code: "cursor_expired" });
+  assert.equal((await node.post("/api/v1/register", { user: "eve", password, setup })).status, 403);
+});
+
+test("a node that has lost its identity still knows that it was alone", () =>
+  withMessages(async (node, ann, conv) => {
+    damage(node, 16384, 0);
+    await repair(node);
+    assert.equal((await history(node, ann, conv)).filter((one) => one.body).length, count);
   }));
 
 test("a repaired node shares the shards that nobody has written to", async () => {

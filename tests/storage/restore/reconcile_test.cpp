@@ -79,6 +79,25 @@ TEST_CASE_FIXTURE(uneven_shards,
   CHECK(state.membership(lost, group));
 }
 
+TEST_CASE_FIXTURE(uneven_shards, "any trace of a lost account keeps its name") {
+  const auto& keys = store.keys(shard_of(bob));
+  SUBCASE("its profile") {
+    store.erase(keys.credentials(bob));
+  }
+  SUBCASE("its password") {
+    store.erase(keys.user(bob));
+  }
+  SUBCASE("somebody's contact") {
+    commit(ann, add_contact{ann, bob});
+    store.erase(keys.credentials(bob));
+    store.erase(keys.user(bob));
+  }
+  reconcile();
+  CHECK(store.commit(shard_of(bob), create_user{bob}).error
+        == errc::user_exists);
+  commit(bob, create_user{.user = bob, .claims = true});
+}
+
 TEST_CASE_FIXTURE(uneven_shards,
                   "blocks, watchers and reach follow their owner") {
   create_group({ann, bob});
