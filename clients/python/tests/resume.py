@@ -78,6 +78,17 @@ async def restart_after_the_close(scene: Scene, resume: Resume) -> None:
     assert await scene.shown() == []
 
 
+async def restart_after_two_replacements(scene: Scene, resume: Resume) -> None:
+    await scene.begin("Hal")
+    second = await scene.shop.send(scene.conv, {"text": ""}, cid=f"replaces-{scene.seq}",
+                                   stream=True, author="ann")
+    await scene.shop.delete_message(scene.conv, scene.seq)
+    await scene.shop.close_message(scene.conv, second["seq"], "failed")
+    end = await scene.stream(finish, resume)
+    assert await scene.stream(not_called, resume) == end
+    assert await scene.shown() == FINISHED
+
+
 async def lose_to_another_writer(scene: Scene, piece: str, is_done: bool) -> None:
     async def overtaken(_: str) -> AsyncIterator[str]:
         await scene.shop.append(scene.conv, scene.seq, 2, "üß", author="ann")
@@ -107,6 +118,7 @@ async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
             for resume in ("continue", "replace"):
                 await restart_in_mid_answer(scene, resume)
                 await restart_after_the_close(scene, resume)
+                await restart_after_two_replacements(scene, resume)
             for piece, is_done in (("x", False), ("ü", False), ("", False), ("x", True)):
                 await lose_to_another_writer(scene, piece, is_done)
             await shut_down(scene)

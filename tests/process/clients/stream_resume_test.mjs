@@ -73,6 +73,19 @@ test("a restart between the replacement and the deletion leaves one message", as
   assert.deepEqual(await shown(), FINISHED);
 });
 
+test("resume follows a chain of replacements, and leaves a deleted last one", async () => {
+  const first = await begin("Hal");
+  const second = await bot.send(conv, { text: "" }, { cid: `replaces-${first}`, stream: true });
+  await bot.deleteMessage(conv, first);
+  await bot.closeMessage(conv, second.seq, "failed");
+  const end = await bot.stream(conv, finish, { cid, resume: "replace" });
+  assert.deepEqual(await bot.stream(conv, notCalled, { cid, resume: "replace" }), end);
+  assert.deepEqual(await shown(), FINISHED);
+  await shop.deleteMessage(conv, end.seq);
+  await assert.rejects(bot.stream(conv, notCalled, { cid, resume: "replace" }), { code: "message_not_found" });
+  assert.deepEqual(await shown(), []);
+});
+
 test("without the right `delete`, the half stays above its replacement", async () => {
   await begin("Hal", "novice");
   const end = await shop.asUser("novice").stream(conv, finish, { cid, resume: "replace" });
