@@ -25,7 +25,7 @@ the_manuals_have_options_and_subcommands() {
 }
 
 tab_completes_subcommands_options_and_choices() {
-  expect_output '^remove revoke$' press_tab caucus admin key r
+  expect_output '^remove revoke rotate retire$' press_tab caucus admin key r
   expect_output '^--role$' press_tab caucus admin key add shop --ro
   expect_output '^open invite closed$' press_tab caucusd --registration ''
   expect_output '^$' press_tab caucus admin backup --dir '' # bash offers files
