@@ -42,6 +42,8 @@ code=0
 (cd "$root/tests/process" && exec node faults/soak.mjs "$minutes" ${seed:+"$seed"}) || code=$?
 if [ "$code" = 0 ]; then
   rm -rf "$CAUCUS_TEST_LOGS"
+elif [ "$code" = 130 ]; then
+  echo "interrupted; the logs of the nodes are in $CAUCUS_TEST_LOGS"
 else
   echo "the test failed; the logs of the nodes are in $CAUCUS_TEST_LOGS"
 fi

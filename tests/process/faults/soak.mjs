@@ -126,8 +126,9 @@ async function round() {
   }
 }
 
+let interruption; // ends the process
 for (const signal of ["SIGINT", "SIGTERM"])
-  process.once(signal, () => cluster.remove().finally(() => process.exit(130)));
+  process.once(signal, () => { interruption ??= cluster.remove().finally(() => process.exit(130)); });
 
 console.log(`seed ${random.seed}: ./dev soak ${minutes} --seed ${random.seed}`);
 let code = 0;
@@ -157,6 +158,7 @@ try {
   say(`passed: nothing that was acknowledged is lost, doubled or out of order; ${
     await visitors.close()} sessions came and went, and missed nothing silently`);
 } catch (error) {
+  await interruption; // the nodes that it stops are no fault
   say(`FAILED with seed ${random.seed}: ${error.stack}`);
   code = 1;
 }
