@@ -3,7 +3,7 @@
 
 run_node() {
   local node code signalled
-  # The default folder. A --data option or a configuration file overrides it.
+  # The default folder. --data overrides it, but a configuration file does not.
   export CAUCUS_DATA="${CAUCUS_DATA:-${XDG_DATA_HOME:-$HOME/.local/share}/caucus}"
   # A separate process group: Ctrl-C then reaches only this script, which sends
   # the node one signal.
