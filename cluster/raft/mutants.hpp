@@ -26,6 +26,7 @@ enum class mutant {
   g12_any_order,
   g13_early_demotion,
   g14_stale_answers,
+  g17_long_rollback,
   votes_forgotten,
   terms_forgotten,
   commit_beyond_own_disk,

@@ -35,6 +35,15 @@ snapshot_meta snapshot_in(const message& message) {
           message.configuration_index};
 }
 
+/// Whether `append` begins with a change that follows our entry `index`.
+bool appends_change_after(log_index index, const message& append,
+                          const term_trail& log) {
+  return !append.entries.empty()
+         && append.entries.front().kind == entry_kind::change
+         && index != log_index{} && index <= append.index
+         && log.term_at(append.index) == append.index_term;
+}
+
 } // namespace
 
 raft_peer::raft_peer(const peer_options& options, log_reader reader)
@@ -371,8 +380,15 @@ bool raft_peer::acceptable(replica_id from, const message& message) const {
 
 void raft_peer::receive_entries(replica_id from, message message, output& out) {
   trim_below_snapshot(message, trail_.snapshot(), trail_.snapshot_term());
-  for (auto& part : split_at_changes(std::move(message)))
+  for (auto& part : split_at_changes(std::move(message))) {
+    // G17: a leader appends a change only after the last one is committed. Tell
+    // the engine so now, or a cut of the new change would undo both.
+    if (const auto& last = configurations_.newest();
+        !installing_ && appends_change_after(last.index, part, trail_)
+        && !mutated(mutant::g17_long_rollback))
+      absorb(engine_.configure(last.index, last.bytes, now_), {}, out);
     absorb(engine_.receive(from, part, now_), part.entries, out);
+  }
 }
 
 engine_update raft_peer::receive_vote_request(replica_id from,

@@ -139,6 +139,29 @@ struct follower {
   }
 };
 
+/// It gets two changes before it applies the first, which adds voter 3. The
+/// next leader cuts the second one. Has it forgotten voter 3 when it asks for
+/// votes?
+bool committed_change_undone(std::uint64_t /*seed*/) {
+  follower it;
+  people who{
+    {replica_id{1}, true}, {replica_id{2}, true}, {replica_id{3}, true}};
+  replication::message append{
+    .term = log_term{5}, .index = log_index{1}, .index_term = log_term{1}};
+  append.entries.push_back(follower::change(2, 5, who));
+  who.push_back({replica_id{4}, false});
+  append.entries.push_back(follower::change(3, 5, who));
+  it.hear(append);
+  append
+    = {.term = log_term{6}, .index = log_index{2}, .index_term = log_term{5}};
+  append.entries.push_back(make_barrier(log_index{3}, log_term{6}));
+  it.hear(append);
+  it.peer.persisted(log_index{3}, log_term{6}, ++it.now);
+  return std::ranges::none_of(
+    it.peer.timeout(it.peer.next_timeout()).messages,
+    [](const auto& one) { return one.to == replica_id{3}; });
+}
+
 /// The leader of term 5 stops, so this voter is alone.
 void leave_alone(follower& it) {
   replication::message append;
@@ -259,6 +282,12 @@ TEST_CASE("G13: without the guard, a forgotten demotion ends all elections") {
 TEST_CASE("G14: without the guard, a leader of an older term gets a success") {
   CHECK_FALSE(bad_with(mutant::none, takes_from_the_past, 1));
   CHECK(bad_with(mutant::g14_stale_answers, takes_from_the_past, 1));
+}
+
+TEST_CASE(
+  "G17: without the guard, a cut of the log undoes a committed change") {
+  CHECK_FALSE(bad_with(mutant::none, committed_change_undone, 1));
+  CHECK(bad_with(mutant::g17_long_rollback, committed_change_undone, 1));
 }
 
 } // namespace scripts_test
