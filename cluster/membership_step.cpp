@@ -112,7 +112,9 @@ step bring_in(const raft_group_view& group, const step_facts& facts,
               node_id node) {
   const auto* found = on_node(group.members, node);
   if (const auto i = facts.opened.find(node);
-      found == nullptr && i != facts.opened.end()) {
+      i != facts.opened.end() && (found == nullptr || found->id != i->second)) {
+    if (found != nullptr) // this standby no longer exists
+      return without(group, found->id);
     auto next = group.members;
     next.push_back({i->second, false, {}});
     return change(std::move(next));

@@ -76,6 +76,7 @@ private:
     std::size_t waits = 0; // requests without an answer yet
     mono_ms not_before = 0;
     mono_ms search_at = 0;
+    mono_ms reopen_at = 0;
     backoff delay{limits::move_retry_min, limits::move_retry_max};
     /// Replicas that other nodes opened, for the next change of members only.
     std::map<node_id, replica_id> opened{};
@@ -168,7 +169,7 @@ private:
       return; // a step is under way, or has failed
     } else if (!may_lead(services_->actors.node)) {
       resign_leadership(work);
-    } else {
+    } else if (status.serves) { // before, its log may have newer members
       advance(work);
     }
   }
@@ -336,7 +337,7 @@ private:
       case step_kind::blocked: slots_.leave(shard); break;
       case step_kind::catching_up:
         if (may_move())
-          ask_soon(work);
+          await_standby(work, step.node);
         break;
       case step_kind::open:
         if (may_move())
@@ -355,6 +356,15 @@ private:
     }
   }
 
+  /// An earlier leader may have closed the standby as an orphan. Opening it
+  /// again gives the id of the replica that its node really has.
+  void await_standby(group& work, node_id node) {
+    if (mono_now(self_) < work.reopen_at)
+      ask_soon(work);
+    else
+      open_on_node({work.seen.shard, work.seen.term}, node);
+  }
+
   /// A slot is free: another group may move now.
   void ask_unsettled() {
     for (const auto& work : groups_)
@@ -366,6 +376,8 @@ private:
     const auto link = services_->actors.links.find(node);
     if (link == nullptr)
       return step_failed(where);
+    at(where.shard).reopen_at
+      = mono_now(self_) + in_ms(limits::orphan_interval);
     ++at(where.shard).waits;
     self_->request(link, caf::infinite, open_replica{where.shard})
       .then(

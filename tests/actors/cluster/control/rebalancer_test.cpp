@@ -39,6 +39,7 @@ public:
     led.shard = shard;
     led.self = led.leader = make_replica_id(here, 1);
     led.role = replication::role::leader;
+    led.serves = true;
     led.term = log_term{3};
     led.last = led.commit = led.applied = log_index{9};
     led.members = {{led.self, true, led.last}};
@@ -138,6 +139,28 @@ TEST_CASE_FIXTURE(rebalancer_node,
   REQUIRE_FALSE(led.members[1].voter);
   led.members[1].match = led.last;
   advance(limits::hand_over_look); // much less than limits::rebalancer_tick
+  CHECK(led.members[1].voter);
+}
+
+TEST_CASE_FIXTURE(
+  rebalancer_node,
+  "a new leader closes no replica before it has applied its log") {
+  led.serves = false;
+  copy = make_replica_id(there, 77);
+  place({here});
+  CHECK(copy != replica_id{});
+}
+
+TEST_CASE_FIXTURE(rebalancer_node,
+                  "a standby that no longer exists is replaced") {
+  led.members.push_back({make_replica_id(there, 77), false, {}});
+  SUBCASE("its node has no replica") {}
+  SUBCASE("its node has another one") {
+    copy = make_replica_id(there, 78);
+  }
+  place({here, there});
+  REQUIRE(led.members.size() == 2);
+  CHECK(led.members[1].id == copy);
   CHECK(led.members[1].voter);
 }
 
