@@ -82,7 +82,7 @@ test("a node that starts with a date in the future keeps its messages", async (t
     await shop.event("the expiry", (e) => e.ev === "conv.expired" && e.conv === old);
     assert(await firstSeq() <= seq);
   }
-  assert.match(node.said, /msg=clock_jumped/);
+  await until("the warning", () => /msg=clock_jumped/.test(node.said));
   await node.stop();
   node.args = [...node.args, "--trust-clock"];
   await node.up();
