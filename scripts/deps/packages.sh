@@ -154,7 +154,7 @@ missing_in_groups() {
 }
 
 refuse_system() {
-  say "this system is not suitable: $1. Only ./dev run and ./dev test work here, in a container" >&2
+  say "this system is not suitable: $1. Only ./dev run, test and caucus work here, in a container" >&2
   exit "$unsuitable_system"
 }
 

@@ -260,8 +260,7 @@ void repair(const fs::path& data) {
        "with an incomplete store. Move "
     << data.string()
     << " aside and start the node again: the others send it all data. Only if "
-       "all "
-       "other nodes are lost, run: caucus admin restore --from "
+       "all other nodes are lost, run: caucus admin restore --from "
     << fresh.string() << " --data NEWDIR\n";
 }
 
