@@ -1,7 +1,7 @@
 // Damages the store of a single node. The node must say what to do, and
 // `--repair` must keep everything that is intact.
 import assert from "node:assert/strict";
-import { closeSync, openSync, readdirSync, rmSync, statSync, writeSync } from "node:fs";
+import { closeSync, openSync, readFileSync, readdirSync, rmSync, statSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Album, succeeds } from "../files/album.mjs";
@@ -70,7 +70,8 @@ async function history(node, account, conv) {
 
 test("a few damaged bytes lose no message", () =>
   withMessages(async (node, ann, conv, sent) => {
-    damage(node, 4);
+    // Inside one copy. At its end, the bytes could reach into the other one.
+    damage(node, 4, readFileSync(walOf(node)).indexOf("x".repeat(50), walSize(node) >> 1));
     assert.match(await repair(node), /No loss was found|log cannot be read/);
     const found = await history(node, ann, conv);
     assert.deepEqual(found.map(({ seq, id, ts }) => [seq, id, ts]),
