@@ -112,7 +112,7 @@ inline constexpr std::string_view setting_shards = "shards";
 inline constexpr std::string_view setting_key_prefix = "key/";
 /// The state of the setup link. Empty: unused. A user's id: reserved for that
 /// name. `setup_finished`, which is no valid id: used. `setup_on_demand`:
-/// unused, and the cluster has had a service key.
+/// no use is known, but the cluster has had a service key or was restored.
 inline constexpr std::string_view setting_setup = "setup";
 inline constexpr std::string_view setup_finished = "(finished)";
 inline constexpr std::string_view setup_on_demand = "(on demand)";

@@ -52,7 +52,8 @@ inline constexpr auto move_patience = 30s;
 /// Waits after a step that failed (doubled, with jitter).
 inline constexpr auto move_retry_min = 250ms;
 inline constexpr auto move_retry_max = 5s;
-/// How often a rebalancer looks for replicas that their group has removed.
+/// How often a rebalancer looks for replicas that their group has removed, and
+/// whether a standby that it waits for still exists.
 inline constexpr auto orphan_interval = 10s;
 /// Groups that one node hands over at a time. It leads the others until then.
 inline constexpr std::size_t hand_overs_at_a_time = 4;

@@ -11,7 +11,7 @@ struct repair_report {
   /// Why the repair failed, for people. If it is not empty, do not use `to`.
   std::string error{};
   /// What is lost, as far as known: shards, entries of their logs,
-  /// conversations and messages. Empty if nothing is.
+  /// conversations and messages. Even if it is empty, something may be lost.
   std::vector<std::string> gone{};
   /// What was damaged but could be restored from a second copy.
   std::vector<std::string> mended{};

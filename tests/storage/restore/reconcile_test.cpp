@@ -79,7 +79,7 @@ TEST_CASE_FIXTURE(uneven_shards,
   CHECK(state.membership(lost, group));
 }
 
-TEST_CASE_FIXTURE(uneven_shards, "any trace of a lost account keeps its name") {
+TEST_CASE_FIXTURE(uneven_shards, "a remnant of a lost account keeps its name") {
   const auto& keys = store.keys(shard_of(bob));
   SUBCASE("its profile") {
     store.erase(keys.credentials(bob));
