@@ -27,8 +27,8 @@ struct [[nodiscard]] io_status {
 
 /// Advice for the operator of a node whose data is damaged.
 inline constexpr std::string_view damage_advice
-  = "In a cluster, remove this folder and start the node again: it joins as a "
-    "new one and gets everything from the others. A single node: 'caucusd "
+  = "In a cluster, move this folder aside and start the node again: it joins "
+    "as a new one and gets everything from the others. A single node: 'caucusd "
     "--repair' with the same --data keeps all that is intact and lists the "
     "rest; or restore a backup";
 
