@@ -167,11 +167,20 @@ private:
       ask_soon(work);
     } else if (work.waits > 0 || work.seen_at < work.not_before) {
       return; // a step is under way, or has failed
-    } else if (!may_lead(services_->actors.node)) {
-      resign_leadership(work);
-    } else if (status.serves) { // before, its log may have newer members
+    } else if (const auto to = find_due_successor(work); to != replica_id{}) {
+      hand_over({status.shard, status.term}, to,
+                name_of(unfit_.at(services_->actors.node)));
+    } else if (may_change_members(status)) {
       advance(work);
     }
+  }
+
+  /// Before a leader serves, its log may have newer members. A slow or low disk
+  /// is no obstacle, because a new replica may be the only successor. On an
+  /// exhausted one, the write could fail and end the node.
+  [[nodiscard]] bool may_change_members(const replica_status& status) const {
+    return status.serves && !quiesce_since_
+           && services_->status.room != disk_room::exhausted;
   }
 
   [[nodiscard]] group* find(group_term where) {
@@ -241,15 +250,14 @@ private:
     return best.id;
   }
 
+  /// Who gets the group because this node should not lead. 0: nobody.
   /// Prefers the successor that the map names. Any other one would give the
   /// group back at once, so it gets the group only if this node stops.
-  void resign_leadership(group& work) {
-    auto to = cluster::successor(view(work), facts(work));
-    if (to == replica_id{} && quiesce_since_)
-      to = find_best_voter(work);
-    if (to != replica_id{})
-      hand_over({work.seen.shard, work.seen.term}, to,
-                name_of(unfit_.at(services_->actors.node)));
+  [[nodiscard]] replica_id find_due_successor(const group& work) const {
+    if (may_lead(services_->actors.node))
+      return {};
+    const auto to = cluster::successor(view(work), facts(work));
+    return to == replica_id{} && quiesce_since_ ? find_best_voter(work) : to;
   }
 
   void end_quiesce() {

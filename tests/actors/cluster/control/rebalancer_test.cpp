@@ -202,6 +202,19 @@ TEST_CASE_FIXTURE(
   }
 }
 
+TEST_CASE_FIXTURE(
+  rebalancer_node,
+  "a leader that should not lead makes a successor if it has none") {
+  tell(rebalancer, node_fitness{here, lead_obstacle::low_disk});
+  services->status.room = disk_room::exhausted;
+  place({here, there});
+  CHECK(led.members.size() == 1);
+  services->status.room = disk_room::low;
+  advance(limits::orphan_interval);
+  REQUIRE_FALSE(given.empty());
+  CHECK(given.front() == there);
+}
+
 TEST_CASE_FIXTURE(rebalancer_node,
                   "a node that stops asks the others to give nothing back") {
   place({here, there});
