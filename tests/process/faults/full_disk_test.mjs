@@ -12,6 +12,7 @@ import { fetch } from "../lib/contract/contract_http.mjs";
 import { readAll } from "../lib/log.mjs";
 import { Node, tempDir } from "../lib/node.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
+import { add } from "../lib/traffic/under_load.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
 const diskMib = 256;
@@ -155,6 +156,32 @@ test("other nodes lead while the disk of one node is full", async (t) => {
   } finally {
     makeRoom();
     await traffic?.close();
+    await cluster.remove();
+  }
+});
+
+test("new nodes take over from a cluster whose only disk is nearly full", async (t) => {
+  if (!mounted) return t.skip("it takes the right to mount");
+  const cluster = new Cluster();
+  let ann;
+  try {
+    const first = await cluster.launch(
+      { begins: true, data: join(dir, "first"), args: ["--min-free", "128M"] });
+    await cluster.ready();
+    const [account] = await first.accounts("ann");
+    ann = await Client.open(first, account);
+    const { conv } = await ann.ask("conv.create", { kind: "group", members: [], title: "Tea" });
+    const send = (cid) => ann.ask("msg.send", { conv, cid, body: { text: cid } });
+    await send("before");
+    leave(100 << 20);
+    await reports(first, 1);
+    await add(cluster, 2);
+    await cluster.settled();
+    await send("after");
+    assert.equal((await readAll(ann, conv)).size, 2);
+  } finally {
+    ann?.terminate();
+    makeRoom();
     await cluster.remove();
   }
 });
