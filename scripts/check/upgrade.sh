@@ -8,19 +8,19 @@
 next="$root/build/next"
 
 # Builds a patched copy of the tree. Unoptimised, because it runs for a minute.
+# It uses no preset, so this also tests "Build without ./dev" of CONTRIBUTING.md.
 build_next_release() {
   rm -rf "$next"
   mkdir -p "$next"
   git_here ls-files -z --cached --others --exclude-standard \
     | tar -C "$root" --null --ignore-failed-read -T - -c | tar -C "$next" -x
   git_here apply --directory=build/next tests/process/releases/next_release.patch
-  "$root/scripts/deps/install.sh" format
+  "$root/scripts/deps/install.sh" format make
   "$next/scripts/check/formats.py" --update # the patch follows our rules
   say "building the patched program"
-  with_progress "$next/configure.log" cmake -S "$next" --preset quick \
-    -DCAUCUS_CCACHE=ON -DCAF_ROOT:PATH="${CAF_ROOT:+$(realpath -m "$CAF_ROOT")}" \
-    -DCMAKE_CXX_FLAGS_RELWITHDEBINFO="-O0 --param=ggc-min-heapsize=800000"
-  with_progress "$next/build.log" ninja -j "$(nproc)" -C "$next/build/quick" caucusd
+  with_progress "$next/configure.log" cmake -S "$next" -B "$next/build" \
+    -DCMAKE_BUILD_TYPE=None -DCAF_ROOT:PATH="${CAF_ROOT:+$(realpath -m "$CAF_ROOT")}"
+  with_progress "$next/build.log" cmake --build "$next/build" -j 2
 }
 
 "$root/scripts/deps/install.sh" node
@@ -29,5 +29,5 @@ build_next_release() {
 use_node
 install_npm_packages "$root/tests/process"
 CAUCUSD="${CAUCUSD:-$root/build/release/caucusd}" \
-  CAUCUSD_NEXT="${CAUCUSD_NEXT:-$next/build/quick/caucusd}" \
+  CAUCUSD_NEXT="${CAUCUSD_NEXT:-$next/build/caucusd}" \
   node --test-reporter=spec "$root/tests/process/releases/rolling_upgrade.mjs"

@@ -69,6 +69,10 @@ packages_of() {
       # It has the server too (scripts/commands/simple.sh), but no service.
       echo redis-tools
       ;;
+    make)
+      # CMake's default generator needs it.
+      echo make
+      ;;
     clang)
       # Debian 12's default is Clang 14, which lacks parts of C++20.
       echo clang-19
