@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <map>
 #include <random>
+#include <set>
 #include <string_view>
 
 namespace caucus {
@@ -73,7 +74,9 @@ private:
     mono_ms seen_at = -1;
     bool asked = false;
     bool asks_soon = false;
-    std::size_t waits = 0; // requests without an answer yet
+    /// The nodes that owe an answer, this one too. With a stuck disk, it may
+    /// never come, so it must not hold back steps on other nodes.
+    std::multiset<node_id> awaited{};
     mono_ms not_before = 0;
     mono_ms search_at = 0;
     mono_ms reopen_at = 0;
@@ -155,7 +158,7 @@ private:
       work.opened.clear();
       work.not_before = 0;
       work.search_at = 0;
-      work.waits = 0; // answers to another term do not count
+      work.awaited.clear(); // answers to another term do not count
     }
     work.seen = status;
     work.seen_at = mono_now(self_);
@@ -165,21 +168,23 @@ private:
       end_hand_over(status.shard);
     } else if (leaving_.has(status.shard, work.seen_at)) {
       ask_soon(work);
-    } else if (work.waits > 0 || work.seen_at < work.not_before) {
-      return; // a step is under way, or has failed
+    } else if (work.seen_at < work.not_before) {
+      return; // a hand-over is under way, or a step has failed
     } else if (const auto to = find_due_successor(work); to != replica_id{}) {
       hand_over({status.shard, status.term}, to,
                 name_of(unfit_.at(services_->actors.node)));
-    } else if (may_change_members(status)) {
+    } else if (may_change_members(work)) {
       advance(work);
     }
   }
 
-  /// Before a leader serves, its log may have newer members. A slow or low disk
-  /// is no obstacle, because a new replica may be the only successor. On an
-  /// exhausted one, the write could fail and end the node.
-  [[nodiscard]] bool may_change_members(const replica_status& status) const {
-    return status.serves && !quiesce_since_
+  /// A new leader waits until it serves, because its log may have newer
+  /// members. A slow or low disk does not stop a change, because a new replica
+  /// may be the only successor. On an exhausted one, the write could fail and
+  /// end the node.
+  [[nodiscard]] bool may_change_members(const group& work) const {
+    return work.seen.serves && !quiesce_since_
+           && !work.awaited.contains(services_->actors.node)
            && services_->status.room != disk_room::exhausted;
   }
 
@@ -250,7 +255,7 @@ private:
     return best.id;
   }
 
-  /// Who gets the group because this node should not lead. 0: nobody.
+  /// The replica that should take over. 0 if this node may lead or finds none.
   /// Prefers the successor that the map names. Any other one would give the
   /// group back at once, so it gets the group only if this node stops.
   [[nodiscard]] replica_id find_due_successor(const group& work) const {
@@ -381,20 +386,22 @@ private:
   }
 
   void open_on_node(group_term where, node_id node) {
+    auto& work = at(where.shard);
+    if (work.awaited.contains(node))
+      return;
     const auto link = services_->actors.links.find(node);
     if (link == nullptr)
-      return step_failed(where);
-    at(where.shard).reopen_at
-      = mono_now(self_) + in_ms(limits::orphan_interval);
-    ++at(where.shard).waits;
+      return step_failed(where, node);
+    work.reopen_at = mono_now(self_) + in_ms(limits::orphan_interval);
+    work.awaited.insert(node);
     self_->request(link, caf::infinite, open_replica{where.shard})
       .then(
         [this, where, node](replica_id made) {
-          if (auto* work = find(where); work != nullptr && made != replica_id{})
-            work->opened[node] = made;
-          step_done(where);
+          if (auto* led = find(where); led != nullptr && made != replica_id{})
+            led->opened[node] = made;
+          step_done(where, node);
         },
-        [this, where](const caf::error&) { step_failed(where); });
+        [this, where, node](const caf::error&) { step_failed(where, node); });
   }
 
   void change_group(group_term where,
@@ -405,34 +412,37 @@ private:
       request.members.push_back({one.id, one.voter});
     if (members.size() < work.seen.members.size())
       work.search_at = 0; // a member leaves: look for its replica soon
-    ++work.waits;
+    const auto node = services_->actors.node;
+    work.awaited.insert(node);
     self_
       ->request(services_->actors.replicas.at(where.shard.value()),
                 caf::infinite, std::move(request))
-      .then([this, where] { step_done(where); },
-            [this, where](const caf::error&) { step_failed(where); });
+      .then(
+        [this, where, node] { step_done(where, node); },
+        [this, where, node](const caf::error&) { step_failed(where, node); });
   }
 
   /// Does nothing if too many are under way: the next look tries again.
   void hand_over(group_term where, replica_id to, std::string_view why) {
     if (!leaving_.enter(where.shard, mono_now(self_)))
       return;
-    ++at(where.shard).waits;
+    const auto node = services_->actors.node;
+    at(where.shard).awaited.insert(node);
     services_->events.add(log_level::info, "hand_over",
                           {"shard", where.shard.value()}, why);
     self_
       ->request(services_->actors.replicas.at(where.shard.value()),
                 caf::infinite, transfer_leader{where.shard, to})
       .then(
-        [this, where, version = map_.version] {
+        [this, where, node, version = map_.version] {
           balance_.note_hand_over(where.shard, version, mono_now(self_));
-          step_done(where);
+          step_done(where, node);
           if (auto* here = find(where))
             here->not_before = mono_now(self_) + in_ms(limits::hand_over_time);
         },
-        [this, where](const caf::error&) {
+        [this, where, node](const caf::error&) {
           leaving_.leave(where.shard);
-          step_failed(where);
+          step_failed(where, node);
         });
   }
 
@@ -446,20 +456,20 @@ private:
         ask_status(work.seen.shard);
   }
 
-  void step_done(group_term where) {
+  void step_done(group_term where, node_id node) {
     auto* work = find(where);
     if (work == nullptr)
       return;
-    work->waits -= std::min<std::size_t>(work->waits, 1);
+    work->awaited.extract(node); // only one
     work->delay.reset();
     ask_status(where.shard);
   }
 
-  void step_failed(group_term where) {
+  void step_failed(group_term where, node_id node) {
     auto* work = find(where);
     if (work == nullptr)
       return;
-    work->waits -= std::min<std::size_t>(work->waits, 1);
+    work->awaited.extract(node); // only one
     work->not_before = mono_now(self_) + work->delay.next(rng_).count();
     services_->events.add(
       log_level::info, "move_delayed", {"shard", where.shard.value()},
@@ -484,18 +494,20 @@ private:
     work.search_at = now + in_ms(limits::orphan_interval);
     const group_term where{work.seen.shard, work.seen.term};
     for (const auto& row : map_.nodes) {
-      const auto link = services_->actors.links.find(row.node);
-      if (link == nullptr || may_keep_replica(work, row.node))
+      const auto node = row.node;
+      const auto link = services_->actors.links.find(node);
+      if (link == nullptr || may_keep_replica(work, node)
+          || work.awaited.contains(node))
         continue;
-      ++work.waits;
+      work.awaited.insert(node);
       self_->request(link, caf::infinite, read_status{where.shard})
         .then(
-          [this, where, node = row.node](const replica_status& there) {
-            step_done(where);
+          [this, where, node](const replica_status& there) {
+            step_done(where, node);
             if (there.self != replica_id{})
               close_on_node(where, node, there.self);
           },
-          [this, where](const caf::error&) { step_failed(where); });
+          [this, where, node](const caf::error&) { step_failed(where, node); });
     }
   }
 
@@ -506,12 +518,13 @@ private:
       return;
     // The replica refuses until it misses its leader.
     work->search_at = mono_now(self_) + in_ms(limits::raft_election);
-    ++work->waits;
+    work->awaited.insert(node);
     self_
       ->request(link, caf::infinite,
                 close_replica{where.shard, found, where.term})
-      .then([this, where] { step_done(where); },
-            [this, where](const caf::error&) { step_failed(where); });
+      .then(
+        [this, where, node] { step_done(where, node); },
+        [this, where, node](const caf::error&) { step_failed(where, node); });
   }
 
   rebalancer_actor::pointer self_;

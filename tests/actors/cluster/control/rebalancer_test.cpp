@@ -216,6 +216,27 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(rebalancer_node,
+                  "a leader hands over although its change of members hangs") {
+  place({here, there});
+  ours->unanswered = caf::type_id_v<change_members>;
+  place({here});
+  place({here, there});
+  tell(rebalancer, node_fitness{here, lead_obstacle::slow_disk});
+  run();
+  CHECK(given == std::vector{there});
+}
+
+TEST_CASE_FIXTURE(rebalancer_node,
+                  "a node that does not answer holds back no other step") {
+  led.members.push_back({make_replica_id(there, 77), false, {}});
+  theirs->unanswered = caf::type_id_v<open_replica>;
+  place({here, there});
+  CHECK(theirs->all<open_replica>().size() == 1);
+  place({here});
+  CHECK(led.members.size() == 1);
+}
+
+TEST_CASE_FIXTURE(rebalancer_node,
                   "a node that stops asks the others to give nothing back") {
   place({here, there});
   tell(rebalancer, quiesce{});
