@@ -168,9 +168,10 @@ caf::result<frame::reply> judge_token(storage::state_store& store,
   if (request.is_key)
     return make_token_reply(store, request, {});
   const auto row = store.credentials(request.user);
-  if (!row)
+  auto profile = store.user(request.user);
+  if (!row || !profile)
     return caf::make_error(errc::user_not_found);
-  auto user = store.user(request.user).value_or(user_row{.user = request.user});
+  auto& user = *profile;
   if (request.token.issuer != row->tokens.issuer) {
     const bool may_claim = user.unclaimed && !user.disabled;
     return caf::make_error(may_claim ? errc::user_not_found : errc::forbidden);

@@ -56,7 +56,7 @@ public:
 
   apply_result commit(shard_id shard, const command& change);
 
-  /// These two are not for rows that `apply_view` caches.
+  /// These two are not for rows that `apply_view` may have cached.
   template <class Row>
   void put(const row_key<Row>& key, const Row& row) {
     put_bytes(key, encode(row));

@@ -131,6 +131,57 @@ public:
     store_.scan<data_table::contact>(check_second);
   }
 
+  /// Without its profile, an account has lost its restrictions. So it counts as
+  /// lost, and only a lock-out stays.
+  void erase_orphaned_credentials(unix_ms now_ms) {
+    store_.scan<data_table::credentials>(
+      [&](const names& key, const credentials_row& login) {
+        const user_id user{key.first};
+        if (state_.user(user))
+          return;
+        store_.erase(keys_of(user).credentials(user));
+        if (login.tokens.disabled)
+          store_.commit(
+            key.shard,
+            put_user{.user = user, .disabled = true, .now_ms = now_ms});
+      });
+  }
+
+  /// A repair can lose a conversation's own row alone. No erasure would find
+  /// its messages, and a new conversation with its id would get its members.
+  void delete_lost_conversations(unix_ms now_ms) {
+    std::map<std::string, conversation_row> lost; // what a deletion must know
+    std::string intact; // the last one, so that its other rows cost no read
+    const auto is_lost = [&](const std::string& name) {
+      if (const conv_id conv{name};
+          name != intact && !lost.contains(name)
+          && (state_.conversation(conv)
+              || store_.find(keys_of(conv).former(conv))))
+        intact = name;
+      return name != intact;
+    };
+    const auto note_entry = [&](const names& key, const conv_entry& entry) {
+      if (!is_lost(key.first))
+        return;
+      auto& row = lost[key.first];
+      row.head = std::max(row.head, message_seq{last_number_of(key.second)});
+      row.last_id = std::max(row.last_id, entry.id);
+    };
+    store_.scan<data_table::message>(note_entry);
+    store_.scan<data_table::change>(note_entry);
+    store_.scan<data_table::member>([&](const names& key, const auto&) {
+      if (is_lost(key.first))
+        ++lost[key.first].member_count;
+    });
+    for (const auto& [name, row] : lost) {
+      const conv_id conv{name};
+      store_.put(keys_of(conv).conversation(conv), row);
+      store_.commit(shard_of(conv), delete_conversation{.conv = conv,
+                                                        .privileged = true,
+                                                        .now_ms = now_ms});
+    }
+  }
+
   void mend_sign_on_links() {
     store_.scan<data_table::credentials>(
       [this](const names& key, const credentials_row& login) {
@@ -244,6 +295,8 @@ void reconcile_shards(offline_store& store, unix_ms now_ms) {
   work.skip_lost_versions();
   work.skip_lost_epochs(now_ms);
   work.reserve_lost_names();
+  work.erase_orphaned_credentials(now_ms);
+  work.delete_lost_conversations(now_ms);
   work.revoke_fenced_keys(now_ms);
   work.mend_each_kind(outbox_row{}.work);
   work.mend_sign_on_links();

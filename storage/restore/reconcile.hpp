@@ -18,7 +18,8 @@ namespace caucus::storage {
 /// - a key that one shard knows as revoked is revoked in all.
 ///
 /// Also reserves the names of members without an account, because a stranger
-/// who registered one could read their conversations. Reads no messages.
+/// who registered one could read their conversations. Deletes what is left of
+/// an account or a conversation whose own row is lost. Reads all messages once.
 void reconcile_shards(offline_store& store, unix_ms now_ms);
 
 /// Returns the commands that repeat every removal that any shard knows of.

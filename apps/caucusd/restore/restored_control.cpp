@@ -90,7 +90,7 @@ void write_control(restored_control control, storage::database& db) {
     return db.state().is_fenced(shard_id{}, definition.provenance);
   });
   // The link in an old log may have been used after this copy was made.
-  if (control.map.setup.empty())
+  if (control.map.setup != setup_finished)
     control.map.setup = setup_on_demand;
   log_write job{.shard = control_shard};
   for (const auto& command : make_control_commands(control)) {

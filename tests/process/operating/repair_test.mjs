@@ -142,6 +142,20 @@ test("a loss that leaves no trace ends old cursors, and the used setup link stay
   assert.equal((await node.post("/api/v1/register", { user: "eve", password, setup })).status, 403);
 });
 
+test("a setup link ends if only its reservation has survived", async (t) => {
+  const node = await Node.start();
+  t.after(() => node.remove());
+  const request = { user: "root", password, setup: await setupCode(node) };
+  assert.equal((await node.post("/api/v1/register", request)).status, 201);
+  await node.kill();
+  const account = readFileSync(walOf(node)).indexOf("$argon2");
+  damage(node, walSize(node) - account, account);
+
+  await repair(node);
+  assert.equal((await node.post("/api/v1/login", { user: "root", password })).status, 401);
+  assert.equal((await node.post("/api/v1/register", request)).status, 403);
+});
+
 test("a node that has lost its identity still knows that it was alone", () =>
   withMessages(async (node, ann, conv) => {
     damage(node, 16384, 0);

@@ -98,6 +98,35 @@ TEST_CASE_FIXTURE(uneven_shards, "a remnant of a lost account keeps its name") {
   commit(bob, create_user{.user = bob, .claims = true});
 }
 
+TEST_CASE_FIXTURE(uneven_shards, "without a profile, only a lock-out stays") {
+  commit(bob, put_user{.user = bob, .disabled = true});
+  for (const auto& user : {ann, bob})
+    store.erase(store.keys(shard_of(user)).user(user));
+  reconcile();
+  CHECK_FALSE(state.credentials(ann));
+  CHECK(state.credentials(bob).value().tokens.disabled);
+  CHECK(
+    store.commit(shard_of(bob), create_user{.user = bob, .claims = true}).error
+    == errc::user_exists);
+}
+
+TEST_CASE_FIXTURE(uneven_shards, "the rest of a lost conversation is deleted") {
+  const auto& keys = store.keys(shard_of(group));
+  const auto message = keys.message(group, message_seq{7});
+  store.put(keys.member(group, bob), member_row{});
+  store.put(message, conv_entry{.id = message_id{9}, .from = bob});
+  commit(bob, put_membership{bob, {.conv = group}});
+  // The rest of the log may have asked for it.
+  store.commit(shard_of(group), delete_conversation{group, ann, true});
+  reconcile();
+  CHECK_FALSE(state.conversation(group));
+  CHECK_FALSE(store.find(message));
+  CHECK(state.conversations_of(bob, {}, 9).empty());
+  create_group({ann});
+  CHECK_FALSE(state.member(group, bob));
+  CHECK(state.conversation(group).value().head > message_seq{7});
+}
+
 TEST_CASE_FIXTURE(uneven_shards,
                   "blocks, watchers and reach follow their owner") {
   create_group({ann, bob});
