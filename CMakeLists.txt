@@ -1,6 +1,6 @@
 # Caucus. Each folder is one library, linked only to the libraries that it may
 # use, so a forbidden use fails to link. scripts/check/layers.py checks the
-# includes. 
+# includes.
 cmake_minimum_required(VERSION 3.25)
 project(caucus LANGUAGES C CXX)
 # Not in project(), which takes only numbers.
@@ -23,7 +23,7 @@ option(CAUCUS_STATIC_ROCKSDB "Prefer a static RocksDB, built like Debian's" OFF)
 option(CAUCUS_CCACHE "Use the compiler cache, if there is one" ON)
 set(CAUCUS_SANITIZE "" CACHE STRING "Argument of -fsanitize=, or nothing")
 option(CMAKE_UNITY_BUILD "Compile several files as one" ON)
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 32 CACHE STRING "How many files compile as one")
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 32) # how many files compile as one
 
 include(compiler)
 include(dependencies)

@@ -22,8 +22,8 @@ endif()
 set_property(GLOBAL PROPERTY JOB_POOLS link=2)
 set(CMAKE_JOB_POOL_LINK link)
 
-# A group of sources takes up to 3 GB. A laptop's container often has many cores
-# and little memory, so memory limits the jobs too. Only Ninja knows pools.
+# A group of sources takes up to 3 GB. So the machine's memory limits the jobs
+# too; a container's own limit does not. Only Ninja knows pools.
 if(CMAKE_UNITY_BUILD)
   cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
   math(EXPR compile_jobs "${memory_mib} / 3072")

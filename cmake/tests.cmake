@@ -95,47 +95,45 @@ function(caucus_fuzz_programs)
   target_link_libraries(zip_fuzz PRIVATE caucus_cli)
 endfunction()
 
-if(EXISTS "${PROJECT_SOURCE_DIR}/tests/main.cpp")
-  caucus_test_main(caucus_test_main)
-  caucus_test_main(caucus_test_main_caf caucus_actors)
-  target_compile_definitions(caucus_test_main_caf PUBLIC CAUCUS_TEST_WITH_CAF=1)
-  caucus_tests(support caucus_test_main caucus_model
-               nlohmann_json::nlohmann_json)
-  caucus_tests(model caucus_test_main)
-  caucus_tests(cluster caucus_test_main)
-  caucus_tests(replication caucus_test_main)
-  caucus_mutants_library()
-  caucus_fuzz_programs()
-  caucus_tests(mutants caucus_test_main)
-  caucus_sim_program()
-  caucus_tests(storage caucus_test_main RocksDB::rocksdb)
-  caucus_tests(search caucus_test_main)
-  caucus_tests(auth caucus_test_main PkgConfig::sodium PkgConfig::jwt
-               OpenSSL::Crypto)
-  caucus_tests(net caucus_test_main caucus_auth nlohmann_json::nlohmann_json
-               OpenSSL::SSL)
-  # Only for these files: the path differs between clones, so the compiler cache
-  # cannot share what is compiled with it.
-  file(GLOB vector_tests "${PROJECT_SOURCE_DIR}/tests/net/protocol/vector_*_test.cpp")
-  set_source_files_properties(
-    ${vector_tests} PROPERTIES COMPILE_DEFINITIONS
-    CAUCUS_VECTORS="${PROJECT_SOURCE_DIR}/tests/vectors")
-  caucus_tests(files caucus_test_main)
-  caucus_tests(backup caucus_test_main)
-  caucus_tests(outbound caucus_test_main OpenSSL::Crypto
-               nlohmann_json::nlohmann_json)
-  caucus_tests(cli caucus_test_main nlohmann_json::nlohmann_json
-               OpenSSL::Crypto)
-  set_source_files_properties(
-    "${PROJECT_SOURCE_DIR}/tests/apps/caucus/import/cases_test.cpp" PROPERTIES
-    COMPILE_DEFINITIONS CAUCUS_EXPORTS="${PROJECT_SOURCE_DIR}/tests/exports")
-  caucus_tests(actors caucus_test_main_caf OpenSSL::SSL)
-  caucus_tests(redis caucus_test_main)
-  caucus_tests(node caucus_test_main_caf nlohmann_json::nlohmann_json)
-  foreach(target actors_test node_test)
-    target_precompile_headers(${target} REUSE_FROM caucus_actors)
-  endforeach()
-endif()
+caucus_test_main(caucus_test_main)
+caucus_test_main(caucus_test_main_caf caucus_actors)
+target_compile_definitions(caucus_test_main_caf PUBLIC CAUCUS_TEST_WITH_CAF=1)
+caucus_tests(support caucus_test_main caucus_model
+             nlohmann_json::nlohmann_json)
+caucus_tests(model caucus_test_main)
+caucus_tests(cluster caucus_test_main)
+caucus_tests(replication caucus_test_main)
+caucus_mutants_library()
+caucus_fuzz_programs()
+caucus_tests(mutants caucus_test_main)
+caucus_sim_program()
+caucus_tests(storage caucus_test_main RocksDB::rocksdb)
+caucus_tests(search caucus_test_main)
+caucus_tests(auth caucus_test_main PkgConfig::sodium PkgConfig::jwt
+             OpenSSL::Crypto)
+caucus_tests(net caucus_test_main caucus_auth nlohmann_json::nlohmann_json
+             OpenSSL::SSL)
+# Only for these files: the path differs between clones, so the compiler cache
+# cannot share what is compiled with it.
+file(GLOB vector_tests "${PROJECT_SOURCE_DIR}/tests/net/protocol/vector_*_test.cpp")
+set_source_files_properties(
+  ${vector_tests} PROPERTIES COMPILE_DEFINITIONS
+  CAUCUS_VECTORS="${PROJECT_SOURCE_DIR}/tests/vectors")
+caucus_tests(files caucus_test_main)
+caucus_tests(backup caucus_test_main)
+caucus_tests(outbound caucus_test_main OpenSSL::Crypto
+             nlohmann_json::nlohmann_json)
+caucus_tests(cli caucus_test_main nlohmann_json::nlohmann_json
+             OpenSSL::Crypto)
+set_source_files_properties(
+  "${PROJECT_SOURCE_DIR}/tests/apps/caucus/import/cases_test.cpp" PROPERTIES
+  COMPILE_DEFINITIONS CAUCUS_EXPORTS="${PROJECT_SOURCE_DIR}/tests/exports")
+caucus_tests(actors caucus_test_main_caf OpenSSL::SSL)
+caucus_tests(redis caucus_test_main)
+caucus_tests(node caucus_test_main_caf nlohmann_json::nlohmann_json)
+foreach(target actors_test node_test)
+  target_precompile_headers(${target} REUSE_FROM caucus_actors)
+endforeach()
 
 add_test(NAME layers COMMAND "${Python3_EXECUTABLE}"
   "${PROJECT_SOURCE_DIR}/scripts/check/layers.py" "${PROJECT_SOURCE_DIR}")

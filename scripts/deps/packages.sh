@@ -158,7 +158,7 @@ missing_in_groups() {
 }
 
 refuse_system() {
-  say "this system is not suitable: $1. Only ./dev run, test and caucus work here, in a container" >&2
+  say "this system is not suitable for this command: $1. Only ./dev run, test and caucus can use a container instead" >&2
   exit "$unsuitable_system"
 }
 
