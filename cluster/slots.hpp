@@ -8,14 +8,15 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <vector>
 
 namespace caucus::cluster {
 
 /// Allows limits::moves_at_a_time groups to move replicas at once, because a
 /// move copies data and syncs disks that clients need too. A group without
-/// progress for limits::move_patience loses its slot if another group needs
-/// one. It gets a slot again when one is free. A nearly empty group needs
-/// none (limits::small_move_entries_max).
+/// progress for limits::move_patience loses its slot to the group that has
+/// waited longest, so stuck groups cannot pass the slots among themselves. A
+/// nearly empty group needs none (limits::small_move_entries_max).
 class move_slots {
 public:
   /// Call it before each step of a group, and while it waits. `mark` is any
@@ -28,19 +29,25 @@ public:
       return true;
     }
     if (inside_.size() >= limits::moves_at_a_time) {
+      note_waiting(group, now);
       const auto longest = std::ranges::min_element(
         inside_, {}, [](const auto& one) { return one.second.since; });
-      if (now - longest->second.since < in_ms(limits::move_patience))
+      if (waiting_.front().group != group
+          || now - longest->second.since < in_ms(limits::move_patience))
         return false;
       inside_.erase(longest);
     }
+    end_waiting(group);
     inside_[group] = {mark, now};
     return true;
   }
 
   /// Call it when the group has moved, cannot go on, or has another leader.
   /// False: it had no slot.
-  bool leave(shard_id group) { return inside_.erase(group) > 0; }
+  bool leave(shard_id group) {
+    end_waiting(group);
+    return inside_.erase(group) > 0;
+  }
 
   [[nodiscard]] bool has(shard_id group) const {
     return inside_.contains(group);
@@ -51,7 +58,30 @@ private:
     std::uint64_t mark = 0;
     mono_ms since = 0;
   };
+  struct waiter {
+    shard_id group;
+    mono_ms asked_at = 0;
+  };
+
+  /// Also drops the groups that have stopped asking.
+  void note_waiting(shard_id group, mono_ms now) {
+    if (const auto i = std::ranges::find(waiting_, group, &waiter::group);
+        i != waiting_.end())
+      i->asked_at = now;
+    else
+      waiting_.push_back({group, now});
+    std::erase_if(waiting_, [now](const waiter& one) {
+      return now - one.asked_at >= in_ms(limits::move_patience);
+    });
+  }
+
+  void end_waiting(shard_id group) {
+    std::erase_if(waiting_,
+                  [group](const waiter& one) { return one.group == group; });
+  }
+
   std::map<shard_id, progress> inside_;
+  std::vector<waiter> waiting_; // in the order of their first requests
 };
 
 /// Allows limits::hand_overs_at_a_time hand-overs at once. Clients of a group

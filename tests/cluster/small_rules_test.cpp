@@ -95,6 +95,17 @@ TEST_CASE("a group without progress makes room for another one") {
   CHECK(slots.has(shard_id{1}));
 }
 
+TEST_CASE("stuck groups do not starve a group that always asks last") {
+  constexpr shard_id last{6};
+  move_slots slots;
+  for (mono_ms now = 0; now < 4 * ms(limits::move_patience) && !slots.has(last);
+       now += ms(limits::rebalancer_tick))
+    for (std::uint16_t group = 1; group <= last.value(); ++group)
+      if (group != 5 || now == 0) // this one stops asking
+        (void)slots.enter(shard_id{group}, 0, now);
+  CHECK(slots.has(last));
+}
+
 TEST_CASE(
   "a new node gets leaders at once, and one that returns after a while") {
   constexpr auto calm = ms(limits::leader_settle);

@@ -349,11 +349,11 @@ private:
         break;
       case step_kind::blocked: slots_.leave(shard); break;
       case step_kind::catching_up:
-        if (may_move())
+        if (!work.awaited.contains(step.node) && may_move())
           await_standby(work, step.node);
         break;
       case step_kind::open:
-        if (may_move())
+        if (!work.awaited.contains(step.node) && may_move())
           open_on_node(here, step.node);
         break;
       case step_kind::change:
@@ -387,8 +387,6 @@ private:
 
   void open_on_node(group_term where, node_id node) {
     auto& work = at(where.shard);
-    if (work.awaited.contains(node))
-      return;
     const auto link = services_->actors.links.find(node);
     if (link == nullptr)
       return step_failed(where, node);
