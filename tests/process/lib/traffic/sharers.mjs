@@ -52,13 +52,18 @@ export class Sharers {
     }
   }
 
+  /// Tries any node first, and after a failure only ready ones, like a load balancer.
+  /// A node that is cut off takes 30 s to refuse the three requests of one attempt.
   async #upload(person, random) {
     const bytes = randomBytes(1 + random.below(200_000));
     let problem;
-    const id = await until(() => `an upload: ${problem}`, () =>
-      upload(random.pick(this.#cluster.nodes), person.token, bytes, { conv: person.conv },
+    const id = await until(() => `an upload: ${problem}`, async () => {
+      const node = random.pick(this.#cluster.nodes);
+      if (problem && !(await node.readiness().catch(() => "")).startsWith("ready")) return undefined;
+      return upload(node, person.token, bytes, { conv: person.conv },
         { chunkSize: 65_536, retryDelays: [100, 1000] })
-        .catch((error) => { problem = error; }), { pause: 200 });
+        .catch((error) => { problem = error; });
+    }, { pause: 200 });
     return { person, id, hash: sha256(bytes), word: randomBytes(10).toString("hex") };
   }
 
