@@ -16,7 +16,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   message.files.emplace_back().name = text;
   const conv_entry entry{.content = message};
   const search::pattern wanted{text, {}};
-  const auto places = wanted.match(entry);
+  const auto places
+    = wanted.match(entry).value_or(std::vector<frame::match_place>{});
   if (places.empty() != wanted.terms().empty())
     std::abort();
   for (const auto& place : places)
