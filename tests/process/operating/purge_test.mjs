@@ -212,7 +212,8 @@ test("three nodes", async (t) => {
     const conv = "a:large";
     const word = newWord();
     const client = await connect(cluster.nodes[0]);
-    await fill(client, conv, 250, word);
+    // The job takes 32 steps of 50 ms. The gauge, which changes once a second, could miss fewer.
+    await fill(client, conv, 500, word);
     const { text } = await adminAt(cluster.nodes[0], "explain", conv, "1");
     const leader = cluster.nodes.find((node) => text.includes(`node ${node.number} leads`));
     const [asked] = cluster.others(leader);
