@@ -16,6 +16,7 @@ fuzz() {
   local name report result=ok
   name="$(basename "$1" _fuzz)"
   report="$("$1" "$seconds" "$root/tests/fuzz/seeds/$name" 2>&1)" || result=FAILED
+  [ "$result" != ok ] || report="${report##*$'\n'}" # a parser may print its progress
   echo "$result: $name: $report"
   [ "$result" = ok ]
 }
