@@ -60,13 +60,13 @@ add_node_options() {
 # Runs in the container, as its root. The owner of build/ then takes over, so that
 # new files belong to the user, however the engine maps user ids. install.sh ran
 # for the image, and runs again for the tools that live in the cache. Beside a running
-# node, chown would fail on a file that RocksDB has just removed.
+# node, chown -R would fail on a file that RocksDB has just removed.
 # shellcheck disable=SC2016 # the container's shell expands these
 container_start='
   root="$1" words="$2" && shift 2
   user=$(stat -c %u "$root/build") group=$(stat -c %g "$root/build")
   [ -z "$words" ] || "$root/scripts/deps/install.sh" $words
-  [ "$1" = caucus ] || chown -R --from=0 "$user:$group" "$HOME"
+  [ "$user" = 0 ] || find "$HOME" -ignore_readdir_race -uid 0 -exec chown -h "$user:$group" {} +
   exec setpriv --reuid "$user" --regid "$group" --clear-groups "$root/dev" "$@"'
 
 # Runs ./dev caucus beside the node of ./dev run, where it finds the node's port
