@@ -76,7 +76,7 @@ withNode("notifications", scene => {
     assert.equal(await page.evaluate(() => notes), 0);
     await switchSound();
     await ben.send(hikes, "Sunday?");
-    await page.waitForFunction(() => notes > 0);
+    await page.waitForFunction(() => notes > 0 && shown.length > 1);
     assert.deepEqual(await page.evaluate(() => shown.map(({ text }) => text)),
       [`Board: ${ben.user}: Please sign`, `Hikes: ${ben.user}: Sunday?`]);
     assert.deepEqual(
@@ -137,6 +137,7 @@ withNode("notifications", scene => {
     });
     await ben.send(conv, "A secret");
     await ben.event("away", ({ status }) => status === "away");
+    await page.waitForFunction(() => shown.length > 0);
     assert.deepEqual(await page.evaluate(() => shown.map(({ text }) => text)),
                      [`Lunch: ${ben.user}: New message`]);
     assert.match(await page.title(), /^\(1\)/);
