@@ -5,6 +5,7 @@
 // This file runs alone, because it takes all cores and limits a time.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -17,6 +18,8 @@ import { Chatters } from "../lib/traffic/chatters.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
 const LISTENERS = 2000; // sessions that only read
+const HEAVY_SESSIONS = 8; // of the sender whose refusals are checked
+const FRAME_COMMANDS = 64; // the most that the protocol allows
 const LOAD_MS = 4000;
 const QUIET_MS = 1000; // for a message of the quiet pair
 const GROWTH = 64 << 20; // of memory in the second half of the load
@@ -64,11 +67,10 @@ class HeavySender {
   #longest = 0;
   #waiting = []; // [{ seq, confirmed }]: messages whose frame has not arrived
 
-  /// `sender` writes to `conv`, and `listener` is a session of the same user.
-  constructor(sender, listener, conv) {
-    Object.assign(this, { sender, listener, conv });
-    this.running = Promise.all([this.#listen(),
-      ...Array.from({ length: 100 }, () => this.#send())]);
+  /// `sessions` write to `conv`, and `listener` reads. All belong to one user.
+  constructor(sessions, listener, conv) {
+    Object.assign(this, { sessions, listener, conv });
+    this.running = Promise.all([this.#listen(), ...sessions.map((one) => this.#send(one))]);
     this.running.catch(() => {}); // `stop` reports the error
   }
 
@@ -77,17 +79,25 @@ class HeavySender {
     return Math.round(Math.max(this.#longest, performance.now() - oldest));
   }
 
-  async #send() {
+  /// Under overload, the node reads one frame of a busy socket in each turn. So
+  /// small frames would only wait in TCP: a refusal takes full ones, on many sockets.
+  async #send(session) {
     for (;;) {
-      this.sender.events.length = 0;
-      try {
-        const { seq } = await this.sender.send(this.conv, "more");
-        this.#waiting.push({ seq, confirmed: performance.now() });
-      } catch (error) {
-        if (!(error instanceof Refused)) throw error;
-        this.refusals.push(error);
-        await rest(error.retryAfterMs);
-      }
+      session.events.length = 0;
+      const frame = Array.from({ length: FRAME_COMMANDS }, () =>
+        ({ op: "msg.send", conv: this.conv, cid: randomUUID(), body: { text: "more" } }));
+      await Promise.all(session.askTogether(frame).map((answer) => this.#record(answer)));
+    }
+  }
+
+  async #record(answer) {
+    try {
+      const { seq } = await answer;
+      this.#waiting.push({ seq, confirmed: performance.now() });
+    } catch (error) {
+      if (!(error instanceof Refused)) throw error;
+      this.refusals.push(error);
+      await rest(error.retryAfterMs);
     }
   }
 
@@ -102,8 +112,7 @@ class HeavySender {
   }
 
   async stop() {
-    this.sender.terminate();
-    this.listener.terminate();
+    for (const session of [...this.sessions, this.listener]) session.terminate();
     await this.running.catch((error) => {
       if (!(error instanceof Gone)) throw error;
     });
@@ -121,13 +130,13 @@ async function overload(from, to, { users, senders }) {
   try {
     await until(() => `the listeners: ${parts[0].said}`,
       () => parts[0].said.includes(`${LISTENERS} sessions, `), { ms: 120000 });
-    const [sender, listener] = await Promise.all([from, to].map((node) =>
-      Client.open(node, mint(node, `${prefix}-0`))));
+    const [listener, ...sessions] = await Promise.all([to, ...Array(HEAVY_SESSIONS).fill(from)]
+      .map((node) => Client.open(node, mint(node, `${prefix}-0`))));
     const pair = await Chatters.begin(to, ...quiet);
     parts.push(startLoad(from, ...accounts, ...senders));
-    const { conv } = await sender.event("the first message of the load",
+    const { conv } = await sessions[0].event("the first message of the load",
       (event) => event.ev === "message");
-    const heavy = new HeavySender(sender, listener, conv);
+    const heavy = new HeavySender(sessions, listener, conv);
     parts.push(heavy);
     const halfMs = slowness(to) * LOAD_MS / 2;
     await rest(halfMs);
