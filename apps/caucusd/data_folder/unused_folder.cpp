@@ -5,6 +5,7 @@
 #include "apps/caucusd/data_folder/identity.hpp"
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
+#include "model/settings/setting_row.hpp"
 #include "model/webhook.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/format/ownership.hpp"
@@ -29,6 +30,8 @@ bool has_remote_store(const store_layout& stores) {
 
 bool is_setting_used(const set_setting& setting) {
   const auto& name = setting.name;
+  if (name == setting_server) // the first value only repeats the options
+    return !setting.before.value_or("").empty();
   return name.starts_with(setting_key_prefix) || name == setting_setup
          || name == setting_webhooks
          || (name == setting_files
@@ -52,22 +55,23 @@ bool is_batch_used(std::string_view payload) {
   });
 }
 
-/// After a stop or a power cut, a confirmed command may be only in the log.
+/// After a stop or a power cut, a confirmed command may be only in the log. And
+/// only the control group's whole log shows whether the settings have changed.
 bool is_log_used(storage::database& db, shard_id shard) {
   shard_log log; // has no payloads of commands
-  std::vector<log_entry> unapplied;
-  return !db.log().load(shard, log).ok()
-         || !db.log()
-               .read(shard, log_index{log.applied.value() + 1},
-                     log_index{~0ULL}, SIZE_MAX, unapplied)
-               .ok()
-         || std::ranges::any_of(unapplied, [](const log_entry& entry) {
-              return entry.kind == entry_kind::command
-                     && is_batch_used(*entry.payload);
-            });
+  if (!db.log().load(shard, log).ok())
+    return true;
+  const log_index first{shard == control_shard ? 1 : log.applied.value() + 1};
+  std::vector<log_entry> entries;
+  if (!db.log().read(shard, first, log_index{~0ULL}, SIZE_MAX, entries).ok())
+    return true;
+  const bool is_cut = entries.empty() && first <= log.applied;
+  return is_cut || std::ranges::any_of(entries, [](const log_entry& entry) {
+           return entry.kind == entry_kind::command
+                  && is_batch_used(*entry.payload);
+         });
 }
 
-/// Settings do not count: nothing tells them from the package's options.
 bool is_map_used(const cluster_map& map) {
   return map.nodes.size() > 1 || !map.keys.empty() || !map.setup.empty()
          || has_remote_store(map.files);
@@ -104,7 +108,7 @@ void set_store_aside(const std::filesystem::path& data) {
     if (std::filesystem::exists(data / name))
       std::filesystem::rename(data / name, aside / name);
   spdlog::info("msg=folder_set_aside to={} reason=\"it has no user, "
-               "conversation or key; its settings no longer hold\"",
+               "conversation, key or changed setting\"",
                aside.string());
 }
 

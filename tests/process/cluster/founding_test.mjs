@@ -77,6 +77,18 @@ describe("founding", { concurrency: true }, () => {
     await until("it to end", () => !stale.alive);
   });
 
+  test("a node without users keeps a changed setting when it gets cluster options", async (t) => {
+    const cluster = newCluster(t);
+    const single = await Node.start();
+    t.after(() => single.remove());
+    const { code, text } = await caucus("admin", "settings", "registration", "closed", "--data", single.data);
+    assert.equal(code, 0, text);
+    await single.stop();
+    const grown = await cluster.launch({ expect: 3, data: single.data, files: null });
+    await grown.ready();
+    await assert.rejects(grown.register("ann"), /forbidden/);
+  });
+
   test("the copy of a folder refuses to start, or ends when it meets the original", async (t) => {
     const cluster = newCluster(t);
     const [data, copied] = [await singleFolder("ann"), tempDir()];
