@@ -20,6 +20,8 @@ namespace {
 
 /// What is kept of each value, before it is cut to its number of characters.
 constexpr std::size_t page_value_bytes_max = 4096;
+/// Open elements, as in Chromium. Beyond: the page ends within 4 kB.
+constexpr int page_depth_max = 512;
 
 /// The converter for a charset, as browsers choose it
 /// (https://encoding.spec.whatwg.org). A page cannot name any other, because
@@ -131,10 +133,11 @@ private:
     : rest_(html), deadline_(deadline) {}
 
   /// libxml2 takes quadratic time for many attributes or open elements. It asks
-  /// for 4 kB at a time, so the page can end when the time is up.
+  /// for 4 kB at a time, so the page can end when the time is up. That alone is
+  /// too late for elements: they open cheaply, and each end tag searches all.
   static int give_input(void* data, char* buffer, int size) {
     auto& self = *static_cast<page_reader*>(data);
-    if (thread_cpu_time() > self.deadline_)
+    if (thread_cpu_time() > self.deadline_ || self.depth_ > page_depth_max)
       return 0;
     const auto count = self.rest_.copy(buffer, static_cast<std::size_t>(size));
     self.rest_.remove_prefix(count);
@@ -144,6 +147,7 @@ private:
   static void on_start(void* data, const xmlChar* name,
                        const xmlChar** attributes) {
     auto& self = *static_cast<page_reader*>(data);
+    ++self.depth_;
     const auto tag = view_of(name);
     if (tag == "meta")
       self.read_meta(attributes);
@@ -155,6 +159,7 @@ private:
 
   static void on_end(void* data, const xmlChar* name) {
     auto& self = *static_cast<page_reader*>(data);
+    --self.depth_;
     self.is_in_title_ &= view_of(name) != "title";
     self.is_in_svg_ &= view_of(name) != "svg";
   }
@@ -188,6 +193,7 @@ private:
   std::string_view rest_;
   std::chrono::nanoseconds deadline_;
   values found_;
+  int depth_ = 0;
   bool is_in_title_ = false;
   bool is_in_svg_ = false;
 };

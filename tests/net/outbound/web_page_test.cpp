@@ -82,6 +82,13 @@ TEST_CASE("a page that would take quadratic time ends early") {
   }
 }
 
+TEST_CASE("a page ends where too many elements are open") {
+  CHECK(title_of(repeated("<b>", 4000) + "<title>A").empty());
+  CHECK(
+    title_of(repeated("<b>", 500) + repeated("<i></i><br>", 1000) + "<title>A")
+    == "A");
+}
+
 TEST_CASE("only the first bytes of a picture say its type") {
   CHECK(find_picture_type("\xff\xd8\xff\xe0") == "image/jpeg");
   CHECK(find_picture_type("GIF89a") == "image/gif");

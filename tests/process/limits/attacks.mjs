@@ -245,7 +245,8 @@ export const attacks = {
 
   async "link previews"({ sites, attackers, bystander, conv }) {
     Object.assign(sites.pages, { "/silent": () => {}, "/tea": article({ title: "Tea" }),
-      "/nested": html("<b>".repeat(100_000) + "</i>".repeat(100_000)) });
+      // A deeper page would end at once. This one takes all the time for parsing.
+      "/nested": html("<b>".repeat(500) + "</i>".repeat(100_000)) });
     const preview = ({ client }, path) => client.ask("link.preview", { conv, url: `http://site.test/${path}` });
     const codes = [];
     return {
