@@ -245,12 +245,13 @@ export const attacks = {
 
   async "link previews"({ sites, attackers, bystander, conv }) {
     Object.assign(sites.pages, { "/silent": () => {}, "/tea": article({ title: "Tea" }),
-      // A deeper page would end at once. This one takes all the time for parsing.
-      "/nested": html("<b>".repeat(500) + "</i>".repeat(100_000)) });
+      "/nested": html("<b>".repeat(100_000) + "</i>".repeat(100_000)),
+      // Stays below the limit of depth, and so takes all the time for parsing.
+      "/costly": html("<b>".repeat(500) + "</i>".repeat(100_000)) });
     const preview = ({ client }, path) => client.ask("link.preview", { conv, url: `http://site.test/${path}` });
     const codes = [];
     return {
-      flood: (who) => times(16, async (i) => codes.push(await codeOf(preview(who, i === 0 ? "nested" : "silent")))),
+      flood: (who) => times(16, async (i) => codes.push(await codeOf(preview(who, ["nested", "costly"][i] ?? "silent")))),
       probe: async () => assert.equal((await preview(bystander, "tea")).card.title, "Tea"),
       verify: () => assert.deepEqual([...new Set(codes)].sort(), ["ok", "rate_limited"]),
     };
