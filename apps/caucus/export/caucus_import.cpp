@@ -589,6 +589,8 @@ import_summary import_caucus_export(const file_opener& open,
   progress meter{"conversations"};
   std::uint64_t done = 0;
   context.read_lines("conversations.jsonl", [&](json_view row) {
+    if (row["open"].is_true())
+      summary.open_groups.add(row["conv"].text() + ' ' + row["title"].text());
     try {
       const bool is_new = caucus_conversation_import{context, row}.run();
       ++(is_new ? summary.rooms.added : summary.rooms.known);

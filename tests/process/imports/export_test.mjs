@@ -123,7 +123,8 @@ async function importWithoutFilm(t) {
 test("export, import and export again give the same bytes, also after a failed import", async (t) => {
   await expectRun(importWithoutFilm(t), 1, /new: 5 users and 113 messages.*status 403/s);
   await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 4 messages/);
-  await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 0 messages/);
+  await expectRun(fresh.run("caucus", join(dir, "first")), 0,
+    /new: 0 users and 0 messages.*can join again:\n  g:\S+ Tea\n/s);
   await expectRun(exportOf(fresh, "second", "--all"), 0, /117 messages/);
   assert.deepEqual(contentOf("second"), contentOf("first"));
   const { read_only, members } = linesOf("second/conversations.jsonl").find(({ conv }) => conv === tea);
