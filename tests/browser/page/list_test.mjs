@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
+import { laterTimestamp } from "../../process/lib/wait.mjs";
 import { button, withClub } from "../support/club.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
@@ -25,6 +26,7 @@ withClub("the list of conversations", [], club => {
     await club.say("ben", convs.Noise, "la la");
     for (let i = 0; i < 100; ++i)
       await club.group(["ann", "ben", "zola", "olga"][i % 4], `Project ${i}`, ["olga"]);
+    await laterTimestamp();
     const lunch = await club.group("ben", "Lunch", ["olga"]);
     await club.ask("olga", "msg.report", { conv: convs.Budget, seq });
     const [desk, phone] = [await club.visit("olga"), await club.visit("olga")];

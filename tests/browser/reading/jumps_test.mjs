@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
+import { laterTimestamp } from "../../process/lib/wait.mjs";
 import { GroupScene } from "../support/group_scene.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
@@ -111,6 +112,7 @@ withNode("finding one's way", scene => {
     const club = await GroupScene.found(scene);
     await club.register("zola", "Émile Zola");
     await club.createGroup("Emigrés");
+    await laterTimestamp();
     await club.say("anna", "Mine");
     const anna = await club.arrive();
     const { page, page: { keyboard } } = anna;

@@ -10,7 +10,7 @@ import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
 import { wordsIn } from "../lib/files.mjs";
 import { binary, Node, password } from "../lib/node.mjs";
 import { adminToken, mint } from "../lib/token.mjs";
-import { until } from "../lib/wait.mjs";
+import { laterTimestamp, until } from "../lib/wait.mjs";
 
 let cluster, nodes;
 before(async () => {
@@ -38,6 +38,7 @@ test("a login lasts across refreshes, and ends on all nodes with its tokens and 
   const ann = { user: "ann", password };
   const own = await getToken(nodes[0], "login", ["192.0.2.1", "Desk/1"], ann);
   const stolen = await getToken(nodes[1], "login", ["192.0.2.2", "Phone/1"], ann);
+  await laterTimestamp();
   const refreshed = await getToken(nodes[2], "token", ["2001:db8::7", `\xff<b>${"x".repeat(300)}`],
     { token: stolen.token });
   const staying = await Client.open(nodes[2], own);

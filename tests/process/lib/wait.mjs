@@ -12,6 +12,10 @@ export class Late extends Error {}
 /// Waits for a fixed time. Only for tests in which time itself matters.
 export const rest = (ms) => new Promise((resume) => setTimeout(resume, ms));
 
+/// Waits until the next command gets a later time than all earlier ones. Without it,
+/// messages of different conversations may tie or swap: see `limits::lease_age_max`.
+export const laterTimestamp = () => rest(10);
+
 /// Rejects if `promise` takes longer than `ms`. `what` describes the condition:
 /// a text, or a function that makes the text when it is needed.
 export function within(ms, what, promise) {

@@ -5,7 +5,7 @@ import { addKey } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
 import { mint } from "../lib/token.mjs";
-import { until } from "../lib/wait.mjs";
+import { laterTimestamp, until } from "../lib/wait.mjs";
 
 let node, shop, ann, bob, eva;
 
@@ -115,8 +115,10 @@ test("the list has each mention once, as long as its reader can read it", async 
   await until("her list", async () => (await eva.ask("conv.list")).conversations.length === 2);
   const own = await eva.send(first, "own", { mentions_all: "everyone" });
   await ann.send(first, "reply", { reply_to: own.seq, thread_only: true });
+  await laterTimestamp();
   await ann.send(second, "both", { mentions: ["eva"], mentions_all: "here" });
   await ann.send(second, "nobody");
+  await laterTimestamp();
   const { seq } = await ann.send(first, "named", { mentions: ["eva"] });
   await eva.ask("mark.read", { conv: first, seq });
   assert.deepEqual(await listed(), ["named", "both", "reply"]);
