@@ -118,18 +118,19 @@ const counters = ["work_units", "rows_read", "rows_written", "row_bytes_read",
 /// The node's counters, when the outbox and the presence have finished. Background
 /// work pauses between its steps, so only more `polls` show that it has ended too.
 async function atRest(polls = 2) {
-  let before = await node.counters(...counters);
-  let rests = 0;
+  let quiet = { since: Date.now(), counts: await node.counters(...counters), polls: 0 };
   return until("the node to rest", async () => {
-    const [last, now] = [before, await node.counters(...counters)];
-    before = now;
-    const [, rowsRead, rowsWritten, bytesRead] = now.map((count, i) => count - last[i]);
-    rests = rowsWritten === 0 && rowsRead < idleRows && bytesRead < idleBytes ? rests + 1 : 0;
-    return rests === polls && now;
+    const counts = await node.counters(...counters);
+    const [, rowsRead, rowsWritten, bytesRead] = counts.map((n, i) => n - quiet.counts[i]);
+    const rowsMax = idleRows + idleRowsPerMs * (Date.now() - quiet.since);
+    if (rowsWritten === 0 && rowsRead < rowsMax && bytesRead < idleBytes) ++quiet.polls;
+    else quiet = { since: Date.now(), counts, polls: 0 };
+    return quiet.polls === polls && counts;
   }, { pause: 60, ms: 120000 });
 }
 
-/// An idle node reads its cluster map now and then.
+/// An idle node reads about 400 rows a second, in bursts.
+const idleRowsPerMs = 1;
 const idleRows = 200;
 const idleBytes = 64 << 10;
 
