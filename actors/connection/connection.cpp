@@ -4,6 +4,7 @@
 
 #include "actors/connection/client_session.hpp"
 #include "actors/connection/commands/back_end_commands.hpp"
+#include "actors/connection/commands/ban_commands.hpp"
 #include "actors/connection/commands/directory_commands.hpp"
 #include "actors/connection/commands/file_commands.hpp"
 #include "actors/connection/commands/hook_commands.hpp"

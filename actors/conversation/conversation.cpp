@@ -222,10 +222,22 @@ private:
 
   void on(const conv_call& call, const frame::hook_list&,
           const reply_promise& promise) {
+    confirm_group_admin(call, hook_admins_text, promise);
+  }
+
+  void on(const conv_call& call, const frame::conv_bans&,
+          const reply_promise& promise) {
+    confirm_group_admin(
+      call, "only a group's owners and admins may list its bans", promise);
+  }
+
+  /// Refuses all but a group's admins. The connection then reads the list.
+  void confirm_group_admin(const conv_call& call, const char* refusal,
+                           const reply_promise& promise) {
     if (context_.cached->is_direct()
         || (!call.privileged
             && context_.cached->member(call.user)->role == member_role::member))
-      context_.refuse(promise, errc::forbidden, hook_admins_text);
+      context_.refuse(promise, errc::forbidden, refusal);
     else
       context_.finish(promise, frame::done{});
   }

@@ -81,6 +81,16 @@ struct hooks_query {
   std::string token{};
 };
 
+/// The people who are kept out of `conv` at this time, by id.
+struct bans_query {
+  static constexpr unsigned wire_id = 43;
+  static constexpr version_number added_in = 3;
+  using page = frame::ban_page;
+
+  conv_id conv{};
+  unix_ms now_ms = 0;
+};
+
 /// Open reports, by conversation and message.
 struct reports_query {
   static constexpr unsigned wire_id = 6;
@@ -134,7 +144,7 @@ using list_query
   = std::variant<all_users_query, matching_users_query, people_query,
                  profiles_query, groups_query, invites_query, reports_query,
                  files_query, charged_files_query, messages_query, hooks_query,
-                 mentions_query>;
+                 mentions_query, bans_query>;
 
 // -- reading a page -----------------------------------------------------------
 

@@ -1624,6 +1624,33 @@ export interface ConvMuteFields {
   until: number;
 }
 
+/** Reads a page of the people who are kept out of a group. */
+export interface ConvBansFields {
+  /** A conversation's id, opaque to clients. */
+  conv: string;
+  /** The `next` of the previous page. */
+  after?: string;
+  /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+  limit?: number;
+}
+
+/** Somebody who cannot join a group, unless an admin adds them. */
+export interface Ban {
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  user: string;
+  /** An admin has removed them. That outlasts a mute. */
+  removed?: true;
+  /** Milliseconds since 1970-01-01 UTC. */
+  muted_until?: number;
+}
+
+/** The answer to `conv.bans`. */
+export interface BanPage {
+  bans: Ban[];
+  /** Present if more rows follow. Pass it as `after`. */
+  next?: string;
+}
+
 /** Chooses the caller's status. */
 export interface PresenceSetFields {
   /** The status that a user chooses. Others see `invisible` as `offline`. */
@@ -3521,6 +3548,7 @@ export interface Commands<B = Body> {
   "conv.list": [ConvListFields, ConversationPage<B>];
   "conv.members": [ConvMembersFields, MemberPage];
   "conv.mute": [ConvMuteFields, Entered];
+  "conv.bans": [ConvBansFields, BanPage];
   "presence.set": [PresenceSetFields, Empty];
   "presence.watch": [PresenceWatchFields, PresenceList];
   "presence.unwatch": [PresenceUnwatchFields, Empty];
@@ -3988,6 +4016,16 @@ export interface Methods<B = Body> {
    * @param user A user's id. Case matters. `.` and `..` are not allowed.
    * @param until The end of the mute, in ms since 1970. 0 ends it now. */
   mute(conv: string, user: string, until: number): Promise<Entered>;
+  /** Reads a page of the people who are kept out of a group.
+   *
+   * They were removed, or are muted and not in the group.
+   * @param conv A conversation's id, opaque to clients. */
+  bans(conv: string, options?: {
+    /** The `next` of the previous page. */
+    after?: string;
+    /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+    limit?: number;
+  }): Promise<BanPage>;
   /** Chooses the caller's status.
    * @param status The status that a user chooses. Others see `invisible` as `offline`. */
   setStatus(status: OwnStatus): Promise<Empty>;

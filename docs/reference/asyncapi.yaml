@@ -220,6 +220,10 @@ channels:
         $ref: "#/components/messages/command.conv.mute"
       reply.conv.mute:
         $ref: "#/components/messages/reply.conv.mute"
+      command.conv.bans:
+        $ref: "#/components/messages/command.conv.bans"
+      reply.conv.bans:
+        $ref: "#/components/messages/reply.conv.bans"
       command.presence.set:
         $ref: "#/components/messages/command.presence.set"
       reply.presence.set:
@@ -1167,6 +1171,21 @@ operations:
         $ref: "#/channels/client"
       messages:
         - $ref: "#/channels/client/messages/reply.conv.mute"
+        - $ref: "#/channels/client/messages/reply.error"
+  conv.bans:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Reads a page of the people who are kept out of a group.
+    description: They were removed, or are muted and not in the group.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.conv.bans"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.conv.bans"
         - $ref: "#/channels/client/messages/reply.error"
   presence.set:
     action: receive
@@ -2339,6 +2358,16 @@ components:
         $ref: "#/components/schemas/ConvMuteReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.conv.bans:
+      payload:
+        $ref: "#/components/schemas/ConvBansCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.conv.bans:
+      payload:
+        $ref: "#/components/schemas/ConvBansReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     command.presence.set:
       payload:
         $ref: "#/components/schemas/PresenceSetCommand"
@@ -3070,6 +3099,33 @@ components:
       maxLength: 32
       pattern: ^([0-9a-f]{32})?$
       description: The id of a picture. In a command or in `conv.updated`, an empty one removes the picture.
+    Ban:
+      type: object
+      description: Somebody who cannot join a group, unless an admin adds them.
+      required:
+        - user
+      properties:
+        user:
+          $ref: "#/components/schemas/UserId"
+        removed:
+          type: boolean
+          const: true
+          description: An admin has removed them. That outlasts a mute.
+        muted_until:
+          $ref: "#/components/schemas/Time"
+    BanPage:
+      type: object
+      description: The answer to `conv.bans`.
+      required:
+        - bans
+      properties:
+        bans:
+          type: array
+          maxItems: 100
+          items:
+            $ref: "#/components/schemas/Ban"
+        next:
+          $ref: "#/components/schemas/Next"
     BlockAddCommand:
       type: object
       description: Blocks a person.
@@ -3256,6 +3312,7 @@ components:
         - $ref: "#/components/schemas/ConvListCommand"
         - $ref: "#/components/schemas/ConvMembersCommand"
         - $ref: "#/components/schemas/ConvMuteCommand"
+        - $ref: "#/components/schemas/ConvBansCommand"
         - $ref: "#/components/schemas/PresenceSetCommand"
         - $ref: "#/components/schemas/PresenceWatchCommand"
         - $ref: "#/components/schemas/PresenceUnwatchCommand"
@@ -3504,6 +3561,39 @@ components:
               anyOf:
                 - required:
                     - open
+    ConvBansCommand:
+      type: object
+      description: Reads a page of the people who are kept out of a group.
+      required:
+        - op
+        - conv
+      properties:
+        op:
+          type: string
+          const: conv.bans
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        after:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The `next` of the previous page.
+        limit:
+          $ref: "#/components/schemas/Limit"
+    ConvBansReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/BanPage"
     ConvCreateCommand:
       type: object
       description: Creates a conversation.

@@ -1,10 +1,12 @@
-// The command that mutes a member.
+// The commands that mute a member, and that list who is kept out of a group.
 #pragma once
 
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 
+#include <string>
 #include <variant>
+#include <vector>
 
 namespace caucus::frame {
 
@@ -43,6 +45,67 @@ struct conv_mute {
   }
 };
 
-using moderation_ops = std::variant<conv_mute>;
+struct conv_bans {
+  static constexpr unsigned wire_id = 186;
+  static constexpr version_number added_in = 3;
+
+  conv_id conv{};
+  std::string after{};
+  std::uint32_t limit = 0;
+
+  static constexpr declaration declared{.name = "conv.bans",
+                                        .site = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::admin,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
+  using answer = struct ban_page;
+
+  void describe(auto& d) {
+    d.about("Reads a page of the people who are kept out of a group.",
+            "They were removed, or are muted and not in the group.");
+    d.method("bans(conv)");
+    d.required("conv", conv);
+    d.optional("after", after, api::list_after);
+    d.optional("limit", limit, api::limit);
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
+};
+
+using moderation_ops = std::variant<conv_mute, conv_bans>;
+
+struct ban_info {
+  user_id user{};
+  bool was_removed = false;
+  unix_ms muted_until_ms = 0;
+
+  void describe(auto& d) const {
+    d.object("Ban",
+             "Somebody who cannot join a group, unless an admin adds them.");
+    d.required("user", user);
+    d.optional("removed", was_removed,
+               "An admin has removed them. That outlasts a mute.");
+    d.optional("muted_until", muted_until_ms, api::time);
+  }
+};
+
+struct ban_page {
+  static constexpr unsigned wire_id = 186;
+  static constexpr version_number added_in = 3;
+
+  std::vector<ban_info> bans{};
+  std::string next{};
+
+  void describe(auto& d) const {
+    d.object("BanPage", "The answer to `conv.bans`.");
+    d.required("bans", bans, api::rows);
+    d.optional("next", next, api::next);
+  }
+};
 
 } // namespace caucus::frame

@@ -30,6 +30,12 @@ export class Contract {
     this.commands = operations.filter(({ transport }) => transport !== "http");
   }
 
+  /// The quoted names of the commands whose answer is a page, as indented lines.
+  listPagedOps(indent) {
+    const names = this.declarations.filter(({ paged }) => paged).map(({ name }) => quote(name));
+    return wrap(names.join(", "), 80).map((line) => indent + line).join("\n");
+  }
+
   /// Follows a $ref. What stands beside it wins.
   resolve({ $ref, ...own }) {
     return $ref ? { ...this.resolve(this.schemas[nameOf({ $ref })]), ...own } : own;

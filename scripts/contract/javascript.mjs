@@ -24,6 +24,10 @@ export const javascriptMethods = (contract) => `\
 import { checkedOptions } from "./checks.js";
 import { randomId } from "./timers.js";
 
+/** Commands whose answer is a page. The node takes only a few at a time. */
+export const PAGE_OPS = new Set([
+${contract.listPagedOps("  ")}]);
+
 /** The idempotency key is the same for all attempts. */
 const withCid = options => ({ ...options, cid: options.cid ?? randomId() });
 

@@ -110,6 +110,10 @@ from . import types
 from .checks import author_field, checked_list, given, scope
 from .sender import Sender, cid_or_new
 
+PAGE_OPS = {
+${contract.listPagedOps("    ")}}
+"""Commands whose answer is a page. The node takes only a few at a time."""
+
 
 class Commands(Sender):
     """The plain methods of \`CaucusClient\` and \`CaucusServer\`."""

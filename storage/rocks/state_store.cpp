@@ -220,6 +220,11 @@ std::string state_store::draft(const conv_id& conv, const user_id& user) {
     .json;
 }
 
+std::optional<mute_row> state_store::mute(const conv_id& conv,
+                                          const user_id& user) {
+  return find<data_table::mute>(shard_of(conv), conv, user);
+}
+
 std::vector<member_row> state_store::members(const conv_id& conv,
                                              std::string_view after,
                                              std::size_t limit) {

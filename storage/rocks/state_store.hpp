@@ -87,6 +87,8 @@ public:
   std::string draft(const conv_id& conv, const user_id& user);
   /// The action that the user has chosen in a poll. Empty: none.
   std::string vote(const conv_id& conv, message_seq poll, const user_id& user);
+  /// The mute or removal of somebody who is not in the group.
+  std::optional<mute_row> mute(const conv_id& conv, const user_id& user);
   /// Members sorted by name, starting after `after`, at most `limit`.
   std::vector<member_row> members(const conv_id& conv, std::string_view after,
                                   std::size_t limit);

@@ -71,6 +71,13 @@ std::optional<frame::hook_info> load_row(list_source source,
                                          const hooks_query& query,
                                          const std::string& position);
 
+// -- bans: ban_loaders.cpp ----------------------------------------------------
+
+list_ranges ranges_of(const bans_query& query);
+std::optional<frame::ban_info> load_row(list_source source,
+                                        const bans_query& query,
+                                        const std::string& position);
+
 // -- files: file_loaders.cpp --------------------------------------------------
 
 std::vector<std::string> find_positions(list_source source,

@@ -9,8 +9,10 @@
 #include "apps/caucus/load/progress.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "model/time.hpp"
 #include "storage/files/digest.hpp"
 
+#include <chrono>
 #include <filesystem>
 #include <istream>
 #include <map>
@@ -313,6 +315,7 @@ public:
       refuse_foreign_group();
     if (is_new)
       create();
+    restore_bans();
     context_.read_lines(row_["messages"].text(),
                         [this](json_view message) { add(message); });
     batch_.flush();
@@ -331,8 +334,13 @@ private:
     for (const auto& person : people_in(conv_id{conv_}))
       if (!context_.may_be_member(person.value()))
         throw node_refusal{person.value() + " was not imported"};
+    std::set<std::string> banned;
+    for (const auto ban : row_["bans"])
+      banned.insert(ban["user"].text());
     for (const auto member : row_["members"]) {
       const auto user = member["user"].text();
+      if (banned.contains(user))
+        continue; // removed during the export: adding would end the ban
       if (context_.may_be_member(user))
         absent_[member["first_number"].number().value_or(0)].push_back(user);
       else
@@ -405,6 +413,37 @@ private:
     if (!row_["keep_messages_s"].is_null())
       context_.try_call(command("conv.update").copy(row_, {"keep_messages_s"}),
                         conv_);
+  }
+
+  /// Comes before the messages, whose import may fail and leave the group open.
+  void restore_bans() {
+    for (const auto ban : row_["bans"])
+      try {
+        restore_ban(ban);
+      } catch (const node_refusal& reason) {
+        context_.summary.refused.add("the ban of " + ban["user"].text() + " in "
+                                     + conv_ + ": " + reason.what());
+      }
+  }
+
+  /// A group can remove only people of whom it has a record. A mute makes one,
+  /// even if it ends at once.
+  void restore_ban(json_view ban) {
+    const auto mute = [&](std::uint64_t until) {
+      call_node(context_.node,
+                command("conv.mute").copy(ban, {"user"}).set("until", until));
+    };
+    if (const auto until = ban["muted_until"].number())
+      mute(*until);
+    if (!ban["removed"].is_true())
+      return;
+    const auto removal
+      = command("conv.remove").set("members", std::vector{ban["user"].text()});
+    if (call_node(context_.node, removal, "not_member").ok().is_null()) {
+      mute(static_cast<std::uint64_t>(
+        in_ms(std::chrono::system_clock::now().time_since_epoch())));
+      call_node(context_.node, removal);
+    }
   }
 
   /// Adds those from whom the messages before `number` are hidden. The members
@@ -589,8 +628,6 @@ import_summary import_caucus_export(const file_opener& open,
   progress meter{"conversations"};
   std::uint64_t done = 0;
   context.read_lines("conversations.jsonl", [&](json_view row) {
-    if (row["open"].is_true())
-      summary.open_groups.add(row["conv"].text() + ' ' + row["title"].text());
     try {
       const bool is_new = caucus_conversation_import{context, row}.run();
       ++(is_new ? summary.rooms.added : summary.rooms.known);

@@ -144,6 +144,7 @@ private:
       row.copy(info.ok(),
                {"topic", "open", "public", "data", "keep_messages_s"});
       add_picture(row, info.ok(), "avatar");
+      row.set_list("bans", read_bans(conv));
     }
     return row.set_list("members", members);
   }
@@ -159,6 +160,18 @@ private:
                       members.push_back(export_member(member, seqs).text());
                   });
     return members;
+  }
+
+  /// Until an upgrade from rc.1 has finished, the node enforces no bans.
+  std::vector<std::string> read_bans(const std::string& conv) {
+    std::vector<std::string> bans;
+    const auto take = [&](json_view ban) {
+      bans.push_back(
+        json_object{}.copy(ban, {"user", "removed", "muted_until"}).text());
+    };
+    read_all_rows(node_, make_op("conv.bans").set("conv", conv), "bans", take,
+                  "upgrade_pending");
+    return bans;
   }
 
   static json_object export_member(json_view member,

@@ -73,9 +73,6 @@ std::string import_summary::to_text() const {
          + write_lines("people with another id:", changed_ids)
          + write_lines("nobody can read these groups until you add members:",
                        without_members)
-         + write_lines("warning: if you had removed people from these open "
-                       "groups, they can join again:",
-                       open_groups)
          + write_lines("error: parts of the source are missing:", unreadable)
          + write_lines("error: the node has refused:", refused);
 }

@@ -26,7 +26,6 @@ struct import_summary {
   reason_counts extras_left_out{}; // such as reactions
   line_list changed_ids{};
   line_list without_members{}; // groups that have messages
-  line_list open_groups{};     // an export lacks who is kept out of them
   line_list unreadable{};      // files and lines
   line_list refused{};         // commands
 

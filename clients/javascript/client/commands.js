@@ -5,6 +5,13 @@
 import { checkedOptions } from "./checks.js";
 import { randomId } from "./timers.js";
 
+/** Commands whose answer is a page. The node takes only a few at a time. */
+export const PAGE_OPS = new Set([
+  "sync", "msg.history", "msg.get", "conv.pins", "conv.list", "conv.members",
+  "conv.bans", "contact.list", "block.list", "profile.get", "user.search",
+  "group.list", "msg.search", "mention.list", "file.list", "file.link",
+  "invite.list", "report.list", "report.count", "user.list", "event.list"]);
+
 /** The idempotency key is the same for all attempts. */
 const withCid = options => ({ ...options, cid: options.cid ?? randomId() });
 
@@ -148,6 +155,11 @@ export class Commands {
 
   async mute(conv, user, until) {
     return this._write("conv.mute", { conv, user, until });
+  }
+
+  async bans(conv, options = {}) {
+    return this._read("conv.bans", { conv },
+      checkedOptions(options, "after", "limit"));
   }
 
   async setStatus(status) {

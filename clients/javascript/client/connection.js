@@ -2,6 +2,7 @@
 // `rid`, and passes events on. ReconnectingSocket replaces it when it ends.
 
 import { isOwnFault } from "./backoff.js";
+import { PAGE_OPS } from "./commands.js";
 import { CaucusError } from "./errors.js";
 import { batchesOf, bytesOf, toJson } from "./json.js";
 
@@ -13,11 +14,6 @@ const FRAME_BYTES_MAX = 60 * 1024;
 /** The node refuses more requests for pages at a time; further ones wait
  * here. */
 const PAGES_IN_FLIGHT_MAX = 4;
-const PAGE_OPS = new Set([
-  "msg.history", "msg.get", "conv.list", "conv.members", "conv.pins", "sync",
-  "contact.list", "block.list", "profile.get", "user.search", "user.list",
-  "msg.search", "file.link", "file.list",
-  "group.list", "invite.list", "report.list", "event.list"]);
 /** Longer than the node's own limit of 15 s for a command. */
 const REPLY_TIMEOUT_MS = 17_000;
 /** Tests the connection: the node answers at once, and nothing changes. */

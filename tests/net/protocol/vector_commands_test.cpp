@@ -264,6 +264,13 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::conv_bans& request) const {
+    json result{{"op", "conv.bans"}, {"conv", request.conv.value()}};
+    put(result, "after", request.after);
+    put(result, "limit", request.limit);
+    return result;
+  }
+
   json operator()(const frame::session_set& request) const {
     return {{"op", "session.set"}, {"active", request.is_active}};
   }

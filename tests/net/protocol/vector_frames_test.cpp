@@ -382,6 +382,12 @@ std::optional<frame::reply> hosting_reply(const std::string& op,
     return hook(from);
   if (op == "hook.list")
     return frame::hook_page{{hook(from.at("hooks").at(0))}};
+  if (op == "conv.bans") {
+    const auto& row = from.at("bans").at(0);
+    const frame::ban_info ban{user_id{text(row, "user")}, row.at("removed"),
+                              row.at("muted_until")};
+    return frame::ban_page{{ban}, text(from, "next")};
+  }
   if (op == "invite.create")
     return invite(from);
   if (op == "invite.list")

@@ -68,6 +68,7 @@ async function fillGroup() {
   await ask("ann", "conv.update", { conv, history: "joined" });
   await ask("cyd", "conv.join", { conv });
   await ask("ann", "conv.mute", { conv, user: "cyd", until: 4e12 });
+  await ask("ann", "conv.mute", { conv, user: "troll", until: 4e12 });
   await old.service.ask("conv.put", { conv, history: "shared", read_only: "members", rights: { cancel: false } });
   await send("bob", conv, "nice", { reply_to: seq, thread_only: true });
   const { path } = await ask("ann", "hook.create", { conv, name: "CI" });
@@ -122,9 +123,9 @@ async function importWithoutFilm(t) {
 
 test("export, import and export again give the same bytes, also after a failed import", async (t) => {
   await expectRun(importWithoutFilm(t), 1, /new: 5 users and 113 messages.*status 403/s);
+  assert.deepEqual((await fresh.service.ask("conv.bans", { conv: tea })).bans, [{ user: "troll", muted_until: 4e12 }]);
   await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 4 messages/);
-  await expectRun(fresh.run("caucus", join(dir, "first")), 0,
-    /new: 0 users and 0 messages.*can join again:\n  g:\S+ Tea\n/s);
+  await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 0 messages/);
   await expectRun(exportOf(fresh, "second", "--all"), 0, /117 messages/);
   assert.deepEqual(contentOf("second"), contentOf("first"));
   const { read_only, members } = linesOf("second/conversations.jsonl").find(({ conv }) => conv === tea);
@@ -137,6 +138,29 @@ test("export, import and export again give the same bytes, also after a failed i
   assert.deepEqual([restricted, right_overrides], [true, { find: false, pin: true }]);
   assert.equal(statSync(join(dir, "first")).mode & 0o777, 0o700);
   await addKey(fresh.node, "bot");
+});
+
+test("whoever is kept out of a group stays out after an import", async (t) => {
+  const [source, target] = await Promise.all([Importer.start(), Importer.start()]);
+  t.after(() => Promise.all([source.remove(), target.remove()]));
+  const conv = "a:pub";
+  const banned = ["both", "muted", "removed"];
+  const members = [...banned, "left"];
+  for (const user of members) await source.service.ask("user.put", { user, restricted: false });
+  await source.service.ask("conv.put", { conv, open: true, public: true, members });
+  for (const user of ["both", "muted"]) await source.service.ask("conv.mute", { conv, user, until: 4e12 });
+  for (const as of members) await source.service.ask("conv.leave", { conv, as });
+  await source.service.ask("conv.remove", { conv, members: ["both", "removed"] });
+  await expectRun(exportOf(source, "bans", "--all"), 0, /4 users/);
+  const importBans = async () => {
+    await expectRun(target.run("caucus", join(dir, "bans")), 0, /0 messages/);
+    return target.service.ask("msg.history", { conv });
+  };
+  assert.deepEqual(await importBans(), await importBans(), "a second run adds no notice");
+  await expectRun(exportOf(target, "bans-again", "--all"), 0, /4 users/);
+  assert.deepEqual(contentOf("bans-again"), contentOf("bans"));
+  for (const as of banned) assert.equal(await target.service.refusal("conv.join", { conv, as }), "forbidden");
+  await target.service.ask("conv.join", { conv, as: "left" });
 });
 
 test("one bad record never stops the others", async (t) => {

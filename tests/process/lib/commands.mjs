@@ -72,6 +72,7 @@ const cases = {
   "conv.join": { fields: ({ conv }) => ({ conv }), undo: "conv.leave" },
   "conv.leave": { fields: ({ conv }) => ({ conv }) },
   "conv.mute": { fields: ({ conv, members }) => ({ conv, user: members[0], until: 4e12 }) },
+  "conv.bans": { fields: ({ conv }) => ({ conv }) },
   "conv.update by admin": { fields: ({ conv, data }) => ({ conv, title: "new", data }),
     takesAway: ({ conv }) => ({ conv, open: false }) },
   "conv.update by owner": {

@@ -99,6 +99,23 @@ test("somebody who has left can be muted and unmuted", async () => {
   }
 });
 
+test("only a group's admins list who is kept out, and an ended sanction is no ban", async () => {
+  const conv = await createGroup();
+  await shop.ask("user.put", { user: "kim" });
+  assert.equal(await bob.refusal("conv.bans", { conv }), "forbidden");
+  assert.equal(await eve.refusal("conv.bans", { conv }), "conv_not_found");
+  await bob.ask("conv.leave", { conv });
+  await ann.ask("conv.mute", { conv, user: "kim", until: Date.now() - 60_000 });
+  assert.deepEqual(await ann.ask("conv.bans", { conv }), { bans: [] });
+  await ann.ask("conv.mute", { conv, user: "bob", until: later });
+  await ann.ask("conv.remove", { conv, members: ["kim"] });
+  const { bans, next } = await ann.ask("conv.bans", { conv, limit: 1 });
+  assert.deepEqual(bans, [{ user: "bob", muted_until: later }]);
+  assert.deepEqual(await ann.ask("conv.bans", { conv, after: next }), { bans: [{ user: "kim", removed: true }] });
+  await ann.ask("conv.add", { conv, members: ["bob", "kim"] });
+  assert.deepEqual(await shop.ask("conv.bans", { conv }), { bans: [] });
+});
+
 /// Eve joins a group with hidden history. Everything older has the word "secret", and changes afterwards.
 async function joinLate() {
   const conv = await createGroup();

@@ -83,6 +83,7 @@ describe("the examples in tests/vectors", () => {
       "invite.create": ofInvites, "invite.list": ofInvites, "invite.accept": ["conv"],
       "user.remove": ["removal"], "account.remove": ["removal"],
       "hook.create": ["path"],
+      "conv.bans": ["removed", "muted_until"],
       "link.preview": ["card", "code", "description", "picture"],
       "sync": ["partial"],
       "notifications.get": ["quiet_hours", "hide_text", "paused"],

@@ -221,6 +221,8 @@ export class Story {
     await this.#ask("cat", "msg.report", { conv, seq, reason: "spam" });
     await this.#ask("ann", "conv.mute", { conv, user: "dan", until: 4e12 });
     await this.#ask("dan", "conv.leave", { conv });
+    await this.#ask("ann", "conv.remove", { conv, members: ["dan"] });
+    this.#read("ann", "conv.bans", { conv });
     this.#read("shop", "report.list");
     this.#writes.push(this.#exchange("ann", "conv.add", { conv, members: ["dan"] }),
       { ...this.#exchange("dan", "msg.send", { conv, cid: "again", body: {} }),

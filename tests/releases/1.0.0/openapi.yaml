@@ -4479,6 +4479,7 @@ components:
         - $ref: "#/components/schemas/ConvListCommand"
         - $ref: "#/components/schemas/ConvMembersCommand"
         - $ref: "#/components/schemas/ConvMuteCommand"
+        - $ref: "#/components/schemas/ConvBansCommand"
         - $ref: "#/components/schemas/PresenceSetCommand"
         - $ref: "#/components/schemas/ContactAddCommand"
         - $ref: "#/components/schemas/ContactRemoveCommand"
@@ -4560,6 +4561,7 @@ components:
           conv.list: "#/components/schemas/ConvListCommand"
           conv.members: "#/components/schemas/ConvMembersCommand"
           conv.mute: "#/components/schemas/ConvMuteCommand"
+          conv.bans: "#/components/schemas/ConvBansCommand"
           presence.set: "#/components/schemas/PresenceSetCommand"
           contact.add: "#/components/schemas/ContactAddCommand"
           contact.remove: "#/components/schemas/ContactRemoveCommand"
@@ -4745,6 +4747,29 @@ components:
           $ref: "#/components/schemas/Avatar"
         data:
           $ref: "#/components/schemas/Data"
+    ConvBansCommand:
+      type: object
+      description: Reads a page of the people who are kept out of a group.
+      required:
+        - op
+        - conv
+      properties:
+        op:
+          type: string
+          const: conv.bans
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        after:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The `next` of the previous page.
+        limit:
+          $ref: "#/components/schemas/Limit"
     ConvCreateCommand:
       type: object
       description: Creates a conversation.

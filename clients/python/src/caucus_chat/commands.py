@@ -9,6 +9,13 @@ from . import types
 from .checks import author_field, checked_list, given, scope
 from .sender import Sender, cid_or_new
 
+PAGE_OPS = {
+    "sync", "msg.history", "msg.get", "conv.pins", "conv.list", "conv.members",
+    "conv.bans", "contact.list", "block.list", "profile.get", "user.search",
+    "group.list", "msg.search", "mention.list", "file.list", "file.link",
+    "invite.list", "report.list", "report.count", "user.list", "event.list"}
+"""Commands whose answer is a page. The node takes only a few at a time."""
+
 
 class Commands(Sender):
     """The plain methods of `CaucusClient` and `CaucusServer`."""
@@ -713,6 +720,21 @@ class Commands(Sender):
             "user": user,
             "until": until,
         }))
+
+    def bans(
+        self,
+        conv: str,
+    ) -> AsyncIterator[types.Ban]:
+        """Reads a page of the people who are kept out of a group.
+
+        They were removed, or are muted and not in the group.
+
+        Yields the rows of all pages.
+
+        `conv`: A conversation's id, opaque to clients."""
+        return self._rows("conv.bans", "bans", **{
+            "conv": conv,
+        })
 
     async def set_status(
         self,

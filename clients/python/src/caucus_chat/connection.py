@@ -10,16 +10,13 @@ from typing import Any
 from websockets.asyncio.client import ClientConnection
 from websockets.exceptions import ConnectionClosed
 
+from .commands import PAGE_OPS
 from .encoding import to_json
 from .errors import CaucusError
 
 _FRAME_BYTES_MAX = 60 * 1024
 """The node closes the connection after a frame above 64 KiB."""
 _ANSWER_S = 20.0
-_PAGE_OPS = {"msg.history", "conv.pins", "conv.list", "conv.members",
-             "contact.list", "sync", "msg.get", "user.list", "block.list",
-             "profile.get", "user.search", "group.list", "invite.list", "report.list",
-             "msg.search", "file.link", "file.list"}
 _PAGES_IN_FLIGHT_MAX = 4
 
 
@@ -36,7 +33,7 @@ class Connection:
 
     async def request(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
         """Sends a command. Returns its `ok`, or raises a CaucusError."""
-        async with self._pages if op in _PAGE_OPS else contextlib.nullcontext():
+        async with self._pages if op in PAGE_OPS else contextlib.nullcontext():
             return await self._request(op, fields)
 
     async def _request(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:

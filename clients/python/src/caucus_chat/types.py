@@ -1438,6 +1438,25 @@ MemberPage = TypedDict("MemberPage", {
 `conv`: A conversation's id, opaque to clients.
 `next`: Present if more rows follow. Pass it as `after`."""
 
+Ban = TypedDict("Ban", {
+    "user": str,
+    "removed": NotRequired[Literal[True]],
+    "muted_until": NotRequired[int],
+})
+"""Somebody who cannot join a group, unless an admin adds them.
+
+`user`: A user's id. Case matters. `.` and `..` are not allowed.
+`removed`: An admin has removed them. That outlasts a mute.
+`muted_until`: Milliseconds since 1970-01-01 UTC."""
+
+BanPage = TypedDict("BanPage", {
+    "bans": list[Ban],
+    "next": NotRequired[str],
+})
+"""The answer to `conv.bans`.
+
+`next`: Present if more rows follow. Pass it as `after`."""
+
 PresenceList = TypedDict("PresenceList", {
     "presence": NotRequired[list[Presence]],
 })

@@ -1,0 +1,16 @@
+// The conversation checks the caller's role, and then a reader lists the bans.
+#include "actors/connection/commands/ban_commands.hpp"
+
+namespace caucus {
+
+reply_task run_in_connection(command_context context,
+                             frame::conv_bans request) {
+  AWAIT(context.call_conversation(context.by, request.conv, request));
+  const read_list list{.query = bans_query{request.conv, context.now()},
+                       .after = request.after,
+                       .limit = request.limit,
+                       .shards = {shard_of(request.conv)}};
+  co_return AWAIT(context.call_list(list));
+}
+
+} // namespace caucus
