@@ -296,6 +296,15 @@ std::vector<std::string> list_reactions(json_view reactions) {
   return rows;
 }
 
+bool is_valid_ban(json_view ban) {
+  const auto removed = ban["removed"];
+  const auto until = ban["muted_until"];
+  return ban["user"].is(json_kind::string)
+         && (removed.is_null() || removed.is_true() || removed.raw() == "false")
+         && (until.is_null() ? removed.is_true()
+                             : until.number().value_or(0) != 0);
+}
+
 class caucus_conversation_import {
 public:
   caucus_conversation_import(caucus_import_context& context, json_view row)
@@ -330,13 +339,26 @@ private:
     return make_op(op).set("conv", conv_);
   }
 
+  /// Unlike other details, a bad ban stops its group: somebody would get in.
+  [[nodiscard]] std::set<std::string> read_banned_users() const {
+    const auto bans = row_["bans"];
+    if (!bans.is_null() && !bans.is(json_kind::array))
+      throw node_refusal{"`bans` is not a list"};
+    std::set<std::string> users;
+    for (const auto ban : bans) {
+      if (!is_valid_ban(ban))
+        throw node_refusal{"a ban needs a `user`, and `removed: true` or a "
+                           "time in `muted_until`"};
+      users.insert(ban["user"].text());
+    }
+    return users;
+  }
+
   void read_members() {
     for (const auto& person : people_in(conv_id{conv_}))
       if (!context_.may_be_member(person.value()))
         throw node_refusal{person.value() + " was not imported"};
-    std::set<std::string> banned;
-    for (const auto ban : row_["bans"])
-      banned.insert(ban["user"].text());
+    const auto banned = read_banned_users();
     for (const auto member : row_["members"]) {
       const auto user = member["user"].text();
       if (banned.contains(user))
@@ -375,8 +397,19 @@ private:
       });
     for (const auto& user : members({}))
       present.erase(user);
-    if (!present.empty() || has_own_messages_)
+    if (!present.empty() || has_own_messages_ || has_own_bans())
       throw node_refusal{"a group with this id is in use"};
+  }
+
+  /// Adding the export's members would end a ban that the export lacks.
+  [[nodiscard]] bool has_own_bans() const {
+    const auto exported = read_banned_users();
+    bool found = false;
+    read_all_rows(
+      context_.node, command("conv.bans"), "bans",
+      [&](json_view ban) { found |= !exported.contains(ban["user"].text()); },
+      "upgrade_pending");
+    return found;
   }
 
   void create() {
@@ -430,8 +463,9 @@ private:
   /// even if it ends at once.
   void restore_ban(json_view ban) {
     const auto mute = [&](std::uint64_t until) {
-      call_node(context_.node,
-                command("conv.mute").copy(ban, {"user"}).set("until", until));
+      context_.try_call(
+        command("conv.mute").copy(ban, {"user"}).set("until", until),
+        ban["user"].text() + " in " + conv_);
     };
     if (const auto until = ban["muted_until"].number())
       mute(*until);

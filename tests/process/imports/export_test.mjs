@@ -161,6 +161,18 @@ test("whoever is kept out of a group stays out after an import", async (t) => {
   assert.deepEqual(contentOf("bans-again"), contentOf("bans"));
   for (const as of banned) assert.equal(await target.service.refusal("conv.join", { conv, as }), "forbidden");
   await target.service.ask("conv.join", { conv, as: "left" });
+  await target.service.ask("conv.remove", { conv, members: ["left"] });
+  await expectRun(target.run("caucus", join(dir, "bans")), 1, /a:pub: .* is in use/);
+
+  const [group] = linesOf("bans/conversations.jsonl");
+  const user = "left";
+  const lists = [[{ user, removed: true, muted_until: 5 }], // the node refuses only this mute
+    user, [user], [{ user }], [{ user, removed: "true", muted_until: 4e12 }], [{ user, muted_until: -1 }]];
+  writeFiles({ "bans/conversations.jsonl":
+    lists.map((bans, i) => JSON.stringify({ ...group, conv: `a:${i}`, bans })).join("\n") });
+  await expectRun(target.run("caucus", join(dir, "bans")), 1, /left in a:0: .*a:1: `bans`(.*a:\d: a ban needs){4}/s);
+  assert.equal(await target.service.refusal("conv.join", { conv: "a:0", as: user }), "forbidden");
+  assert.equal(await target.service.refusal("conv.info", { conv: "a:1" }), "conv_not_found");
 });
 
 test("one bad record never stops the others", async (t) => {
