@@ -514,7 +514,9 @@ private:
   /// Reads all messages, even if they cannot be imported, to count them.
   void import_room(std::size_t position) {
     const auto& room = from_.rooms[position];
-    const auto plan = plan_room(room, from_.people, names_teams_);
+    auto plan = plan_room(room, from_.people, names_teams_);
+    if (known_groups_.contains(plan.conv))
+      leave_out_banned(plan);
     message_import messages{node_, from_, summary_, plan.conv};
     const bool exists
       = room.kind != room_kind::unlisted && create_conversation(plan, messages);
@@ -536,6 +538,18 @@ private:
     if (exists && !plan.is_direct)
       finish_group(plan, summary_.messages.found > found_before);
     show_();
+  }
+
+  /// Adding them again would end their bans.
+  void leave_out_banned(room_plan& plan) const {
+    const auto leave_out = [&](json_view ban) {
+      const auto user = ban["user"].text();
+      std::erase(plan.owners, user);
+      if (std::erase(plan.members, user) != 0)
+        ++plan.members_left_out["memberships of banned people"];
+    };
+    read_all_rows(node_.api(), make_op("conv.bans").set("conv", plan.conv),
+                  "bans", leave_out, "upgrade_pending");
   }
 
   /// Returns whether the conversation exists, even if it lacks some members.
@@ -562,9 +576,12 @@ private:
         return;
       const auto rest = std::span{plan.members}.subspan(first);
       put("members", rest.first(std::min(rest.size(), members_at_once)));
-      put("open", plan.is_open);
-      put("public", plan.is_open);
-      if (!known_groups_.contains(plan.conv))
+      const bool is_new = !known_groups_.contains(plan.conv);
+      if (is_new || !plan.is_open) { // an admin may have closed it since
+        put("open", plan.is_open);
+        put("public", plan.is_open);
+      }
+      if (is_new)
         put("data", raw_json{imported_data});
       if (!plan.title.empty())
         put("title", plan.title);

@@ -251,6 +251,23 @@ test("the longest streamed message arrives whole, and an open one arrives as fai
     [["done", text], ["failed", "so far"]]);
 });
 
+test("a second import from Slack ends no ban, and opens no closed group", async (t) => {
+  const target = await Importer.start();
+  t.after(() => target.remove());
+  writeFiles({ "moderated/users.json": [{ id: "U1", name: "ann" }, { id: "U2", name: "bob" }],
+    "moderated/channels.json": [{ id: "C1", name: "tea", creator: "U2", members: ["U1", "U2"] }],
+    "moderated/tea/2020-01-01.json": [] });
+  execFileSync("python3", ["-m", "zipfile", "-c", "../moderated.zip", "users.json", "channels.json", "tea"],
+    { cwd: join(dir, "moderated") });
+  await expectRun(target.run("slack", join(dir, "moderated.zip")), 0, /new: 2 users/);
+  const { groups: [{ conv }] } = await target.service.ask("group.list", {});
+  await target.service.ask("conv.remove", { conv, members: ["bob"] });
+  await target.service.ask("conv.update", { conv, open: false });
+  await expectRun(target.run("slack", join(dir, "moderated.zip")), 0, /1  memberships of banned people/);
+  const { members, open = false } = await target.service.ask("conv.info", { conv });
+  assert.deepEqual([members, open], [1, false]);
+});
+
 async function expectCat(conv, text) {
   const [{ body, files }] = await messagesAt(fresh, conv);
   assert.deepEqual([body.text, files.map(({ name, type }) => [name, type])], [text, [["cat.PNG", "image/png"]]]);
