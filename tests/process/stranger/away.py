@@ -58,7 +58,11 @@ async def resume(url):
     assert len(pages) > 3, len(pages)
     rows = {row["conv"]: row for page in pages for row in page["conversations"]}
     assert set(known) <= set(rows) <= set(known) | set(new), rows.keys()
-    assert not rows[known[0]]["complete"] and rows[known[3]]["complete"]
+    # Group ids are random, so a page may become full in a small row too.
+    incomplete = {conv for conv in known if not rows[conv]["complete"]}
+    page_ends = {page["next"] for page in pages if page["more"]}
+    assert set(known[:3]) <= incomplete <= page_ends, (incomplete, page_ends)
+    assert set(known[3:]) - incomplete, "no row is complete"
     # Who comes and goes is known to `sync` a moment later; then there is an event.
     for conv in new:
         await back.meet(conv)
