@@ -2,6 +2,7 @@
 #include "apps/caucus/chat/client.hpp"
 
 #include "apps/caucus/chat/line_command.hpp"
+#include "model/frames/frame_ops.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/close_code.hpp"
 
@@ -257,15 +258,14 @@ void client::ask(const json& command, answer then) {
 }
 
 std::uint64_t client::add_request(json command, answer then) {
-  static const std::set<std::string> pages{
-    "conv.list", "conv.members", "conv.pins", "msg.history",
-    "msg.get",   "profile.get",  "sync"};
+  const auto* declared
+    = frame::find_declaration(command["op"].get<std::string>());
   command["rid"] = ++last_rid_;
   // A token from a file may contain anything, even bytes that are not UTF-8.
   requests_[last_rid_]
     = {.unsent = command.dump(-1, ' ', false, json::error_handler_t::replace),
        .then = std::move(then),
-       .is_page = pages.contains(command["op"].get<std::string>())};
+       .is_page = declared != nullptr && declared->is_paged};
   send_requests();
   return last_rid_;
 }

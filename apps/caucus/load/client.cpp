@@ -3,6 +3,7 @@
 
 #include "apps/caucus/http_client.hpp"
 #include "apps/caucus/load/progress.hpp"
+#include "model/frames/frame_ops.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -19,9 +20,8 @@ constexpr std::size_t parallel_requests = 4;
 constexpr const char* password = "only for a load test";
 
 bool asks_for_page(std::string_view op) {
-  return op.ends_with(".list") || op == "msg.history" || op == "msg.search"
-         || op == "conv.members" || op == "conv.pins" || op == "profile.get"
-         || op == "sync";
+  const auto* declared = frame::find_declaration(op);
+  return declared != nullptr && declared->is_paged;
 }
 
 account make_one(http_client& client, const std::string& user) {
