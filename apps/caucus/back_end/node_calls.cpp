@@ -48,8 +48,8 @@ void read_all_rows(const node_api& node, const json_object& command,
   }
 }
 
-std::uint64_t read_all_messages(const node_api& node, const std::string& conv,
-                                std::uint64_t after, const row_sink& take) {
+std::uint64_t read_all_entries(const node_api& node, const std::string& conv,
+                               std::uint64_t after, const row_sink& take) {
   for (bool more = true; more;) {
     const auto answer
       = call_node(node, make_op("msg.history")
@@ -59,12 +59,19 @@ std::uint64_t read_all_messages(const node_api& node, const std::string& conv,
                           .set("linearizable", true));
     const auto page = answer.ok();
     for (const auto entry : page["messages"])
-      if (entry["ev"].is_null())
-        take(entry);
+      take(entry);
     after = page["to_seq"].number().value_or(0);
     more = page["more"].is_true();
   }
   return after;
+}
+
+std::uint64_t read_all_messages(const node_api& node, const std::string& conv,
+                                std::uint64_t after, const row_sink& take) {
+  return read_all_entries(node, conv, after, [&](json_view entry) {
+    if (entry["ev"].is_null())
+      take(entry);
+  });
 }
 
 } // namespace caucus::cli

@@ -56,8 +56,12 @@ void read_all_rows(const node_api& node, const json_object& command,
                    std::string_view list, const row_sink& take,
                    std::string_view allowed_error = {});
 
-/// Passes on the messages after the seq `after`, without notices. Returns the
-/// last seq that it has covered.
+/// Passes on the messages and notices after the seq `after`. Returns the last
+/// seq that it has covered.
+std::uint64_t read_all_entries(const node_api& node, const std::string& conv,
+                               std::uint64_t after, const row_sink& take);
+
+/// The same without notices.
 std::uint64_t read_all_messages(const node_api& node, const std::string& conv,
                                 std::uint64_t after, const row_sink& take);
 

@@ -4,6 +4,7 @@
 
 #include "apps/caucus/back_end/node_calls.hpp"
 #include "apps/caucus/export/exporter.hpp"
+#include "apps/caucus/import/group_changes.hpp"
 #include "apps/caucus/import/message_batch.hpp"
 #include "apps/caucus/import/message_bodies.hpp"
 #include "apps/caucus/load/progress.hpp"
@@ -324,7 +325,7 @@ public:
       refuse_foreign_group();
     if (is_new)
       create();
-    restore_bans();
+    restore_bans(info.ok());
     context_.read_lines(row_["messages"].text(),
                         [this](json_view message) { add(message); });
     batch_.flush();
@@ -370,15 +371,6 @@ private:
     }
   }
 
-  /// `role`: empty for all.
-  [[nodiscard]] std::vector<std::string> members(std::string_view role) const {
-    std::vector<std::string> users;
-    for (const auto member : row_["members"])
-      if (role.empty() || member["role"].text() == role)
-        users.push_back(member["user"].text());
-    return users;
-  }
-
   static std::span<const std::string>
   first_members(std::span<const std::string> users) {
     return users.first(std::min(users.size(), limits::people_change_max));
@@ -395,8 +387,8 @@ private:
       std::erase_if(group.second, [&](const std::string& user) {
         return present.contains(user);
       });
-    for (const auto& user : members({}))
-      present.erase(user);
+    for (const auto member : row_["members"])
+      present.erase(member["user"].text());
     if (!present.empty() || has_own_messages_ || has_own_bans())
       throw node_refusal{"a group with this id is in use"};
   }
@@ -418,7 +410,9 @@ private:
       call_node(context_.node, put);
       return;
     }
-    put.set("restore", true).copy(row_, {"open", "public"});
+    put.set("restore", true).copy(row_, {"public"});
+    if (row_["bans"].is_null()) // otherwise `restore_bans` opens it
+      put.copy(row_, {"open"});
     try {
       context_.call_with_details(
         json_object{put}.set("members", first_members(absent_[0])), row_,
@@ -438,8 +432,7 @@ private:
         context_.try_call(
           command("conv.mute").copy(member, {"user"}).set("until", *until),
           conv_);
-    for (const std::string_view role : {"owner", "admin"})
-      change_members(command("conv.update").set("role", role), members(role));
+    restore_roles(before.is_null());
     if (before["avatar"].is_null())
       context_.set_avatar(command("conv.update"), row_["avatar"],
                           {.conv = conv_});
@@ -448,24 +441,47 @@ private:
                         conv_);
   }
 
-  /// Comes before the messages, whose import may fail and leave the group open.
-  void restore_bans() {
+  /// Also sets the role `member`, because the node makes the first member of an
+  /// empty group its owner.
+  void restore_roles(bool is_new) {
+    roles_by_user wanted;
+    for (const auto member : row_["members"])
+      wanted[member["user"].text()]
+        = member["role"].is_null() ? "member" : member["role"].text();
+    const auto roles = find_roles_to_set(context_.node, conv_, wanted, is_new,
+                                         context_.summary);
+    for (const std::string_view role : {"owner", "admin", "member"})
+      change_members(command("conv.update").set("role", role),
+                     users_with(role, roles));
+  }
+
+  /// Opens the group only afterwards, so that an import which stops lets nobody
+  /// in.
+  void restore_bans(json_view before) {
+    if (row_["bans"].is_null())
+      return;
     for (const auto ban : row_["bans"])
       try {
         restore_ban(ban);
       } catch (const node_refusal& reason) {
-        context_.summary.refused.add("the ban of " + ban["user"].text() + " in "
-                                     + conv_ + ": " + reason.what());
+        throw node_refusal{"the ban of " + ban["user"].text() + ": "
+                           + reason.what()};
       }
+    if (!row_["open"].is_true() || before["open"].is_true())
+      return;
+    if (!before.is_null()
+        && group_changes{context_.node, conv_}.may_include_settings())
+      context_.summary.kept.add(conv_ + " stays closed");
+    else
+      call_node(context_.node, command("conv.update").set("open", true));
   }
 
   /// A group can remove only people of whom it has a record. A mute makes one,
   /// even if it ends at once.
   void restore_ban(json_view ban) {
     const auto mute = [&](std::uint64_t until) {
-      context_.try_call(
-        command("conv.mute").copy(ban, {"user"}).set("until", until),
-        ban["user"].text() + " in " + conv_);
+      call_node(context_.node,
+                command("conv.mute").copy(ban, {"user"}).set("until", until));
     };
     if (const auto until = ban["muted_until"].number())
       mute(*until);

@@ -162,15 +162,13 @@ private:
     return members;
   }
 
-  /// Until an upgrade from rc.1 has finished, the node enforces no bans.
   std::vector<std::string> read_bans(const std::string& conv) {
     std::vector<std::string> bans;
     const auto take = [&](json_view ban) {
       bans.push_back(
         json_object{}.copy(ban, {"user", "removed", "muted_until"}).text());
     };
-    read_all_rows(node_, make_op("conv.bans").set("conv", conv), "bans", take,
-                  "upgrade_pending");
+    read_all_rows(node_, make_op("conv.bans").set("conv", conv), "bans", take);
     return bans;
   }
 

@@ -26,6 +26,7 @@ struct import_summary {
   reason_counts extras_left_out{}; // such as reactions
   line_list changed_ids{};
   line_list without_members{}; // groups that have messages
+  line_list kept{};            // differences that an admin may have made
   line_list unreadable{};      // files and lines
   line_list refused{};         // commands
 

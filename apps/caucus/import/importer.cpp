@@ -3,6 +3,7 @@
 #include "apps/caucus/import/importer.hpp"
 
 #include "apps/caucus/back_end/node_calls.hpp"
+#include "apps/caucus/import/group_changes.hpp"
 #include "apps/caucus/import/message_batch.hpp"
 #include "apps/caucus/import/message_bodies.hpp"
 #include "apps/caucus/import/room_plan.hpp"
@@ -515,8 +516,10 @@ private:
   void import_room(std::size_t position) {
     const auto& room = from_.rooms[position];
     auto plan = plan_room(room, from_.people, names_teams_);
-    if (known_groups_.contains(plan.conv))
+    if (known_groups_.contains(plan.conv)) {
       leave_out_banned(plan);
+      leave_out_demoted(plan);
+    }
     message_import messages{node_, from_, summary_, plan.conv};
     const bool exists
       = room.kind != room_kind::unlisted && create_conversation(plan, messages);
@@ -550,6 +553,15 @@ private:
     };
     read_all_rows(node_.api(), make_op("conv.bans").set("conv", plan.conv),
                   "bans", leave_out, "upgrade_pending");
+  }
+
+  void leave_out_demoted(room_plan& plan) {
+    roles_by_user wanted;
+    for (const auto& user : plan.owners)
+      wanted[user] = "owner";
+    plan.owners
+      = users_with("owner", find_roles_to_set(node_.api(), plan.conv, wanted,
+                                              false, summary_));
   }
 
   /// Returns whether the conversation exists, even if it lacks some members.

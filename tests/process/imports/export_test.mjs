@@ -170,9 +170,42 @@ test("whoever is kept out of a group stays out after an import", async (t) => {
     user, [user], [{ user }], [{ user, removed: "true", muted_until: 4e12 }], [{ user, muted_until: -1 }]];
   writeFiles({ "bans/conversations.jsonl":
     lists.map((bans, i) => JSON.stringify({ ...group, conv: `a:${i}`, bans })).join("\n") });
-  await expectRun(target.run("caucus", join(dir, "bans")), 1, /left in a:0: .*a:1: `bans`(.*a:\d: a ban needs){4}/s);
-  assert.equal(await target.service.refusal("conv.join", { conv: "a:0", as: user }), "forbidden");
+  await expectRun(target.run("caucus", join(dir, "bans")), 1, /a:0: the ban of left: .*a:1: `bans`(.*a:\d: a ban needs){4}/s);
   assert.equal(await target.service.refusal("conv.info", { conv: "a:1" }), "conv_not_found");
+
+  const isOpen = async () => (await target.service.ask("conv.info", { conv: "a:0" })).open;
+  assert.equal(await isOpen(), false, "a ban is missing");
+  writeFiles({ "bans/conversations.jsonl": { ...group, conv: "a:0", bans: [{ user, removed: true }] } });
+  await expectRun(target.run("caucus", join(dir, "bans")), 0, /0 messages/);
+  assert.equal(await isOpen(), true);
+  assert.equal(await target.service.refusal("conv.join", { conv: "a:0", as: user }), "forbidden");
+  await target.service.ask("conv.update", { conv: "a:0", open: false });
+  await expectRun(target.run("caucus", join(dir, "bans")), 0, /a:0 stays closed/);
+  assert.equal(await isOpen(), false);
+});
+
+const rolesAt = async ({ service }, conv) =>
+  (await service.ask("conv.members", { conv })).members.map(({ user, role }) => `${user} ${role}`);
+
+test("an import gives no role that the export lacks, or that an admin has taken away", async (t) => {
+  const [source, target] = await Promise.all([Importer.start(), Importer.start()]);
+  t.after(() => Promise.all([source.remove(), target.remove()]));
+  const members = ["ann", "bob", "cyd"];
+  const as = "founder";
+  for (const user of [...members, as]) await source.service.ask("user.put", { user, restricted: false });
+  const { conv } = await source.service.ask("conv.create", { as, kind: "group", title: "Tea", members: [] });
+  // Only latecomers remain, so the import must begin with an empty group.
+  for (const [op, fields] of [["conv.update", { history: "joined" }], ["msg.send", { cid: "1", body: { text: "hi" } }],
+    ["conv.add", { members }], ["conv.update", { members: ["bob"], role: "owner" }],
+    ["conv.update", { members: ["cyd"], role: "admin" }], ["conv.leave", {}]])
+    await source.service.ask(op, { as, conv, ...fields });
+  await expectRun(exportOf(source, "roles", "--all"), 0, /4 users/);
+  await expectRun(target.run("caucus", join(dir, "roles")), 0, /new: 4 users/);
+  assert.deepEqual(await rolesAt(target, conv), ["ann member", "bob owner", "cyd admin"]);
+  await target.service.ask("conv.update", { conv, members: ["ann"], role: "owner" });
+  await target.service.ask("conv.update", { conv, members: ["bob", "cyd"], role: "member" });
+  await expectRun(target.run("caucus", join(dir, "roles")), 0, /bob does not get the role owner/);
+  assert.deepEqual(await rolesAt(target, conv), ["ann owner", "bob member", "cyd member"]);
 });
 
 test("one bad record never stops the others", async (t) => {
@@ -251,7 +284,7 @@ test("the longest streamed message arrives whole, and an open one arrives as fai
     [["done", text], ["failed", "so far"]]);
 });
 
-test("a second import from Slack ends no ban, and opens no closed group", async (t) => {
+test("a second import from Slack undoes no demotion, no ban and no closing", async (t) => {
   const target = await Importer.start();
   t.after(() => target.remove());
   writeFiles({ "moderated/users.json": [{ id: "U1", name: "ann" }, { id: "U2", name: "bob" }],
@@ -261,6 +294,10 @@ test("a second import from Slack ends no ban, and opens no closed group", async 
     { cwd: join(dir, "moderated") });
   await expectRun(target.run("slack", join(dir, "moderated.zip")), 0, /new: 2 users/);
   const { groups: [{ conv }] } = await target.service.ask("group.list", {});
+  await target.service.ask("conv.update", { conv, members: ["ann"], role: "owner" });
+  await target.service.ask("conv.update", { conv, members: ["bob"], role: "member" });
+  await expectRun(target.run("slack", join(dir, "moderated.zip")), 0, /bob does not get the role owner/);
+  assert.deepEqual(await rolesAt(target, conv), ["ann owner", "bob member"]);
   await target.service.ask("conv.remove", { conv, members: ["bob"] });
   await target.service.ask("conv.update", { conv, open: false });
   await expectRun(target.run("slack", join(dir, "moderated.zip")), 0, /1  memberships of banned people/);
