@@ -325,7 +325,10 @@ public:
       refuse_foreign_group();
     if (is_new)
       create();
-    restore_bans(info.ok());
+    if (has_bans()) {
+      restore_bans();
+      open_group(info.ok());
+    }
     context_.read_lines(row_["messages"].text(),
                         [this](json_view message) { add(message); });
     batch_.flush();
@@ -339,6 +342,8 @@ private:
   [[nodiscard]] json_object command(std::string_view op) const {
     return make_op(op).set("conv", conv_);
   }
+
+  [[nodiscard]] bool has_bans() const { return !row_["bans"].is_null(); }
 
   /// Unlike other details, a bad ban stops its group: somebody would get in.
   [[nodiscard]] std::set<std::string> read_banned_users() const {
@@ -390,7 +395,8 @@ private:
     for (const auto member : row_["members"])
       present.erase(member["user"].text());
     if (!present.empty() || has_own_messages_ || has_own_bans())
-      throw node_refusal{"a group with this id is in use"};
+      throw node_refusal{"a group with this id is in use: it has members, bans "
+                         "or messages that the export lacks"};
   }
 
   /// Adding the export's members would end a ban that the export lacks.
@@ -411,7 +417,7 @@ private:
       return;
     }
     put.set("restore", true).copy(row_, {"public"});
-    if (row_["bans"].is_null()) // otherwise `restore_bans` opens it
+    if (!has_bans()) // see `open_group`
       put.copy(row_, {"open"});
     try {
       context_.call_with_details(
@@ -455,11 +461,7 @@ private:
                      users_with(role, roles));
   }
 
-  /// Opens the group only afterwards, so that an import which stops lets nobody
-  /// in.
-  void restore_bans(json_view before) {
-    if (row_["bans"].is_null())
-      return;
+  void restore_bans() {
     for (const auto ban : row_["bans"])
       try {
         restore_ban(ban);
@@ -467,6 +469,10 @@ private:
         throw node_refusal{"the ban of " + ban["user"].text() + ": "
                            + reason.what()};
       }
+  }
+
+  /// Comes after the bans, so that an import which stops lets nobody in.
+  void open_group(json_view before) {
     if (!row_["open"].is_true() || before["open"].is_true())
       return;
     if (!before.is_null()

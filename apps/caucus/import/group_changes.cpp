@@ -7,11 +7,12 @@ namespace caucus::cli {
 
 group_changes::group_changes(const node_api& node, const std::string& conv) {
   read_all_entries(node, conv, 0, [this](json_view entry) {
-    if (entry["ev"].text() != "conv.updated")
-      return;
-    has_settings_ |= entry["role"].is_null();
-    for (const auto user : entry["members"])
-      users_.insert(user.text());
+    const auto event = entry["ev"].text();
+    if (event == "conv.updated" && entry["role"].is_null())
+      has_settings_ = true;
+    else if (event == "conv.updated" || event == "conv.member_removed")
+      for (const auto user : entry["members"])
+        users_.insert(user.text());
   });
   const auto info = call_node(node, make_op("conv.info").set("conv", conv));
   has_expired_ = info.ok()["first_seq"].number().value_or(1)
@@ -26,9 +27,11 @@ roles_by_user find_roles_to_set(const node_api& node, const std::string& conv,
                 [&](json_view member) {
                   current[member["user"].text()] = member["role"].text();
                 });
+  const auto role_of = [&](const std::string& user) {
+    return current.contains(user) ? current.at(user) : "member";
+  };
   std::erase_if(wanted, [&](const auto& pair) {
-    const auto& [user, role] = pair;
-    return role == (current.contains(user) ? current.at(user) : "member");
+    return pair.second == role_of(pair.first);
   });
   if (is_new || wanted.empty())
     return wanted;
@@ -36,7 +39,8 @@ roles_by_user find_roles_to_set(const node_api& node, const std::string& conv,
   roles_by_user to_set;
   for (const auto& [user, role] : wanted)
     if (changes.may_include_role_of(user))
-      summary.kept.add(conv + ": " + user + " does not get the role " + role);
+      summary.kept.add(conv + ": " + user + " stays " + role_of(user)
+                       + " instead of " + role);
     else
       to_set[user] = role;
   return to_set;

@@ -1,4 +1,4 @@
-// What has been decided in a group already. A second import must not undo it.
+// Finds the changes in a group that a second import must not undo.
 #pragma once
 
 #include "apps/caucus/back_end/node_api.hpp"
@@ -26,7 +26,7 @@ public:
 private:
   bool has_expired_ = false;
   bool has_settings_ = false;
-  std::set<std::string> users_; // whose role was set
+  std::set<std::string> users_; // whose role was set, or who have left
 };
 
 /// `owner`, `admin` or `member` for each user.

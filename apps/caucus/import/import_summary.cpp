@@ -73,8 +73,8 @@ std::string import_summary::to_text() const {
          + write_lines("people with another id:", changed_ids)
          + write_lines("nobody can read these groups until you add members:",
                        without_members)
-         + write_lines("warning: unlike the source, because somebody may have "
-                       "changed it since the first import:",
+         + write_lines("warning: these differ from the source, but a second "
+                       "import does not change them:",
                        kept)
          + write_lines("error: parts of the source are missing:", unreadable)
          + write_lines("error: the node has refused:", refused);

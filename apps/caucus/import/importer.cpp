@@ -543,7 +543,7 @@ private:
     show_();
   }
 
-  /// Adding them again would end their bans.
+  /// Adding a banned person would end the ban.
   void leave_out_banned(room_plan& plan) const {
     const auto leave_out = [&](json_view ban) {
       const auto user = ban["user"].text();
@@ -561,7 +561,7 @@ private:
       wanted[user] = "owner";
     plan.owners
       = users_with("owner", find_roles_to_set(node_.api(), plan.conv, wanted,
-                                              false, summary_));
+                                              /*is_new=*/false, summary_));
   }
 
   /// Returns whether the conversation exists, even if it lacks some members.

@@ -204,7 +204,7 @@ test("an import gives no role that the export lacks, or that an admin has taken 
   assert.deepEqual(await rolesAt(target, conv), ["ann member", "bob owner", "cyd admin"]);
   await target.service.ask("conv.update", { conv, members: ["ann"], role: "owner" });
   await target.service.ask("conv.update", { conv, members: ["bob", "cyd"], role: "member" });
-  await expectRun(target.run("caucus", join(dir, "roles")), 0, /bob does not get the role owner/);
+  await expectRun(target.run("caucus", join(dir, "roles")), 0, /bob stays member instead of owner/);
   assert.deepEqual(await rolesAt(target, conv), ["ann owner", "bob member", "cyd member"]);
 });
 
@@ -296,7 +296,7 @@ test("a second import from Slack undoes no demotion, no ban and no closing", asy
   const { groups: [{ conv }] } = await target.service.ask("group.list", {});
   await target.service.ask("conv.update", { conv, members: ["ann"], role: "owner" });
   await target.service.ask("conv.update", { conv, members: ["bob"], role: "member" });
-  await expectRun(target.run("slack", join(dir, "moderated.zip")), 0, /bob does not get the role owner/);
+  await expectRun(target.run("slack", join(dir, "moderated.zip")), 0, /bob stays member instead of owner/);
   assert.deepEqual(await rolesAt(target, conv), ["ann owner", "bob member"]);
   await target.service.ask("conv.remove", { conv, members: ["bob"] });
   await target.service.ask("conv.update", { conv, open: false });

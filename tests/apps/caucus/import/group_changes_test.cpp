@@ -1,0 +1,37 @@
+// Tests which roles a second import sets.
+#include "apps/caucus/import/group_changes.hpp"
+
+#include <doctest/doctest.h>
+
+namespace group_changes_test {
+
+using namespace caucus::cli;
+
+/// Whether a second import makes the member Ann an owner. The node answers each
+/// command with `fields`.
+bool promotes_ann(const std::string& fields) {
+  const node_api node{.run = [&](const std::string&) {
+    return R"([{"ok":{"members":[{"user":"ann","role":"member"}],)" + fields
+           + "}}]";
+  }};
+  import_summary summary;
+  const auto roles = find_roles_to_set(node, "a:tea", {{"ann", "owner"}},
+                                       /*is_new=*/false, summary);
+  CHECK(roles.size() + summary.kept.count == 1);
+  return roles.contains("ann");
+}
+
+TEST_CASE("a second import gives no role to somebody who has left once") {
+  CHECK(promotes_ann(
+    R"("messages":[{"ev":"conv.member_added","members":["ann"]}])"));
+  CHECK(!promotes_ann(
+    R"("messages":[{"ev":"conv.member_removed","members":["ann"]}])"));
+}
+
+TEST_CASE("a second import gives no role if a demotion may have expired") {
+  CHECK(promotes_ann(R"("first_seq":1)"));
+  CHECK(promotes_ann(R"("start":7,"first_seq":8)")); // the id was used before
+  CHECK(!promotes_ann(R"("first_seq":2)"));
+}
+
+} // namespace group_changes_test
