@@ -19,6 +19,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <thread>
 
 namespace caucus {
 
@@ -39,7 +40,10 @@ public:
 
   /// Asks all nodes at once, so that their shards fit together. Fills
   /// `horizon_ms` and `behind`, and returns the shards that no node has.
+  /// Another call replaces the frozen tables.
   std::set<shard_id> freeze(const cluster_map& map, backups::manifest& draft) {
+    sources_.clear();
+    draft.behind.clear();
     // This node comes first, and so wins among equal replicas.
     add_source(actors_.node, actors_.backup_source);
     for (const auto& row : map.nodes)
@@ -230,7 +234,7 @@ private:
     }
     report.sent_bytes = target.sent_bytes();
     status_.sent_bytes += report.sent_bytes;
-    // Any election can make one backup incomplete, and the next follows soon.
+    // A slow election can make one backup incomplete. The next follows soon.
     const bool is_first_gap
       = !report.name.empty() && !report.is_complete && failures_in_a_row_ == 0;
     note_problem(store == deps_.target && !is_first_gap ? report.problem
@@ -244,7 +248,7 @@ private:
       throw std::runtime_error{"this node is still starting"};
     frozen_cluster frozen{self_->system(), services_.actors};
     const auto freeze = [&](backups::manifest& draft) {
-      auto absent = frozen.freeze(*map, draft);
+      auto absent = freeze_with_leaders(frozen, draft);
       // After the freeze, so that both are at least as new as the rows.
       draft.format = services_.settings.map.get()->format;
       auth::key_ring ring{read_whole_file(deps_.token_key)};
@@ -257,6 +261,20 @@ private:
       std::bind_front(&frozen_cluster::read, &frozen), *services_.file_store,
       services_.now, [&] { on_progress(target, is_regular); }, freeze};
     return backups::write_backup(target, from, {.writer = node()}, deps_.rules);
+  }
+
+  /// Leaders move in a healthy cluster too. Only a freeze shows whether each
+  /// shard had one at that moment.
+  std::set<shard_id> freeze_with_leaders(frozen_cluster& frozen,
+                                         backups::manifest& draft) {
+    const auto deadline = mono_now(self_) + in_ms(limits::backup_leader_wait);
+    for (;;) {
+      auto absent = frozen.freeze(*services_.settings.map.get(), draft);
+      if (draft.behind.empty() || mono_now(self_) >= deadline)
+        return absent;
+      throw_if_stopping();
+      std::this_thread::sleep_for(limits::backup_leader_pause);
+    }
   }
 
   void on_progress(backups::repository& target, bool is_regular) {

@@ -34,6 +34,10 @@ inline constexpr std::size_t backup_read_back_objects = 64;
 
 /// Time for another node to answer. Beyond: it is absent, or the backup fails.
 inline constexpr std::chrono::seconds backup_answer_time{15};
+/// Time for a change of leaders to end. Beyond: the backup is incomplete.
+inline constexpr std::chrono::seconds backup_leader_wait{5};
+/// Pause between two looks at the leaders during that time.
+inline constexpr std::chrono::milliseconds backup_leader_pause{100};
 /// A node drops a frozen state that nobody has read for this long.
 inline constexpr std::chrono::hours backup_frozen_idle_max{1};
 /// After its start, a node waits this long for all shards to have a leader.

@@ -5,12 +5,14 @@ import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { succeeds } from "../files/album.mjs";
+import { call } from "../lib/back_end.mjs";
 import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { makeKey } from "../lib/feed.mjs";
 import { readAll } from "../lib/log.mjs";
 import { tempDir } from "../lib/node.mjs";
+import { adminToken } from "../lib/token.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { until } from "../lib/wait.mjs";
 import { askWebhooks } from "../lib/webhook.mjs";
@@ -119,6 +121,17 @@ test("five nodes are backed up under load and restored into one", async () => {
     await restored.remove();
     rmSync(place, { recursive: true, force: true });
   }
+});
+
+test("a backup is complete although leaders change", async (t) => {
+  const dir = tempDir();
+  const cluster = await Cluster.start(3);
+  t.after(() => cluster.remove().finally(() => rmSync(dir, { recursive: true })));
+  const [dead, node] = cluster.nodes;
+  await dead.kill();
+  // The elections could end before `caucus` has started.
+  const { body } = await call(node, adminToken(node), "POST", "admin/backup", { dir });
+  assert.equal(body.complete, true, JSON.stringify(body));
 });
 
 test("a restored node shares the shards that nobody has written to", async () => {
