@@ -60,7 +60,7 @@ async def resume(url):
     assert set(known) <= set(rows) <= set(known) | set(new), rows.keys()
     # Group ids are random, so a page may become full in a small row too.
     incomplete = {conv for conv in known if not rows[conv]["complete"]}
-    page_ends = {page["next"] for page in pages if page["more"]}
+    page_ends = {row["conv"] for page in pages for row in page["conversations"][-1:]}
     assert set(known[:3]) <= incomplete <= page_ends, (incomplete, page_ends)
     assert set(known[3:]) - incomplete, "no row is complete"
     # Who comes and goes is known to `sync` a moment later; then there is an event.
