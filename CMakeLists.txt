@@ -4,7 +4,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(caucus LANGUAGES C CXX)
 # Not in project(), which takes only numbers.
-set(CAUCUS_VERSION 1.0.0)
+set(CAUCUS_VERSION 1.1.0-dev)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

@@ -10,7 +10,11 @@
 namespace caucus {
 
 /// The highest version in these sources.
-inline constexpr version_number newest_version = 3;
+inline constexpr version_number newest_version = 4;
+
+/// The version that release 1.1 adds. Below it, a cluster stores and issues
+/// only what 1.0.0 understands.
+inline constexpr version_number version_1_1 = 4;
 
 /// A cluster leaves this version by itself, as soon as all its nodes can.
 inline constexpr version_number rc1_version = 2;

@@ -70,8 +70,6 @@ check "stored and sent formats" "$root/scripts/check/formats.py"
 check "the page of the tables" python3 "$root/scripts/check/tables.py"
 check "generated files" "$root/dev" generate --check
 check "one version" python3 "$root/scripts/check/version.py"
-check "the patch of ./dev check upgrade" \
-  git_here apply --check tests/process/releases/next_release.patch
 check sizes python3 "$root/scripts/check/sizes.py" "$root"
 check "waits of coroutines" python3 "$root/scripts/check/waits.py" "$root"
 check format check_format

@@ -23,7 +23,8 @@ prepare_packaging() {
   deb="$packages/caucus_${version/-/\~}_$(dpkg --print-architecture).deb"
   tarball="$packages/caucus-$version-linux-$(uname -m).tar.xz"
   image="$packages/caucus-$version-image-$(uname -m).tar"
-  wheel="$packages/caucus_chat-${version/-rc./rc}-py3-none-any.whl"
+  local python_version="${version/-rc./rc}" # as PEP 440 normalises it
+  wheel="$packages/caucus_chat-${python_version/-dev/.dev0}-py3-none-any.whl"
   umask 022
   work=$(mktemp -d)
   trap 'rm -rf --one-file-system "$work"' EXIT
