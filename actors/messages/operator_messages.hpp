@@ -2,6 +2,7 @@
 // the description of the API can be made without a build.
 #pragma once
 
+#include "cluster/health/node_problem.hpp"
 #include "cluster/operator_rules.hpp"
 #include "model/cluster.hpp"
 #include "model/webhook.hpp"
@@ -40,6 +41,10 @@ struct node_notices {
   std::string other_cluster{};  // where it has met one of the same name
   std::string backup_problem{}; // see `backup_status`
   unix_ms last_backup_ms = 0;
+  std::vector<node_problem> problems{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&node_notices::problems, 4}};
 };
 
 /// A node, as an operator sees it.

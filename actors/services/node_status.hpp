@@ -9,8 +9,10 @@
 #include "support/synchronized.hpp"
 
 #include <atomic>
+#include <map>
 #include <mutex>
 #include <set>
+#include <utility>
 
 namespace caucus {
 
@@ -38,6 +40,36 @@ private:
   mutable std::mutex mutex_;
   std::set<node_id> nodes_;
   std::atomic<bool> is_empty_{true};
+};
+
+/// The current problems of this node, at most one per subject. Subjects are a
+/// fixed set of names, such as "push". Thread safe.
+class node_problems {
+public:
+  /// Returns whether the problem is new or has changed, so that the caller can
+  /// log it once.
+  bool set(const std::string& subject, const node_problem& problem) {
+    std::lock_guard lock{mutex_};
+    return std::exchange(by_subject_[subject], problem) != problem;
+  }
+
+  /// Returns whether the subject had a problem.
+  bool clear(const std::string& subject) {
+    std::lock_guard lock{mutex_};
+    return by_subject_.erase(subject) > 0;
+  }
+
+  [[nodiscard]] std::vector<node_problem> get() const {
+    std::lock_guard lock{mutex_};
+    std::vector<node_problem> all;
+    for (const auto& entry : by_subject_)
+      all.push_back(entry.second);
+    return all;
+  }
+
+private:
+  mutable std::mutex mutex_;
+  std::map<std::string, node_problem> by_subject_;
 };
 
 /// Other threads read these values instead of asking an actor. Thread safe.
@@ -71,13 +103,16 @@ struct node_status {
 
   synchronized<backup_status> backups;
 
+  node_problems problems; // shown by `caucus admin status`
+
   /// The node is stopping. Links no longer dial, because a try blocks for
   /// seconds if the other node is gone, and a purge ends its compaction.
   std::atomic<bool> stopping{false};
 
   [[nodiscard]] node_notices notices() const {
     const auto backup = backups.get();
-    return {other_cluster.get(), backup.problem, backup.last_ms};
+    return {other_cluster.get(), backup.problem, backup.last_ms,
+            problems.get()};
   }
 };
 

@@ -257,6 +257,8 @@ private:
     report.overdue.assign(absences_.overdue().begin(),
                           absences_.overdue().end());
     report.notices = deps_.services->status.notices();
+    if (deps_.services->settings.cluster_version() < version_1_1)
+      report.notices->problems.clear();
   }
 
   void on_report(const node_report& report) {

@@ -1,0 +1,23 @@
+// A problem that one node has detected, for `caucus admin status`.
+#pragma once
+
+#include "support/version_marks.hpp"
+
+#include <string>
+
+namespace caucus {
+
+/// The status prefixes `text` with the nodes that report it, and merges equal
+/// texts into one warning. So `text` names neither the node nor a counter.
+struct node_problem {
+  static constexpr version_number added_in = 4;
+
+  /// What does not work, and why. If empty, the status only shows `advice`, and
+  /// stays OK.
+  std::string text{};
+  std::string advice{}; // what the operator should do
+
+  bool operator==(const node_problem&) const = default;
+};
+
+} // namespace caucus
