@@ -53,8 +53,39 @@ caf::result<frame::reply> feed_readers::read(const list_events& query) {
     mono_now(self_) + in_ms(waits ? wait : limits::feed_search_time), waits);
   if (waits)
     add_waiting_reader(job);
-  read_feeds(job).detach();
+  if (map->nodes.size() == 1)
+    verify_and_read(job).detach();
+  else
+    read_feeds(job).detach();
   return job->to;
+}
+
+/// Rejects a cursor that is ahead of a single node's log: the data directory
+/// was rolled back, and the cursor would skip new events. A cluster omits this
+/// check, because one shard without a leader would delay all others.
+task<> feed_readers::verify_and_read(feed_job_ptr job) {
+  job->is_reading = true;
+  const auto starts = job->pager.from();
+  for (const auto& start : starts) {
+    if (start.position == feed_end || start.position == 0)
+      continue;
+    const log_index covered{(start.position - 1) >> feed_number_bits};
+    if (covered <= services_.status.reads.known(start.shard))
+      continue;
+    // The node may still be replaying its log. The barrier's own entry follows
+    // every entry that a valid cursor covers.
+    const read_barrier request{start.shard};
+    const auto barrier
+      = AWAIT_RESULT(ask(self_, services_.actors.router, request));
+    if (covered < services_.status.reads.known(start.shard))
+      continue;
+    job->found.error = barrier && barrier->error == errc::none
+                         ? errc::cursor_expired
+                         : errc::unavailable;
+    answer_reader(job);
+    co_return;
+  }
+  read_feeds(job).detach();
 }
 
 /// Webhooks have no user. There are only limits::webhooks_max of them.

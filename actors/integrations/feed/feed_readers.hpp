@@ -36,6 +36,7 @@ private:
   void add_waiting_reader(const feed_job_ptr& job);
   void subscribe(std::string_view channel);
   void unsubscribe_when_unused(std::string_view channel);
+  task<> verify_and_read(feed_job_ptr job);
   task<> read_feeds(feed_job_ptr job);
   void finish_feeds(const feed_job_ptr& job);
   void answer_reader(feed_job_ptr job);
