@@ -4,6 +4,7 @@
 #include "apps/caucus/chat/line_command.hpp"
 #include "model/frames/frame_ops.hpp"
 #include "model/limits.hpp"
+#include "model/version.hpp"
 #include "net/protocol/close_code.hpp"
 
 #include <nlohmann/json.hpp>
@@ -43,6 +44,8 @@ constexpr std::size_t touched_max = 4;
 constexpr auto checkpoint_delay = 30'000ms;
 /// If more entries are missing, the client skips them and tells the user.
 constexpr std::uint64_t hole_max = 5000;
+/// The rollback check gives up if the user has left this many conversations.
+constexpr std::size_t unverified_max = 10;
 
 /// Whether a close code (docs/reference/protocol/errors.md) says that the node
 /// cannot read what this client sends, so reconnecting would not help.
@@ -106,6 +109,8 @@ void client::on_open(clock::time_point now) {
   now_ = now;
   if (state_ != client_state::connecting)
     return;
+  if (unverified_.empty() && !cursor_.empty())
+    unverified_ = registry_.newest_entries(unverified_max);
   add_request({{"op", "hello"},
                {"token", options_.token},
                {"device", "terminal"},
@@ -128,6 +133,7 @@ void client::on_hello(const packet& answer) {
     return give_up("the node says: " + code + ' ' + text);
   }
   options_.user = answer.user;
+  has_preconditions_ = answer.cluster_version >= version_1_1;
   shows_names_ = !options_.shows_ids && !answer.directory.empty();
   registry_.names.mark_outdated();
   set_state(client_state::catching_up);
@@ -288,6 +294,12 @@ void client::take_answer(const packet& packet) {
   answered.mapped().then(packet);
 }
 
+std::string client::precondition(const std::string& conv, std::uint64_t seq) {
+  const auto* known = registry_.at(conv);
+  const auto* message = known == nullptr ? nullptr : known->log.find(seq);
+  return has_preconditions_ && message != nullptr ? message->id : std::string{};
+}
+
 void client::tell(const json& command) {
   if (connected())
     port_.send(command.dump());
@@ -432,7 +444,7 @@ void client::deliver(conversation& conversation,
   for (const auto& entry : joined) {
     // The message is in the log, so the send queue need not send it again.
     if (entry.from == options_.user && !entry.cid.empty())
-      send_queue_.settle(entry.cid);
+      send_queue_.settle(conversation.conv(), entry.cid);
     else if ((entry.kind == entry_kind::message || !entry.stream.empty())
              && conversation.raise_delivered(entry.seq))
       owe_mark(conversation.conv(), mark_kind::delivered);
@@ -551,9 +563,56 @@ void client::plan_catch_up(clock::duration delay) {
 void client::catch_up() {
   is_catching_up_ = true;
   if (has_list_)
-    load_changes(cursor_, {});
+    verify_newest_entry(false);
   else
     load_list({{"order", "recent"}});
+}
+
+void client::verify_newest_entry(bool linearizable) {
+  if (unverified_.empty())
+    return load_changes(cursor_, {});
+  const auto known = unverified_.front();
+  const auto compare = [this, known, linearizable](const packet& page) {
+    if (page.refused && page.refused->retry) { // other shards may still work
+      plan_catch_up(retry_delay);
+      return load_changes(cursor_, {});
+    }
+    if (page.refused || page.info.first_seq > known.seq) { // left, or expired
+      load_row(known.conv);
+      unverified_.erase(unverified_.begin());
+    } else if (!page.messages.empty() && page.messages.front().id == known.id) {
+      unverified_.clear();
+    } else if (!linearizable) { // this node may only be behind
+      return verify_newest_entry(true);
+    } else {
+      report_rollback();
+      return reload_everything();
+    }
+    verify_newest_entry(false);
+  };
+  ask({{"op", "msg.history"},
+       {"conv", known.conv},
+       {"after", known.seq - 1},
+       {"limit", 1},
+       {"entries", true},
+       {"linearizable", linearizable}},
+      compare);
+}
+
+void client::report_rollback() {
+  watcher_.rolled_back();
+  const auto unsent = send_queue_.all();
+  for (const auto& reply : unsent)
+    if (reply.reply_to != 0 && send_queue_.settle(reply.conv, reply.cid))
+      watcher_.not_sent(reply, {.code = "message_not_found"});
+}
+
+void client::reload_everything() {
+  registry_.all().clear(); // the same seqs may belong to other entries
+  unverified_.clear();
+  marks_owed_.clear();
+  has_list_ = false;
+  catch_up();
 }
 
 void client::end_catch_up(const packet& last_page) {
@@ -595,12 +654,9 @@ void client::load_changes(const std::string& cursor, const std::string& after) {
     const auto error = page.refused ? page.refused->code : std::string{};
     const bool has_expired = error == "cursor_expired";
     if (has_expired)
-      watcher_.problem("the server has gone back to a backup");
-    if (has_expired || (error == "bad_request" && !cursor.empty())) {
-      registry_.all().clear(); // the same seqs may belong to other entries
-      has_list_ = false;
-      return catch_up();
-    }
+      report_rollback();
+    if (has_expired || (error == "bad_request" && !cursor.empty()))
+      return reload_everything();
     if (page.refused)
       return end_catch_up(page);
     // Before the rows, because a new conversation may reuse a deleted one's id.
@@ -610,8 +666,10 @@ void client::load_changes(const std::string& cursor, const std::string& after) {
       // The log ends before an entry that we have: the operator has restored an
       // older copy. Forget what we have of this conversation.
       const auto before = known.find(row.conv);
-      if (before != known.end() && row.head < before->second)
+      if (before != known.end() && row.head < before->second) {
+        report_rollback();
         registry_.drop(row.conv);
+      }
       take_row(row);
     }
     if (page.partial)
@@ -813,13 +871,15 @@ void client::send_drafts() {
                  {"body", {{"text", draft.text}}}};
     if (draft.reply_to != 0)
       command["reply_to"] = draft.reply_to;
+    if (const auto id = precondition(draft.conv, draft.reply_to); !id.empty())
+      command["reply_to_id"] = id;
     ask(command, [this, draft](const packet& answer) { sent(draft, answer); });
   }
 }
 
 void client::sent(const draft& draft, const packet& answer) {
   if (!answer.refused) {
-    send_queue_.settle(draft.cid);
+    send_queue_.settle(draft.conv, draft.cid);
     if (answer.checked) { // only the node knows the stored text
       take_heads({.heads = {{draft.conv, answer.content.seq}}});
       return send_drafts();
@@ -843,7 +903,7 @@ void client::sent(const draft& draft, const packet& answer) {
   if (!why.retry
       || (why.code == "internal"
           && send_queue_.is_hopeless_after_fault(draft.cid))) {
-    if (send_queue_.settle(draft.cid))
+    if (send_queue_.settle(draft.conv, draft.cid))
       watcher_.not_sent(draft, why);
     return send_drafts();
   }

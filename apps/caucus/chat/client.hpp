@@ -48,6 +48,9 @@ public:
     = 0;
   /// The user has left the conversation, or it does not exist.
   virtual void dropped(const conversation& which) = 0;
+  /// The server's data was rolled back, so a `seq` that the user has seen may
+  /// now belong to another message.
+  virtual void rolled_back() = 0;
   virtual void presence_changed(const std::string& user) = 0;
   /// The message will never be sent: it was refused, or the user has left.
   virtual void not_sent(const draft& draft, const failure& why) = 0;
@@ -129,6 +132,10 @@ public:
                           std::uint64_t reply_to = 0);
   /// Sends a command. Without a connection, `then` gets `disconnected` at once.
   void ask(const json& command, answer then);
+  /// The id of the loaded message `seq`, as a precondition for a command. Empty
+  /// if the message is not loaded, or the server does not accept the field.
+  [[nodiscard]] std::string precondition(const std::string& conv,
+                                         std::uint64_t seq);
   /// Sends a command without an answer. Does nothing without a connection.
   void tell(const json& command);
   /// Marks everything that the client has of this conversation as read, unless
@@ -221,6 +228,11 @@ private:
   /// Keeps a plan that is due earlier.
   void plan_catch_up(clock::duration delay);
   void end_catch_up(const packet& last_page);
+  /// Checks that the server still has the first entry of `unverified_`, and
+  /// then continues to catch up (protocol/sync.md, "Detecting a rollback").
+  void verify_newest_entry(bool linearizable);
+  void report_rollback();
+  void reload_everything();
   void load_list(json command);
   void load_changes(const std::string& cursor, const std::string& after);
   /// Notes that a conversation has changed since the cursor.
@@ -272,6 +284,8 @@ private:
   bool has_list_ = false; // the full list has arrived: `sync` is enough
   std::string cursor_;    // empty: `sync` must name all conversations
   std::set<std::string> touched_;
+  std::vector<entry_ref> unverified_; // from before this connection
+  bool has_preconditions_ = false;
   std::optional<clock::time_point> catch_up_at_;
   bool is_catching_up_ = false;
   bool shows_names_ = false;

@@ -26,6 +26,8 @@ void conversation::take_row(const row& from) {
       unread_replies.insert(reply.seq);
   }
   active_at = std::max(active_at, from.last.ts);
+  if (from.last.seq > newest.seq)
+    newest = {conv(), from.last.seq, from.last.id};
   log.note_head(from.head);
   // The node does not have our newest read mark yet, so its unread count is too
   // high.
@@ -37,6 +39,8 @@ void conversation::take_row(const row& from) {
 }
 
 void conversation::follow(const entry& one, const std::string& me) {
+  if (one.seq > newest.seq)
+    newest = {conv(), one.seq, one.id};
   // A row's unread count already includes the messages up to its head.
   const auto counted = one.seq <= about.head;
   if (one.kind == entry_kind::message) {
@@ -147,6 +151,19 @@ std::string
 conversation_registry::label(const conversation& conversation) const {
   const auto& name = conversation.name();
   return name == conversation.about.peer ? names.label(name) : safe_text(name);
+}
+
+std::vector<entry_ref>
+conversation_registry::newest_entries(std::size_t count) const {
+  std::vector<entry_ref> result;
+  for (const auto& [conv, one] : all_)
+    if (!one.newest.id.empty())
+      result.push_back(one.newest);
+  std::ranges::sort(result, std::greater{}, [](const entry_ref& ref) {
+    return parse_number<std::uint64_t>(ref.id).value_or(0);
+  });
+  result.resize(std::min(result.size(), count));
+  return result;
 }
 
 std::vector<conversation*> conversation_registry::sorted() {

@@ -16,6 +16,14 @@
 
 namespace caucus::cli::chat {
 
+/// An entry that the client has received. If the server no longer has it, the
+/// server's data was rolled back.
+struct entry_ref {
+  std::string conv{};
+  std::uint64_t seq = 0;
+  std::string id{};
+};
+
 /// What the client knows about one conversation. The functions keep the marks
 /// and the count of unread messages right.
 struct conversation {
@@ -48,6 +56,7 @@ struct conversation {
   row about;          // the newest, without `messages`; at first, only `conv`
   std::size_t number; // short, for `/open`; never changes
   message_log log;
+  entry_ref newest;
   std::uint64_t read = 0;
   std::uint64_t delivered = 0;
   std::uint64_t unread = 0;
@@ -84,6 +93,9 @@ public:
   }
   /// The most recently active conversation first.
   [[nodiscard]] std::vector<conversation*> sorted();
+
+  /// The newest entry of up to `count` conversations, the newest first.
+  [[nodiscard]] std::vector<entry_ref> newest_entries(std::size_t count) const;
 
   /// Like `name()`, but with the other user's display name. Safe to print.
   [[nodiscard]] std::string label(const conversation& conversation) const;

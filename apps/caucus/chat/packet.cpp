@@ -90,7 +90,7 @@ static void from_json(const json& in, entry& into) {
                      reactions, target, reaction, on, members, role, title,
                      open, pinned, reply_to, until, stream, files, remaining,
                      thread_only, participants, topic)
-  CAUCUS_COPY_FIELDS(actions, decided, once, counts, action)
+  CAUCUS_COPY_FIELDS(id, actions, decided, once, counts, action)
   const auto body = in.find("body");
   if (body == in.end() || !body->is_object())
     return;
@@ -136,7 +136,7 @@ void read_payload(const json& in, packet& into) {
   copy("conversations", into.rows);
   copy("members", into.people);
   copy("presence", into.people);
-  CAUCUS_COPY_FIELDS(offset, text, cursor, partial)
+  CAUCUS_COPY_FIELDS(offset, text, cursor, partial, cluster_version)
   CAUCUS_COPY_FIELDS(user, status, delivered, read, messages, more, next, gone,
                      heads, within_ms, delay_ms, url, name, profiles, directory,
                      checked)

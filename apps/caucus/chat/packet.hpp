@@ -51,6 +51,7 @@ struct entry {
   entry_kind kind = entry_kind::message;
   std::string conv{};
   std::uint64_t seq = 0;
+  std::string id{};    // decimal; unlike `seq`, unique even after a rollback
   std::int64_t ts = 0; // ms since 1970
   std::string from{};
   // -- messages; edits also have `text`
@@ -160,6 +161,7 @@ struct packet {
   std::string name{}; // of the event `profile`
   std::vector<profile> profiles{};
   std::string directory{}; // of `hello`; empty: the server has no profiles
+  std::uint64_t cluster_version = 0; // of `hello`; 0 before Caucus 1.1
   // -- of the event `msg.appended`
   std::uint64_t offset = 0; // bytes
   std::string text{};

@@ -136,6 +136,16 @@ void presenter::run(const line_command& line) {
 
 /// Runs a line that is about the open conversation.
 void presenter::run_here(const line_command& line, conversation& conversation) {
+  auto command = command_of(line);
+  const bool has_target = command.contains("seq");
+  if (shows_stale_seqs_ && (has_target || line.action == verb::reply)) {
+    refused_messages_ += line.action == verb::reply ? 1 : 0;
+    return problem(
+      "message numbers may have changed: /open the conversation again");
+  }
+  // A client that is still catching up has not checked for a rollback yet.
+  if (has_target && client_.state() == client_state::catching_up)
+    return problem("still connecting: try again in a moment");
   switch (line.action) {
     case verb::send:
     case verb::reply:
@@ -150,8 +160,10 @@ void presenter::run_here(const line_command& line, conversation& conversation) {
     case verb::pins: return show_pins(conversation);
     default: break;
   }
-  auto command = command_of(line);
   command["conv"] = conversation.conv();
+  const auto id = client_.precondition(conversation.conv(), line.number);
+  if (has_target && !id.empty())
+    command["id"] = id;
   ask(command);
 }
 
@@ -183,6 +195,7 @@ void presenter::open_named(const std::string& name, bool may_be_prefix) {
 
 void presenter::open(conversation& conversation) {
   current_ = conversation.conv();
+  shows_stale_seqs_ = false;
   client_.watch(conversation);
   shown_from_ = conversation.log.seen() + 1;
   view_.notice("in " + list_line(conversation, client_.registry()));
@@ -323,6 +336,11 @@ void presenter::dropped(const conversation& gone) {
   view_.notice("you are not in " + safe_text(gone.name()) + " any more");
   if (gone.conv() == current_)
     current_.clear();
+}
+
+void presenter::rolled_back() {
+  shows_stale_seqs_ = true;
+  problem("the server has gone back to a backup");
 }
 
 void presenter::presence_changed(const std::string& user) {

@@ -57,6 +57,7 @@ public:
   void dropped(const conversation& which) override;
   void presence_changed(const std::string& user) override;
   void not_sent(const draft& draft, const failure& why) override;
+  void rolled_back() override;
   void problem(const std::string& text) override;
 
 private:
@@ -89,6 +90,7 @@ private:
   std::map<std::string, std::string> told_; // the last status by user
   std::size_t under_way_ = 0;
   std::size_t refused_messages_ = 0;
+  bool shows_stale_seqs_ = false; // after a rollback, until the next `/open`
   bool types_ = false;
   clock::time_point typed_at_{};
   bool quits_ = false;

@@ -50,9 +50,12 @@ public:
   }
 
   /// Removes a message that was stored or refused for good. False: unknown.
-  bool settle(const std::string& cid) {
+  /// The scope of a `cid` is one user in one conversation.
+  bool settle(const std::string& conv, const std::string& cid) {
     return std::erase_if(drafts_,
-                         [&cid](const auto& one) { return one.cid == cid; })
+                         [&](const auto& one) {
+                           return one.conv == conv && one.cid == cid;
+                         })
            > 0;
   }
 

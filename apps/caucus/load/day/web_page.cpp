@@ -172,6 +172,7 @@ void web_page::send(const std::string& text, loop::clock::time_point due) {
       run_.count_ack(due, loop::clock::now(), shown.room->members.size() - 1);
       const auto seq = number_after(answer.text, R"("seq")");
       shown.room->acked = std::max(shown.room->acked, seq);
+      note_newest(shown, answer.text);
       take_entry(shown, seq, me_);
       confirm(shown);
     });
@@ -196,7 +197,26 @@ void web_page::on_open() {
   const auto fields = fmt::format(
     R"(,"token":"{}","device":"load","agent":"caucus load","active":{})",
     run_.accounts[session_.number].token, is_looking_);
-  ask("hello", fields, [this](std::string_view) { catch_up(); });
+  ask("hello", fields, [this](std::string_view) {
+    verify_newest();
+    catch_up();
+  });
+}
+
+void web_page::note_newest(const chat& shown, std::string_view message) {
+  const std::uint64_t id = leading_number(string_after(message, R"("id")"));
+  if (id > newest_id_) {
+    newest_id_ = id;
+    newest_chat_ = &shown;
+  }
+}
+
+/// Sends the request with which the real client detects a rollback.
+void web_page::verify_newest() {
+  if (!cursor_.empty() && newest_chat_ && newest_chat_->last > 0)
+    ask("msg.history",
+        fmt::format(R"({},"after":{},"limit":1,"entries":true)",
+                    conv_field_of(*newest_chat_), newest_chat_->last - 1));
 }
 
 void web_page::on_event(const frame_item& event) {
@@ -330,6 +350,7 @@ void web_page::take_row(std::string_view row) {
     take_message(shown, message, is_online_);
   });
   const auto last = value_after(row, R"("last")");
+  note_newest(shown, last);
   if (const auto seq = number_after(last, R"("seq")"); seq > shown.last) {
     shown.last = seq;
     shown.last_author = firm_.person_of(string_after(last, R"("from")"));
@@ -349,6 +370,7 @@ void web_page::take_message(chat& shown, std::string_view message,
     if (&shown != current_ || !is_looking_)
       alert();
   }
+  note_newest(shown, message);
   take_entry(shown, seq, author);
 }
 

@@ -101,6 +101,8 @@ private:
   void take_gap(std::string_view event);
   void touch(chat& shown);
   void plan_sync(double min_seconds, double max_seconds);
+  void note_newest(const chat& shown, std::string_view message);
+  void verify_newest();
   void catch_up();
   void sync(const std::string& since, std::string_view after);
   void take_changes(std::string_view page);
@@ -133,6 +135,8 @@ private:
   chat* current_ = nullptr;
   std::minstd_rand random_;
   std::string cursor_;
+  const chat* newest_chat_ = nullptr; // has the message with the highest id
+  std::uint64_t newest_id_ = 0;
   loop::clock::time_point sync_due_ = loop::clock::time_point::max();
   people_set partners_; // of direct conversations
   known_names names_;

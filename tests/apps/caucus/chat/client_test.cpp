@@ -118,6 +118,55 @@ TEST_CASE(
   CHECK(rig.user.client().registry().at("b") == nullptr);
 }
 
+TEST_CASE("a reconnect compares the id of the newest entry") {
+  chat_rig rig;
+  const auto rows = json::array({chat_rig::row("a", 0)});
+  rig.begin(rows);
+  rig.user.take_line("/open a");
+  rig.lose();
+  rig.answer(come_back(rig), {{"cursor", "first"}});
+  auto message = chat_rig::message("a", 1, "ann", "mine");
+  message["id"] = "100";
+  rig.hear(message);
+  rig.lose();
+  rig.wait(20s);
+  rig.sent.clear();
+  rig.user.client().on_open(rig.now);
+  rig.answer(rig.next("hello"), {{"user", "ann"}, {"cluster_version", 4}});
+  const auto check = rig.next("msg.history");
+  rig.user.take_line("/delete 1");
+  CHECK(rig.sent.empty());
+  SUBCASE("the same id: commands carry it as a precondition") {
+    rig.answer(check, {{"messages", json::array({message})}});
+    rig.answer(rig.next("sync"), {{"cursor", "second"}});
+    rig.sent.clear();
+    rig.user.take_line("/delete 1");
+    CHECK(rig.next("msg.delete")["id"] == "100");
+  }
+  SUBCASE("another id: the client reloads, and rejects the old numbers") {
+    rig.user.take_line("/reply 1 queued");
+    message["id"] = "200";
+    rig.answer(check, {{"messages", json::array({message})}});
+    const auto again = rig.next("msg.history");
+    CHECK(again["linearizable"] == true);
+    rig.answer(again, {{"messages", json::array({message})}});
+    rig.answer(rig.next("conv.list"), {{"conversations", rows}});
+    rig.user.take_line("/delete 1");
+    CHECK(rig.sent.empty());
+    CHECK(rig.printed().find("not sent: queued") != std::string::npos);
+  }
+}
+
+TEST_CASE("the same cid in another conversation does not complete a send") {
+  chat_rig rig;
+  rig.begin(json::array({chat_rig::row("a", 0), chat_rig::row("b", 0)}));
+  CHECK(rig.user.client().send("b", "9000?"));
+  auto other = chat_rig::message("a", 1, "ann", "40?");
+  other["cid"] = rig.next("msg.send")["cid"];
+  rig.hear(other);
+  CHECK(rig.user.client().unsent().size() == 1);
+}
+
 TEST_CASE("the remaining pages of missed messages are requested") {
   chat_rig rig;
   rig.begin(json::array({chat_rig::row("a", 1), chat_rig::row("b", 1)}));
