@@ -258,6 +258,7 @@ frame::hello_ok client_session::make_welcome(const pending_hello& hello) {
     static_cast<std::uint32_t>(settings.stream_silence.count())};
   const auto rights = own_rights(client_.rights);
   welcome.rights = rights;
+  welcome.cluster_version = client_.node().settings.cluster_version();
   welcome.may_invite &= rights.has(right::invite);
   auto server = client_.node().settings.welcome.get();
   welcome.server_name = std::move(server.server_name);

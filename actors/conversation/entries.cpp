@@ -24,7 +24,8 @@ command make_command(const conv_call& call, const frame::msg_send& request) {
                         .is_thread_only = request.is_thread_only,
                         .mentions_all = request.mentions_all,
                         .buttons = request.buttons,
-                        .card = request.card};
+                        .card = request.card,
+                        .reply_to_id = request.reply_to_id};
 }
 
 command make_command(const conv_call& call, const frame::msg_edit& request) {
@@ -35,7 +36,8 @@ command make_command(const conv_call& call, const frame::msg_edit& request) {
                       .cid = request.cid,
                       .privileged = call.privileged,
                       .mentions = request.mentions,
-                      .mentions_all = request.mentions_all};
+                      .mentions_all = request.mentions_all,
+                      .target_id = request.target_id};
 }
 
 command make_command(const conv_call& call, const frame::msg_close& request) {
@@ -44,14 +46,16 @@ command make_command(const conv_call& call, const frame::msg_close& request) {
                        .target = request.seq,
                        .status = request.status,
                        .privileged = call.privileged,
-                       .length = request.length};
+                       .length = request.length,
+                       .target_id = request.target_id};
 }
 
 command make_command(const conv_call& call, const frame::msg_delete& request) {
   return delete_message{.conv = call.conv,
                         .from = call.user,
                         .target = request.seq,
-                        .privileged = call.privileged};
+                        .privileged = call.privileged,
+                        .target_id = request.target_id};
 }
 
 command make_command(const conv_call& call, const frame::msg_react& request) {
@@ -61,7 +65,8 @@ command make_command(const conv_call& call, const frame::msg_react& request) {
                        .text = request.text,
                        .on = request.on,
                        .cid = request.cid,
-                       .privileged = call.privileged};
+                       .privileged = call.privileged,
+                       .target_id = request.target_id};
 }
 
 command make_command(const conv_call& call, const frame::msg_pin& request) {
@@ -69,7 +74,8 @@ command make_command(const conv_call& call, const frame::msg_pin& request) {
                      .from = call.user,
                      .target = request.seq,
                      .on = request.on,
-                     .privileged = call.privileged};
+                     .privileged = call.privileged,
+                     .target_id = request.target_id};
 }
 
 command make_command(const conv_call& call, const frame::msg_act& request) {
@@ -79,7 +85,8 @@ command make_command(const conv_call& call, const frame::msg_act& request) {
                       .action = request.action,
                       .edited_ms = request.edited_ms,
                       .cid = request.cid,
-                      .privileged = call.privileged};
+                      .privileged = call.privileged,
+                      .target_id = request.target_id};
 }
 
 command make_command(const conv_call& call, const frame::conv_add& request) {

@@ -6,9 +6,9 @@ namespace caucus {
 void stream_appends::on(const conv_call& call, const frame::msg_append& request,
                         const reply_promise& promise) {
   context_.start_deadline(promise);
-  appends_.add(
-    {call.user, request.seq, request.offset, request.text, call.privileged},
-    promise);
+  appends_.add({call.user, request.seq, request.offset, request.text,
+                call.privileged, request.target_id},
+               promise);
   propose_appends();
 }
 

@@ -28,6 +28,9 @@ inline constexpr auto id
   = by_type.matching("^[1-9][0-9]{0,19}$")
       .named("Id", "A 64-bit number as a decimal string. That of a message "
                    "rises with `seq`.");
+inline constexpr const char* expected_id
+  = "A precondition: the `id` of the message at that seq. If it differs, the "
+    "error is `message_not_found`. Needs cluster version 4.";
 inline constexpr auto file
   = text(file_id_size, file_id_size)
       .matching("^[0-9a-f]+$")

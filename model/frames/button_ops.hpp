@@ -17,6 +17,9 @@ struct msg_act {
   std::string action{}; // this and the next two as in `click_button`
   std::string cid{};
   unix_ms edited_ms = 0;
+  message_id target_id{}; // 0: not checked
+
+  static constexpr std::tuple added_fields{added_field{&msg_act::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.act",
                                         .site = runs_at::conversation,
@@ -36,6 +39,7 @@ struct msg_act {
     d.method("act(conv, seq, action)");
     d.required("conv", conv);
     d.required("seq", seq);
+    d.optional("id", target_id, api::expected_id);
     d.required("action", action, api::clicked_action);
     d.required("cid", cid, api::cid);
     d.optional("edited", edited_ms, api::sent_time,

@@ -37,6 +37,7 @@ struct msg_send {
   std::optional<button_set> buttons{};
   std::string card_code{};
   std::optional<link_card> card{}; // INTERNAL: from a valid `card_code`
+  message_id reply_to_id{};        // 0: not checked
 
   static constexpr std::tuple added_fields{
     added_field{&msg_send::card_code, 3},
@@ -44,7 +45,8 @@ struct msg_send {
     added_field{&msg_send::mentions_nobody, 3},
     added_field{&msg_send::mentions_all, 3},
     added_field{&msg_send::is_thread_only, 3},
-    added_field{&msg_send::buttons, 3}};
+    added_field{&msg_send::buttons, 3},
+    added_field{&msg_send::reply_to_id, 4}};
 
   static constexpr declaration declared{.name = "msg.send",
                                         .site = runs_at::conversation,
@@ -72,6 +74,9 @@ struct msg_send {
     d.optional("mentions_all", mentions_all, api::mentions_all);
     d.optional("from", from, api::author);
     d.optional("reply_to", reply_to, "The message that this one answers.");
+    d.optional("reply_to_id", reply_to_id, api::expected_id);
+    d.check(reply_to_id == message_id{} || reply_to != message_seq{},
+            "`reply_to_id` needs `reply_to`");
     d.optional("thread_only", is_thread_only,
                "The reply stays in its thread. Only those who take part have "
                "it as unread.");
@@ -145,10 +150,12 @@ struct msg_edit {
   std::string cid{};                              // empty: none
   std::optional<std::vector<user_id>> mentions{}; // present: replaces both
   std::optional<mention_scope> mentions_all{};
+  message_id target_id{}; // 0: not checked
 
   static constexpr std::tuple added_fields{
     added_field{&msg_edit::mentions, 3},
-    added_field{&msg_edit::mentions_all, 3}};
+    added_field{&msg_edit::mentions_all, 3},
+    added_field{&msg_edit::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.edit",
                                         .site = runs_at::conversation,
@@ -165,6 +172,7 @@ struct msg_edit {
     d.method("edit(conv, seq, body)");
     d.required("conv", conv);
     d.required("seq", seq);
+    d.optional("id", target_id, api::expected_id);
     d.required("body", body, api::body);
     d.optional("cid", cid, api::retry_cid);
     d.optional("mentions", mentions, api::mentions,
@@ -199,6 +207,10 @@ struct msg_delete {
 
   conv_id conv;
   message_seq seq;
+  message_id target_id{}; // 0: not checked
+
+  static constexpr std::tuple added_fields{
+    added_field{&msg_delete::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.delete",
                                         .site = runs_at::conversation,
@@ -215,6 +227,7 @@ struct msg_delete {
     d.method("deleteMessage(conv, seq)");
     d.required("conv", conv);
     d.required("seq", seq);
+    d.optional("id", target_id, api::expected_id);
     d.error(errc::message_not_found, "There is no such message.");
   }
 
@@ -232,7 +245,11 @@ struct msg_react {
   message_seq seq;
   std::string text;
   bool on = true;
-  std::string cid{}; // empty: none
+  std::string cid{};      // empty: none
+  message_id target_id{}; // 0: not checked
+
+  static constexpr std::tuple added_fields{
+    added_field{&msg_react::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.react",
                                         .site = runs_at::conversation,
@@ -249,6 +266,7 @@ struct msg_react {
     d.method("react(conv, seq, reaction, on)");
     d.required("conv", conv);
     d.required("seq", seq);
+    d.optional("id", target_id, api::expected_id);
     d.required("reaction", text, api::prose(1, limits::reaction_bytes_max),
                api::reaction.about);
     d.optional("on", on);
@@ -273,6 +291,9 @@ struct msg_pin {
   conv_id conv;
   message_seq seq;
   bool on = true;
+  message_id target_id{}; // 0: not checked
+
+  static constexpr std::tuple added_fields{added_field{&msg_pin::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.pin",
                                         .site = runs_at::conversation,
@@ -291,6 +312,7 @@ struct msg_pin {
     d.method("pin(conv, seq, on)");
     d.required("conv", conv);
     d.required("seq", seq);
+    d.optional("id", target_id, api::expected_id);
     d.optional("on", on);
     d.error(errc::message_not_found, "There is no such message.");
     d.error(errc::too_large, "The conversation has too many pins.");

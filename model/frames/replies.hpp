@@ -75,6 +75,10 @@ struct hello_ok {
   std::optional<right_set> rights{};
   std::string server_name{};
   std::vector<conv_id> default_groups{};
+  std::uint32_t cluster_version = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&hello_ok::cluster_version, 4}};
 
   void describe(auto& d) const {
     d.object("Hello", "The answer to `hello`.");
@@ -103,6 +107,9 @@ struct hello_ok {
     d.optional("search", has_search, "`msg.search` works.");
     d.optional("operator", is_operator, "This admin is also an operator.");
     d.optional("password_reset", last_reset);
+    d.optional("cluster_version", cluster_version,
+               "Tells which commands and fields the cluster accepts. Absent: "
+               "at most 3.");
     // caucus-redis adds this field to the JSON.
     d.optional("commands", std::vector<std::string>{},
                "The commands that this server knows. Absent: all of them.");

@@ -17,6 +17,10 @@ struct msg_report {
   conv_id conv{};
   message_seq seq{};
   std::string reason{};
+  message_id target_id{}; // 0: not checked
+
+  static constexpr std::tuple added_fields{
+    added_field{&msg_report::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.report",
                                         .site = runs_at::conversation,
@@ -33,6 +37,7 @@ struct msg_report {
     d.method("report(conv, seq, reason)");
     d.required("conv", conv);
     d.required("seq", seq);
+    d.optional("id", target_id, api::expected_id);
     d.optional("reason", reason,
                api::opaque(0, limits::report_reason_bytes_max));
     d.error(errc::message_not_found, "There is no such message.");
@@ -101,6 +106,10 @@ struct report_close {
   conv_id conv{};
   message_seq seq{};
   bool delete_message = false; // only if it has an open report
+  message_id target_id{};      // 0: not checked
+
+  static constexpr std::tuple added_fields{
+    added_field{&report_close::target_id, 4}};
 
   static constexpr declaration declared{.name = "report.close",
                                         .site = runs_at::conversation,
@@ -117,8 +126,10 @@ struct report_close {
     d.method("closeReport(conv, seq)");
     d.required("conv", conv);
     d.required("seq", seq);
+    d.optional("id", target_id, api::expected_id);
     d.optional("delete_message", delete_message,
                "Also deletes the message if it has an open report.");
+    d.error(errc::message_not_found, "The reported message has another `id`.");
   }
   static constexpr bool is_compound = true;
 

@@ -16,7 +16,11 @@ struct msg_append {
   message_seq seq{};
   std::uint64_t offset = 0; // in bytes of UTF-8
   std::string text{};
-  user_id from{}; // as in msg_send
+  user_id from{};         // as in msg_send
+  message_id target_id{}; // 0: not checked
+
+  static constexpr std::tuple added_fields{
+    added_field{&msg_append::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.append",
                                         .site = runs_at::conversation,
@@ -34,6 +38,7 @@ struct msg_append {
     d.method("append(conv, seq, offset, text)");
     d.required("conv", conv);
     d.required("seq", seq);
+    d.optional("id", target_id, api::expected_id);
     d.required("offset", offset);
     d.required("text", text, api::opaque(0, api::unbounded), "At most 16 KiB.");
     d.optional("from", from, api::author);
@@ -69,8 +74,10 @@ struct msg_close {
   std::optional<stream_status> status{}; // as in close_message
   user_id from{};                        // as in msg_send
   std::optional<std::uint64_t> length{}; // as in close_message
+  message_id target_id{};                // 0: not checked
 
-  static constexpr std::tuple added_fields{added_field{&msg_close::length, 3}};
+  static constexpr std::tuple added_fields{
+    added_field{&msg_close::length, 3}, added_field{&msg_close::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.close",
                                         .site = runs_at::conversation,
@@ -88,6 +95,7 @@ struct msg_close {
     d.method("closeMessage(conv, seq, status)");
     d.required("conv", conv);
     d.required("seq", seq);
+    d.optional("id", target_id, api::expected_id);
     d.optional("status", status, api::closed_status);
     d.optional("length", length,
                "Closes the message only if its text has so many bytes.");

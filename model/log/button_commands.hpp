@@ -24,6 +24,10 @@ struct click_button {
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
+  message_id target_id{}; // 0: not checked
+
+  static constexpr std::tuple added_fields{
+    added_field{&click_button::target_id, 4}};
 };
 
 using commands_of_buttons = std::variant<click_button>;

@@ -174,13 +174,15 @@ struct append_message {
   /// Apply leaves it out if the text lacks its link, and its picture if that is
   /// no unused upload of `from`.
   std::optional<link_card> card{};
+  message_id reply_to_id{}; // 0: not checked
 
   static constexpr std::tuple added_fields{
     added_field{&append_message::card, 3},
     added_field{&append_message::from_text, 3},
     added_field{&append_message::mentions_all, 3},
     added_field{&append_message::is_thread_only, 3},
-    added_field{&append_message::buttons, 3}};
+    added_field{&append_message::buttons, 3},
+    added_field{&append_message::reply_to_id, 4}};
 };
 
 /// Moves a member's marks, as `advance_marks` says. Result: `written_rows` with
@@ -216,7 +218,8 @@ struct finish_outbox {
 // -- more entries of a conversation's log. Each gets a `seq`, and has an `id`
 // as a message does. Result: `entry_result`, unless nothing changes.
 // `conv_not_found`: also if `from` is not in it. `forbidden`: the
-// member's role does not allow it. `message_not_found`: there is no `target`.
+// member's role does not allow it. `message_not_found`: there is no `target`,
+// or its id is not `target_id`.
 // `privileged`, here and in `append_message`: a service or an admin does it,
 // who may do what an owner may do, and need not be a member.
 
@@ -238,11 +241,13 @@ struct edit_message {
   std::optional<std::vector<user_id>> mentions{}; // present: replaces both
   std::optional<mention_scope> mentions_all{};
   text_mentions from_text{};
+  message_id target_id{}; // 0: not checked
 
   static constexpr std::tuple added_fields{
     added_field{&edit_message::from_text, 3},
     added_field{&edit_message::mentions, 3},
-    added_field{&edit_message::mentions_all, 3}};
+    added_field{&edit_message::mentions_all, 3},
+    added_field{&edit_message::target_id, 4}};
 };
 
 /// The author or an admin turns a message into a tombstone.
@@ -255,6 +260,10 @@ struct delete_message {
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
+  message_id target_id{}; // 0: not checked
+
+  static constexpr std::tuple added_fields{
+    added_field{&delete_message::target_id, 4}};
 };
 
 /// Adds or removes a reaction. `too_large`: the message has too many.
@@ -270,6 +279,10 @@ struct react_message {
   std::string cid{}; // empty: none
   unix_ms ts = 0;
   bool privileged = false;
+  message_id target_id{}; // 0: not checked
+
+  static constexpr std::tuple added_fields{
+    added_field{&react_message::target_id, 4}};
 };
 
 /// Pins a message or takes the pin off. In a group that is not open, only
@@ -284,6 +297,10 @@ struct pin_message {
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
+  message_id target_id{}; // 0: not checked
+
+  static constexpr std::tuple added_fields{
+    added_field{&pin_message::target_id, 4}};
 };
 
 /// Adds users to a group. `users` is sorted, without duplicates. Anybody may

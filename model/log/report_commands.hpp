@@ -19,6 +19,10 @@ struct report_message {
   std::string reason{};
   unix_ms now_ms = 0;
   bool privileged = false;
+  message_id target_id{}; // 0: not checked
+
+  static constexpr std::tuple added_fields{
+    added_field{&report_message::target_id, 4}};
 };
 
 /// Never fails, so that admins cannot probe for direct conversations.

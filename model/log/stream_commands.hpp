@@ -13,6 +13,10 @@ struct text_append {
   std::uint64_t offset = 0; // in bytes of UTF-8
   std::string text{};       // whole characters; empty: the writer is alive
   bool privileged = false;
+  message_id target_id{}; // 0: not checked
+
+  static constexpr std::tuple added_fields{
+    added_field{&text_append::target_id, 4}};
 };
 
 /// Adds text to open messages, and takes no `seq`. Result: `stream_result`,
@@ -41,9 +45,11 @@ struct close_message {
   bool may_cancel = true; // `from` has that right
   /// Present: an open message must have so many bytes of text.
   std::optional<std::uint64_t> length{};
+  message_id target_id{}; // 0: not checked
 
   static constexpr std::tuple added_fields{
-    added_field{&close_message::length, 3}};
+    added_field{&close_message::length, 3},
+    added_field{&close_message::target_id, 4}};
 };
 
 using commands_of_streams = std::variant<append_texts, close_message>;

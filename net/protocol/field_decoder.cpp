@@ -2,6 +2,7 @@
 #include "net/protocol/field_decoder.hpp"
 
 #include "net/protocol/frame_codec.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 
@@ -102,6 +103,15 @@ void field_decoder::read(const api::field& field, message_seq& value) {
   const auto& shape
     = field.shape.kind == api::form::by_type ? api::seq : field.shape;
   value = in_.seq(field.name, shape.min);
+}
+
+void field_decoder::read(const api::field& field, message_id& value) {
+  constexpr std::size_t digits_max = 20;
+  const auto text
+    = in_.text(field.name, digits_max, field_reader::need::required);
+  value = message_id{parse_number<message_id::rep>(text).value_or(0)};
+  if (value == message_id{} || text.starts_with('0'))
+    in_.wrong(field.name, "must be the `id` of a message");
 }
 
 void field_decoder::read(const api::field& field, right_patch& value) {

@@ -36,6 +36,7 @@ private:
   void read(const api::field& field, conv_id& value);
   void read(const api::field& field, file_id& value);
   void read(const api::field& field, message_seq& value);
+  void read(const api::field& field, message_id& value);
   void read(const api::field& field, right_patch& value);
   void read(const api::field& field, frame::since_list& value);
   void read(const api::field& field, std::vector<user_id>& value);

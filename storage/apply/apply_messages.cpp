@@ -139,7 +139,9 @@ struct message_commands : state_machine {
       return {.error = errc::refused};
     auto original = find_original(conv->row, command.reply_to);
     if (command.reply_to != message_seq{}
-        && (!original || at.hides(original->seq)))
+        && (!original || at.hides(original->seq)
+            || names_other_message(command.conv, command, command.reply_to,
+                                   command.reply_to_id)))
       return no_original();
     if (auto verdict = check_files(
           command.files, {command.conv, command.from, command.privileged});

@@ -29,6 +29,9 @@ struct stream_commands : state_machine {
     const auto at = find_context(command.conv, append.from, append.privileged);
     if (at.error != errc::none)
       return {at.error};
+    if (names_other_message(command.conv, append, append.target,
+                            append.target_id))
+      return {errc::message_not_found};
     auto key = keys_.stream(command.conv, append.target);
     stream_row stream;
     if (!view_.read(key, stream) || stream.author != append.from)

@@ -26,6 +26,10 @@ apply_result state_machine::apply(const command& command, log_index index,
       const auto* keys = find_field<key_list>(chosen);
       if (keys && is_fenced(*keys))
         return refused(errc::forbidden, revoked_key_text);
+      if constexpr (requires { chosen.target_id; })
+        if (names_other_message(chosen.conv, chosen, chosen.target,
+                                chosen.target_id))
+          return {.error = errc::message_not_found};
       return handle(chosen);
     },
     command);

@@ -129,6 +129,20 @@ protected:
   context find_context(const conv_id& conv, const user_id& from,
                        bool privileged = false);
 
+  /// Whether the message at `seq` has another id than the command expects. A
+  /// node that was restored from a snapshot reuses seqs, but never ids. False
+  /// for non-members, who must not learn that the conversation exists.
+  bool names_other_message(const conv_id& conv, const auto& command,
+                           message_seq seq, message_id expected) {
+    if (expected == message_id{}
+        || find_context(conv, command.from, command.privileged).error
+             != errc::none)
+      return false;
+    conv_entry stored;
+    return view_.read(keys_.message(conv, seq), stored)
+           && stored.id != expected;
+  }
+
   [[nodiscard]] bool has_sanctions() const noexcept {
     return version_ >= sanctions_version;
   }

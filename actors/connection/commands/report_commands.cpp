@@ -8,8 +8,9 @@ reply_task run_in_connection(command_context context,
   return commit_or_escalate(context, shard_of(request.conv), request.conv,
                             request, [context, request](bool privileged) {
                               return report_message{
-                                request.conv,   context.by.user, request.seq,
-                                request.reason, context.now(),   privileged};
+                                request.conv,     context.by.user, request.seq,
+                                request.reason,   context.now(),   privileged,
+                                request.target_id};
                             });
 }
 
@@ -29,9 +30,6 @@ reply_task run_in_connection(command_context context, frame::report_count) {
 reply_task run_in_connection(command_context context,
                              frame::report_close request) {
   const auto shard = shard_of(request.conv);
-  if (!request.delete_message)
-    co_return AWAIT(context.call_log(
-      shard, close_reports{request.conv, request.seq, context.now()}));
   // A report is the only way for an admin into a direct conversation. Without
   // one the answer is the same, so that it reveals nothing, and a retry
   // succeeds.
@@ -39,8 +37,15 @@ reply_task run_in_connection(command_context context,
     context.call_list({.query = reports_query{request.conv, request.seq},
                        .limit = 1,
                        .shards = {shard}}));
+  const auto& reports = std::get<frame::report_page>(found).reports;
+  if (request.target_id != message_id{} && !reports.empty()
+      && reports.front().message.id != request.target_id)
+    co_return error_with(errc::message_not_found);
+  if (!request.delete_message)
+    co_return AWAIT(context.call_log(
+      shard, close_reports{request.conv, request.seq, context.now()}));
   // `by.needs_role` makes the deletion privileged, so it closes the reports.
-  if (!std::get<frame::report_page>(found).reports.empty())
+  if (!reports.empty())
     AWAIT(context.call_conversation(
       context.by, request.conv, frame::msg_delete{request.conv, request.seq}));
   co_return frame::done{};
