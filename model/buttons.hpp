@@ -26,6 +26,20 @@ struct button {
   bool operator==(const button&) const = default;
 };
 
+/// Numbers are on disk: never renumber.
+enum class credential_kind : std::uint8_t {
+  login = 0, // a password or SSO login
+  token = 1, // from a back end or an external issuer
+  key = 2,   // an API key
+  last = key,
+};
+
+[[nodiscard]] constexpr std::string_view
+to_string(credential_kind kind) noexcept {
+  constexpr std::array names{"login", "token", "key"};
+  return names[static_cast<std::size_t>(kind)];
+}
+
 /// The click that has won.
 struct button_decision {
   static constexpr version_number added_in = 3;
@@ -33,6 +47,17 @@ struct button_decision {
   user_id by{};
   std::string action{};
   unix_ms at_ms = 0;
+  std::optional<credential_kind> credential{}; // empty before version 4
+  user_id key{}; // the API key or service that sent the click; empty: none
+  unix_ms edited_ms = 0; // the message's version at the click; 0: not edited
+  /// The body at the click. Empty until an edit replaces it in the message.
+  std::string body{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&button_decision::credential, 4},
+    added_field{&button_decision::key, 4},
+    added_field{&button_decision::edited_ms, 4},
+    added_field{&button_decision::body, 4}};
 
   bool operator==(const button_decision&) const = default;
 };

@@ -176,6 +176,14 @@ struct click_entry {
   /// The counts that the poll has now. Never on disk, where they would reveal
   /// an erased vote: apply and readers fill them in.
   std::vector<std::uint32_t> counts{};
+  // Only with `is_once`, as in `button_decision`.
+  std::optional<credential_kind> credential{};
+  user_id key{};
+  unix_ms edited_ms = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&click_entry::credential, 4}, added_field{&click_entry::key, 4},
+    added_field{&click_entry::edited_ms, 4}};
 
   bool operator==(const click_entry&) const = default;
 };

@@ -529,6 +529,17 @@ private:
     calls_.call_conversation(ref, by, std::move(conv), std::move(request));
   }
 
+  void on(command_ref ref, const person& by, frame::msg_act& request) {
+    if (client_.node().settings.cluster_version() >= version_1_1) {
+      request.credential = client_.has_key         ? credential_kind::key
+                           : client_.login_ms != 0 ? credential_kind::login
+                                                   : credential_kind::token;
+      if (client_.is_program())
+        request.key = client_.user;
+    }
+    calls_.call_conversation(ref, by, request.conv, request);
+  }
+
   /// Typing is the first work that an overloaded node leaves out.
   void on(command_ref ref, const person& by, frame::typing_set& request) {
     if (request.on && client_.is_node_overloaded())

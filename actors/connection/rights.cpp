@@ -119,6 +119,11 @@ void write_details(const audit_fields& put, const frame::conv_roles& command) {
   put("new_role", to_string(command.role));
 }
 
+/// Names the message's version. Its text must never reach a log.
+void write_details(const audit_fields& put, const frame::msg_act& command) {
+  put("edited", std::to_string(command.edited_ms));
+}
+
 void write_details(const audit_fields& put, const frame::conv_mute& command) {
   put("until", std::to_string(command.until_ms));
 }

@@ -6,6 +6,7 @@
 #include "model/mentions.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
+#include "model/version.hpp"
 
 namespace caucus {
 
@@ -86,7 +87,9 @@ command make_command(const conv_call& call, const frame::msg_act& request) {
                       .edited_ms = request.edited_ms,
                       .cid = request.cid,
                       .privileged = call.privileged,
-                      .target_id = request.target_id};
+                      .target_id = request.target_id,
+                      .credential = request.credential,
+                      .key = request.key};
 }
 
 command make_command(const conv_call& call, const frame::conv_add& request) {
@@ -101,6 +104,12 @@ void note_rights(command& made, const conv_call& call, right_set held,
   if (auto* adds = std::get_if<add_people>(&made);
       adds != nullptr && version >= sanctions_version)
     adds->rights = call.rights;
+  // The client's node may learn of `upgrade finish` before this one does.
+  if (auto* click = std::get_if<click_button>(&made);
+      click != nullptr && version < version_1_1) {
+    click->credential.reset();
+    click->key = {};
+  }
   if (version < mentions_version)
     return;
   const auto allowed

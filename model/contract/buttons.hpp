@@ -20,6 +20,16 @@ void describe(auto& d, Row& row) {
              api::line(1, limits::action_label_characters_max));
 }
 
+/// The fields that a decision shares with the event of its click.
+void describe_click_record(auto& d, auto& click) {
+  d.optional("credential", click.credential, api::credential);
+  d.optional(
+    "key", click.key,
+    "The name of the API key or service that sent the deciding click.");
+  d.optional("edited", click.edited_ms, api::sent_time,
+             "The message's `edited` at the deciding click.");
+}
+
 template <class Row>
 requires std::same_as<const Row, const button_decision>
 void describe(auto& d, Row& row) {
@@ -27,6 +37,10 @@ void describe(auto& d, Row& row) {
   d.required("by", row.by);
   d.required("action", row.action, api::clicked_action);
   d.required("ts", row.at_ms, api::sent_time);
+  describe_click_record(d, row);
+  d.optional(
+    "body", row.body, api::stored_body,
+    "The body that was decided on, if the message was edited afterwards.");
 }
 
 /// The fields that the author sets.

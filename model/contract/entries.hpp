@@ -118,6 +118,7 @@ void describe_entry(auto& d, entry_header header, const click_entry& click) {
   d.required("target", click.target);
   d.required("action", click.action, api::clicked_action);
   d.optional("once", click.is_once, "This click has decided.");
+  describe_click_record(d, click);
   d.optional("counts", click.counts, api::vote_counts,
              "The counts that the poll has now. Absent if it is gone.");
 }

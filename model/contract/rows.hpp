@@ -38,9 +38,7 @@ void describe(auto& d, imported_message& message) {
            "A message of the past. Its author need not be a member.");
   d.required("from", message.from);
   d.required("cid", message.cid, api::cid);
-  d.required("body", message.body,
-             api::json_object(limits::stream_body_bytes_max)
-               .named(api::body.name, api::body.about));
+  d.required("body", message.body, api::stored_body);
   d.optional("mentions", message.mentions, api::mentions);
   d.optional("mentions_all", message.mentions_all, api::mentions_all);
   d.required("ts", message.ts, api::sent_time,

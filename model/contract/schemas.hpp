@@ -107,6 +107,8 @@ inline constexpr auto body
   = json_object(limits::body_bytes_max)
       .named("Body", "Any object of at most 16 KiB, or 64 KiB if it was "
                      "streamed or imported. The node keeps it byte for byte.");
+inline constexpr auto stored_body
+  = json_object(limits::stream_body_bytes_max).named(body.name, body.about);
 inline constexpr auto author
   = user.named("Author", "In whose name a service writes. The user need not be "
                          "a member. Others may not use it.");
@@ -122,6 +124,10 @@ inline constexpr auto clicked_action
   = text(0, limits::action_id_bytes_max)
       .named("ActionId", "The `id` of a button. An empty one takes the vote "
                          "back.");
+inline constexpr auto credential = by_type.named(
+  "CredentialKind",
+  "How the deciding click was authenticated: a password or SSO `login`, a "
+  "`token` from a back end or an external issuer, or an API `key`.");
 inline constexpr auto vote_counts = number(0).list(1, limits::actions_max);
 inline constexpr auto closed_status
   = all_but({stream_status::open})

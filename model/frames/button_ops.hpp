@@ -18,8 +18,13 @@ struct msg_act {
   std::string cid{};
   unix_ms edited_ms = 0;
   message_id target_id{}; // 0: not checked
+  // INTERNAL: the connection sets these two, as in `button_decision`.
+  std::optional<credential_kind> credential{};
+  user_id key{};
 
-  static constexpr std::tuple added_fields{added_field{&msg_act::target_id, 4}};
+  static constexpr std::tuple added_fields{added_field{&msg_act::target_id, 4},
+                                           added_field{&msg_act::credential, 4},
+                                           added_field{&msg_act::key, 4}};
 
   static constexpr declaration declared{.name = "msg.act",
                                         .site = runs_at::conversation,

@@ -69,6 +69,8 @@ button_bytes(const std::optional<button_set>& buttons) noexcept {
   if (!buttons)
     return 0;
   auto bytes = name_bytes(buttons->allowed);
+  if (buttons->decision)
+    bytes += buttons->decision->body.size();
   for (const auto& action : buttons->actions)
     bytes += action.id.size() + action.label.size();
   return bytes;

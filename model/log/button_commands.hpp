@@ -25,9 +25,14 @@ struct click_button {
   unix_ms ts = 0;
   bool privileged = false;
   message_id target_id{}; // 0: not checked
+  // As in `button_decision`.
+  std::optional<credential_kind> credential{};
+  user_id key{};
 
   static constexpr std::tuple added_fields{
-    added_field{&click_button::target_id, 4}};
+    added_field{&click_button::target_id, 4},
+    added_field{&click_button::credential, 4},
+    added_field{&click_button::key, 4}};
 };
 
 using commands_of_buttons = std::variant<click_button>;

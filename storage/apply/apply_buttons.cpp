@@ -74,7 +74,7 @@ struct button_commands : state_machine {
     if (time_of_entry(entry) < message.edited_ms)
       entry.ts = *message.edited_ms;
     if (buttons.is_once)
-      buttons.decision = {command.from, command.action, time_of_entry(entry)};
+      buttons.decision = record_decision(command, entry);
     else if (!move_vote(command, buttons))
       return {};
     view_.put(keys_.message(command.conv, command.target), target);
@@ -82,6 +82,17 @@ struct button_commands : state_machine {
     std::get<entry_result>(result.content).entry.as<click_entry>()->counts
       = std::move(buttons.counts);
     return result;
+  }
+
+  /// Completes the entry of the winning click, and returns its decision.
+  button_decision record_decision(const click_button& command,
+                                  conv_entry& entry) const {
+    auto& winner = *entry.as<click_entry>();
+    winner.credential = command.credential;
+    winner.key = command.key;
+    winner.edited_ms = version_ >= version_1_1 ? command.edited_ms : 0;
+    return {command.from,      command.action, time_of_entry(entry),
+            winner.credential, winner.key,     winner.edited_ms};
   }
 
   /// A click has no text. So the readers of an announcement channel may vote.

@@ -66,6 +66,19 @@ unix_ms date_after_edits(conv_entry& change, const message_entry& message) {
   return snowflake::display_time(change.id, change.ts);
 }
 
+/// The first edit after a decision moves the approved body into the decision.
+/// It stays in the message's row, so whatever removes the message removes it.
+void keep_approved_body(message_entry& message, const std::string& old_body) {
+  if (!message.buttons || !message.buttons->decision)
+    return;
+  auto& decision = *message.buttons->decision;
+  if (const auto edited_ms = message.edited_ms.value_or(0);
+      edited_ms <= decision.at_ms) {
+    decision.body = old_body;
+    decision.edited_ms = edited_ms; // decisions of 1.0.0 lack it
+  }
+}
+
 /// The entry must be a message, or the tombstone of one.
 std::optional<thread_place>& thread_of(conv_entry& message) {
   auto* tombstone = message.as<tombstone_entry>();
@@ -527,6 +540,8 @@ struct message_commands : state_machine {
                                          command.from_text, old_body);
     if (target == before)
       return {};
+    if (version_ >= version_1_1)
+      keep_approved_body(message, old_body);
     change.removes_card
       = message.card && !has_link(message.body, message.card->url);
     if (change.removes_card) {

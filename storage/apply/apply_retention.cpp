@@ -25,7 +25,7 @@ struct retention_commands : state_machine {
     return {.fresh = true};
   }
 
-  /// Leaves out bodies and reactions, which may be large.
+  /// Leaves out bodies, decisions and reactions, which may be large.
   std::vector<conv_entry> read_messages(const conversation_row& conv,
                                         message_seq end) {
     std::vector<conv_entry> messages;
@@ -37,6 +37,8 @@ struct retention_commands : state_machine {
       if (auto* message = entry.as<message_entry>()) {
         message->body.clear();
         message->reactions.clear();
+        if (message->buttons)
+          message->buttons->decision.reset();
       }
       messages.push_back(entry); // a move would keep their memory
     }
