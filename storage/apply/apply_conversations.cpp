@@ -632,8 +632,8 @@ struct conversation_commands : state_machine {
     return put_entry(at, std::move(entry), {.members = std::move(members)});
   }
 
-  static apply_result check_update(const update_conversation& command,
-                                   const context& at) {
+  apply_result check_update(const update_conversation& command,
+                            const context& at) const {
     if (at.error != errc::none)
       return {.error = at.error};
     if (!at.is_group() && !fits_direct(command))
@@ -644,6 +644,14 @@ struct conversation_commands : state_machine {
     // Every member sees a new title, so it would do for a message.
     if (at.is_muted(time_of_entry(command)))
       return refused_by_mute();
+    // Otherwise this admin could leave, join again, and read everything.
+    if (version_ >= version_1_1 && command.policy
+        && command.policy->history == history_mode::shared
+        && policy_of(at.conv->row).history == history_mode::joined
+        && at.hides(at.conv->row.first_seq))
+      return refused(
+        errc::forbidden,
+        "only an admin who can read the whole history may share it");
     return {};
   }
 
