@@ -198,9 +198,11 @@ frame::failure refusal_by_role(user_role role, const frame::op& op) {
 }
 
 frame::failure refusal_by_rights(const person& by, const frame::op& op) {
-  const auto missing
-    = by.rights ? rights_needed_by(op, by.user).own - own_rights(by.rights)
-                : no_rights;
+  if (!by.rights)
+    return {errc::none, {}};
+  const auto needed = rights_needed_by(op, by.user);
+  const auto missing = (needed.own - own_rights(by.rights))
+                       | (needed.not_denied & by.rights->overrides.denied);
   if (missing.empty())
     return {errc::none, {}};
   return {errc::forbidden, describe_missing(missing)};

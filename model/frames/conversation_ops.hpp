@@ -57,6 +57,7 @@ struct conv_create {
 
   void named_rights(auto& need) const {
     need.own(right::start);
+    need.own(right::send, kind == conv_kind::group, "of a group");
     need.own(right::invite, open, "that opens a group");
     need.own(right::custom, !data.empty(), "with `data`");
   }
@@ -97,7 +98,10 @@ struct conv_add {
     d.error(errc::too_large, "A member is in too many conversations.");
   }
 
-  void named_rights(auto& need) const { need.in_conversation(right::invite); }
+  void named_rights(auto& need) const {
+    need.in_conversation(right::invite);
+    need.not_denied(right::send); // new members see the title
+  }
 
   [[nodiscard]] quota_cost cost() const {
     return {2 + members.size(),
@@ -254,6 +258,9 @@ struct conv_update {
     need.in_conversation(right::delete_message, keep_messages_s.value_or(0) > 0,
                          "that makes messages expire");
     need.in_conversation(right::custom, data.has_value(), "with `data`");
+    need.in_conversation(right::send, title || topic || data || avatar,
+                         "with `title`, `topic`, `data` or `avatar`");
+    need.not_denied(right::send, open == true, "that opens a group");
   }
 
   /// The entry repeats the group's title and data, even if the command does

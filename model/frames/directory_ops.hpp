@@ -35,7 +35,13 @@ struct profile_set {
     d.error(errc::conflict, "`avatar` is unfinished or in use.");
   }
 
-  void named_rights(auto& need) const { need.own(right::profile); }
+  void named_rights(auto& need) const {
+    need.own(right::profile);
+    need.not_denied(right::send,
+                    name || !about.value_or("").empty()
+                      || avatar.value_or(file_id{}) != file_id{},
+                    "with a new text or picture");
+  }
 
   /// The answer adds `presence_units`, for the event. A change adds a row to
   /// the event feed, but removing `about` was paid for when it was set.

@@ -6,6 +6,7 @@
 #include "model/frames/declaration.hpp"
 #include "model/limits/link_previews.hpp"
 #include "model/link_preview.hpp"
+#include "support/encoding/utf8.hpp"
 
 #include <variant>
 
@@ -188,6 +189,7 @@ struct msg_edit {
 
   void named_rights(auto& need) const {
     need.in_conversation(right::edit);
+    need.in_conversation(right::send);
     need.in_conversation(right::mention_all, mentions_all.has_value(),
                          "with `mentions_all`");
     need.for_body(body);
@@ -276,7 +278,11 @@ struct msg_react {
     d.error(errc::conflict, "The `cid` was used for something else.");
   }
 
-  void named_rights(auto& need) const { need.in_conversation(right::react); }
+  void named_rights(auto& need) const {
+    need.in_conversation(right::react);
+    need.in_conversation(right::send, on && !is_single_emoji(text),
+                         "with anything but one emoji");
+  }
 
   /// A `cid` is stored even if there is no reaction to take off.
   [[nodiscard]] quota_cost cost() const {

@@ -18,6 +18,10 @@ struct right_collector {
     if (condition)
       result.own = result.own | needed;
   }
+  void not_denied(right needed, bool condition = true, const char* = "") {
+    if (condition)
+      result.not_denied = result.not_denied | needed;
+  }
   void in_conversation(right needed, bool condition = true, const char* = "") {
     if (condition)
       result.in_conversation = result.in_conversation | needed;

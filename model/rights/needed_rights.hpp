@@ -7,6 +7,9 @@ namespace caucus {
 
 struct needed_rights {
   right_set own{}; // the connection checks these
+  /// The connection checks only that the user has no `false` for these. A
+  /// server default or a conversation's override is no sanction of the user.
+  right_set not_denied{};
   /// The conversation's actor checks these. If the command does not pass that
   /// actor, apply does.
   right_set in_conversation{};

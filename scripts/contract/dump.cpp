@@ -60,6 +60,9 @@ struct right_list {
   void own(right needed, bool = true, const char* when = "") {
     add_row(needed, "own", when);
   }
+  void not_denied(right needed, bool = true, const char* when = "") {
+    add_row(needed, "own", when);
+  }
   void in_conversation(right needed, bool = true, const char* when = "") {
     add_row(needed, "conversation", when);
   }

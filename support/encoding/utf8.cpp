@@ -67,6 +67,10 @@ bool is_joiner(char32_t point) {
   return point == zero_width_joiner || point == zero_width_non_joiner;
 }
 
+bool is_emoji_tag(char32_t point) {
+  return point >= 0xE0020 && point <= 0xE007F;
+}
+
 bool is_blank(char32_t point) {
   return is_joiner(point)
          || uc_is_general_category_withtable(point, UC_CATEGORY_MASK_Z);
@@ -89,9 +93,8 @@ bool is_space(char32_t point) {
 /// Whether an invisible character changes how the one before it looks: in an
 /// emoji, or in Arabic and the scripts of Asia.
 bool shapes_previous(char32_t previous, char32_t point) {
-  const auto is_tag = [](char32_t x) { return x >= 0xE0020 && x <= 0xE007F; };
-  if (is_tag(point))
-    return previous == black_flag || is_tag(previous);
+  if (is_emoji_tag(point))
+    return previous == black_flag || is_emoji_tag(previous);
   if (point == emoji_selector)
     return uc_is_property_emoji(previous);
   const bool selects = uc_is_property_variation_selector(point)
@@ -155,6 +158,25 @@ std::string reaction_form(std::string_view text) {
       append_utf8(result, emoji_selector);
   }
   return result;
+}
+
+bool is_single_emoji(std::string_view text) {
+  auto points = points_of(text);
+  std::erase_if(points, [](char32_t point) {
+    return point == emoji_selector || is_emoji_tag(point);
+  });
+  const auto is_flag_letter
+    = [](char32_t x) { return x >= 0x1F1E6 && x <= 0x1F1FF; };
+  if (points.size() == 2
+      && (points[1] == keycap || std::ranges::all_of(points, is_flag_letter)))
+    return true;
+  std::erase_if(points, uc_is_property_emoji_modifier);
+  for (std::size_t i = 0; i < points.size(); ++i)
+    if (i % 2 == 0 ? !uc_is_property_extended_pictographic(points[i])
+                   : points[i] != zero_width_joiner)
+      return false;
+  constexpr std::size_t family_of_four = 7; // the longest, with its joiners
+  return !points.empty() && points.size() <= family_of_four;
 }
 
 bool has_blanks(std::string_view text) {

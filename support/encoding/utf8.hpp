@@ -39,6 +39,9 @@ void append_utf8(std::string& out, char32_t point);
 /// nothing invisible is at the ends or in between. `text` is UTF-8.
 [[nodiscard]] std::string reaction_form(std::string_view text);
 
+/// Whether `text` is one emoji sequence (UTS #51), and so cannot spell a word.
+[[nodiscard]] bool is_single_emoji(std::string_view text);
+
 /// Whether `text` has a character that breaks the line, or that changes the
 /// direction of the text after it.
 [[nodiscard]] bool disturbs_line(std::string_view text);

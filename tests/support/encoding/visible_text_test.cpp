@@ -77,4 +77,15 @@ TEST_CASE("reactions that look different stay different") {
   CHECK(reaction_form("👍\U000E0067") == "👍");
 }
 
+TEST_CASE("a single emoji cannot spell anything") {
+  for (const auto* emoji :
+       {"👍", "👍🏽", "❤\uFE0F", "🇩🇪", "5\uFE0F\u20E3",
+        "👨\u200D👩\u200D👧\u200D👦",
+        "🏴\U000E0067\U000E0062\U000E0073\U000E0063\U000E0074\U000E007F"})
+    CHECK(is_single_emoji(emoji));
+  for (const auto* text :
+       {"", "5", "call 555", "👍a", "🅰🅱", "🇨🇦🇱🇱", "5\u20E35\u20E3", "5\u200D5"})
+    CHECK_FALSE(is_single_emoji(text));
+}
+
 } // namespace visible_text_test
