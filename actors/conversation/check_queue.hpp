@@ -1,4 +1,4 @@
-// The sends and edits of one sender that wait for a conversation's check.
+// The commands of one sender that wait for a conversation's check.
 #pragma once
 
 #include "model/limits/checks.hpp"
@@ -9,7 +9,8 @@
 
 namespace caucus {
 
-using checked_command = std::variant<append_message, edit_message>;
+using checked_command = std::variant<append_message, edit_message,
+                                     react_message, update_conversation>;
 
 /// Several commands are checked at the same time, but they leave in the order
 /// of their arrival. Plain class; `Caller` is who waits for the result.
@@ -42,7 +43,7 @@ public:
   }
 
   /// Takes the oldest item if its check has ended. Unless it has an `error`,
-  /// its command is ready for the log. That includes a refused one, because
+  /// its command is ready for the log. That includes a refused message, because
   /// only apply knows whether it is the retry of a stored message.
   [[nodiscard]] std::optional<item> pop() {
     if (empty()
@@ -51,9 +52,14 @@ public:
     auto first = std::move(items_.front());
     items_.pop_front();
     --started_;
-    if (first.verdict && first.verdict->action != check_action::allow)
-      std::visit([&](auto& command) { mark_command(command, *first.verdict); },
-                 first.command);
+    if (!first.verdict || first.verdict->action == check_action::allow)
+      return first;
+    if (auto* send = std::get_if<append_message>(&first.command))
+      mark_command(*send, *first.verdict);
+    else if (auto* edit = std::get_if<edit_message>(&first.command))
+      mark_command(*edit, *first.verdict);
+    else // it has no body that the check could replace
+      first.error = errc::refused;
     return first;
   }
 

@@ -1,7 +1,8 @@
-// Asks the checker about sends and edits, and keeps each sender's order.
+// Asks the checker about the texts of members, and keeps each sender's order.
 #include "actors/conversation/message_checks.hpp"
 
 #include "net/protocol/check_codec.hpp"
+#include "support/encoding/utf8.hpp"
 
 #include <set>
 
@@ -15,6 +16,12 @@ void message_checks::check_and_add(const conv_call& call,
       return queue_check(call, std::move(*send), promise);
     if (auto* edit = std::get_if<edit_message>(&command))
       return queue_check(call, std::move(*edit), promise);
+    if (auto* react = std::get_if<react_message>(&command);
+        react != nullptr && react->on && !is_single_emoji(react->text))
+      return queue_check(call, std::move(*react), promise);
+    if (auto* update = std::get_if<update_conversation>(&command);
+        update != nullptr && (update->title || update->topic || update->data))
+      return queue_check(call, std::move(*update), promise);
   }
   entries_.add_entry(std::move(command), call.user, promise, call.arrived_ms);
 }
@@ -45,11 +52,12 @@ void message_checks::advance_checks(const user_id& sender) {
 /// The name of a file is text that members see, so the check gets it too.
 void message_checks::start_check(const user_id& sender,
                                  sender_queue::item* item) {
-  if (const auto* edit = std::get_if<edit_message>(&item->command))
-    return ask_checker(sender, item, net::encode_check_request(*edit));
-  const auto* message = &std::get<append_message>(item->command);
-  if (message->files.empty())
-    return ask_checker(sender, item, net::encode_check_request(*message));
+  const auto* message = std::get_if<append_message>(&item->command);
+  if (message == nullptr || message->files.empty()) {
+    const auto encode
+      = [](const auto& command) { return net::encode_check_request(command); };
+    return ask_checker(sender, item, std::visit(encode, item->command));
+  }
   std::set<file_id> ids;
   for (const auto& file : message->files)
     ids.insert(file.id);
@@ -94,6 +102,8 @@ void message_checks::finish_check(const user_id& sender,
     return context_.refuse(
       item.caller, item.error,
       "this conversation's check cannot take the message just now");
+  if (item.error != errc::none)
+    return context_.refuse(item.caller, item.error, item.verdict->reason);
   std::visit(
     [&](auto& command) {
       entries_.add_entry(std::move(command), sender, item.caller,

@@ -251,6 +251,7 @@ struct conv_update {
                         "avatar", "read_only", "history"});
     d.error(errc::message_not_found, "`avatar` is no upload of the caller.");
     d.error(errc::conflict, "`avatar` is unfinished or in use.");
+    d.error(errc::refused, "The conversation's check refuses it.");
   }
 
   void named_rights(auto& need) const {

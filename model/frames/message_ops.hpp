@@ -275,6 +275,7 @@ struct msg_react {
     d.optional("cid", cid, api::retry_cid);
     d.error(errc::message_not_found, "There is no such message.");
     d.error(errc::too_large, "The message has too many reactions.");
+    d.error(errc::refused, "The conversation's check refuses it.");
     d.error(errc::conflict, "The `cid` was used for something else.");
   }
 

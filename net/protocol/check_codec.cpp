@@ -10,13 +10,26 @@ namespace caucus::net {
 
 namespace {
 
-void write_check_fields(json_fields& put, const auto& command) {
+void write_check_header(json_fields& put, const auto& command) {
   put("type", "message.check");
   put("conv", command.conv);
   put("from", command.from);
+}
+
+void write_check_fields(json_fields& put, const auto& command) {
+  write_check_header(put, command);
   if (!command.cid.empty())
     put("cid", command.cid);
   put("body", raw_json{command.body});
+}
+
+std::string encode_text_check(const auto& command, std::string_view kind,
+                              std::string_view text) {
+  return json_of([&](json_fields& put) {
+    write_check_header(put, command);
+    put("kind", kind);
+    put.object("body", [&] { put("text", text); });
+  });
 }
 
 } // namespace
@@ -69,6 +82,18 @@ std::string encode_check_request(const edit_message& command) {
     if (command.mentions_all)
       put("mentions_all", to_string(*command.mentions_all));
   });
+}
+
+std::string encode_check_request(const react_message& command) {
+  return encode_text_check(command, "reaction", command.text);
+}
+
+std::string encode_check_request(const update_conversation& command) {
+  std::string lines;
+  for (const auto& text : {command.title, command.topic, command.data})
+    if (text)
+      lines.append(lines.empty() ? "" : "\n").append(*text);
+  return encode_text_check(command, "settings", lines);
 }
 
 std::variant<check_verdict, std::string>

@@ -13,6 +13,10 @@ namespace caucus::net {
                                                const frame::file_page& files
                                                = {});
 [[nodiscard]] std::string encode_check_request(const edit_message& command);
+/// These two look like a message, so that any check of `body.text` covers them.
+[[nodiscard]] std::string encode_check_request(const react_message& command);
+[[nodiscard]] std::string
+encode_check_request(const update_conversation& command);
 
 /// Reads any bytes. Returns the verdict, or why they are none. A refusal stays
 /// one if its reason is unusable, and a replacement with an unusable body

@@ -166,6 +166,10 @@ components:
         conv: { $ref: "#/components/schemas/ConvId" }
         from: { $ref: "#/components/schemas/UserId" }
         body: { $ref: "#/components/schemas/Body" }
+        kind:
+          description: "`body.text` is not a message, but a reaction, or a group's new title, topic and data."
+          type: string
+          enum: [reaction, settings]
         cid: { $ref: "#/components/schemas/Cid" }
         seq: { $ref: "#/components/schemas/Seq", description: The request is about an edit of this message. }
         mentions: { type: array, items: { $ref: "#/components/schemas/UserId" } }
