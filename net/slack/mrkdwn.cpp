@@ -13,6 +13,8 @@ namespace caucus::net {
 namespace {
 
 constexpr std::string_view code_fence = "```";
+/// Precedes a literal character. Unicode reserves it for internal use.
+constexpr std::string_view literal_mark = "\uFDD2";
 
 bool is_letter_or_digit(char next) {
   return std::isalnum(static_cast<unsigned char>(next)) != 0;
@@ -62,6 +64,8 @@ private:
       open_bracket_ = sign == '(' ? pieces_.size() : 0;
     if (rest_.starts_with("https://") || rest_.starts_with("http://"))
       take_address();
+    else if (rest_.starts_with(literal_mark))
+      keep(literal_mark.size() + 1);
     else if (sign == '`' && rest_.find('`', 1) != rest_.npos)
       keep(rest_.find('`', 1) + 1);
     else if (sign == '\\' && std::ispunct(static_cast<unsigned char>(next)))
@@ -143,6 +147,33 @@ std::string_view without_first_newline(std::string_view text) {
   return text.substr(text.starts_with('\n') ? 1 : 0);
 }
 
+/// The position of the character that makes the line a heading, a quote or a
+/// list item, or npos.
+std::size_t find_block_marker(std::string_view line) {
+  const auto start = std::min(line.find_first_not_of(' '), line.size());
+  for (const auto* marker : {"#", ">", "&gt;", "- ", "+ "})
+    if (line.substr(start).starts_with(marker))
+      return start;
+  const auto end
+    = std::min(line.find_first_not_of("0123456789", start), line.size());
+  const auto after = line.substr(end, 2);
+  return end > start && (after == ". " || after == ") ") ? end : line.npos;
+}
+
+bool is_inline_marker(std::string_view line, std::size_t at) {
+  const char previous = at > 0 ? line[at - 1] : ' ';
+  const char next = at + 1 < line.size() ? line[at + 1] : ' ';
+  switch (line[at]) {
+    case '*':
+    case '~':
+    case '`': return true;
+    case '_': return !is_letter_or_digit(previous) || !is_letter_or_digit(next);
+    case '(': return previous == ']';
+    case '\\': return std::ispunct(static_cast<unsigned char>(next)) != 0;
+    default: return false;
+  }
+}
+
 } // namespace
 
 std::string mrkdwn_to_markdown(std::string_view text) {
@@ -161,6 +192,35 @@ std::string mrkdwn_to_markdown(std::string_view text) {
   }
   append_prose(markdown, text);
   return markdown;
+}
+
+std::string mark_as_literal(std::string_view text) {
+  std::string result;
+  while (!text.empty()) {
+    const auto line = take_part(text, '\n');
+    const auto block_marker = find_block_marker(line);
+    std::size_t url_end = 0;
+    for (std::size_t at = 0; at < line.size(); ++at) {
+      if (at >= url_end && line.substr(at).starts_with("://"))
+        url_end = line.find_first_of(" |>`", at);
+      if (at >= url_end && (at == block_marker || is_inline_marker(line, at)))
+        result += literal_mark;
+      result += line[at];
+    }
+    if (!text.empty())
+      result += '\n';
+  }
+  return result;
+}
+
+std::string escape_literals(std::string_view markdown) {
+  std::string result;
+  while (!markdown.empty()) {
+    const bool is_mark = markdown.starts_with(literal_mark);
+    result += is_mark ? '\\' : markdown.front();
+    markdown.remove_prefix(is_mark ? literal_mark.size() : 1);
+  }
+  return result;
 }
 
 void append_line(std::string& markdown, std::string_view line) {

@@ -34,6 +34,23 @@ std::string quote_lines(output_limit& limit, std::string_view text) {
   return result;
 }
 
+/// Scripts often send `false`, a number or a list where Slack expects a string.
+std::string value_as_text(json_view value) {
+  return value.is_null() || value.is(json_kind::string)
+           ? value.text()
+           : json_mended(value.raw());
+}
+
+/// Whether the field `name` of a message or attachment is plain text.
+/// `mrkdwn: false` turns formatting off, and `mrkdwn_in` limits it to a list.
+bool is_plain_field(json_view owner, std::string_view name) {
+  const auto formatted = owner["mrkdwn_in"];
+  bool is_listed = !formatted.is(json_kind::array);
+  for (const auto listed : formatted)
+    is_listed = is_listed || listed.text() == name;
+  return !is_listed || value_as_text(owner["mrkdwn"]) == "false";
+}
+
 // -- markup: `<@U1>`, `<https://caucus.example|our page>`, `&lt;` -------------
 
 constexpr std::pair<char, std::string_view> slack_entities[]{
@@ -118,7 +135,7 @@ std::string joined_markup(output_limit& limit, json_view elements,
 std::string styled_markup(json_view element) {
   constexpr std::pair<std::string_view, char> styles[]{
     {"code", '`'}, {"strike", '~'}, {"italic", '_'}, {"bold", '*'}};
-  auto text = escape_markup(element["text"].text());
+  auto text = escape_markup(value_as_text(element["text"]));
   // A sign counts only if it touches its words.
   const auto begin = text.find_first_not_of(" \n");
   if (begin == text.npos)
@@ -178,6 +195,10 @@ std::string block_markup(output_limit& limit, json_view block) {
   const auto type = block["type"].text();
   if (type == "text")
     return styled_markup(block);
+  if (type == "mrkdwn")
+    return value_as_text(block["text"]);
+  if (type == "plain_text" || type == "raw_text")
+    return mark_as_literal(value_as_text(block["text"]));
   if (type == "emoji")
     return emoji_markup(block);
   if (type == "user")
@@ -288,14 +309,18 @@ public:
     const bool is_markdown = source_ == formatting::either
                                ? has_markdown_blocks(result)
                                : source_ == formatting::markdown;
-    return is_markdown ? result : mrkdwn_to_markdown(result);
+    return escape_literals(is_markdown ? result : mrkdwn_to_markdown(result));
   }
 
 private:
+  std::string read_text(const std::string& text, bool is_plain) {
+    return read_markup(is_plain ? mark_as_literal(text) : text);
+  }
+
   /// `text` and `blocks`. Often one repeats the other: Slack adds rich text to
   /// what people write, and programs add a short `text` for notifications.
   std::string read_content(json_view message) {
-    const auto markup = message["text"].text();
+    const auto markup = value_as_text(message["text"]);
     const auto unescaped = unescape_markup(markup);
     std::string_view unmatched = unescaped;
     std::string blocks;
@@ -309,7 +334,7 @@ private:
       }
       append_line(blocks, read_markup(block_markup(limit_, block)));
     }
-    auto result = read_markup(markup);
+    auto result = read_text(markup, is_plain_field(message, "text"));
     if (blocks.starts_with(result))
       return blocks;
     append_line(result, blocks);
@@ -318,22 +343,25 @@ private:
 
   std::string read_attachment(json_view attachment) {
     const auto field = [&](std::string_view name) {
-      return read_markup(attachment[name].text());
+      return read_markup(attachment[name].text_or_number());
     };
     auto content = write_link(field("title_link"), field("title"));
     append_line(content, read_content(attachment));
+    const bool has_plain_fields = is_plain_field(attachment, "fields");
     for (const auto pair : attachment["fields"]) {
-      const auto title = pair["title"].text();
-      const auto value = pair["value"].text_or_number();
+      const auto title = value_as_text(pair["title"]);
+      const auto value = value_as_text(pair["value"]);
       const auto* separator = title.empty() || value.empty() ? "" : ": ";
-      append_line(content, read_markup(title + separator + value));
+      append_line(content,
+                  read_text(title + separator + value, has_plain_fields));
     }
     append_line(content, read_files(attachment));
     if (content.empty())
       for (const auto forwarded : attachment["message_blocks"])
         if (limit_.has_room(content))
           append_line(content, read_content(forwarded["message"]));
-    auto result = field("pretext");
+    auto result = read_text(attachment["pretext"].text_or_number(),
+                            is_plain_field(attachment, "pretext"));
     if (content.empty() && field("fallback") != result)
       content = field("fallback");
     if (const auto author = field("author_name"); !author.empty())

@@ -85,6 +85,33 @@ TEST_CASE("a hook tells Mattermost's Markdown from Slack's formatting") {
   CHECK(posted(R"({"text":"*a*\n```\n# b\n```"})") == "**a**\n```\n# b\n```");
 }
 
+TEST_CASE("a hook shows values that are not strings") {
+  for (const std::string value :
+       {"false", "true", "0", "[1,2]", R"({"a":1})"}) {
+    CHECK(posted(R"({"attachments":[{"fields":[{"title":"up","value":)" + value
+                 + "}]}]}")
+          == "up: " + value);
+    CHECK(posted(R"({"text":)" + value + '}') == value);
+    CHECK(
+      posted(R"({"blocks":[{"text":{"type":"mrkdwn","text":)" + value + "}}]}")
+      == value);
+  }
+}
+
+TEST_CASE("a hook does not format plain text") {
+  for (const auto* request :
+       {R"({"text":"rm *a*","mrkdwn":false})",
+        R"({"blocks":[{"text":{"type":"plain_text","text":"rm *a*"}}]})",
+        R"({"attachments":[{"text":"rm *a*","mrkdwn_in":["fields"]}]})",
+        R"({"attachments":[{"fields":[{"value":"rm *a*"}],"mrkdwn_in":[]}]})"})
+    CHECK(posted(request) == "rm \\*a\\*");
+  CHECK(posted(R"({"attachments":[{"text":"*a*","mrkdwn_in":["text"]}]})")
+        == "**a**");
+  CHECK(
+    posted(R"({"text":"# `a_b`\n1. <http://c.example/_d_|e>","mrkdwn":false})")
+    == "\\# \\`a_b\\`\n1\\. [e](http://c.example/_d_)");
+}
+
 TEST_CASE("a hook splits a long text") {
   const std::string text(40'000, 'x');
   CHECK(posted(R"({"text":")" + text + "\"}") == text);
