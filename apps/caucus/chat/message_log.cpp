@@ -42,7 +42,7 @@ void apply_change(entry& message, const entry& change) {
   } else if (change.kind == entry_kind::acted) {
     message.counts = change.counts;
     if (change.once)
-      message.decided = {change.from, change.action};
+      message.decided = {change.from, change.action, change.key, change.ts};
   } else if (change.kind == entry_kind::closed) {
     if (is_open(message) && change.has_body)
       message.text = change.text;

@@ -77,7 +77,7 @@ static void from_json(const json& in, message_button& into) {
 
 static void from_json(const json& in, winning_click& into) {
   const fields copy{in};
-  CAUCUS_COPY_FIELDS(by, action)
+  CAUCUS_COPY_FIELDS(by, action, key, ts)
 }
 
 static void from_json(const json& in, entry& into) {
@@ -90,7 +90,7 @@ static void from_json(const json& in, entry& into) {
                      reactions, target, reaction, on, members, role, title,
                      open, pinned, reply_to, until, stream, files, remaining,
                      thread_only, participants, topic)
-  CAUCUS_COPY_FIELDS(id, actions, decided, once, counts, action)
+  CAUCUS_COPY_FIELDS(id, actions, decided, once, counts, action, key)
   const auto body = in.find("body");
   if (body == in.end() || !body->is_object())
     return;

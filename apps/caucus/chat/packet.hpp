@@ -45,6 +45,8 @@ struct message_button {
 struct winning_click {
   std::string by{}; // empty: nobody has decided
   std::string action{};
+  std::string key{}; // the API key that has clicked
+  std::int64_t ts = 0;
 };
 
 struct entry {
@@ -79,6 +81,7 @@ struct entry {
   std::uint64_t target = 0;
   std::string reaction{};
   std::string action{}; // empty: a vote was taken back
+  std::string key{};    // as in `winning_click`
   bool on = false;
   // -- changes of the group
   std::vector<std::string> members{};

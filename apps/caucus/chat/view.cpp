@@ -42,13 +42,21 @@ std::string author_label(const entry& message, const name_book& book) {
                               : "(program) " + safe_text(message.hook);
 }
 
+std::string decision_text(const entry& message, const name_book& book) {
+  const auto& decided = message.decided;
+  return book.label(decided.by)
+         + (decided.key.empty() ? ""
+                                : ", via API key " + safe_text(decided.key))
+         + (message.edited > decided.ts ? ", before the edit" : "");
+}
+
 /// ` <Tea: 2> <Coffee: 0>` for a poll, and ` <Yes: Ann> <No>` after a decision.
 std::string buttons_text(const entry& message, const name_book& book) {
   std::string text;
   for (std::size_t i = 0; i < message.actions.size(); ++i) {
     text += " <" + safe_text(message.actions[i].label);
     if (message.actions[i].id == message.decided.action)
-      text += ": " + book.label(message.decided.by);
+      text += ": " + decision_text(message, book);
     else if (i < message.counts.size())
       text += ": " + std::to_string(message.counts[i]);
     text += '>';

@@ -570,7 +570,9 @@ private:
     auto fields = json_object{}.copy(
       message, {"from", "ts", "cid", "mentions", "mentions_all", "edited",
                 "deleted", "pinned", "hook", "hook_creator", "thread_only",
-                "actions", "once", "for", "counts", "decided"});
+                "actions", "once", "for", "counts"});
+    if (const auto decided = message["decided"]; !decided.is_null())
+      fields.set("decided", raw_json{write_decision(decided)});
     auto body = choose_body(message["body"]);
     // The writer of an open message does not come along.
     if (const auto status = message["stream"].text(); !status.empty())
@@ -591,6 +593,14 @@ private:
     return fields.set_list("files", uploads).text();
   }
 
+  std::string write_decision(json_view decided) {
+    auto fields = json_object{}.copy(
+      decided, {"by", "action", "ts", "credential", "key", "edited"});
+    if (const auto body = decided["body"]; !body.is_null())
+      fields.set("body", raw_json{choose_body(body, 1)});
+    return fields.text();
+  }
+
   std::string write_file(const std::string& id, json_view file) {
     auto fields
       = json_object{}.set("id", id).copy(file, {"width", "height", "preview"});
@@ -602,10 +612,10 @@ private:
   }
 
   /// `msg.import` nests a body deeper than `msg.send` does.
-  std::string choose_body(json_view body) {
+  std::string choose_body(json_view body, std::size_t extra_levels = 0) {
     if (body.is_null())
       return "{}";
-    if (fits_as_body(body.raw(), limits::stream_body_bytes_max))
+    if (fits_as_body(body.raw(), limits::stream_body_bytes_max, extra_levels))
       return std::string{body.raw()};
     ++context_.summary.extras_left_out[reasons::bodies];
     const auto text = body["text"].text();

@@ -204,6 +204,8 @@ private:
       if (user_.empty())
         row.copy(message, {"reactions", "pinned", "hook", "hook_creator",
                            "counts", "decided"});
+      else if (const auto body = message["decided"]["body"]; !body.is_null())
+        row.set("decided_body", raw_json{body.raw()});
       const auto original = std::ranges::equal_range(
         seqs, message["reply_to"].number().value_or(0));
       if (!original.empty())

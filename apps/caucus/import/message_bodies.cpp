@@ -19,9 +19,10 @@ std::string write_body(std::string_view text) {
 
 } // namespace
 
-bool fits_as_body(std::string_view body, std::size_t bytes_max) {
+bool fits_as_body(std::string_view body, std::size_t bytes_max,
+                  std::size_t extra_levels) {
   // The frame's list, the command, its list of messages, and the message.
-  constexpr std::size_t levels_around = 4;
+  const std::size_t levels_around = 4 + extra_levels;
   return !body.empty() && body.size() <= bytes_max
          && json_fault(body, limits::json_depth_max - levels_around).empty()
          && !json_repeats_key(json_root(body));

@@ -8,7 +8,8 @@ namespace caucus::cli {
 
 /// Whether a node accepts this JSON object as a body in `msg.import`.
 [[nodiscard]] bool fits_as_body(std::string_view body,
-                                std::size_t bytes_max = limits::body_bytes_max);
+                                std::size_t bytes_max = limits::body_bytes_max,
+                                std::size_t extra_levels = 0);
 
 /// One body for each part of the post's text. Together the parts are the whole
 /// text.

@@ -86,6 +86,22 @@ TEST_CASE_FIXTURE(buttons, "only the first click of a batch decides") {
   CHECK(run(winning).as<duplicate_result>()->seq == entry.seq);
 }
 
+TEST_CASE_FIXTURE(buttons, "a decision keeps its text from version 4 on") {
+  for (const bool is_upgraded : {false, true}) {
+    cluster_version = is_upgraded ? version_1_1 : 3;
+    send(message_with(approval));
+    run(edit_message{group, ann, target, R"({"pay":40})", next()});
+    auto seen = click_of(bob, "yes");
+    seen.edited_ms = message().edited_ms.value();
+    run(seen);
+    for (const auto* body : {R"({"pay":99})", "{}"})
+      run(edit_message{group, ann, target, body, next()});
+    const auto decision = message().buttons->decision.value();
+    CHECK(decision.body == (is_upgraded ? R"({"pay":40})" : ""));
+    CHECK(decision.edited_ms == (is_upgraded ? seen.edited_ms : 0));
+  }
+}
+
 TEST_CASE_FIXTURE(buttons, "each person has one vote, which may change") {
   send(message_with(poll));
   const auto early = click_of(bob, "yes");
