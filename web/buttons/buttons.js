@@ -1,7 +1,7 @@
 // Draws the buttons of a message: an approval, or a poll with its counts.
 
 import { click } from "../client/buttons.js";
-import { isOpen } from "../client/entries.js";
+import { bodyTextOf, isOpen } from "../client/entries.js";
 import { numberText, t, tn } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { listNames } from "../ui/format.js";
@@ -11,6 +11,8 @@ export { showPollDialog } from "./poll_dialog.js";
 
 /** Beyond this, views that are no longer in the page are dropped. */
 const VIEWS_MAX = 200;
+/** A click this soon after a text has changed was meant for what was there before. */
+const PAUSE_MS = 1500;
 const viewsByStore = new WeakMap();
 
 const sum = numbers => numbers.reduce((total, number) => total + number, 0);
@@ -23,8 +25,10 @@ function mayClick(message, { me, current }) {
 
 function decisionText({ actions, decided, edited }, { me, profiles }) {
   const { label } = actions.find(({ id }) => id === decided.action);
-  const text = decided.by === me ? t("You chose “{label}”.", { label })
-    : t("{name} chose “{label}”.", { name: profiles.nameOf(decided.by), label });
+  const { by, key = by } = decided;
+  const name = profiles.nameOf(by);
+  const text = key !== by ? t("The API key {key} chose “{label}” on behalf of {name}.", { key, label, name })
+    : by === me ? t("You chose “{label}”.", { label }) : t("{name} chose “{label}”.", { name, label });
   return edited > decided.ts ? `${text} ${t("The message was edited afterwards.")}` : text;
 }
 
@@ -46,7 +50,10 @@ class ButtonsView {
   #message;
   #buttons;
   #status;
+  #approved = h("blockquote", { dir: "auto" });
+  #original = h("details", {}, h("summary", {}, t("Text at the time of the decision")), this.#approved);
   #isBusy = false;
+  #pause; // a timer
 
   constructor({ actions, once }, store) {
     this.#store = store;
@@ -57,16 +64,20 @@ class ButtonsView {
     // A screen reader should announce a decision, but not each vote.
     this.#status = h("p", { role: once && "status" });
     this.element = h("div", { class: once ? "choices once" : "choices poll" },
-                     h("div", {}, this.#buttons), this.#status);
+                     h("div", {}, this.#buttons), this.#status, this.#original);
   }
 
   draw(message) {
+    const before = this.#message;
+    // A new approval may appear under the pointer, in the place of another one.
+    if (before ? before.edited !== message.edited || before.stream !== message.stream : message.once)
+      this.#startPause();
     this.#message = message;
     const { actions, once, counts = [], chosen, decided } = message;
     const total = sum(counts) || 1;
     this.#buttons.forEach((button, i) => {
       // Not `disabled`, which would take the focus from whoever has just decided.
-      button.ariaDisabled = String(!mayClick(message, this.#store));
+      button.ariaDisabled = String(!this.#isEnabled());
       button.ariaPressed = once && !decided ? null
         : String(actions[i].id === (decided?.action ?? chosen));
       if (once)
@@ -77,13 +88,29 @@ class ButtonsView {
     const text = statusText(message, this.#store);
     if (this.#status.textContent !== text)
       this.#status.textContent = text;
+    this.#original.hidden = !decided?.body;
+    if (decided?.body)
+      this.#approved.textContent ||= bodyTextOf(decided) || JSON.stringify(decided.body);
+  }
+
+  #isEnabled() {
+    return !this.#pause && mayClick(this.#message, this.#store);
+  }
+
+  #startPause() {
+    clearTimeout(this.#pause);
+    this.#pause = setTimeout(() => {
+      this.#pause = undefined;
+      if (this.#store.current)
+        this.draw(this.#message);
+    }, PAUSE_MS);
   }
 
   /** A second click on the own vote takes it back. */
   async #click(action) {
     const store = this.#store;
     const message = this.#message;
-    if (this.#isBusy || !mayClick(message, store))
+    if (this.#isBusy || !this.#isEnabled())
       return;
     this.element.ariaBusy = this.#isBusy = true;
     await store.attempt(() => click(store.client, message, action === message.chosen ? "" : action));

@@ -85,6 +85,7 @@ class OwnData {
         rows.push({ number: numbers.size, cid, from, ts, body, stream, mentions, edited, deleted,
                     reply_to: numbers.get(message.reply_to), thread_only: message.thread_only,
                     mentions_all, actions: message.actions, once: message.once, for: message.for,
+                    decided_body: message.decided?.body,
                     files: message.files && files.filter(Boolean) });
       }
     }

@@ -4,8 +4,10 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { it } from "node:test";
 
+import { addKey } from "../../process/lib/back_end.mjs";
 import { until } from "../../process/lib/wait.mjs";
 import { button, withClub } from "../support/club.mjs";
+import { command } from "../support/over_http.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
 const actions = [{ id: "yes", label: "Approve" }, { id: "no", label: "Reject" }];
@@ -63,15 +65,33 @@ withClub("buttons", [], club => {
     assert(await button(zola, "Approve").isDisabled());
     await checkScreen(ann, "approval");
 
+    await button(ann, "Approve").click({ trial: true });
+    await ann.evaluate(() => new MutationObserver((_, observer) => { // a click 0.4 s after the edit
+      if (![...document.querySelectorAll(".message")].some(row => row.textContent.includes("Deploy 1.5?")))
+        return;
+      observer.disconnect();
+      setTimeout(() => { document.querySelector(".choices button").click(); window.hasClicked = true; }, 400);
+    }).observe(document.body, { subtree: true, childList: true, characterData: true }));
     await club.ask("olga", "msg.edit", { conv, seq, body: { text: "Deploy 1.5?" } });
-    await ann.locator(".message", { hasText: "Deploy 1.5?" }).waitFor();
+    await until("the early click", () => ann.evaluate(() => window.hasClicked));
     await button(ann, "Reject").click();
     await ann.getByText("You chose “Reject”.").waitFor();
     await showsChoices(zola, "Approve, Reject*");
     await club.ask("olga", "msg.edit", { conv, seq, body: { text: "Deploy 2.0?" } });
     await zola.getByText("Ann Lee chose “Reject”. The message was edited afterwards.").waitFor();
+    await zola.getByText("Text at the time of the decision").click();
+    await zola.locator(".choices").getByText("Deploy 1.5?").waitFor();
     await checkScreen(zola, "approval_decided");
     await club.ask("olga", "msg.delete", { conv, seq });
     await zola.locator(".choices").waitFor({ state: "detached" });
+  });
+
+  it("name the API key that has clicked for a person", async () => {
+    const conv = await club.group("olga", "Refunds", ["ann"]);
+    const seq = await club.say("olga", conv, "Pay 40?", { actions, once: true });
+    const { page } = await club.visit("ann", `#/c/${conv}`);
+    await command(club.base, { token: await addKey({ http: club.base, data: club.node.folder }, "shop") }, "msg.act",
+      { as: "ann", conv, seq, action: "yes", cid: "c" });
+    await page.getByText("The API key shop chose “Approve” on behalf of Ann Lee.").waitFor();
   });
 });
