@@ -385,6 +385,7 @@ export function click(caucus: Pick<Methods, "act">, message: SeenMessage,
 export function onClick<B extends object>(
   client: CaucusClient<B>, handler: (click: Events["message.acted"]) => void): () => void;
 /** Resolves with the click that has won on a message with `once`, even if that was long ago.
+ * `body` is what was decided on; only an edit before cluster version 4 loses it.
  * Waits through failures of Caucus. Rejects with `message_not_found` if the message is deleted.
  * A CaucusServer asks once a second. */
 export function waitForDecision(

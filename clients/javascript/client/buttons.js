@@ -120,5 +120,6 @@ async function readDecision(caucus, conv, seq) {
     throw new CaucusError("message_not_found", "The message does not exist, or was deleted.");
   if (!message.once)
     throw new TypeError("waitForDecision needs a message that was sent with `once`");
-  return message.decided;
+  const { decided, body, edited = 0 } = message;
+  return edited <= decided?.ts ? { ...decided, body } : decided;
 }

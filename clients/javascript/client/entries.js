@@ -62,12 +62,21 @@ function withReaction({ reactions = {}, ...message }, change) {
 }
 
 /** A click has all counts, and not their change, so it may be applied twice. */
-function withClick({ chosen, ...message }, { from, action, ts, once, counts }, me) {
-  if (once)
-    return { ...message, decided: { by: from, action, ts } };
+function withClick({ chosen, ...message }, { from, action, ts, once, counts, credential, key, edited }, me) {
+  if (once) // a decision from a page wins, because it may have a `body`
+    return { decided: { by: from, action, ts, ...credential && { credential }, ...key && { key },
+                        ...edited && { edited } }, ...message };
   if (from === me)
     chosen = action;
   return { ...message, counts, ...chosen && { chosen } };
+}
+
+/** As on the server, the first edit after a decision moves the approved body into it.
+ * Servers that record no `credential` do not do that. */
+function withApprovedBody(message, edit) {
+  const { decided, body, edited = 0 } = message;
+  return decided?.credential && edited <= decided.ts && decided.ts < edit.ts
+    ? { ...message, decided: { ...decided, body } } : message;
 }
 
 /** The number of replies only rises, so a reply may be counted twice. */
@@ -106,7 +115,7 @@ export function changed(message, change, me) {
         return message;
       if (change.link_preview_removed)
         delete (message = { ...message }).link_preview;
-      return { ...withMentions(message, change), body: change.body, edited: change.ts };
+      return { ...withMentions(withApprovedBody(message, change), change), body: change.body, edited: change.ts };
     case "message.deleted": {
       const { body, files, mentions, mentions_all, reply_to_user, reactions, edited, pinned,
               link_preview, stream, actions, once, for: allowed, counts, decided, chosen, ...rest } = message;

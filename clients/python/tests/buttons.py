@@ -26,7 +26,11 @@ async def decide(waiter: CaucusClient | CaucusServer, shop: CaucusServer, ann: C
             assert error.code == code, error
     [edited] = await ann.get_messages(CONV, [sent["seq"]])
     click = await ann.click(edited, "no")
-    assert await waiting == {"by": "ann", "action": "no", "ts": click["ts"]}
+    decision = {"by": "ann", "action": "no", "ts": click["ts"], "credential": "login",
+                "edited": edited["edited"], "body": {"text": "Pay 500?"}}
+    assert await waiting == decision
+    await shop.edit(CONV, sent["seq"], {"text": "Paid"})
+    assert await shop.wait_for_decision(sent) == decision
     async for event in ann:
         if event["ev"] == "message.acted":
             assert (event["target"], event["action"]) == (sent["seq"], "no"), event

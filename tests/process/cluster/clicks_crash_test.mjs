@@ -75,7 +75,8 @@ test("exactly one click wins, and each vote counts once, although the leader die
       Array(names.length - 1).fill({ error: "conflict" }));
     assert.deepEqual(await Promise.all(people.map((_, i) => decide(i, approval))), answers[round],
       "a retry gets the first answer");
-    winners.push({ by: names[winner], action: actions[winner % 2].id, ts: answers[round][winner].ts });
+    winners.push({ by: names[winner], action: actions[winner % 2].id, ts: answers[round][winner].ts,
+      credential: "token" });
   }
   for (const node of cluster.nodes) {
     const reader = new Roamer(mint(first, names[0]), () => [node]);
@@ -89,5 +90,5 @@ test("exactly one click wins, and each vote counts once, although the leader die
   await until("the feed", () => clicks().length >= APPROVALS * (names.length + 1));
   assert.equal(clicks().length, APPROVALS * (names.length + 1));
   assert.deepEqual(clicks().filter(({ once }) => once).sort((a, b) => a.target - b.target)
-    .map(({ from, action, ts }) => ({ by: from, action, ts })), winners);
+    .map(({ from, action, ts, credential }) => ({ by: from, action, ts, credential })), winners);
 });

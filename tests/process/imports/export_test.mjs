@@ -88,6 +88,7 @@ before(async () => {
   for (const conv of ["d:ann:bob", "d:ann:cyd", "d:cyd:dan"]) await old.service.ask("conv.put", { conv });
   const approval = await send("ann", "d:ann:bob", "psst", { actions, once: true, for: ["bob"] });
   await ask("bob", "msg.act", { conv: "d:ann:bob", seq: approval.seq, action: "1", cid: "yes" });
+  await ask("ann", "msg.edit", { conv: "d:ann:bob", seq: approval.seq, body: { text: "done" } });
   await send("cyd", "d:cyd:dan", "bye");
   await old.service.ask("conv.put", { conv: "a:left", title: "Secret", members: ["ann", "bob"] });
   await Promise.all(Array.from({ length: 110 }, (_, i) => send(i ? "bob" : "ann", "a:left", `m${i}`)));
@@ -246,7 +247,8 @@ test("a person gets all their own messages and files, and nothing of others", as
   const rows = linesOf("ann/conversations.jsonl");
   assert.deepEqual(rows.map(({ title }) => title), [undefined, undefined, "Tea"]);
   const messages = rows.flatMap((row) => linesOf("ann", row.messages));
-  assert.deepEqual(messages.map(({ body }) => body.text), ["m0", "psst", "look!"]);
+  assert.deepEqual(messages.map(({ body }) => body.text), ["m0", "done", "look!"]);
+  assert.deepEqual(messages[1].decided_body, { text: "psst" });
   assert(film.equals(readFileSync(join(dir, "ann", messages[2].files[0].path))));
   const [{ about, contacts, blocks }] = linesOf("ann/users.jsonl");
   assert.deepEqual([about, contacts, blocks], ["tea", ["cyd"], ["bob"]]);

@@ -5,9 +5,11 @@ import { after, before, test } from "node:test";
 import WebSocket from "ws";
 import { CaucusClient, onClick } from "../../../clients/javascript/caucus.js";
 import { CaucusServer, click, waitForDecision } from "../../../clients/javascript/server.js";
-import { addKey } from "../lib/back_end.mjs";
+import { addKey, backEnd } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
+import { wordsIn } from "../lib/files.mjs";
 import { Node } from "../lib/node.mjs";
+import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 import { WebhookReceiver } from "../lib/webhook.mjs";
 
@@ -46,12 +48,58 @@ test("a program gets the click by socket and by webhook, and a restricted user m
   await assert.rejects(ann.send(conv, question, { actions }), { code: "forbidden", message: /`custom`/ });
   const approval = await bot.send(conv, "OK?", { actions, once: true, for: ["ann"] });
   const { changed, ...entry } = await click(ann, approval, "no");
-  const expected = { ev: "message.acted", ...entry, from: "ann", target: approval.seq, action: "no", once: true };
+  const expected = { ev: "message.acted", ...entry, from: "ann", target: approval.seq, action: "no", once: true,
+    credential: "key", key: "shop" };
   assert.deepEqual(await bot.event("the click", ({ ev }) => ev === "message.acted"), expected);
   const { cursor, ...hooked } = await until("the webhook", () => receiver.events[0]);
   assert.deepEqual(hooked, expected);
   await shop.deleteWebhook("clicks");
   await bot.close();
+});
+
+test("a decision names its credential, and keeps its text through later edits", async (t) => {
+  const [account] = await node.accounts("cat");
+  const conv = await newGroup({ members: ["ann", "cat"] });
+  const reader = await connect(t, "ann");
+  const person = new CaucusServer({ url: node.http, key: account.token });
+  for (const [clicker, credential] of [[person, { by: "cat", credential: "login" }], [reader, { credential: "token" }],
+    [shop.asUser("ann"), { credential: "key", key: "shop" }]]) {
+    const { seq } = await shop.send(conv, question, { actions, once: true });
+    const body = { text: "Pay 40" };
+    const { ts: edited } = await shop.edit(conv, seq, body);
+    const { ts } = await click(clicker, { conv, seq, edited }, "yes");
+    for (const text of ["Pay 99", "Paid"]) await shop.edit(conv, seq, { text });
+    const expected = { by: "ann", action: "yes", ts, edited, body, ...credential };
+    assert.deepEqual(await waitForDecision(shop, { conv, seq }), expected);
+    const shown = () => reader.conversations.get(conv)?.log.at(seq);
+    await until("the last edit", () => shown()?.body.text === "Paid");
+    assert.deepEqual(shown().decided, expected);
+    if (credential.key)
+      await until("the audit line", () => RegExp(`by=shop .*op=msg.act as=ann .*seq=${seq} edited=${edited}`).test(node.said));
+  }
+  assert(!node.said.includes("Pay 40"));
+});
+
+test("the approved text leaves the disk with deletion, expiry and erasure", async () => {
+  const ends = {
+    KeptApproval: () => {},
+    DeletedApproval: ({ conv, seq }) => shop.deleteMessage(conv, seq),
+    ExpiredApproval: ({ conv }) => shop.update(conv, { keep_messages_s: 10 }),
+    ErasedApproval: (_, user) => shop.command("user.remove", { user, messages: "erase" }),
+  };
+  for (const [text, end] of Object.entries(ends)) {
+    const user = `author-${groups}`;
+    await shop.putUser(user, { restricted: false });
+    const conv = await newGroup({ members: ["ann", user] });
+    const approval = await shop.asUser(user).send(conv, { text }, { actions, once: true });
+    await click(ann, approval, "yes");
+    await shop.asUser(user).edit(conv, approval.seq, question);
+    await end(approval, user);
+    await until(`the end of ${text}`, async () => text === "KeptApproval"
+      || !(await shop.getMessages(conv, [approval.seq])).messages[0]?.decided);
+  }
+  await backEnd(node, adminToken(node))("POST", "admin/purge", {});
+  assert.deepEqual(await wordsIn(node.data, Object.keys(ends)), ["KeptApproval"]);
 });
 
 test("with hidden history, a new member learns no vote in an earlier poll", async () => {
@@ -157,6 +205,6 @@ test("waitForDecision ends with the winner, with a deletion, or with its signal"
       assert.rejects(waitForDecision(bot, ignored, { signal: AbortSignal.timeout(100) }), { name: "TimeoutError" })]);
     const { ts } = await click(bob, approval, "yes");
     await shop.deleteMessage(conv, deleted.seq);
-    assert.deepEqual((await waiting)[0], { by: "bob", action: "yes", ts });
+    assert.deepEqual((await waiting)[0], { by: "bob", action: "yes", ts, credential: "key", key: "shop", body: question });
   }
 });

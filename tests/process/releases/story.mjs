@@ -200,6 +200,7 @@ export class Story {
       (await this.#ask("ann", "msg.send", { conv, cid, body: { text: "Tea?" }, actions, ...more })).seq;
     const seqs = [await ask("poll"), await ask("approval", { once: true, for: ["bob"] })];
     for (const seq of seqs) await this.#ask("bob", "msg.act", { conv, seq, action: "y", cid: `${seq}` });
+    await this.#ask("ann", "msg.edit", { conv, seq: seqs[1], body: { text: "Tea!" } });
     this.#read("bob", "msg.get", { conv, seqs });
   }
 

@@ -28,7 +28,8 @@ class ButtonCommands(Commands):
 
     async def wait_for_decision(self, message: Mapping[str, Any]) -> Decision:
         """Returns the click that has won on a message with `once`, even if that was
-        long ago. `message` may be the answer of `send`.
+        long ago. `message` may be the answer of `send`. `body` is what was decided on;
+        only an edit before cluster version 4 loses it.
 
         Waits through failures of Caucus, so put it into `asyncio.timeout`. Raises a
         CaucusError `message_not_found` if the message is deleted.
@@ -57,6 +58,8 @@ class ButtonCommands(Commands):
         if not message.get("once"):
             raise ValueError("wait_for_decision needs a message that was sent with `once`")
         decision: Decision | None = message.get("decided")
+        if decision and message.get("edited", 0) <= decision["ts"]:
+            decision["body"] = message["body"]
         return decision
 
     @contextlib.contextmanager
