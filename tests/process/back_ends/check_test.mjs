@@ -48,6 +48,23 @@ const outcomeOf = (sent) => sent.then(() => "ok", (error) => error.code);
 const putCheck = (check) =>
   backEnd(node, key)("PUT", "webhooks/rules", { url: receiver.url, check });
 
+test("a check sees text reactions, titles, topics and group data", async () => {
+  const conv = await makeGroup("texts");
+  await shop.ask("conv.update", { conv, members: ["ann"], role: "admin" });
+  const { seq } = await shop.send(conv, "hi");
+  const text = "call 555";
+  for (const [verdict, expected] of [[refuse, "refused"], [replace("***"), "refused"], [allow, "ok"]]) {
+    receiver.decide = ({ body }) => body.text.includes(text) ? verdict : allow;
+    assert.equal(await outcomeOf(ann.ask("msg.react", { conv, seq, reaction: text })), expected);
+    for (const fields of [{ title: text }, { title: "Tea", topic: text }, { data: { text } }])
+      assert.equal(await outcomeOf(ann.ask("conv.update", { conv, ...fields })), expected);
+    assert.equal(JSON.stringify(await bob.ask("msg.history", { conv })).includes(text), expected === "ok");
+  }
+  receiver.decide = () => refuse;
+  await ann.ask("msg.react", { conv, seq, reaction: "👍" });
+  await ann.ask("msg.react", { conv, seq, reaction: text, on: false });
+});
+
 test("a check allows, refuses or replaces sends and edits", async () => {
   const conv = await makeGroup("verdicts");
   const asked = [];

@@ -44,7 +44,7 @@ async function newScene(right, op) {
     "conv.add": () => ({ conv, members: ["guest"] }),
     "conv.remove": () => ({ conv, members: [user] }),
     "conv.update": () => ({ conv,
-      ...{ invite: { open: true }, delete: { keep_messages_s: 10 }, custom: { data: { price: 1 } } }[right] }),
+      ...{ send: { title: "Fools" }, invite: { open: true }, delete: { keep_messages_s: 10 }, custom: { data: { price: 1 } } }[right] }),
     "invite.create": () => ({ conv }),
     "invite.accept": async () => ({ code: (await shop.ask("invite.create", { conv })).code }),
     "hook.create": () => ({ conv, name: "Alerts" }),
@@ -74,8 +74,9 @@ for (const { name, isPersonal, ops } of rights)
       const { user, conv, client, fields } = await newScene(name, op);
       const tries = [() => client.ask(op, fields),
         ...(op === "presence.watch" ? [] : [() => shop.ask(op, { ...fields, as: user })])];
+      const isOwn = isPersonal || op === "conv.create" || (name === "send" && ["conv.add", "profile.set"].includes(op));
       const places = [["user.put", { user }],
-        ...(isPersonal || op === "conv.create" ? [] : [["conv.put", { conv }]])];
+        ...(isOwn ? [] : [["conv.put", { conv }]])];
       for (const [put, target] of places) {
         await shop.ask(put, { ...target, rights: { [name]: false } });
         for (const attempt of tries)

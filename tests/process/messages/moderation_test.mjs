@@ -64,6 +64,41 @@ test("without `send`, only the retry of a stored message succeeds, and nobody se
   assert(!ann.events.some(({ ev }) => ev === "typing"));
 });
 
+test("a user without `send` can put no text before others, but can react with an emoji", async () => {
+  const troll = await Client.open(node, (await node.accounts("troll"))[0]);
+  const { conv } = await troll.ask("conv.create", { kind: "group", title: "Fools" });
+  const { seq } = await troll.send(conv, "early");
+  await shop.ask("user.put", { user: "troll", rights: { send: false } });
+  await troll.event("the new rights", ({ ev }) => ev === "rights.changed");
+  const text = "You fools";
+  for (const [op, fields] of [["conv.create", { kind: "group", title: text, members: ["ann"] }],
+    ...[{ title: text }, { topic: text }, { data: { text } }, { open: true }].map((one) => ["conv.update", { conv, ...one }]),
+    ["conv.add", { conv, members: ["ann"] }], ["msg.edit", { conv, seq, body: { text } }],
+    ["msg.react", { conv, seq, reaction: text }], ["profile.set", { name: text }], ["profile.set", { about: text }]])
+    await assert.rejects(troll.ask(op, fields), /forbidden.*`send`/, op);
+  await troll.ask("msg.react", { conv, seq, reaction: "👍" });
+  await troll.ask("profile.set", { about: "" });
+});
+
+test("only an admin who can read the history, or a service, can share it", async () => {
+  const late = await Client.open(node, (await node.accounts("late"))[0]);
+  for (const sharer of [ann, shop]) {
+    const conv = await createGroup();
+    await ann.ask("conv.update", { conv, history: "joined" });
+    const { seq } = await ann.send(conv, "earlier");
+    const readAfterReturn = async () => {
+      for (const op of ["conv.leave", "conv.join"]) await late.ask(op, { conv });
+      return (await late.ask("msg.get", { conv, seqs: [seq] })).messages.length;
+    };
+    await late.ask("conv.join", { conv });
+    await ann.ask("conv.update", { conv, members: ["late"], role: "owner" });
+    assert.equal(await late.refusal("conv.update", { conv, history: "shared" }), "forbidden");
+    assert.equal(await readAfterReturn(), 0);
+    await sharer.ask("conv.update", { conv, history: "shared" });
+    assert.equal(await readAfterReturn(), 1);
+  }
+});
+
 test("admins and their hooks write unless it is read-only for all, and services always", async () => {
   const conv = await createGroup();
   const { path } = await ann.ask("hook.create", { conv, name: "Alerts" });
