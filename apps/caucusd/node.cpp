@@ -39,6 +39,7 @@
 #include "apps/caucusd/config/config_checks.hpp"
 #include "apps/caucusd/data_folder/disk_space.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/destination_filter.hpp"
 #include "apps/caucusd/log.hpp"
 #include "auth/group_id.hpp"
 #include "model/limits.hpp"
@@ -135,6 +136,21 @@ std::optional<net::static_file> find_asset(std::string_view path) {
     return std::nullopt;
   return net::static_file{found->content_type, found->etag, found->bytes,
                           found->gzipped, found->is_immutable};
+}
+
+/// Starts a sender for URLs that users choose. `services` must outlive it.
+std::unique_ptr<outbound::sender>
+start_filtered_sender(outbound::sender_options sender, const config& options,
+                      const node_services& services) {
+  destination_filter filter{options.outbound_deny, options.cluster.client_url};
+  sender.is_denied = [filter, allows_own = sender.private_addresses,
+                      &services](const std::string& ip) mutable {
+    const auto map = services.settings.map.get();
+    const auto now = std::chrono::steady_clock::now().time_since_epoch() / 1ms;
+    return filter.is_denied(ip)
+           || (!allows_own() && filter.is_own(ip, map.get(), now));
+  };
+  return outbound::start_sender(std::move(sender));
 }
 
 /// Logs only changes, because the link dials a dead peer again and again.
@@ -332,7 +348,9 @@ void node::start_pusher() {
     = [this] { return services_->settings.get().push_private; };
   auto sender = outbound::with_fcm_tokens(
     [this] { return fcm_account_.get(); },
-    outbound::start_sender({is_private_allowed, options_.proxy}), now_ms);
+    start_filtered_sender({is_private_allowed, options_.proxy}, options_,
+                          *services_),
+    now_ms);
   services_->actors.pusher = keep(
     spawn_pusher(*system_, {services_->actors, services_->settings,
                             services_->now, &db_->state(), std::move(sender),
@@ -351,8 +369,9 @@ void node::start_webhooks() {
     spawn_webhooks(*system_, {services_, sender, tokens_, random_seed()}));
   services_->actors.checker = keep(spawn_checker(*system_, services_, sender));
   // Its sender knows neither the proxy nor any option for private addresses.
-  services_->actors.previewer = keep(spawn_previewer(
-    *system_, outbound::start_sender({.allows_plain_http = true})));
+  services_->actors.previewer = keep(
+    spawn_previewer(*system_, start_filtered_sender({.allows_plain_http = true},
+                                                    options_, *services_)));
 }
 
 /// The shards must end before their replicas, so they are registered last.

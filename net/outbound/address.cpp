@@ -21,11 +21,12 @@ struct range {
   int bits;
 };
 
-constexpr std::array<range, 15> closed{{
+constexpr std::array<range, 16> closed{{
   {0x00000000, 8},  // this network
   {0x0a000000, 8},  // private
   {0x64400000, 10}, // carrier-grade NAT
   {0x7f000000, 8},  // loopback
+  {0xa83f8110, 32}, // 168.63.129.16, Azure's platform services
   {0xa9fe0000, 16}, // link-local, cloud metadata services
   {0xac100000, 12}, // private
   {0xc0000000, 24}, // IETF protocols
@@ -45,14 +46,19 @@ bool is_public_v4(std::uint32_t v4) noexcept {
   });
 }
 
-bool is_public_v6(const std::array<std::uint8_t, 16>& v6) noexcept {
+/// Whether the last four bytes are the IPv4 destination (RFC 4291, RFC 6052).
+bool embeds_v4(const std::array<std::uint8_t, 16>& v6) noexcept {
   constexpr std::array<std::uint8_t, 12> mapped{0, 0, 0, 0, 0,    0,
                                                 0, 0, 0, 0, 0xff, 0xff};
   constexpr std::array<std::uint8_t, 12> translated{0, 0x64, 0xff, 0x9b};
   const auto begins = [&v6](const auto& with) {
     return std::equal(with.begin(), with.end(), v6.begin());
   };
-  if (begins(mapped) || begins(translated))
+  return begins(mapped) || begins(translated);
+}
+
+bool is_public_v6(const std::array<std::uint8_t, 16>& v6) noexcept {
+  if (embeds_v4(v6))
     return is_public_v4(std::uint32_t{v6[12]} << 24
                         | std::uint32_t{v6[13]} << 16
                         | std::uint32_t{v6[14]} << 8 | v6[15]);
@@ -86,17 +92,6 @@ std::string url_part(const url_handle& url, CURLUPart part) {
   return text == nullptr ? "" : text;
 }
 
-/// Only Google, Apple, Mozilla and Microsoft can make names in these domains.
-bool is_push_service(const std::string& host) {
-  constexpr std::array domains{"fcm.googleapis.com", "oauth2.googleapis.com",
-                               "push.apple.com", "push.services.mozilla.com",
-                               "notify.windows.com"};
-  return is_plain_name(host)
-         && std::ranges::any_of(domains, [&host](const char* domain) {
-              return is_in_domain(host, domain);
-            });
-}
-
 } // namespace
 
 bool is_public(const sockaddr& where) noexcept {
@@ -112,6 +107,46 @@ bool is_public(const sockaddr& where) noexcept {
   std::array<std::uint8_t, 16> bytes{};
   std::memcpy(bytes.data(), &v6.sin6_addr, bytes.size());
   return is_public_v6(bytes);
+}
+
+std::string destination_of(const sockaddr& where) {
+  char text[INET6_ADDRSTRLEN]{};
+  if (where.sa_family == AF_INET) {
+    sockaddr_in v4{};
+    std::memcpy(&v4, &where, sizeof v4);
+    inet_ntop(AF_INET, &v4.sin_addr, text, sizeof text);
+  } else if (where.sa_family == AF_INET6) {
+    sockaddr_in6 v6{};
+    std::memcpy(&v6, &where, sizeof v6);
+    std::array<std::uint8_t, 16> bytes{};
+    std::memcpy(bytes.data(), &v6.sin6_addr, bytes.size());
+    if (embeds_v4(bytes))
+      inet_ntop(AF_INET, &bytes[12], text, sizeof text);
+    else
+      inet_ntop(AF_INET6, bytes.data(), text, sizeof text);
+  }
+  return text;
+}
+
+std::string host_of_url(const std::string& url) {
+  const url_handle parsed{curl_url(), curl_url_cleanup};
+  curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0);
+  const auto host = ascii_lowercase(url_part(parsed, CURLUPART_HOST));
+  return host.starts_with('[') ? host.substr(1, host.size() - 2) : host;
+}
+
+/// Only Google, Apple, Mozilla and Microsoft can make names in these domains.
+std::string find_push_service(const std::string& url) {
+  const url_handle parsed{curl_url(), curl_url_cleanup};
+  curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0);
+  const auto host = url_part(parsed, CURLUPART_HOST);
+  if (is_plain_name(host) && url_part(parsed, CURLUPART_PORT).empty())
+    for (const auto* domain :
+         {"fcm.googleapis.com", "oauth2.googleapis.com", "push.apple.com",
+          "push.services.mozilla.com", "notify.windows.com"})
+      if (is_in_domain(host, domain))
+        return domain;
+  return {};
 }
 
 std::string url_fault(const std::string& url, bool private_addresses) {
@@ -170,7 +205,7 @@ bool uses_proxy(const sender_options& options, const std::string& url) {
     return false;
   if (options.has_operator_urls)
     return options.private_addresses() || !is_in_domain(host, "localhost");
-  return is_push_service(host) && url_part(parsed, CURLUPART_PORT).empty();
+  return !find_push_service(url).empty();
 }
 
 } // namespace caucus::outbound

@@ -28,6 +28,7 @@ namespace {
 struct transfer {
   request http_request;
   on_answer done;
+  const sender_options* options = nullptr;
   bool private_addresses = false;
   bool allows_plain_http = false;
   std::string proxy{}; // empty: none
@@ -43,8 +44,9 @@ struct transfer {
 /// resolve to another address a moment later.
 curl_socket_t open_socket(void* data, curlsocktype, curl_sockaddr* where) {
   auto& call = *static_cast<transfer*>(data);
-  if (!call.private_addresses && call.proxy.empty()
-      && !is_public(where->addr)) {
+  if (call.proxy.empty()
+      && ((!call.private_addresses && !is_public(where->addr))
+          || call.options->is_denied(destination_of(where->addr)))) {
     call.result.forbidden = true;
     return CURL_SOCKET_BAD;
   }
@@ -184,7 +186,7 @@ void read_result(transfer& call, CURLcode code) {
   if (status != 0)
     call.result.forbidden = false; // another address of the host was allowed
   else if (call.result.forbidden)
-    call.result.text = "an address of a private network";
+    call.result.text = "an address of a private network, or a denied one";
   else if (code == CURLE_UNSUPPORTED_PROTOCOL || code == CURLE_URL_MALFORMAT)
     call.result.forbidden = true;
   if (!whole && call.result.text.empty())
@@ -223,6 +225,7 @@ public:
     auto call = std::make_unique<transfer>();
     call->http_request = std::move(request);
     call->done = std::move(done);
+    call->options = &options_;
     call->private_addresses = options_.private_addresses();
     call->allows_plain_http
       = call->private_addresses || options_.allows_plain_http;

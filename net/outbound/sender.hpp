@@ -64,6 +64,10 @@ struct sender_options {
   bool has_operator_urls = false;
   /// Allows http:// at public addresses too.
   bool allows_plain_http = false;
+  /// Denies further IP addresses, given as by `destination_of`. Runs on the
+  /// sender's thread before each connection that does not use the proxy.
+  std::function<bool(const std::string&)> is_denied
+    = [](const std::string&) { return false; };
 };
 
 /// Whether a request goes through the proxy. A proxy resolves names itself, so
@@ -75,6 +79,16 @@ struct sender_options {
 /// private networks, links, and tunnels such as 6to4. Also false for ranges
 /// that we do not know.
 [[nodiscard]] bool is_public(const sockaddr& where) noexcept;
+
+/// The IP address as text. IPv4-mapped and NAT64 addresses give the IPv4
+/// address that they lead to. Empty for other address families.
+[[nodiscard]] std::string destination_of(const sockaddr& where);
+
+/// In lower case, without port and brackets. Empty if the URL is malformed.
+[[nodiscard]] std::string host_of_url(const std::string& url);
+
+/// The domain of the well-known push service at this URL. Empty if it is none.
+[[nodiscard]] std::string find_push_service(const std::string& url);
 
 /// Says why requests must not go to this URL, in one line. Empty if they may.
 /// Knows private addresses, but not what a name resolves to: the sender checks
@@ -88,8 +102,7 @@ struct web_address {
 };
 
 /// Where a link leads, which may be relative to the URL `base`. Nothing unless
-/// that is HTTP or HTTPS at its standard port, without a login. The port keeps
-/// members away from other services, even at this machine's public address.
+/// that is HTTP or HTTPS at its standard port, without a login.
 [[nodiscard]] std::optional<web_address>
 resolve_link(const std::string& link, const std::string& base = {});
 

@@ -467,6 +467,9 @@ parsed parse(int argc, const char* const* argv) {
   std::string multicast = "auto";
   describe_options(app, out);
   describe_proxy(app, out.proxy);
+  add_networks(app, "outbound-deny", out.outbound_deny,
+               "ADDRESS or ADDRESS/BITS that link previews and pushes must not "
+               "connect to; can be repeated");
   const auto group = [&app](const char* name) {
     app.option_defaults()->group(name); // for the options that follow
   };

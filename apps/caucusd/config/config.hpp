@@ -88,6 +88,7 @@ struct config {
   backup_config backup{};
   cluster_config cluster{};
   outbound_proxy proxy{};
+  std::vector<net::network> outbound_deny{};
   given_settings settings{};
   std::string initial_registration{};
 };
