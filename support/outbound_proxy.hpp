@@ -15,6 +15,15 @@ namespace caucus {
     .ends_with((domain.starts_with('.') ? "" : ".") + ascii_lowercase(domain));
 }
 
+/// Extends the error of a request that used the proxy. `connect_status` is the
+/// proxy's HTTP status for CONNECT, or 0. Omits the URL, which may be secret.
+[[nodiscard]] inline std::string describe_proxy_failure(std::string error,
+                                                        long connect_status) {
+  return connect_status >= 300 ? "--outbound-proxy responded with HTTP "
+                                   + std::to_string(connect_status)
+                               : error + " (through --outbound-proxy)";
+}
+
 struct outbound_proxy {
   std::string url{}; // empty: none. It may contain a password
   std::vector<std::string> direct_domains{};

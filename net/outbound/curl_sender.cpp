@@ -167,6 +167,14 @@ std::string read_header(transfer& call, const char* name) {
            : "";
 }
 
+std::string describe_curl_error(transfer& call, CURLcode code) {
+  if (call.proxy.empty())
+    return curl_easy_strerror(code);
+  long status = 0;
+  curl_easy_getinfo(call.handle.get(), CURLINFO_HTTP_CONNECTCODE, &status);
+  return describe_proxy_failure(curl_easy_strerror(code), status);
+}
+
 void read_result(transfer& call, CURLcode code) {
   long status = 0;
   curl_off_t wait = 0;
@@ -190,7 +198,7 @@ void read_result(transfer& call, CURLcode code) {
   else if (code == CURLE_UNSUPPORTED_PROTOCOL || code == CURLE_URL_MALFORMAT)
     call.result.forbidden = true;
   if (!whole && call.result.text.empty())
-    call.result.text = curl_easy_strerror(code);
+    call.result.text = describe_curl_error(call, code);
 }
 
 /// Owns the thread. All calls of libcurl run there, except the wakeup.

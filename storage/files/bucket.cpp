@@ -143,10 +143,14 @@ private:
     set_request(curl.get(), call);
     const auto code = curl_easy_perform(curl.get());
     curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &call.status);
+    long proxy_status = 0;
+    curl_easy_getinfo(curl.get(), CURLINFO_HTTP_CONNECTCODE, &proxy_status);
     keep_handle(std::move(curl));
     auto answer = code == CURLE_OK
                     ? read_s3_answer(call.status, std::move(call.body))
                     : failure(curl_easy_strerror(code));
+    if (code != CURLE_OK && uses_proxy())
+      answer.problem = describe_proxy_failure(answer.problem, proxy_status);
     if (!answer.ok())
       answer.problem = url() + ": " + answer.problem;
     return answer;
@@ -170,6 +174,12 @@ private:
       curl_easy_setopt(curl, CURLOPT_CAPATH, folder.c_str());
   }
 
+  [[nodiscard]] bool uses_proxy() const {
+    const auto address = parts_->http_url();
+    auto host = host_in(address);
+    return proxy_.is_used_for(take_part(host, ':'));
+  }
+
   void set_request(CURL* curl, s3_call& call) const {
     auto place = *parts_;
     if (!call.query.empty())
@@ -177,10 +187,9 @@ private:
     const auto address = place.http_url() + call.name + call.query;
     const auto scope = "aws:amz:" + parts_->region + ":s3";
     curl_easy_setopt(curl, CURLOPT_URL, address.c_str());
-    if (auto host = host_in(address); !proxy_.url.empty()) {
-      curl_easy_setopt(
-        curl, CURLOPT_PROXY,
-        proxy_.is_used_for(take_part(host, ':')) ? proxy_.url.c_str() : "");
+    if (!proxy_.url.empty()) {
+      curl_easy_setopt(curl, CURLOPT_PROXY,
+                       uses_proxy() ? proxy_.url.c_str() : "");
       curl_easy_setopt(curl, CURLOPT_NOPROXY, "");
     }
     curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, call.method);
