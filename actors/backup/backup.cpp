@@ -11,6 +11,7 @@
 #include "model/limits/backups.hpp"
 #include "storage/backup/pruning.hpp"
 #include "storage/backup/writer.hpp"
+#include "storage/files/store_url.hpp"
 #include "support/codec.hpp"
 #include "support/file.hpp"
 #include "support/text.hpp"
@@ -143,6 +144,9 @@ public:
       = parse_number<unix_ms>(deps_.facts->get(last_backup_fact).value_or(""))
           .value_or(0);
     publish_status();
+    if (deps_.target && files::is_bucket(deps_.target->url())
+        && !deps_.key.has_key())
+      report_missing_key();
   }
 
   backup_actor::behavior_type make_behavior() {
@@ -151,6 +155,15 @@ public:
   }
 
 private:
+  /// The status stays OK: the backups work, and the bucket may be trusted.
+  void report_missing_key() {
+    const std::string advice
+      = "backups are not encrypted, so anyone who can read the bucket can read "
+        "all messages: set --backup-key-file, with a new prefix in --backup-to";
+    services_.status.problems.set("backup_unencrypted", {.advice = advice});
+    services_.events.add(log_level::warning, "backup_unencrypted", {}, advice);
+  }
+
   caf::result<backup_report> run_now(const back_up& request) {
     const auto store
       = request.dir.empty() ? deps_.target : files::open_folder(request.dir);
@@ -316,7 +329,7 @@ private:
     auto problem = std::string{was_pruning ? "the check of the kept backups"
                                            : "the backup"}
                    + " has failed: " + why.what();
-    if (!services_.status.stopping)
+    if (!services_.status.stopping && problem != status_.problem)
       services_.events.add(log_level::warning, "backup_failed", {}, problem);
     return problem;
   }

@@ -3,6 +3,7 @@
 
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/services/failure_monitor.hpp"
 #include "model/limits/checks.hpp"
 #include "net/outbound/webhook_signature.hpp"
 #include "net/protocol/check_codec.hpp"
@@ -39,6 +40,7 @@ public:
       [this](const push_done& done) { on_answer(done); },
       [this](caf::tick_atom) {
         timer_.ticked(mono_now(self_));
+        recheck_warnings();
         advance_lookup();
       },
     };
@@ -75,6 +77,27 @@ private:
     return limits::check_requests.allows(held, used);
   }
 
+  /// A warning must also end if no further message needs its check.
+  void recheck_warnings() {
+    const auto now = mono_now(self_);
+    failures_.expire(now);
+    if (!failures_.has_warnings())
+      return;
+    if (!lookup_due_)
+      start_lookup();
+    timer_.arm(self_, now + in_ms(limits::failure_recheck));
+  }
+
+  void replace_checks(const webhook_answer& answer) {
+    const auto previous = std::exchange(checks_, {});
+    for (const auto& status : answer.webhooks)
+      if (status.definition.check)
+        checks_.emplace(status.definition.name, status.definition);
+    for (const auto& [check, old] : previous)
+      if (!checks_.contains(check) || checks_.at(check).url != old.url)
+        failures_.clear(check);
+  }
+
   void advance_lookup() {
     if (last_started_ == last_added_)
       return;
@@ -98,10 +121,7 @@ private:
                 webhook_call{webhook_op::read_checks})
       .then(
         [this, finish](const webhook_answer& answer) {
-          checks_.clear();
-          for (const auto& status : answer.webhooks)
-            if (status.definition.check)
-              checks_.emplace(status.definition.name, status.definition);
+          replace_checks(answer);
           finish(true);
         },
         // Silent: a control group without a leader has log lines of its own.
@@ -147,6 +167,7 @@ private:
     auto* verdict = std::get_if<check_verdict>(&answer);
     if (verdict == nullptr)
       return fail_job(std::move(ended), std::get<std::string>(answer));
+    failures_.clear(ended.call.check);
     switch (verdict->action) {
       case check_action::allow: ++services_->metrics.checks.allowed; break;
       case check_action::refuse: ++services_->metrics.checks.refused; break;
@@ -157,8 +178,9 @@ private:
 
   void fail_job(job failed, std::string_view why) {
     ++services_->metrics.checks.failed;
-    services_->events.add(log_level::warning,
-                          "check_failed webhook=" + failed.call.check, {}, why);
+    const auto now = mono_now(self_);
+    failures_.record({failed.call.check, std::string{why}}, now);
+    timer_.arm(self_, now + in_ms(limits::failure_recheck));
     check_verdict verdict{failed.on_failure};
     if (verdict.action == check_action::refuse)
       verdict.reason = "The message could not be checked. Try again later.";
@@ -173,6 +195,11 @@ private:
 
   checker_actor::pointer self_;
   services_ptr services_;
+  failure_monitor failures_{
+    services_->status.problems,
+    services_->events,
+    {"check_failed webhook=", "the moderation check ",
+     "fix the check's receiver, or remove the check from its conversations"}};
   std::shared_ptr<outbound::sender> sender_;
   std::map<std::string, webhook> checks_; // by name
   std::optional<mono_ms> lookup_due_;     // empty: no lookup is under way

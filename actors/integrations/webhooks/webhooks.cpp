@@ -4,6 +4,7 @@
 #include "actors/integrations/webhooks/webhook_job.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/services/failure_monitor.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/limits/accounts.hpp"
 #include "net/outbound/webhook_signature.hpp"
@@ -93,6 +94,7 @@ private:
     writes_ = false;
     webhooks_.clear();
     jobs_.clear();
+    failures_.clear_all();
     update_lag();
     for (auto& [call, caller] : std::exchange(waiting_, {}))
       caller.deliver(refuse(errc::unavailable, not_here));
@@ -256,6 +258,7 @@ private:
   /// old job stops first, so that it cannot store an older progress afterwards.
   void begin(const std::shared_ptr<change_job>& change) {
     writes_ = true;
+    failures_.clear(change->name);
     if (const auto found = jobs_.extract(change->name); !found.empty())
       change->before = found.mapped();
     if (find_hook(change->all, change->name) == change->all.end())
@@ -336,7 +339,9 @@ private:
       webhook_job{decrypt_secret(definition), std::move(progress)});
     jobs_[definition.name] = job;
     if (job->job.definition().secret.empty())
-      warn(job, "webhook_failed", unreadable_secret_text);
+      failures_.record(
+        {definition.name, unreadable_secret_text, failure_evidence::certain},
+        mono_now(self_));
     run(job);
   }
 
@@ -425,8 +430,10 @@ private:
     counts.events += outcome.taken;
     if (outcome.taken == 0)
       ++(done.answer.status == 0 ? counts.unanswered : counts.refused);
+    else
+      failures_.clear(found->first);
     if (!outcome.error.empty())
-      warn(job, "webhook_failed", outcome.error);
+      failures_.record({found->first, outcome.error}, mono_now(self_));
     if (!outcome.truncated.empty())
       warn(job, "webhook_event_truncated",
            outcome.truncated + " was too large for the receiver");
@@ -451,6 +458,11 @@ private:
 
   webhooks_actor::pointer self_;
   webhooks_deps deps_;
+  failure_monitor failures_{
+    deps_.services->status.problems,
+    deps_.services->events,
+    {"webhook_failed webhook=", "the webhook ",
+     "fix the webhook's receiver, or delete the webhook"}};
   std::minstd_rand rng_;
   tick_timer timer_;
   /// Numbers this leadership. Late results of earlier ones are ignored.

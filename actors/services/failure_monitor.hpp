@@ -1,0 +1,80 @@
+// Reports failing external services in the log and in `caucus admin status`.
+#pragma once
+
+#include "actors/runtime/event_log.hpp"
+#include "actors/services/node_status.hpp"
+#include "model/limits/outbound.hpp"
+
+#include <map>
+#include <string>
+
+namespace caucus {
+
+/// How much one failed request says about its service.
+enum class failure_evidence : std::uint8_t {
+  none,     // any user can provoke it, so it is only logged
+  one_user, // like `weak`, but only if it also happens to another user
+  weak,     // a warning after limits::failures_until_warning in a row
+  certain,  // a warning at once
+};
+
+struct service_failure {
+  std::string service; // its name, which must be safe for the log
+  std::string cause;   // may contain untrusted bytes
+  failure_evidence evidence = failure_evidence::weak;
+  user_id user{}; // for `one_user`
+};
+
+/// Truncates untrusted text, and replaces all but printable ASCII by spaces.
+[[nodiscard]] std::string printable_cause(std::string_view text);
+
+/// Logs a failure when it begins or its cause changes. Repeated failures are a
+/// status warning until `clear`, or until the monitor is destroyed. Each actor
+/// that calls external services owns one.
+class failure_monitor {
+public:
+  /// The service's name is appended to `event` and to `label`.
+  struct wording {
+    std::string event; // "webhook_failed webhook="
+    std::string label; // "the webhook "
+    std::string advice;
+  };
+
+  /// `problems` and `events` must outlive the monitor.
+  failure_monitor(node_problems& problems, event_log& events, wording words);
+  ~failure_monitor();
+  failure_monitor(const failure_monitor&) = delete;
+  failure_monitor& operator=(const failure_monitor&) = delete;
+
+  void record(const service_failure& failure, mono_ms now);
+
+  /// Call this after a success, and when the service is no longer configured.
+  void clear(const std::string& service);
+  void clear_all();
+
+  /// Clears the services that have not failed for limits::failure_lifetime.
+  void expire(mono_ms now);
+
+  [[nodiscard]] bool has_warnings() const;
+
+private:
+  struct streak {
+    std::string cause{};
+    user_id first_user{};
+    unsigned failures = 0;
+    bool is_credible = false;
+    bool is_warning = false;
+    mono_ms last_at = 0;
+  };
+
+  [[nodiscard]] std::string subject_of(const std::string& service) const;
+
+  node_problems& problems_;
+  event_log& events_;
+  wording words_;
+  /// Unique, because an actor may end after its replacement has started.
+  std::uint64_t id_;
+  std::map<std::string, streak> streaks_; // by service
+};
+
+} // namespace caucus
