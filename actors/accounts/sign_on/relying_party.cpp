@@ -6,6 +6,7 @@
 #include "actors/accounts/sign_on/sign_on_account.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/services/failure_monitor.hpp"
 #include "auth/oidc/code_flow.hpp"
 #include "model/limits/sign_on.hpp"
 
@@ -29,25 +30,25 @@ public:
     : self_(self), deps_(std::move(deps)) {}
 
   relying_party_actor::behavior_type make_behavior() {
+    monitor_provider().detach();
     return {
       [this](const net::sign_on_request& request) {
         return respond_with(self_, request.code.empty()
                                      ? make_login_url(request)
                                      : finish_login(request));
       },
+      [this](caf::get_atom) { return respond_with(self_, probe()); },
       [this](const push_done& done) {
         if (const auto call = calls_.extract(done.job))
           call.mapped().succeed(done.answer);
       },
-      [this](caf::tick_atom) {
-        fetch_provider().then([this](const caf::expected<std::string>& fault) {
-          end_fetch(*fault);
-        });
-      },
+      [this](caf::tick_atom) { fetch_provider().detach(); },
     };
   }
 
 private:
+  using discovery_result = oidc::parsed<oidc::provider>;
+
   // -- one login --------------------------------------------------------------
 
   /// Admits a login, and fetches the provider's endpoints if they are stale.
@@ -138,11 +139,16 @@ private:
     deps_.services->events.add(log_level::warning,
                                is_down ? "oidc_unavailable" : "oidc_refused",
                                {}, reason);
-    return error_with(
-      code, is_down ? "The identity provider does not answer. Try again "
-                      "in a moment."
-                    : "The identity provider has not confirmed this "
-                      "login. Please start again.");
+    return login_error(code);
+  }
+
+  static caf::error login_error(errc code) {
+    return error_with(code,
+                      code == errc::unavailable
+                        ? "The identity provider does not answer. Try again "
+                          "in a moment."
+                        : "The identity provider has not confirmed this "
+                          "login. Please start again.");
   }
 
   // -- the provider's endpoints and keys --------------------------------------
@@ -156,34 +162,63 @@ private:
     return waiting_.emplace_back().get_task();
   }
 
-  /// Returns what went wrong. Empty: nothing.
-  task<std::string> fetch_provider() {
+  task<discovery_result> discover() {
     const auto url = oidc::discovery_url(deps_.settings);
     auto answer = AWAIT(send({.url = url, .is_get = true}));
     if (answer.status != 200)
-      co_return describe_failure(url, answer);
+      co_return discovery_result{.error = describe_failure(url, answer)};
     auto found = oidc::read_discovery(deps_.settings, answer.text);
     if (!found.error.empty())
-      co_return found.error;
+      co_return found;
     answer = AWAIT(send({.url = found.value.keys_url, .is_get = true}));
     if (answer.status != 200)
-      co_return describe_failure("jwks_uri", answer);
+      co_return discovery_result{.error = describe_failure("jwks_uri", answer)};
     found.value.keys = oidc::read_public_keys(answer.text);
     if (found.value.keys.empty())
-      co_return "jwks_uri has no key for RS256 or ES256";
-    provider_ = std::move(found.value);
-    stale_at_ = mono_now(self_) + in_ms(limits::oidc_keys_age_max);
-    co_return "";
+      found.error = "jwks_uri has no key for RS256 or ES256";
+    co_return found;
   }
 
-  void end_fetch(const std::string& fault) {
+  task<> fetch_provider() {
+    auto found = AWAIT(discover());
+    report_discovery(found.error);
     next_fetch_at_ = mono_now(self_) + in_ms(limits::oidc_fetch_pause);
-    for (const auto& credentials : std::exchange(waiting_, {})) {
-      if (fault.empty())
-        credentials.succeed();
-      else
-        credentials.fail(refuse(errc::unavailable, fault));
+    if (found.error.empty()) {
+      provider_ = std::move(found.value);
+      stale_at_ = mono_now(self_) + in_ms(limits::oidc_keys_age_max);
     }
+    for (const auto& login : std::exchange(waiting_, {})) {
+      if (found.error.empty())
+        login.succeed();
+      else
+        login.fail(login_error(errc::unavailable));
+    }
+  }
+
+  // -- monitoring -------------------------------------------------------------
+
+  /// Finds a broken provider before the first login, and notices its recovery.
+  task<> monitor_provider() {
+    for (;;) {
+      if (failures_.has_warnings() || mono_now(self_) >= next_probe_at_)
+        AWAIT(probe());
+      AWAIT(delay(self_, limits::failure_recheck));
+    }
+  }
+
+  task<std::string> probe() {
+    const auto found = AWAIT(discover());
+    report_discovery(found.error);
+    co_return printable_cause(found.error);
+  }
+
+  void report_discovery(const std::string& error) {
+    const auto now = mono_now(self_);
+    next_probe_at_ = now + in_ms(limits::oidc_keys_age_max);
+    if (error.empty())
+      failures_.clear_all();
+    else
+      failures_.record({"", error, failure_evidence::certain}, now);
   }
 
   // -- HTTP -------------------------------------------------------------------
@@ -210,6 +245,12 @@ private:
 
   relying_party_actor::pointer self_;
   relying_party_deps deps_;
+  failure_monitor failures_{deps_.services->status.problems,
+                            deps_.services->events,
+                            {"oidc_unavailable", "single sign-on (SSO)",
+                             "check the identity provider, and the issuer in "
+                             "`caucus admin settings oidc`"}};
+  mono_ms next_probe_at_ = 0;
   oidc::provider provider_; // without keys before the first fetch
   mono_ms stale_at_ = 0;
   mono_ms next_fetch_at_ = 0;

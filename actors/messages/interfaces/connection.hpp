@@ -64,6 +64,8 @@ using accounts_actor = caf::typed_actor<
 using relying_party_actor = caf::typed_actor<
   // Answers with the provider's URL or with a token, or why not.
   caf::result<net::account_answer>(net::sign_on_request),
+  // Runs OIDC discovery now, and responds with its error. Empty: it works.
+  caf::result<std::string>(caf::get_atom),
   // INTERNAL: an answer of the provider.
   caf::result<void>(push_done),
   // INTERNAL: it is time to fetch the provider's endpoints and keys.

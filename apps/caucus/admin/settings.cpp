@@ -61,6 +61,8 @@ int manage_settings(const admin_options& options) {
     const std::string value = item.at("value");
     const auto line = changes ? options.name + " is now " + value : value;
     std::cout << (options.json ? item.dump() : line) << '\n';
+    if (item.contains("problem"))
+      std::cerr << "warning: " << item.at("problem").get<std::string>() << '\n';
   }
   return 0;
 }

@@ -106,6 +106,18 @@ caf::expected<checked_change> check_change(const node_settings& settings,
   return error_with(errc::bad_request, op.name + ": " + why.what());
 }
 
+/// The setting stays stored even if this fails: the provider may start later.
+task<shown_settings> add_discovery_error(api_context at, shown_settings shown) {
+  const auto relying_party = at.frontend->sign_on().relying_party;
+  if (!relying_party)
+    co_return shown;
+  const auto error = AWAIT_RESULT(ask(at.self, relying_party, caf::get_atom_v));
+  for (auto& item : shown.settings)
+    if (item.name == "oidc" && error && !error->empty())
+      item.problem = "OIDC discovery failed: " + *error;
+  co_return shown;
+}
+
 } // namespace
 
 task<shown_settings> serve(api_context at, setting_list) {
@@ -168,7 +180,10 @@ task<shown_settings> serve(api_context at, setting_put op) {
     co_return result.error();
   // This node's controller takes the new map before it answers again. So the
   // node obeys the change when the operator hears of it.
-  co_return AWAIT(serve(at, setting_list{}));
+  auto shown = AWAIT(serve(at, setting_list{}));
+  if (op.name == "oidc")
+    shown = AWAIT(add_discovery_error(at, shown));
+  co_return shown;
 }
 
 std::vector<std::string>
