@@ -353,6 +353,7 @@ void node::start_pusher() {
     now_ms);
   services_->actors.pusher = keep(
     spawn_pusher(*system_, {services_->actors, services_->settings,
+                            services_->status.problems, services_->events,
                             services_->now, &db_->state(), std::move(sender),
                             [this] { return push_maker_.get(); }, push_stats_,
                             tokens_, random_seed()}));
@@ -462,6 +463,10 @@ void node::start_accounts() {
 void node::obey(const parsed_settings& values, const setting_rows& changed) {
   auto accounts = values.push_accounts;
   accounts.secret = services_->token_keys->first().bytes;
+  if (accounts.contact.empty()) { // Apple rejects a VAPID token without `sub`
+    const auto url = page_url();
+    accounts.contact = "https://" + std::string{host_in(url)};
+  }
   if (find_row(changed, "push-fcm")) // a new account needs a new access token
     fcm_account_.set(accounts.fcm
                        ? std::make_shared<outbound::fcm_account>(*accounts.fcm)

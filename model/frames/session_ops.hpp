@@ -321,10 +321,13 @@ struct push_test {
   void describe(auto& d) {
     d.about("Sends a test to the caller's devices.",
             "It goes out at once, even in quiet hours, and is tried once. The "
-            "answer does not wait for the push service.");
+            "response waits up to 5 s for the push services.");
     d.method("testPush()");
     d.optional("device", device, api::text(1, limits::device_bytes_max),
                "Only to this device, which must exist.");
+    d.error(
+      errc::refused,
+      "A push service did not accept the test. The text has its response.");
   }
 
   void named_rights(auto&) const {}

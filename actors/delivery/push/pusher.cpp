@@ -3,6 +3,7 @@
 
 #include "actors/delivery/push/delivery_queries.hpp"
 #include "actors/delivery/push/notices.hpp"
+#include "actors/delivery/push/push_failure.hpp"
 #include "actors/delivery/push/push_job.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
@@ -55,7 +56,8 @@ public:
         return list;
       },
       [this](const user_call& call) {
-        return send_test(call.user, std::get<frame::push_test>(call.op));
+        return respond_with(
+          self_, send_test(call.user, std::get<frame::push_test>(call.op)));
       },
       [this](push_done& done) { answered(done); },
       [this](caf::tick_atom) { check_due_shards(); },
@@ -86,6 +88,7 @@ private:
     job_ptr job; // null: a test
     push_device device;
     outbound::notice notice;
+    std::optional<task_source<>> test{}; // receives the result of a test
   };
 
   struct user_requests {
@@ -142,6 +145,7 @@ private:
   void check_due_shards() {
     const auto now = mono_now(self_);
     timer_.ticked(now);
+    expire_warnings();
     std::vector<shard_id> due;
     for (auto& [shard, led] : led_)
       if (led.check_at && *led.check_at <= now) {
@@ -486,25 +490,44 @@ private:
   }
 
   /// A test is tried once, and nothing holds it.
-  caf::result<frame::reply> send_test(const user_id& user,
-                                      const frame::push_test& request) {
+  task<frame::reply> send_test(user_id user, frame::push_test request) {
     auto devices = deps_.state->devices_of(user);
     if (!request.device.empty()) {
       std::erase_if(devices, [&request](const push_device& device) {
         return device.device != request.device;
       });
       if (devices.empty())
-        return error_with(errc::bad_request, "you have no such device");
+        co_return error_with(errc::bad_request, "you have no such device");
     }
     if (!has_room(user) || requests_.size() >= limits::push_backlog_max)
-      return error_with(errc::overloaded);
+      co_return error_with(errc::overloaded);
+    std::vector<task<>> results;
     for (const auto& device : devices)
-      add_request({{shard_of(user), user, {}},
-                   nullptr,
-                   device,
-                   {.user = user, .type = outbound::notice_type::test}});
+      results.push_back(test_device(user, device));
     send_waiting();
-    return frame::reply{frame::done{}};
+    AWAIT(when_all(std::move(results)));
+    co_return frame::reply{frame::done{}};
+  }
+
+  task<> test_device(const user_id& user, const push_device& device) {
+    const task_source<> result;
+    add_request({{shard_of(user), user, {}},
+                 nullptr,
+                 device,
+                 {.user = user, .type = outbound::notice_type::test},
+                 result});
+    // If the command timed out instead, clients would repeat the test.
+    delay(self_, limits::push_test_timeout)
+      .then([result, id = device.device](const caf::expected<void>&) {
+        result.fail(test_error(id, "no response in time"));
+      });
+    return result.get_task();
+  }
+
+  static caf::error test_error(const std::string& device,
+                               const std::string& cause) {
+    return error_with(errc::refused,
+                      cause + " (push service of device " + device + ')');
   }
 
   // -- requests ---------------------------------------------------------------
@@ -582,11 +605,12 @@ private:
     auto row = requests_.extract(done.job);
     if (row.empty())
       return;
-    const auto& [key, job, device, notice] = row.mapped();
+    const auto& [key, job, device, notice, test] = row.mapped();
     --under_way_;
     --by_user_.at(key.user).under_way;
     forget_if_idle(key.user);
     const auto outcome = judge(done.answer);
+    report_outcome(row.mapped(), outcome, done.answer);
     auto why = done.answer.status == 0 ? done.answer.text
                                        : std::to_string(done.answer.status);
     if (outcome == push_outcome::sent)
@@ -612,6 +636,34 @@ private:
     if (is_current(key, job))
       settle(key, job);
     send_waiting();
+  }
+
+  void report_outcome(const request_row& row, push_outcome outcome,
+                      const outbound::answer& response) {
+    if (outcome == push_outcome::sent) {
+      failures_.clear(push_service_of(row.device));
+      if (row.test)
+        row.test->succeed();
+      return;
+    }
+    const auto owner = deps_.state->user(row.key.user);
+    const push_failure failure{row.key.user, row.device, response,
+                               owner && owner->role == user_role::admin};
+    if (row.test)
+      row.test->fail(test_error(row.device.device, failure.for_user()));
+    if (outcome == push_outcome::gone) // subscriptions end all the time
+      return;
+    failures_.expire(mono_now(self_));
+    failures_.record(failure.for_operator(deps_.settings.get().push_private),
+                     mono_now(self_));
+    expire_warnings();
+  }
+
+  void expire_warnings() {
+    const auto now = mono_now(self_);
+    failures_.expire(now);
+    if (failures_.has_warnings())
+      timer_.arm(self_, now + in_ms(limits::failure_recheck));
   }
 
   void give_up(const job_key& key, tracked_job& job, const std::string& device,
@@ -712,6 +764,12 @@ private:
 
   pusher_actor::pointer self_;
   pusher_deps deps_;
+  failure_monitor failures_{
+    deps_.problems,
+    deps_.events,
+    {"push_failed service=", "the push service ",
+     "check the settings push-contact, push-fcm and push-apns, and the node's "
+     "clock and internet access"}};
   std::minstd_rand rng_;
   std::map<shard_id, led_shard> led_;
   tick_timer timer_;

@@ -3,6 +3,7 @@
 
 #include "actors/delivery/push/push_stats.hpp"
 #include "actors/services/actor_registry.hpp"
+#include "actors/services/failure_monitor.hpp"
 #include "actors/services/live_settings.hpp"
 #include "auth/token.hpp"
 #include "net/outbound/request_maker.hpp"
@@ -13,6 +14,8 @@ namespace caucus {
 struct pusher_deps {
   const actor_registry& actors;
   const live_settings& settings;
+  node_problems& problems;
+  event_log& events;
   wall_clock now;
   storage::state_store* state = nullptr;
   std::shared_ptr<outbound::sender> sender;

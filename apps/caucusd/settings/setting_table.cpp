@@ -429,7 +429,7 @@ const std::vector<setting> setting_table = {
 
   {"push-contact",
    "mailto:... or https://... where the push services of browsers can reach "
-   "you",
+   "you; by default, the host of --client-url",
    optional_type(read_contact, setting_form::word)},
   {"push-fcm",
    "key=FILE of a Firebase service account, to notify phones through FCM",

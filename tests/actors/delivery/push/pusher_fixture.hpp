@@ -57,8 +57,9 @@ struct pusher_fixture : replica_node {
       outbound::accounts{"secret", "", {}, {}});
     pusher = keep(spawn_pusher(
       system(),
-      {services->actors, services->settings, services->now, &disk.db->state(),
-       sender, [maker] { return maker; }, stats,
+      {services->actors, services->settings, services->status.problems,
+       services->events, services->now, &disk.db->state(), sender,
+       [maker] { return maker; }, stats,
        std::make_shared<auth::token_authority>(std::string(32, 'k')), 1U}));
     for (const auto& [shard, replica] : *replicas) {
       const leadership message{shard, true, true, log_term{1}};

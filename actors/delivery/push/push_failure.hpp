@@ -1,0 +1,65 @@
+// Describes a failed push. Users choose their endpoints, so a failure must
+// neither raise a false alarm nor reveal an internal response.
+#pragma once
+
+#include "actors/services/failure_monitor.hpp"
+#include "net/outbound/sender.hpp"
+
+namespace caucus {
+
+/// The domain of a browser vendor's push service. Empty for other devices.
+[[nodiscard]] inline std::string find_vendor(const push_device& device) {
+  return device.kind == push_kind::webpush
+           ? outbound::find_push_service(device.target)
+           : std::string{};
+}
+
+/// The name under which the device's successes and failures are counted.
+[[nodiscard]] inline std::string push_service_of(const push_device& device) {
+  if (device.kind == push_kind::fcm || device.kind == push_kind::apns)
+    return device.kind == push_kind::fcm ? "FCM" : "APNs";
+  const auto vendor = find_vendor(device);
+  return vendor.empty() ? printable_cause(outbound::host_of_url(device.target))
+                        : vendor;
+}
+
+struct push_failure {
+  const user_id& user;
+  const push_device& device;
+  const outbound::answer& response;
+  bool is_admin = false;
+
+  /// For the result of `push.test`.
+  [[nodiscard]] std::string for_user() const {
+    return describe(is_admin || !find_vendor(device).empty());
+  }
+
+  /// `trusts_users`: the setting `push-private`, with which any endpoint may be
+  /// the operator's own push service.
+  [[nodiscard]] service_failure for_operator(bool trusts_users) const {
+    const bool is_known = device.kind == push_kind::fcm
+                          || device.kind == push_kind::apns
+                          || !find_vendor(device).empty();
+    if (!is_known && !is_admin && !trusts_users)
+      return {"other", describe(response.status == 0), failure_evidence::none};
+    const bool is_unauthorized
+      = response.status == 401 || response.status == 403;
+    return {push_service_of(device), describe(true),
+            is_admin || (trusts_users && is_unauthorized)
+              ? failure_evidence::weak
+              : failure_evidence::one_user,
+            user};
+  }
+
+private:
+  [[nodiscard]] std::string describe(bool has_details) const {
+    const auto summary = response.status == 0
+                           ? std::string{"request failed"}
+                           : "HTTP " + std::to_string(response.status);
+    return has_details && !response.text.empty()
+             ? printable_cause(summary + ": " + response.text)
+             : summary;
+  }
+};
+
+} // namespace caucus
