@@ -87,6 +87,8 @@ public:
     return who == 0 ? 0 : table_.use(who, now);
   }
 
+  [[nodiscard]] const address_rules& rules() const noexcept { return rules_; }
+
   [[nodiscard]] site_slots& transfers() noexcept { return transfers_; }
 
 private:

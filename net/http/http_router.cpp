@@ -6,6 +6,7 @@
 #include "model/limits.hpp"
 #include "net/http/operations/operation.hpp"
 #include "net/http/other_nodes.hpp"
+#include "net/http/proxy_problems.hpp"
 
 #include <optional>
 #include <utility>
@@ -36,7 +37,7 @@ void answer_hook(http_service& service, const http_request& request,
 /// A privilege works neither for a user, nor from a page of any other site.
 std::optional<http_response> refuse_privilege(const http_request& request) {
   if (!same_origin(request.origin, request.host))
-    return http_error(errc::forbidden, "another site's page");
+    return http_error(errc::forbidden, origin_mismatch_text);
   if (!request.as.empty() || query_has(request.target, "as"))
     return http_error(errc::forbidden, "this cannot be done for a user");
   return std::nullopt;
@@ -89,8 +90,12 @@ void http_router::report_if_refused(std::string_view origin,
       || origins_for(origin, host).may_use(origin, host))
     return;
   const auto name = origin_in(origin);
-  service_.report_refused_origin(name.empty() ? "a page without a valid origin"
-                                              : name);
+  service_.warn_once(
+    "origin_refused", name,
+    (name.empty() ? "a page without a valid origin" : name)
+      + " is not in --allow-origin, and does not match the Host header. If it "
+        "is this server's address, the reverse proxy must forward the Host "
+        "header with its port.");
 }
 
 std::string http_router::content_policy(std::string_view target,
@@ -120,7 +125,7 @@ void http_router::route(const http_request& request, on_response done) const {
   if (path == "/metrics")
     return answer_metrics(service_, request, std::move(done));
   if (path == "/ws")
-    return done(http_text(426, "a WebSocket lives here\n"));
+    return done(http_text(426, std::string{missing_upgrade_text} + '\n'));
   done(page(path, request));
 }
 
@@ -140,7 +145,7 @@ void http_router::run_operation(const http_request& request,
   } else if (sender != access::anybody
              && !origins_for(request.origin, request.host)
                    .may_use(request.origin, request.host)) {
-    return done(http_error(errc::forbidden, "another site's page"));
+    return done(http_error(errc::forbidden, origin_mismatch_text));
   }
   auto call = http_ops::read_call(request, *found);
   if (sender == access::user

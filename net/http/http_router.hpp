@@ -46,6 +46,11 @@ public:
   /// Tells the operator if pages of `origin` may not use the node at `host`.
   void report_if_refused(std::string_view origin, std::string_view host) const;
 
+  /// See `http_service::warn_once`.
+  void warn_once(std::string_view event, std::string_view text) const {
+    service_.warn_once(event, {}, text);
+  }
+
   /// The Content-Security-Policy of the answer from `target` at `host`.
   [[nodiscard]] std::string content_policy(std::string_view target,
                                            std::string_view host) const;

@@ -58,9 +58,12 @@ public:
     done(http_error(errc::bad_token, {}));
   }
 
-  /// A page of this origin has tried to use the node. The text is safe for the
-  /// log. Thread safe, cheap.
-  virtual void report_refused_origin(std::string_view /*origin*/) {}
+  /// Logs a warning, unless the last one of this `event` had the same
+  /// `subject`. `event` is a fixed name, and `text` is safe for the log. Thread
+  /// safe, cheap.
+  virtual void warn_once(std::string_view /*event*/,
+                         std::string_view /*subject*/,
+                         std::string_view /*text*/) {}
 
   /// Whether this node should get clients. Thread safe, cheap.
   [[nodiscard]] virtual bool ready() const noexcept = 0;

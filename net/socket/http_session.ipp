@@ -7,6 +7,7 @@
 #include "model/limits.hpp"
 #include "net/http/http_call.hpp"
 #include "net/http/http_message.hpp"
+#include "net/http/proxy_problems.hpp"
 #include "net/socket/growing_body.hpp"
 #include "net/socket/http_context.hpp"
 #include "net/socket/ws_session.ipp"
@@ -222,6 +223,7 @@ private:
       return refuse(error);
     keep_alive_ = parser_->get().keep_alive() && !context_.io.draining();
     is_head_ = parser_->get().method() == http::verb::head;
+    report_proxy_problems();
     if (admitted_.wait_ms != 0) {
       context_.io.counters().limited.add();
       return respond_and_end(http_limited(admitted_.wait_ms));
@@ -229,6 +231,20 @@ private:
     if (boost::beast::websocket::is_upgrade(parser_->get()))
       return upgrade();
     route();
+  }
+
+  void report_proxy_problems() const {
+    const auto& request = parser_->get();
+    const bool is_forwarded = request.count("X-Forwarded-For") > 0;
+    const bool has_key = request.count(http::field::sec_websocket_key) > 0;
+    if (!is_forwarded && !has_key) // such as a load balancer's health check
+      return;
+    const proxy_facts facts{stream_.address(), header(http::field::host),
+                            is_forwarded, has_key,
+                            boost::beast::websocket::is_upgrade(request)};
+    for (const auto& problem :
+         find_proxy_problems(facts, context_.guard.rules()))
+      context_.router.warn_once(problem.event, problem.text);
   }
 
   void refuse(error_code error) {
@@ -372,7 +388,7 @@ private:
       return http_text(404, "not found\n");
     if (!origins().may_use(header(http::field::origin),
                            header(http::field::host)))
-      return http_text(403, "another site's page\n");
+      return http_text(403, std::string{origin_mismatch_text} + '\n');
     if (!choose_subprotocol(header(http::field::sec_websocket_protocol)))
       return http_text(
         400, "no known subprotocol; known: caucus.v1.json, caucus.v1.cbor\n");

@@ -229,11 +229,14 @@ std::shared_ptr<net::file_service> http_frontend::file_transfers() const {
   return now ? now->transfers : nullptr;
 }
 
-void http_frontend::report_refused_origin(std::string_view origin) {
-  if (const auto now = parts())
-    now->services->events.add(log_level::warning, "origin_refused", {},
-                              std::string{origin}
-                                + " is not in --allow-origin");
+void http_frontend::warn_once(std::string_view event, std::string_view subject,
+                              std::string_view text) {
+  std::lock_guard guard{mutex_};
+  if (!parts_)
+    return;
+  const auto [last, is_first] = warned_.try_emplace(std::string{event});
+  if (std::exchange(last->second, subject) != subject || is_first)
+    parts_->services->events.add(log_level::warning, event, {}, text);
 }
 
 /// Goes round the map from this node on, so that the pages of different nodes

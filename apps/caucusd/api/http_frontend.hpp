@@ -13,6 +13,7 @@
 #include "net/http/operations/declaration.hpp"
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -70,7 +71,8 @@ public:
            on_response done) override;
   void post_to_hook(net::hook_request request, on_response done) override;
   void read_metrics(std::string_view token, on_response done) override;
-  void report_refused_origin(std::string_view origin) override;
+  void warn_once(std::string_view event, std::string_view subject,
+                 std::string_view text) override;
   [[nodiscard]] bool ready() const noexcept override;
   [[nodiscard]] std::string limitation() const override;
   [[nodiscard]] std::shared_ptr<net::file_service>
@@ -96,6 +98,8 @@ private:
   std::mutex gathering_;
   mutable std::mutex mutex_;
   std::shared_ptr<const frontend_parts> parts_; // guarded by mutex_
+  /// The last subject of each event of `warn_once`. Guarded by mutex_.
+  std::map<std::string, std::string> warned_;
 };
 
 } // namespace caucus::node

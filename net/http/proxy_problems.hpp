@@ -1,0 +1,72 @@
+// Recognizes a misconfigured reverse proxy by the requests that it forwards.
+#pragma once
+
+#include "net/admission/client_address.hpp"
+#include "support/host_port.hpp"
+
+#include <string>
+#include <vector>
+
+namespace caucus::net {
+
+/// A server cannot tell a rewritten `Host` from a request of another site.
+inline constexpr std::string_view origin_mismatch_text
+  = "The Origin header does not match the Host header. A reverse proxy must "
+    "forward the Host header with its port.";
+
+inline constexpr std::string_view missing_upgrade_text
+  = "This endpoint needs a WebSocket upgrade. A reverse proxy must use "
+    "HTTP/1.1, and forward the Upgrade and Connection headers.";
+
+struct proxy_facts {
+  std::string peer;      // the IP address of the TCP peer
+  std::string_view host; // the header
+  bool has_forwarded_for = false;
+  bool has_websocket_key = false; // proxies forward it, unlike `Upgrade`
+  bool is_upgrade = false;
+};
+
+/// Any client can forge these, so they go to the log and never to the status.
+struct proxy_problem {
+  std::string_view event;
+  std::string text; // safe for the log
+};
+
+[[nodiscard]] inline bool is_private_peer(std::string_view peer) {
+  static const address_rules networks = [] {
+    address_rules rules;
+    for (const auto* text :
+         {"10.0.0.0/8", "100.64.0.0/10", "127.0.0.0/8", "169.254.0.0/16",
+          "172.16.0.0/12", "192.168.0.0/16", "::1", "fc00::/7", "fe80::/10"})
+      rules.proxies.push_back(*parse_network(text));
+    return rules;
+  }();
+  return networks.is_proxy(peer);
+}
+
+[[nodiscard]] inline std::vector<proxy_problem>
+find_proxy_problems(const proxy_facts& request, const address_rules& rules) {
+  std::vector<proxy_problem> found;
+  if (request.has_websocket_key && !request.is_upgrade)
+    found.push_back(
+      {"proxy_upgrade_missing", std::string{missing_upgrade_text}});
+  const bool is_trusted = rules.is_proxy(request.peer);
+  if (request.has_forwarded_for && !is_trusted && is_private_peer(request.peer))
+    found.push_back(
+      {"proxy_not_trusted",
+       "X-Forwarded-For from " + request.peer
+         + " is ignored, so rate limits treat all its clients as one address. "
+           "If it is your reverse proxy, add it to --trusted-proxy."});
+  if (request.has_forwarded_for || !is_trusted)
+    return found;
+  // Clients on the proxy's machine may connect directly.
+  if (const auto host = split_address(request.host);
+      !host || !is_loopback(host->host))
+    found.push_back({"proxy_forwarded_for_missing",
+                     "The trusted proxy " + request.peer
+                       + " sends no X-Forwarded-For header, so its clients "
+                         "have no rate limits per address."});
+  return found;
+}
+
+} // namespace caucus::net
