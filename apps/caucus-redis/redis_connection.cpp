@@ -106,11 +106,18 @@ public:
     return copy_of(*static_cast<redisReply*>(reply));
   }
 
-  /// Waits a moment for something to `read`. False: nothing has come.
-  bool await_input() {
+  /// Reads from a subscription. If that is idle, sends PING, so that `read`
+  /// times out on a dead connection. TCP keepalive does not see past a proxy.
+  answer read_or_ping() {
+    constexpr std::chrono::milliseconds idle = limits::redis_probe_interval;
     pollfd socket{context_->fd, POLLIN, 0};
-    return context_->reader->pos < context_->reader->len
-           || ::poll(&socket, 1, static_cast<int>(retry_min.count())) > 0;
+    if (context_->reader->pos >= context_->reader->len
+        && ::poll(&socket, 1, static_cast<int>(idle.count())) <= 0)
+      append({"PING"});
+    auto got = read();
+    if (!context_)
+      note("the subscription's connection is lost");
+    return got;
   }
 
   void close() { context_.reset(); }
@@ -268,8 +275,7 @@ void spawn_subscriber(caf::actor_system& sys, const address& where,
       if (connection)
         caf::anon_send(hub, publication{});
       while (connection && known == reconnects) {
-        const auto got
-          = connection.await_input() ? connection.read() : answer{};
+        const auto got = connection.read_or_ping();
         if (got.items.size() == 3 && got.items[0].text == "message")
           caf::anon_send(hub,
                          publication{got.items[1].text, got.items[2].text});
