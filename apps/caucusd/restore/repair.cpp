@@ -172,12 +172,24 @@ void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
                "--take-over`.\n";
 }
 
-/// Copies the intact parts of the store in `data` to `fresh`. Prints what is
-/// lost. Returns whether the node was the only one of its cluster.
-bool make_fresh_store(const fs::path& data, const fs::path& fresh) {
-  std::cout << "Reading " << (data / "db").string()
-            << " without changing it ...\n";
-  auto report = storage::repair(data, fresh);
+/// Whether the store has all synced writes, valid checksums and complete Raft
+/// logs. Changes none of its files.
+bool passes_store_checks(const fs::path& data) {
+  const auto opened = storage::database::open({.dir = data, .read_only = true});
+  if (!opened.db || !opened.db->verify_tables().ok())
+    return false;
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
+    shard_log log;
+    if (!opened.db->log().load(shard_id{i}, log).ok())
+      return false;
+  }
+  return true;
+}
+
+/// Makes the repaired store in `fresh` usable. Prints what is lost. Returns
+/// whether the node was the only one of its cluster.
+bool finish_fresh_store(const fs::path& data, const fs::path& fresh,
+                        storage::repair_report report) {
   bool alone = true;
   try {
     stop_if(report.error);
@@ -227,13 +239,7 @@ fs::path replace_store(const fs::path& data, const fs::path& fresh) {
   return kept;
 }
 
-void repair(const fs::path& data) {
-  std::error_code error;
-  if (!fs::is_directory(data / "db", error))
-    stop_with(data.string() + " has no store to repair");
-  // Rows of a newer version would look damaged.
-  stop_if(storage::find_version_problem(data), data.string() + ": ");
-  storage::folder_lock lock; // held until the end, so that no node can start
+void lock_for_repair(storage::folder_lock& lock, const fs::path& data) {
   std::string holder;
   switch (lock.take(data, holder)) {
     case storage::folder_lock::outcome::taken: break;
@@ -243,11 +249,31 @@ void repair(const fs::path& data) {
     case storage::folder_lock::outcome::unwritable:
       stop_with(data.string() + " cannot be written: " + holder);
   }
+}
+
+void repair(const fs::path& data) {
+  std::error_code error;
+  if (!fs::is_directory(data / "db", error))
+    stop_with(data.string() + " has no store to repair");
+  // Rows of a newer version would look damaged.
+  stop_if(storage::find_version_problem(data), data.string() + ": ");
+  std::cout << "Reading " << (data / "db").string()
+            << " without changing it ...\n";
+  const bool has_passed = passes_store_checks(data); // takes the lock itself
+  storage::folder_lock lock; // held until the end, so that no node can start
+  lock_for_repair(lock, data);
   const auto fresh = data / "repaired";
   if (fs::exists(fresh, error))
     stop_with(fresh.string()
               + " is left from an earlier repair: remove it first");
-  if (make_fresh_store(data, fresh)) {
+  const auto report = storage::repair(data, fresh);
+  if (has_passed && report.error.empty() && report.gone.empty()
+      && report.mended.empty()) {
+    fs::remove_all(fresh);
+    std::cout << "The store is intact. Nothing was changed.\n";
+    return;
+  }
+  if (finish_fresh_store(data, fresh, report)) {
     fs::remove_all(data / search::folder_name); // it has words of lost rows
     const auto kept = replace_store(data, fresh);
     std::cout

@@ -8,6 +8,7 @@ import { Album, succeeds } from "../files/album.mjs";
 import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
+import { fileStates } from "../lib/files.mjs";
 import { readAll } from "../lib/log.mjs";
 import { Node, password, run, tempDir } from "../lib/node.mjs";
 import { setupCode } from "../lib/setup.mjs";
@@ -67,6 +68,24 @@ async function history(node, account, conv) {
   client.terminate();
   return found;
 }
+
+test("an intact store stays unchanged, after a kill and after a stop", () =>
+  withMessages(async (node, ann, conv, sent, { cursor }) => {
+    const files = () => [readdirSync(node.data), fileStates(join(node.data, "db"))];
+    for (let round = 0; round < 2; ++round) {
+      const before = files();
+      const done = await run(["--repair", "--data", node.data]);
+      assert.equal(done.code, 0, done.stderr);
+      assert.match(done.stdout, /intact\. Nothing was changed/);
+      assert.deepEqual(files(), before);
+      await node.up();
+      const client = await Client.open(node, ann);
+      await client.ask("sync", { cursor }); // a new cluster would reject it
+      await client.ask("msg.delete", { conv, seq: sent[round].seq });
+      client.terminate();
+      await node.stop();
+    }
+  }));
 
 test("a few damaged bytes lose no message", () =>
   withMessages(async (node, ann, conv, sent) => {
@@ -169,6 +188,7 @@ test("a repaired node shares the shards that nobody has written to", async () =>
   try {
     const [node] = single.nodes;
     await node.stop();
+    rmSync(join(node.data, "db/CURRENT"));
     const done = await run(["--repair", "--data", node.data]);
     assert.equal(done.code, 0, done.stderr);
     await (await repaired.launch({ data: node.data })).ready();
