@@ -321,6 +321,12 @@ void recover(const recovery& request) {
     fs::remove_all(part, error);
     throw;
   }
+  request.progress(
+    "warning: access that was revoked after this copy was made works again: "
+    "disabled users, revoked API keys and webhooks, old passwords, and "
+    "sessions that were logged out. Before clients connect, check `caucus "
+    "admin key list`, and repeat these changes from the audit log. `caucus "
+    "admin token-key rotate --now` logs everybody out");
 }
 
 std::string restore(const std::vector<std::filesystem::path>& from,

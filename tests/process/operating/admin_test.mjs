@@ -152,6 +152,7 @@ describe("a backup", () => {
 
     const data = join(tempDir(), "restored");
     const back = await caucus("admin", "restore", "--from", dir, "--data", data);
+    assert.match(back.text, /works again: disabled users, revoked API keys/);
     assert.equal(back.code, 0, back.text);
     assert.match(back.text, /64 of 64 shards/);
     const other = await Node.start({ data });
