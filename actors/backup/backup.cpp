@@ -179,6 +179,9 @@ private:
   void tick() {
     if (!deps_.target || services_.status.stopping)
       return;
+    // Its stale backups would push good ones out.
+    if (services_.status.rollback.is_quarantined())
+      return;
     if (!started_)
       started_ = mono_now(self_);
     const auto map = services_.settings.map.get();

@@ -11,6 +11,7 @@
 #include "cluster/membership_step.hpp"
 #include "cluster/pubsub/pubsub_mail.hpp"
 #include "cluster/raft/raft_peer.hpp"
+#include "cluster/rollback/disk_history.hpp"
 #include "model/cluster.hpp"
 #include "storage/rocks/frozen_store.hpp"
 #include "storage/rocks/purge_store.hpp"
@@ -239,19 +240,24 @@ struct link_hello {
   /// `key_ring::encode_if_rotated`. It is in the handshake, so that a node
   /// which was away refuses an ended key before it can pass on any request.
   std::string token_keys{};
+  std::optional<cluster::disk_report> disks{};
 
   static constexpr std::tuple added_fields{
     added_field{&link_hello::since_ms, 3},
-    added_field{&link_hello::token_keys, 3}};
+    added_field{&link_hello::token_keys, 3},
+    added_field{&link_hello::disks, 4}};
 };
 
 struct link_welcome {
   boot_id boot;
   program_format program;
   std::string token_keys{}; // as in link_hello
+  /// If it conflicts with the hello's, both sides know that there is no link.
+  std::optional<cluster::disk_report> disks{};
 
   static constexpr std::tuple added_fields{
-    added_field{&link_welcome::token_keys, 3}};
+    added_field{&link_welcome::token_keys, 3},
+    added_field{&link_welcome::disks, 4}};
 };
 
 /// Items in the order in which they were given
@@ -263,6 +269,14 @@ struct link_batch {
   /// How far into the logs the items may refer, if that is further than earlier
   /// batches said (actors/services/read_floor.hpp).
   std::vector<log_position> seen{};
+  /// The sender's `disk_history::synced`, which covers all votes and
+  /// acknowledgements in `items`. 0: unchanged.
+  std::uint64_t synced = 0;
+  /// The rest of that history, with the first `synced` of an epoch.
+  std::optional<cluster::disk_history> disk{};
+
+  static constexpr std::tuple added_fields{added_field{&link_batch::synced, 4},
+                                           added_field{&link_batch::disk, 4}};
 };
 
 /// The peer has taken batches up to `seq`, so their bytes are free again.

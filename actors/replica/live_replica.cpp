@@ -62,7 +62,8 @@ void live_replica::start(const shard_log& found) {
 
 caf::result<apply_result> live_replica::accept(const propose& proposal) {
   const bool is_stale = proposal.term != log_term{} && proposal.term != term_;
-  if (!leads_ || is_stale || batch_.full())
+  if (!leads_ || is_stale || batch_.full()
+      || services_->status.rollback.is_quarantined())
     return caf::make_error(errc::unavailable);
   if (proposal.needs > services_->settings.cluster_version())
     return caf::make_error(errc::upgrade_pending);
@@ -134,9 +135,11 @@ bool live_replica::alone() const {
 
 /// Whether this follower pauses because the disk is full: the last space is for
 /// data that is in memory already. A paused follower can go on later, but a
-/// failed write would end the node.
+/// failed write would end the node. On a quarantined node, it pauses for good.
 bool live_replica::is_paused() const {
-  return !leads_ && services_->status.room == disk_room::exhausted;
+  return !leads_
+         && (services_->status.room == disk_room::exhausted
+             || services_->status.rollback.is_quarantined());
 }
 
 void live_replica::receive(const raft_mail& message) {
@@ -151,6 +154,9 @@ void live_replica::receive(const raft_mail& message) {
 // -- what the Raft server asks for --------------------------------------------
 
 void live_replica::carry_out(replication::output output) {
+  if (output.is_contradicted)
+    services_->status.rollback.enter_quarantine(
+      cluster::quarantine_cause::contradicted);
   services_->status.reads.committed(shard_,
                                     stopped_ ? log_index{} : output.commit);
   write_log(output);
@@ -547,6 +553,8 @@ caf::result<void> live_replica::transfer(const transfer_leader& request) {
 }
 
 bool live_replica::may_close() const {
+  if (services_->status.rollback.is_quarantined())
+    return false;
   if (tables_.fetching() || tables_.replaced())
     return false; // its staged tables would be left behind
   const auto self = [this](const auto& one) { return one.id == id_; };

@@ -87,7 +87,7 @@ private:
 
   // proposals, role, time
   [[nodiscard]] bool alone() const;     // no other members
-  [[nodiscard]] bool is_paused() const; // pauses: the disk is full
+  [[nodiscard]] bool is_paused() const; // full disk, or quarantine
   [[nodiscard]] disk_room room_of_raft_group() const;
   void flush_batch(); // submits the waiting commands to Raft
   void arm_timer();

@@ -5,6 +5,7 @@
 #include "actors/services/overload_signal.hpp"
 #include "actors/services/read_floor.hpp"
 #include "cluster/disk_judge.hpp"
+#include "cluster/rollback/rollback_detector.hpp"
 #include "model/backup_status.hpp"
 #include "support/synchronized.hpp"
 
@@ -92,6 +93,9 @@ struct node_status {
   read_floor reads; // whether histories can be read from this node's own tables
 
   overload_signal overload;
+
+  /// A quarantined node has no links, and its replicas do nothing.
+  cluster::rollback_detector rollback;
 
   /// The address of a node of another cluster with this name. Empty: none.
   synchronized<std::string> other_cluster;

@@ -221,6 +221,7 @@ std::string node::start(const wait_hooks& hooks) {
     start_metrics();
     find_identity(hooks);
     load(found);
+    start_rollback_detector();
   } catch (const std::exception& why) {
     close_cluster_port();
     return why.what();
@@ -707,6 +708,7 @@ void node::end_actors() {
   store_keeper_ = nullptr;
   neighbour_watch_ = {}; // waits for its last round
   system_->await_all_actors_done();
+  disk_report_writer_ = {}; // saves what the links have received last
   for (const auto& line : services_->events.take_all())
     write_event(line);
   services_->actors.clear(); // not earlier: actors use it until they end

@@ -153,6 +153,10 @@ private:
     return handle;
   }
 
+  // node_rollback.cpp
+  void start_rollback_detector();
+  void write_disk_reports(std::stop_token stop);
+
   // node_metrics.cpp
   void start_metrics();
   void append_identity(std::string& out) const;
@@ -205,6 +209,7 @@ private:
   std::unique_ptr<net::discovery> discovery_; // null: no cluster port
   std::optional<neighbours> neighbours_;      // likewise
   std::jthread neighbour_watch_;
+  std::jthread disk_report_writer_;
   link_keeper_actor keeper_;
   store_keeper_actor store_keeper_;
   gate_actor gate_;

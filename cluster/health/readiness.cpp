@@ -40,6 +40,8 @@ std::string find_readiness_obstacle(const readiness_facts& facts) {
 } // namespace
 
 readiness judge_readiness(const readiness_facts& facts) {
+  if (!facts.quarantine.empty())
+    return {false, facts.quarantine};
   auto text = find_readiness_obstacle(facts);
   const bool is_ready = text.empty();
   const auto add = [&text](const std::string& phrase) {

@@ -20,6 +20,7 @@ struct readiness_facts {
   bool has_caught_up = true;        // see `catch_up_watch`
   bool is_draining = false;
   bool has_low_disk = false;
+  std::string quarantine{}; // its cause and what to do; empty: none
 };
 
 struct readiness {

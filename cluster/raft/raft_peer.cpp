@@ -378,6 +378,26 @@ bool raft_peer::acceptable(replica_id from, const message& message) const {
   return false;
 }
 
+/// A leader of the current term has all committed entries (Raft, 5.4.3), unless
+/// a voter has lost its disk's contents.
+bool raft_peer::contradicts_commit(const message& message) const {
+  if ((message.kind != message_kind::append_entries
+       && message.kind != message_kind::install_snapshot)
+      || message.term < engine_.state().term)
+    return false;
+  const auto committed
+    = std::max({commit_, applied_, engine_.commit(), trail_.snapshot()});
+  const auto conflicts = [&](log_index index, log_term term) {
+    if (index < trail_.snapshot()) // terms never fall along a log
+      return term > trail_.snapshot_term();
+    return index <= committed && term != trail_.term_at(index);
+  };
+  return conflicts(message.index, message.index_term)
+         || std::ranges::any_of(message.entries, [&](const log_entry& entry) {
+              return conflicts(entry.index, entry.term);
+            });
+}
+
 void raft_peer::receive_entries(replica_id from, message message, output& out) {
   trim_below_snapshot(message, trail_.snapshot(), trail_.snapshot_term());
   for (auto& part : split_at_changes(std::move(message))) {
@@ -418,6 +438,9 @@ output raft_peer::receive(replica_id from, std::string_view bytes,
       {from, encode_message(rejection_of(*message, term, trail_.last()))});
     return finish(std::move(out));
   }
+  out.is_contradicted = contradicts_commit(*message);
+  if (out.is_contradicted)
+    return finish(std::move(out));
   if (message->kind == message_kind::append_entries) {
     receive_entries(from, std::move(*message), out);
     return finish(std::move(out));

@@ -52,6 +52,10 @@ struct output {
   /// accepted, in one synced batch, then call `snapshot_installed`. The data
   /// was fetched before. Apply nothing in between: `commit` does not move.
   std::optional<snapshot_meta> install;
+  /// The message was ignored, because its leader lacks entries that this server
+  /// knows as committed. So a quorum has lost data, and this may be the only
+  /// copy: pass no more messages.
+  bool is_contradicted = false;
 };
 
 /// Reads entries `from` to `to`, both included, from the caller's log, to send
@@ -200,6 +204,7 @@ private:
 
   // messages from other replicas
   [[nodiscard]] bool acceptable(replica_id from, const message& message) const;
+  [[nodiscard]] bool contradicts_commit(const message& message) const;
   void receive_entries(replica_id from, message message, output& out);
   engine_update receive_vote_request(replica_id from, const message& message);
 

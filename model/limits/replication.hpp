@@ -98,4 +98,10 @@ inline constexpr std::size_t raft_message_bytes_max = 1024 * 1024;
 /// Entries that a standby may lack when it becomes a voter. Beyond: refused.
 inline constexpr std::uint64_t raft_promotion_lag_max = 64;
 
+/// Process starts that a data folder remembers. A rollback may stay undetected
+/// if the node starts more often before it meets a node that knows better.
+inline constexpr std::size_t disk_runs_max = 64;
+/// How often a node stores how far its peers have synced, if that has changed.
+inline constexpr auto disk_report_interval = 100ms;
+
 } // namespace caucus::limits

@@ -24,7 +24,7 @@ HEADERS = ["model/limits/*.hpp", "model/webhook.hpp", "model/files/upload_part.h
            "actors/messages/*_messages.hpp", "actors/cluster/link/link_item_kind.hpp"]
 # Besides those with a line CAUCUS_ROW or CAUCUS_WIRE_ID.
 STORED = ["command", "cluster_map", "webhook", "webhook_progress", "stored_settings",
-          "cluster::founding_vote",
+          "cluster::founding_vote", "cluster::disk_report",
           "storage::raft_table", "storage::data_table", "storage::node_table",
           "backups::manifest", "backups::shard_index", "backups::log_segment", "backups::claim"]
 SENT = ["replication::message", "link_item_kind"]

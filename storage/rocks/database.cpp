@@ -220,6 +220,12 @@ public:
                                       encode_fact(value)));
   }
 
+  io_status put_unsynced(std::string_view key,
+                         std::string_view value) override {
+    return status_of(
+      handles_.db->Put({}, handles_.node, fact_key(key), encode_fact(value)));
+  }
+
 private:
   const rocks_handles& handles_;
 };

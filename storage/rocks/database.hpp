@@ -50,6 +50,10 @@ public:
   virtual ~node_store() = default;
   virtual std::optional<std::string> get(std::string_view key) = 0;
   virtual io_status put(std::string_view key, std::string_view value) = 0;
+  /// Survives a killed process at once, and a power cut after the next sync.
+  virtual io_status put_unsynced(std::string_view key, std::string_view value) {
+    return put(key, value);
+  }
 };
 
 /// Stores the format of the node's cluster. From then on, only a program that

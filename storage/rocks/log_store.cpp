@@ -228,11 +228,19 @@ io_status log_store::write(std::span<const log_write> writes) {
 io_status log_store::sync() {
   if (handles_.in_memory)
     return {};
-  const auto written = handles_.db->GetLatestSequenceNumber();
+  const auto written = last_sequence();
   auto status = status_of(handles_.db->SyncWAL());
   if (status.ok())
     mark_.write(written);
   return status;
+}
+
+std::uint64_t log_store::last_sequence() const {
+  return handles_.db->GetLatestSequenceNumber();
+}
+
+std::uint64_t log_store::synced_sequence() const {
+  return mark_.written();
 }
 
 io_status log_store::create(shard_id shard, replica_id replica,

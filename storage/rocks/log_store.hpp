@@ -49,6 +49,12 @@ public:
   /// block unsynced writes in the meantime (RocksDB's SyncWAL).
   virtual io_status sync();
 
+  /// RocksDB's sequence number of the newest write. Thread safe.
+  [[nodiscard]] std::uint64_t last_sequence() const;
+  /// The same for the newest write that `sync` has made durable, or 0 before
+  /// its first call. Thread safe, and never blocks.
+  [[nodiscard]] std::uint64_t synced_sequence() const;
+
   /// Creates a replica of a shard on this node, synced. `first` is its first
   /// entry: the configuration, in term 1. If null, the replica is empty and its
   /// leader sends the rest. Fails if the shard exists here. Call it and `drop`

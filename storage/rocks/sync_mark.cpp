@@ -20,6 +20,7 @@ std::uint64_t sync_mark::open(const std::filesystem::path& dir) {
 }
 
 void sync_mark::write(std::uint64_t sequence) {
+  written_ = sequence;
   row_.clear();
   byte_writer row{row_};
   row.u64(sequence);

@@ -3,6 +3,7 @@
 
 #include "support/file.hpp"
 
+#include <atomic>
 #include <cstdint>
 #include <filesystem>
 #include <string>
@@ -19,13 +20,17 @@ public:
   static constexpr const char* file_name = "caucus.synced";
 
   /// Creates the file if it is missing. Returns the number that an earlier run
-  /// wrote, or 0 if there is none. Without this call `write` does nothing.
+  /// wrote, or 0 if there is none. Without this call `write` uses no file.
   std::uint64_t open(const std::filesystem::path& dir);
 
   /// Records that all changes up to `sequence` are on disk. For one thread.
   void write(std::uint64_t sequence);
 
+  /// The argument of the last `write`, or 0. Thread safe.
+  [[nodiscard]] std::uint64_t written() const { return written_; }
+
 private:
+  std::atomic<std::uint64_t> written_{0};
   std::string row_; // a member, to reuse its memory
   fd file_;
 };

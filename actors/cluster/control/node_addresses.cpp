@@ -17,6 +17,9 @@ constexpr auto claim_time
 /// one. If all nodes have moved at once, only `addresses` can find them.
 /// A node that hears no controller asks all: they may have forgotten it.
 void node_addresses::introduce() {
+  // The cluster would admit this node again after it has replaced it.
+  if (core_.services().status.rollback.is_quarantined())
+    return;
   const auto self = core_.services().actors.node;
   const bool is_cut_off
     = !core_.services().settings.are_current(mono_now(core_.self()));

@@ -2,6 +2,7 @@
 #include "actors/cluster/link/link.hpp"
 
 #include "actors/cluster/link/link_items.hpp"
+#include "actors/cluster/link/link_rollback_check.hpp"
 #include "actors/cluster/link/link_session.hpp"
 #include "actors/cluster/link/link_target.hpp"
 #include "actors/messages/type_ids.hpp"
@@ -201,9 +202,10 @@ private:
     requests_.all_sent();
     const auto seq = session_->next_batch();
     // The log positions are read last, so they cover all that the items tell.
-    send_to_peer(caf::make_message(
-      link_batch{session_->epoch(), seq, writer_.take(),
-                 floor_told_.take(deps_.services->status.reads)}));
+    link_batch batch{session_->epoch(), seq, writer_.take(),
+                     floor_told_.take(deps_.services->status.reads)};
+    rollback_.stamp(batch);
+    send_to_peer(caf::make_message(std::move(batch)));
   }
 
   /// Tells the peer's clients what they have missed while there was no credit.
@@ -261,6 +263,8 @@ private:
       return down("a batch was too large");
     if (!session_->arrived(batch.seq, batch.items.size()))
       return down("a batch was lost");
+    if (!rollback_.accept(batch)) // the next handshake reports the details
+      return down("a rollback was detected");
     for (const auto& position : batch.seen)
       deps_.services->status.reads.heard(
         position); // before any item is delivered
@@ -370,7 +374,8 @@ private:
 
   void dial() {
     const auto direct = session_ && !via_;
-    if (direct || dialing_ || ended_ || deps_.services->status.stopping)
+    if (direct || dialing_ || ended_ || deps_.services->status.stopping
+        || rollback_.forbids_handshake())
       return;
     if (via_ && mono_now(self_) < distrust_until_)
       return dial_later();
@@ -395,6 +400,12 @@ private:
         [this, epoch = mine.epoch](const link_welcome& welcome,
                                    const link_peer_actor& remote) {
           dialing_ = awaits_welcome_ = false;
+          if (auto why = rollback_.find_refusal(welcome.disks); !why.empty()) {
+            self_->send(remote, link_bye{epoch});
+            down(why);
+            report(why);
+            return dial_later();
+          }
           down("there is a direct way again");
           up(remote, welcome, epoch);
         },
@@ -423,10 +434,17 @@ private:
       report(why);
       return caf::make_error(errc::incompatible, std::move(why));
     }
+    if (rollback_.forbids_handshake())
+      return caf::make_error(errc::forbidden, std::string{"it is quarantined"});
     down("the peer begins anew");
-    up(peer, hello, hello.epoch);
+    // The peer needs the welcome in any case, to reach the same decision.
+    if (auto why = rollback_.find_refusal(hello.disks); !why.empty())
+      report(why);
+    else
+      up(peer, hello, hello.epoch);
     return {link_welcome{deps_.boot, deps_.services->settings.program,
-                         deps_.services->token_keys->encode_if_rotated()},
+                         deps_.services->token_keys->encode_if_rotated(),
+                         rollback_.make_report()},
             self_as<link_peer_actor>()};
   }
 
@@ -457,6 +475,7 @@ private:
     tag_ = tag_ % tags + 1;
     up_at_ = mono_now(self_);
     session_.emplace(epoch, up_at_);
+    rollback_.begin_epoch();
     remote_ = remote;
     via_ = via;
     peer_boot_ = greeting.boot;
@@ -511,6 +530,8 @@ private:
     self_->delayed_send(self_, limits::link_ping_interval, caf::tick_atom_v);
     const auto now = mono_now(self_);
     pulse_.tick(now);
+    if (deps_.services->status.rollback.is_quarantined())
+      down(link_rollback_check::quarantined);
     drop_outdated_peer();
     if (!session_)
       return;
@@ -597,7 +618,8 @@ private:
             row != nullptr && map->format.version >= healing_version
               ? row->since_ms
               : 0,
-            here.token_keys->encode_if_rotated()};
+            here.token_keys->encode_if_rotated(),
+            rollback_.make_report()};
   }
 
   void on_relay(const link_forward& relayed) {
@@ -646,6 +668,12 @@ private:
     if (auto why = find_refusal(greeting.program, greeting.format);
         !why.empty())
       return report(why);
+    if (auto why = rollback_.find_refusal(greeting.disks); !why.empty()) {
+      if (!is_dialer())
+        send_via(via, caf::make_message(hello(greeting.epoch)));
+      down(why);
+      return report(why);
+    }
     if (is_dialer()) {
       if (!session_ && greeting.epoch == next_epoch_)
         up({}, greeting, greeting.epoch, via);
@@ -667,6 +695,7 @@ private:
   link_core_actor::pointer self_;
   link_deps deps_;
   node_row peer_;
+  link_rollback_check rollback_{*deps_.services, peer_.node};
   backoff wait_;
   /// How long to wait before dialing again after a direct connection broke.
   /// Grows if they keep breaking, because each change makes clients resync.

@@ -24,6 +24,7 @@ constexpr std::string_view node_key = "node_id";
 constexpr std::string_view cluster_key = "cluster_id";
 constexpr std::string_view map_key = "cluster_map";
 constexpr std::string_view attempt_key = "join_attempt";
+constexpr std::string_view disk_report_key = "disk_report";
 constexpr std::string_view vote_file = "founding.vote";
 
 /// The commands from which apply makes the first map.
@@ -108,6 +109,22 @@ std::uint64_t join_attempt(storage::node_store& facts) {
       return *number;
   const auto fresh = random_number();
   return facts.put(attempt_key, std::to_string(fresh)).ok() ? fresh : 0;
+}
+
+cluster::disk_report load_disk_report(storage::node_store& facts) {
+  cluster::disk_report report;
+  if (const auto kept = facts.get(disk_report_key);
+      kept && !from_bytes(*kept, report))
+    stop_with("the data folder's record of synced writes is damaged");
+  return report;
+}
+
+std::string save_disk_report(storage::node_store& facts,
+                             const cluster::disk_report& report,
+                             bool is_synced) {
+  const auto bytes = to_bytes(report);
+  return is_synced ? facts.put(disk_report_key, bytes).error
+                   : facts.put_unsynced(disk_report_key, bytes).error;
 }
 
 std::string forget_groups(storage::log_store& log) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cluster/founding/greeting.hpp"
+#include "cluster/rollback/disk_history.hpp"
 #include "model/cluster.hpp"
 #include "storage/rocks/database.hpp"
 
@@ -52,6 +53,14 @@ inline constexpr const char* no_cluster_address = "none";
 /// A random number by which the cluster recognises this folder when it tries to
 /// join again. Created and stored by the first call. 0: cannot be stored.
 [[nodiscard]] std::uint64_t join_attempt(storage::node_store& facts);
+
+/// Empty if the node has never stored one. Throws if it is damaged.
+[[nodiscard]] cluster::disk_report load_disk_report(storage::node_store& facts);
+
+/// Returns a one-line message if it fails.
+[[nodiscard]] std::string save_disk_report(storage::node_store& facts,
+                                           const cluster::disk_report& report,
+                                           bool is_synced);
 
 /// Deletes the groups of a start that was cut short before the folder got its
 /// number. With them the node would lead a cluster of its own within the one

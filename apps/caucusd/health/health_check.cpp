@@ -72,6 +72,12 @@ cluster::health_facts gather_health_facts(const node_services& services,
 
 cluster::readiness_facts read_readiness_facts(const node_services& services) {
   cluster::readiness_facts facts;
+  if (const auto& rollback = services.status.rollback;
+      rollback.is_quarantined()) {
+    const auto problem = cluster::describe_quarantine(services.actors.node,
+                                                      rollback.quarantine());
+    facts.quarantine = problem.text + "; " + problem.advice;
+  }
   facts.shards_led = services.status.shards_ready;
   // A node without links needs no lease, but backups and files need the map.
   facts.has_heard_controller = services.settings.map_lease_end != 0

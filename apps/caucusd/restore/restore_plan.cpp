@@ -4,6 +4,7 @@
 #include "actors/sequencer/sequencer.hpp"
 #include "apps/caucusd/restore/restore.hpp"
 #include "cluster/raft/configuration.hpp"
+#include "cluster/rollback/rollback_detector.hpp"
 #include "model/limits.hpp"
 #include "storage/restore/offline_store.hpp"
 #include "support/stop_with.hpp"
@@ -64,6 +65,8 @@ source_store read_source(const std::filesystem::path& dir, bool is_survivor) {
   if (!horizon)
     stop_with(where + "the sequencer's mark is damaged");
   source.horizon_ms = *horizon;
+  if (is_survivor)
+    source.disks = load_disk_report(db->node());
   const storage::offline_store store{*db};
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     const shard_id shard{i};
@@ -85,12 +88,30 @@ restore_plan::restore_plan(std::vector<source_store> sources)
     if (source.owner.cluster != sources_.front().owner.cluster)
       stop_with(source.dir.string() + " and " + sources_.front().dir.string()
                 + " belong to different clusters");
+  refuse_diverged_survivors();
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     std::vector<cluster::log_tail> logs;
     for (const auto& source : sources_)
       logs.push_back(source.replicas.at(i).log);
     chosen_.push_back(cluster::find_newest_log(logs));
   }
+}
+
+/// The longer log would win in each shard, and silently drop the other's
+/// commits.
+void restore_plan::refuse_diverged_survivors() const {
+  const auto is_contradicted = [](const source_store& source) {
+    return source.disks.quarantine == cluster::quarantine_cause::contradicted;
+  };
+  for (const auto& first : sources_)
+    for (const auto& second : sources_)
+      if (first.is_survivor && second.is_survivor
+          && (cluster::find_fork(first.disks, second.disks)
+              || is_contradicted(first) != is_contradicted(second)))
+        stop_with(first.dir.string() + " and " + second.dir.string()
+                  + " have diverged after a rollback, and cannot be merged. "
+                    "Name only the one whose messages you want to keep:\n"
+                  + describe_source(first) + describe_source(second));
 }
 
 const source_store* restore_plan::source_of(shard_id shard) const {
@@ -111,6 +132,11 @@ restore_plan::loss restore_plan::loss_of(shard_id shard) const {
       missing.erase(source.replicas[shard.value()].id);
   if (missing == voters)
     return loss::unfinished;
+  // After a rollback, a majority no longer proves that nothing is missing.
+  if (std::ranges::any_of(sources_, [](const source_store& source) {
+        return source.disks.quarantine != cluster::quarantine_cause::none;
+      }))
+    return loss::newest;
   return 2 * missing.size() < voters.size() ? loss::none : loss::newest;
 }
 

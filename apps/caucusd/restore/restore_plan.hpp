@@ -29,6 +29,7 @@ struct source_store {
   unix_ms horizon_ms = 0;          // of the sequencer
   unix_ms newest_message_ms = 0;   // 0: it has none
   std::vector<replica> replicas{}; // by shard, with the control group
+  cluster::disk_report disks{};
 };
 
 /// Throws std::runtime_error if the store is damaged, or a node runs on it.
@@ -38,7 +39,7 @@ struct source_store {
 class restore_plan {
 public:
   /// Survivors come first. Throws std::runtime_error if there is no source, or
-  /// if they are of different clusters.
+  /// if they are of different clusters or have diverged after a rollback.
   explicit restore_plan(std::vector<source_store> sources);
 
   [[nodiscard]] const std::vector<source_store>& sources() const {
@@ -57,6 +58,7 @@ public:
 private:
   enum class loss { none, newest, unfinished, since_backup, all };
 
+  void refuse_diverged_survivors() const;
   [[nodiscard]] loss loss_of(shard_id shard) const;
   [[nodiscard]] std::vector<std::uint16_t> shards_with(loss wanted) const;
 

@@ -109,4 +109,38 @@ TEST_CASE("a call that breaks the contract ends the process") {
   }));
 }
 
+TEST_CASE(
+  "a leader that lacks committed entries is reported, and changes nothing") {
+  const auto voters = encode_configuration(
+    {{replica_id{1}, true}, {replica_id{2}, true}, {replica_id{3}, true}});
+  shard_log found;
+  found.entries
+    = {entry(1, entry_kind::change, voters), entry(2, entry_kind::command, "a"),
+       entry(3, entry_kind::command, "b")};
+  found.applied = log_index{3};
+  message sent{
+    .term = log_term{2}, .index = log_index{2}, .index_term = log_term{2}};
+  SUBCASE("a heartbeat") {}
+  SUBCASE("a heartbeat below our snapshot") {
+    found.snapshot
+      = snapshot_meta{log_index{3}, log_term{1}, voters, log_index{1}};
+    found.entries.clear();
+  }
+  SUBCASE("an entry") {
+    sent.index_term = log_term{1};
+    sent.entries = {make_barrier(log_index{3}, log_term{2})};
+  }
+  SUBCASE("a snapshot") {
+    sent.kind = message_kind::install_snapshot;
+    sent.configuration = voters;
+    sent.configuration_index = log_index{1};
+  }
+  auto peer = make_peer();
+  peer.start(found, 0);
+  const auto out = peer.receive(replica_id{2}, encode_message(sent), 1);
+  CHECK(out.is_contradicted);
+  CHECK(out.messages.empty());
+  CHECK(peer.term_at(log_index{3}) == log_term{1});
+}
+
 } // namespace invariant_test

@@ -1,0 +1,60 @@
+// Connects the rollback detector to the node's store, log and status.
+#include "apps/caucusd/log.hpp"
+#include "apps/caucusd/node.hpp"
+#include "model/limits.hpp"
+#include "support/stop_with.hpp"
+#include "support/thread_name.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <condition_variable>
+#include <mutex>
+
+namespace caucus::node {
+
+void node::start_rollback_detector() {
+  if (!options_.cluster.listen)
+    return;
+  auto stored = load_disk_report(db_->node());
+  stored.own.node = identity_.node.value();
+  stored.own.folder = join_attempt(db_->node());
+  auto& detector = services_->status.rollback;
+  detector.start(std::move(stored),
+                 {random_number(), db_->log().last_sequence()},
+                 [log = &db_->log()] { return log->synced_sequence(); });
+  stop_if(save_disk_report(db_->node(), detector.report(), true),
+          data_folder());
+  disk_report_writer_
+    = std::jthread{std::bind_front(&node::write_disk_reports, this)};
+}
+
+/// Has its own thread, because links must not wait for a stalled disk. Saves
+/// once more after `stop`. A quarantine is final, so it ends the thread too.
+void node::write_disk_reports(std::stop_token stop) {
+  name_this_thread("disk_reports");
+  auto& status = services_->status;
+  std::mutex mutex;
+  std::unique_lock lock{mutex};
+  std::condition_variable_any timer;
+  cluster::disk_report saved;
+  for (bool is_last = false; !is_last;) {
+    timer.wait_for(lock, stop, limits::disk_report_interval,
+                   [] { return false; });
+    is_last = stop.stop_requested() || status.rollback.is_quarantined();
+    auto report = status.rollback.report();
+    if (!is_last && (report == saved || status.room == disk_room::exhausted))
+      continue;
+    saved = std::move(report);
+    if (auto why = save_disk_report(db_->node(), saved, is_last); !why.empty())
+      die("msg=disk_report_not_saved error=\"" + why + '"', false);
+  }
+  if (saved.quarantine == cluster::quarantine_cause::none)
+    return;
+  const auto problem
+    = cluster::describe_quarantine(saved.own.node, saved.quarantine);
+  status.problems.set("quarantine", problem);
+  spdlog::error("msg=quarantined reason=\"{}; {}\"", problem.text,
+                problem.advice);
+}
+
+} // namespace caucus::node

@@ -1,0 +1,161 @@
+// Detects data folders that have gone back in time.
+#include "cluster/rollback/rollback_detector.hpp"
+
+#include "cluster/node_label.hpp"
+#include "model/limits.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace caucus::cluster {
+
+namespace {
+
+constexpr const char* advice_after_lost_commits
+  = "keep all data folders, stop all nodes, and run `caucus admin recover` "
+    "with the folder whose messages you want to keep (docs/guides/recover.md)";
+
+/// The run that has written `sequence`. 0: it is too old to be known.
+std::uint64_t find_writing_run(const disk_history& history,
+                               std::uint64_t sequence) {
+  std::uint64_t id = 0;
+  for (const auto& run : history.runs)
+    if (run.begin < sequence)
+      id = run.id;
+  return id;
+}
+
+bool is_same_folder(const disk_history& first, const disk_history& second) {
+  return first.node == second.node && first.folder == second.folder;
+}
+
+/// Whether neither history is a prefix of the other one.
+bool are_forked(const disk_history& first, const disk_history& second) {
+  if (!is_same_folder(first, second))
+    return false;
+  const auto common = std::min(first.synced, second.synced);
+  const auto one = find_writing_run(first, common);
+  const auto other = find_writing_run(second, common);
+  return one != 0 && other != 0 && one != other;
+}
+
+} // namespace
+
+std::optional<node_id> find_fork(const disk_report& first,
+                                 const disk_report& second) {
+  const auto conflicts = [&first](const disk_history& history) {
+    return are_forked(first.own, history)
+           || std::ranges::any_of(first.others, [&](const auto& known) {
+                return are_forked(known, history);
+              });
+  };
+  if (conflicts(second.own))
+    return second.own.node;
+  for (const auto& history : second.others)
+    if (conflicts(history))
+      return history.node;
+  return std::nullopt;
+}
+
+node_problem describe_quarantine(node_id node, quarantine_cause cause) {
+  const auto name = node_label(node);
+  if (cause == quarantine_cause::contradicted)
+    return {name
+              + " has committed data that the other nodes have lost, so it is "
+                "quarantined to keep that data",
+            advice_after_lost_commits};
+  return {name
+            + " was rolled back to an older copy of its disk, so it is "
+              "quarantined and does not vote",
+          "if the other nodes have a quorum, stop " + name
+            + ", move its data folder aside, and start it again: it rejoins as "
+              "a new node. If they cannot get one, keep all data folders, and "
+              "run `caucus admin recover` (docs/guides/recover.md)"};
+}
+
+void rollback_detector::start(disk_report stored, disk_run run,
+                              std::function<std::uint64_t()> read_synced) {
+  own_ = std::move(stored.own);
+  own_.runs.push_back(run);
+  if (own_.runs.size() > limits::disk_runs_max)
+    own_.runs.erase(own_.runs.begin());
+  others_ = std::move(stored.others);
+  quarantine_ = stored.quarantine;
+  read_synced_ = std::move(read_synced);
+}
+
+disk_report rollback_detector::report() const {
+  std::lock_guard lock{mutex_};
+  return make_report();
+}
+
+disk_report rollback_detector::make_report() const {
+  disk_report current{own_, others_, quarantine()};
+  current.own.synced = std::max(own_.synced, synced());
+  return current;
+}
+
+/// Only a node itself can tell that a history is ahead of its disk. To others,
+/// a shorter history may just be a late message.
+bool rollback_detector::has_lost(const disk_history& seen) const {
+  if (!has_started() || !is_same_folder(own_, seen))
+    return false;
+  auto on_disk = own_;
+  on_disk.synced = std::max(own_.runs.back().begin, synced());
+  return seen.synced > on_disk.synced || are_forked(on_disk, seen);
+}
+
+disk_history& rollback_detector::find_or_add(const disk_history& other) {
+  const auto at = std::ranges::find(others_, other.node, &disk_history::node);
+  return at == others_.end() ? others_.emplace_back(other) : *at;
+}
+
+std::optional<node_problem>
+rollback_detector::check_peer(const disk_report& peer) {
+  std::lock_guard lock{mutex_};
+  for (const auto& seen : peer.others)
+    if (has_lost(seen))
+      enter_quarantine(quarantine_cause::rolled_back);
+  if (is_quarantined())
+    return describe_quarantine(own_.node, quarantine());
+  if (peer.quarantine != quarantine_cause::none)
+    return describe_quarantine(peer.own.node, peer.quarantine);
+  const auto forked = find_fork(make_report(), peer);
+  if (forked == peer.own.node)
+    return describe_quarantine(*forked, quarantine_cause::rolled_back);
+  // Each of the two may have formed a quorum with the node that was rolled
+  // back. Raft would overwrite the commits of one of them.
+  if (forked)
+    return node_problem{
+      node_label(std::min(own_.node, peer.own.node)) + " and "
+        + node_label(std::max(own_.node, peer.own.node))
+        + " have diverged, because " + node_label(*forked)
+        + " has voted after a rollback; they stay disconnected to keep their "
+          "data",
+      advice_after_lost_commits};
+  for (const auto& seen : peer.others) {
+    if (seen.node == own_.node)
+      continue;
+    auto& known = find_or_add(seen);
+    if (known.folder == seen.folder && known.synced < seen.synced)
+      known = seen;
+  }
+  return std::nullopt;
+}
+
+bool rollback_detector::record(const disk_history& peer) {
+  std::lock_guard lock{mutex_};
+  auto& known = find_or_add(peer);
+  if (are_forked(known, peer))
+    return false;
+  if (known.folder != peer.folder || known.synced < peer.synced)
+    known = peer;
+  return true;
+}
+
+void rollback_detector::enter_quarantine(quarantine_cause cause) {
+  auto expected = quarantine_cause::none;
+  quarantine_.compare_exchange_strong(expected, cause);
+}
+
+} // namespace caucus::cluster

@@ -1,0 +1,162 @@
+// Tests that rollbacks are detected, and that nothing else looks like one.
+#include "cluster/rollback/rollback_detector.hpp"
+
+#include <doctest/doctest.h>
+
+#include <array>
+#include <memory>
+#include <random>
+
+namespace rollback_detector_test {
+
+using namespace caucus;
+using namespace caucus::cluster;
+
+namespace {
+
+struct disk_image {
+  disk_report report{};
+  std::uint64_t sequence = 0;
+};
+
+/// Uses the detector as apps/caucusd/node_rollback.cpp does.
+struct machine {
+  explicit machine(std::uint16_t number) {
+    cached.report.own.node = node_id{number};
+    wipe();
+  }
+
+  void start(const disk_image& image) {
+    cached = image;
+    synced = 0;
+    detector = std::make_unique<rollback_detector>();
+    detector->start(cached.report, {++last_id, cached.sequence},
+                    [this] { return synced; });
+    save();
+    durable = cached;
+  }
+
+  void wipe() {
+    start({.report = {.own = {cached.report.own.node, ++last_id}}});
+  }
+
+  void save() { cached = {detector->report(), cached.sequence + 1}; }
+
+  void restart() {
+    save();
+    start(cached);
+  }
+
+  /// Syncs the log, and returns what the next batch says.
+  disk_history write(std::uint64_t count = 10) {
+    synced = cached.sequence += count;
+    durable = cached;
+    return detector->report().own;
+  }
+
+  static inline std::uint64_t last_id = 0;
+  disk_image cached;  // survives kill -9
+  disk_image durable; // survives a power cut
+  std::uint64_t synced = 0;
+  std::unique_ptr<rollback_detector> detector;
+};
+
+bool shake_hands(machine& dialer, machine& other) {
+  const auto refusal = other.detector->check_peer(dialer.detector->report());
+  return !dialer.detector->check_peer(other.detector->report()) && !refusal;
+}
+
+/// Only A has seen the writes that C has lost.
+struct rolled_back_c {
+  rolled_back_c() {
+    REQUIRE(b.detector->record(c.write()));
+    const auto snapshot = c.cached;
+    REQUIRE(a.detector->record(c.write()));
+    a.restart();
+    newest = c.cached;
+    c.start(snapshot);
+  }
+
+  machine a{0};
+  machine b{1};
+  machine c{2};
+  disk_image newest;
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(rolled_back_c, "a rolled-back node is quarantined for good") {
+  SUBCASE("at once") {}
+  SUBCASE("after it has written more than it lost, and has restarted") {
+    c.write(1000);
+    c.restart();
+  }
+  CHECK_FALSE(shake_hands(c, a));
+  c.restart();
+  CHECK(c.detector->quarantine() == quarantine_cause::rolled_back);
+  CHECK_FALSE(shake_hands(b, c));
+  CHECK(shake_hands(a, b));
+}
+
+TEST_CASE_FIXTURE(rolled_back_c,
+                  "its newest folder and an empty one are accepted") {
+  CHECK_FALSE(shake_hands(a, c));
+  c.start(newest);
+  CHECK(shake_hands(a, c));
+  c.wipe();
+  CHECK(shake_hands(a, c));
+}
+
+TEST_CASE_FIXTURE(
+  rolled_back_c, "a node that was away learns of the lost writes from a peer") {
+  CHECK(shake_hands(b, c));
+  CHECK(shake_hands(a, b));
+  CHECK_FALSE(b.detector->record(c.write()));
+  CHECK_FALSE(shake_hands(b, c));
+  CHECK(c.detector->is_quarantined());
+}
+
+TEST_CASE_FIXTURE(rolled_back_c,
+                  "nodes that have each formed a quorum with it never link") {
+  CHECK(shake_hands(b, c));
+  SUBCASE("the new history is shorter") {
+    CHECK(b.detector->record(c.write(1)));
+  }
+  SUBCASE("the new history is longer") {
+    CHECK(b.detector->record(c.write(1000)));
+  }
+  CHECK(a.detector->check_peer(b.detector->report()).has_value());
+  CHECK(b.detector->check_peer(a.detector->report()).has_value());
+  CHECK_FALSE(a.detector->is_quarantined());
+  CHECK_FALSE(b.detector->is_quarantined());
+}
+
+TEST_CASE("crashes, power cuts, new disks and late messages are no rollback") {
+  for (unsigned seed = 1; seed <= 20; ++seed) {
+    CAPTURE(seed);
+    std::mt19937 random{seed};
+    std::array<machine, 4> machines{machine{0}, machine{1}, machine{2},
+                                    machine{3}};
+    std::vector<disk_report>
+      sent; // each may arrive at any time, and repeatedly
+    for (int step = 0; step < 3000; ++step) {
+      auto& one = machines[random() % machines.size()];
+      sent.push_back(one.detector->report());
+      const auto age = random() % (random() % 2 == 0 ? 8 : sent.size());
+      const auto& message = sent[sent.size() - 1 - age % sent.size()];
+      const bool is_own = message.own.node == sent.back().own.node;
+      switch (random() % 6) {
+        case 0: one.write(1 + random() % 3); break;
+        case 1: one.save(); break;
+        case 2: one.start(random() % 2 == 0 ? one.cached : one.durable); break;
+        case 3: REQUIRE((is_own || one.detector->record(message.own))); break;
+        case 4: REQUIRE((is_own || !one.detector->check_peer(message))); break;
+        default:
+          if (random() % 100 == 0)
+            one.wipe();
+      }
+    }
+  }
+}
+
+} // namespace rollback_detector_test
