@@ -3,6 +3,7 @@
 
 #include "actors/files/part_file.hpp"
 #include "actors/services/messaging.hpp"
+#include "model/limits/files.hpp"
 #include "model/limits/transfers.hpp"
 #include "storage/files/file_store.hpp"
 
@@ -34,6 +35,10 @@ namespace {
 net::file_answer wrong_part_offset() {
   return {errc::conflict,
           "the offset is wrong, or another request continues this upload"};
+}
+
+read_list make_upload_query(const file_id& id, const user_id& user) {
+  return {.query = files_query{{id}}, .shards = {shard_of(id)}, .user = user};
 }
 
 } // namespace
@@ -96,9 +101,9 @@ local_parts::part_ptr local_parts::create(const part_call& call) {
   const auto name
     = std::to_string(services_->now()) + '-' + std::to_string(++parts_created_);
   arm_check();
-  auto upload = std::make_shared<part>(
-    part{call.id, call.user, call.size,
-         std::make_shared<part_file>(folder_ / name), mono_now(self_)});
+  auto upload = std::make_shared<part>(part{
+    call.id, call.user, call.size,
+    std::make_shared<part_file>(folder_ / name, call.size), mono_now(self_)});
   set_checked_at(*upload, upload->used_at);
   return parts_[call.id] = upload;
 }
@@ -135,15 +140,49 @@ void local_parts::finish(const part_ptr& upload, const on_answer& done) {
     earlier(wrong_part_offset());
   if (std::exchange(upload->is_busy, true))
     return;
-  finish_turns_.add(upload->user.value(), [this, upload](
-                                            std::optional<std::size_t> turn) {
-    upload->turn = turn;
-    if (!turn)
-      return end_finish(upload, too_many_transfers());
-    commit(upload,
-           start_storing{upload->id, upload->file->sha256(), services_->now()},
-           [this, upload] { put(upload); });
-  });
+  finish_turns_.add(
+    upload->user.value(), [this, upload](std::optional<std::size_t> turn) {
+      upload->turn = turn;
+      if (!turn)
+        return end_finish(upload, too_many_transfers());
+      if (upload->file->pixels() > limits::small_image_pixels_max)
+        return check_large_image(upload);
+      store(upload);
+    });
+}
+
+/// Rejects a decompression bomb that could become an avatar or a thumbnail. An
+/// upload to a conversation has the higher limit: it may be a plain attachment.
+void local_parts::check_large_image(const part_ptr& upload) {
+  self_
+    ->request(services_->actors.router, caf::infinite,
+              make_upload_query(upload->id, upload->user))
+    .then(
+      [this, upload](const frame::reply& reply) {
+        const auto* page = std::get_if<frame::file_page>(&reply);
+        if (page == nullptr || page->files.empty())
+          return end_finish(upload,
+                            {errc::message_not_found, unknown_file_text});
+        const auto& file = page->files.front().file;
+        const auto limit = file.conv.value().empty()
+                             ? limits::small_image_pixels_max
+                             : limits::image_pixels_max;
+        if (!is_avatar_type(file.type) || upload->file->pixels() <= limit)
+          return store(upload);
+        remove(upload);
+        end_finish(upload,
+                   {errc::too_large, "the image has more than "
+                                       + std::to_string(limit) + " pixels"});
+      },
+      [this, upload](const caf::error& why) {
+        end_finish(upload, {errc::unavailable, text_of(why)});
+      });
+}
+
+void local_parts::store(const part_ptr& upload) {
+  commit(upload,
+         start_storing{upload->id, upload->file->sha256(), services_->now()},
+         [this, upload] { put(upload); });
 }
 
 void local_parts::put(const part_ptr& upload) {
@@ -271,9 +310,7 @@ void local_parts::check_parts() {
 void local_parts::remove_if_ended(const part_ptr& upload) {
   self_
     ->request(services_->actors.router, caf::infinite,
-              read_list{.query = files_query{{upload->id}},
-                        .shards = {shard_of(upload->id)},
-                        .user = upload->user})
+              make_upload_query(upload->id, upload->user))
     .then(
       [this, upload, asked_at = mono_now(self_)](const frame::reply& reply) {
         const auto* page = std::get_if<frame::file_page>(&reply);

@@ -37,6 +37,8 @@ private:
   void append(const part_ptr& upload, const part_call& call,
               const on_answer& done);
   void finish(const part_ptr& upload, const on_answer& done);
+  void check_large_image(const part_ptr& upload);
+  void store(const part_ptr& upload);
   void put(const part_ptr& upload);
   void commit(const part_ptr& upload, const command& step,
               std::function<void()> then);

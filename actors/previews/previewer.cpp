@@ -5,10 +5,12 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/requests.hpp"
+#include "model/limits/files.hpp"
 #include "model/limits/link_previews.hpp"
 #include "net/admission/quota_table.hpp"
 #include "net/outbound/web_page.hpp"
 #include "storage/files/digest.hpp"
+#include "support/image_header.hpp"
 
 #include <map>
 #include <set>
@@ -75,9 +77,12 @@ private:
       follow(outbound::resolve_link(summary.picture_url, page.address.url),
              "image/webp,image/png,image/jpeg,image/gif",
              limits::link_picture_bytes_max, deadline));
-    if (picture && !picture->answer.is_cut)
-      result.picture_type = outbound::find_picture_type(picture->answer.text);
-    if (!result.picture_type.empty()) {
+    if (!picture || picture->answer.is_cut)
+      co_return result;
+    const auto image = read_image_header(picture->answer.text);
+    if (image && is_avatar_type(image->type)
+        && image->pixels <= limits::small_image_pixels_max) {
+      result.picture_type = image->type;
       result.picture = std::move(picture->answer.text);
       result.picture_sha256 = files::sha256_hex(result.picture);
     }

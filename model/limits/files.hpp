@@ -14,6 +14,12 @@ inline constexpr std::uint64_t file_quota_default = 10ULL << 30;
 /// Every client loads an avatar or a thumbnail unasked. Beyond: `too_large`.
 inline constexpr std::uint64_t avatar_bytes_max = 1 << 20;
 
+/// Pixels of an image that clients show unasked. A browser needs 4 bytes for
+/// each. The lower limit is for files of up to `avatar_bytes_max`, and the
+/// higher one fits a photo of 50 megapixels. Beyond: `too_large`.
+inline constexpr std::uint64_t small_image_pixels_max = 4096 * 4096;
+inline constexpr std::uint64_t image_pixels_max = 52'000'000;
+
 /// Files of a message, and ids in `file.link`. Beyond: `bad_request`.
 inline constexpr std::size_t message_files_max = 10;
 inline constexpr std::size_t file_links_max = 100;

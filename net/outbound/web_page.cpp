@@ -250,17 +250,4 @@ page_summary summarize_page(std::string_view html,
           repair_utf8(trimmed(found["og:image"]))};
 }
 
-std::string_view find_picture_type(std::string_view bytes) {
-  if (bytes.starts_with("\x89PNG\r\n\x1a\n"))
-    return "image/png";
-  if (bytes.starts_with("\xff\xd8\xff"))
-    return "image/jpeg";
-  if (bytes.starts_with("GIF87a") || bytes.starts_with("GIF89a"))
-    return "image/gif";
-  if (bytes.size() >= 12 && bytes.starts_with("RIFF")
-      && bytes.substr(8, 4) == "WEBP")
-    return "image/webp";
-  return {};
-}
-
 } // namespace caucus::outbound

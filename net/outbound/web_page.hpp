@@ -22,8 +22,4 @@ struct page_summary {
 [[nodiscard]] page_summary summarize_page(std::string_view html,
                                           std::string_view content_type);
 
-/// The media type of a PNG, JPEG, WebP or GIF picture, by its first bytes.
-/// Empty for all else, such as SVG, which can have scripts.
-[[nodiscard]] std::string_view find_picture_type(std::string_view bytes);
-
 } // namespace caucus::outbound

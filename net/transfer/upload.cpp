@@ -198,6 +198,8 @@ private:
       resume_with<file_answer>([this, then](file_answer answer) {
         if (answer.error == errc::node_not_found)
           return on_part_lost();
+        if (answer.error == errc::too_large) // no retry can succeed
+          return cancel(http_error(answer.error, answer.text));
         if (answer.error != errc::none)
           return respond(http_error(answer.error, answer.text));
         offset_ = answer.offset;

@@ -14,7 +14,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   std::string_view html{reinterpret_cast<const char*>(data), size};
   const auto type = take_part(html, '\n');
   (void)outbound::is_html_type(type);
-  (void)outbound::find_picture_type(html);
   const auto page = outbound::summarize_page(html, type);
   for (const auto& text : {page.title, page.description})
     if (!valid_utf8(text) || disturbs_line(text)

@@ -89,14 +89,6 @@ TEST_CASE("a page ends where too many elements are open") {
     == "A");
 }
 
-TEST_CASE("only the first bytes of a picture say its type") {
-  CHECK(find_picture_type("\xff\xd8\xff\xe0") == "image/jpeg");
-  CHECK(find_picture_type("GIF89a") == "image/gif");
-  CHECK(find_picture_type("RIFF1234WEBP") == "image/webp");
-  for (const auto* other : {"", "RIFF", "RIFF1234WAVE", "<svg>"})
-    CHECK(find_picture_type(other).empty());
-}
-
 TEST_CASE("a link leads only to the web, at a standard port") {
   CHECK(resolved("../e f.png#g") == "https://a.org/e%20f.png");
   CHECK(resolved("http://h.org:80?i=%20&j") == "http://h.org/?i=%20&j");
