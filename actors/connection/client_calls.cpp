@@ -43,6 +43,24 @@ bool keeps_lease(const client_calls::call& call) {
   return needs_admission(call) && (op == nullptr || !is_mark(*op));
 }
 
+/// The bytes to reserve for the response to a call. A long poll of the feed
+/// reserves none, because it would hold them while nothing happens.
+std::size_t reserved_bytes_of(const client_calls::call& call) {
+  if (call.message.match_elements<read_list>())
+    return limits::page_bytes_max;
+  const auto* op = call.message.match_elements<user_call>()
+                     ? &call.message.get_as<user_call>(0).op
+                     : conversation_op(call);
+  if (op == nullptr || !frame::declaration_of(*op).is_paged)
+    return 0;
+  return std::holds_alternative<frame::sync>(*op) ? limits::sync_bytes_max
+                                                  : limits::page_bytes_max;
+}
+
+static_assert(limits::page_bytes_max % limits::buffer_unit_bytes == 0
+                && limits::sync_bytes_max % limits::buffer_unit_bytes == 0,
+              "a charge must not round reservations");
+
 } // namespace
 
 client_calls::~client_calls() {
@@ -139,6 +157,7 @@ void client_calls::begin(std::string key, call call) {
 void client_calls::wake() {
   client_.services->admission->admit_waiting(mono_now(client_.self));
   answer_held(mono_now(client_.self));
+  reject_waiting_pages();
   make_due(calls_.wake(mono_now(client_.self)));
   arm_tick();
 }
@@ -175,6 +194,8 @@ std::size_t client_calls::count_unanswered() const {
 }
 
 void client_calls::count_outcome(ticket id) {
+  client_.page_bytes.set(client_.page_bytes.bytes()
+                         - reserved_bytes_of(calls_.call(id)));
   leased_calls_ -= keeps_lease(calls_.call(id)) ? 1 : 0;
   if (conversation_of(id) != nullptr) {
     --sent_;
@@ -228,8 +249,47 @@ void client_calls::admit_token_checks(tickets& admitted) {
     client_.services->admission->cancel(waiter_);
 }
 
-/// The due calls, without those that must wait for the admission queue.
+/// Reserves memory before a page is read, because pages could otherwise pile up
+/// in mailboxes. Takes the calls that must wait for room out of `admitted`.
+void client_calls::reserve_pages(tickets& admitted) {
+  std::erase_if(admitted, [this](ticket id) {
+    const auto bytes = reserved_bytes_of(calls_.call(id));
+    if (bytes == 0)
+      return false;
+    if (!client_.page_bytes.has_room(limits::page_buffer_share)) {
+      waiting_pages_.push_back(id);
+      return true;
+    }
+    client_.page_bytes.set(client_.page_bytes.bytes() + bytes);
+    no_room_since_.reset();
+    return false;
+  });
+  if (waiting_pages_.empty())
+    return;
+  const auto now = mono_now(client_.self);
+  no_room_since_ = no_room_since_.value_or(now);
+  client_.arm_tick(now + in_ms(limits::buffer_sweep_interval));
+}
+
+void client_calls::reject_waiting_pages() {
+  if (!no_room_since_
+      || mono_now(client_.self) - *no_room_since_
+           < in_ms(limits::page_room_wait_max)
+      || client_.page_bytes.has_room(limits::page_buffer_share))
+    return;
+  for (const auto id : std::exchange(waiting_pages_, {})) {
+    tickets next;
+    finish(calls_.finish(id, true, next), nullptr,
+           caf::make_error(errc::rate_limited, std::string{buffer_quota_text}));
+    make_due(next);
+  }
+}
+
+/// The due calls, without those that wait for admission or for memory.
 client_calls::tickets client_calls::take_admitted() {
+  if (!waiting_pages_.empty()
+      && client_.page_bytes.has_room(limits::page_buffer_share))
+    make_due(std::exchange(waiting_pages_, {}));
   auto admitted = lease_ ? std::exchange(unadmitted_, {}) : tickets{};
   for (const auto id : std::exchange(due_, {})) {
     const bool can_wait = needs_admission(calls_.call(id));
@@ -239,6 +299,7 @@ client_calls::tickets client_calls::take_admitted() {
   }
   if (!admitted.empty() && !unadmitted_.empty())
     admit_token_checks(admitted);
+  reserve_pages(admitted);
   for (const auto id : admitted)
     leased_calls_ += keeps_lease(calls_.call(id)) ? 1 : 0;
   if (leased_calls_ == 0)

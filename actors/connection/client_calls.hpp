@@ -96,6 +96,8 @@ public:
 
 private:
   [[nodiscard]] tickets take_admitted();
+  void reserve_pages(tickets& admitted);
+  void reject_waiting_pages();
   void ask_for_admission();
   void admit_token_checks(tickets& admitted);
   void return_lease();
@@ -119,8 +121,10 @@ private:
   open_typing typing_;
   /// Calls that are due, but do not fit into limits::thread_calls_max.
   std::map<conv_id, std::set<ticket>> delayed_;
-  std::size_t sent_ = 0; // calls to conversations without an outcome
-  tickets unadmitted_;   // due, but they wait for the admission queue
+  std::size_t sent_ = 0;  // calls to conversations without an outcome
+  tickets unadmitted_;    // due, but they wait for the admission queue
+  tickets waiting_pages_; // due, but the buffer quota has no room for them
+  std::optional<mono_ms> no_room_since_;
   admission_queue::user_key admitted_as_ = 0;
   admission_queue::ticket waiter_ = 0;
   std::optional<admission_queue::lease> lease_;

@@ -6,10 +6,14 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/fresh_seed.hpp"
 #include "model/limits.hpp"
+#include "net/session/buffer_budget.hpp"
 
 #include <random>
 
 namespace caucus {
+
+inline constexpr const char* buffer_quota_text
+  = "the server buffers too much data for this user";
 
 /// Who the client is, what it may still use, and its socket.
 struct client_context {
@@ -31,6 +35,11 @@ struct client_context {
 
   [[nodiscard]] bool is_node_overloaded() const {
     return node().status.overload.is_active(in_ms(now()));
+  }
+
+  /// Whether this connection may have commands of this total size in flight.
+  [[nodiscard]] bool may_buffer(std::size_t bytes) const noexcept {
+    return bytes < limits::buffer_unit_bytes || command_bytes.has_room();
   }
 
   /// Asks for a tick at `due`, unless an earlier one is coming. Uses the
@@ -69,6 +78,9 @@ struct client_context {
   rate_bucket bucket{};      // commands of this connection
   user_quotas::pass quota{}; // empty before hello
   read_throttle throttle{};
+  /// The commands in flight, and the room that is reserved for their pages.
+  net::buffer_charge command_bytes{net::buffer_kind::command};
+  net::buffer_charge page_bytes{net::buffer_kind::command};
   std::optional<mono_ms> tick_at{};
   std::minstd_rand rng{fresh_seed()};
   std::optional<user_rights> rights{};

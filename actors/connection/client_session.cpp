@@ -23,6 +23,7 @@ struct client_session::pending_hello {
   bool stores_status = false;            // `status` is being written to disk
   std::optional<presence_status> status; // set it before the session begins
   std::vector<frame::command> behind{};  // came during the check
+  std::size_t behind_bytes = 0;
   std::optional<password_reset> last_reset{};
   std::vector<conv_id> large_groups{}; // not subscribed to yet
   std::optional<bool> is_active{};
@@ -36,14 +37,22 @@ client_session::~client_session() = default;
 
 // -- commands that wait -------------------------------------------------------
 
-bool client_session::hold_behind_hello(frame::command& command) {
+bool client_session::hold_behind_hello(frame::command& command,
+                                       std::size_t bytes) {
   if (!hello_ || std::holds_alternative<frame::hello>(command.op))
     return false;
-  if (hello_->behind.size() < limits::commands_behind_hello_max)
+  if (hello_->behind.size() < limits::commands_behind_hello_max
+      && client_.may_buffer(held_bytes() + bytes)) {
     hello_->behind.push_back(std::move(command));
-  else
+    hello_->behind_bytes += bytes;
+  } else {
     commands_.fail(commands_.make_ref(command), {errc::too_many_in_flight, {}});
+  }
   return true;
+}
+
+std::size_t client_session::held_bytes() const noexcept {
+  return hello_ ? hello_->behind_bytes : 0;
 }
 
 // -- who the client is --------------------------------------------------------
@@ -72,6 +81,10 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   denied_.reset();
   client_.has_key = claims.role != user_role::member;
   calls_.admit_as(claims.user);
+  if (client_.out) {
+    client_.command_bytes.move_to(client_.out->charge_user(claims.user));
+    client_.page_bytes.move_to(client_.command_bytes.account());
+  }
   hello_ = std::make_unique<pending_hello>(
     pending_hello{.ref = ref,
                   .user = std::move(claims.user),

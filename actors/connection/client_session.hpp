@@ -41,7 +41,10 @@ public:
 
   /// While a `hello` is being checked, queues any other command, or refuses it
   /// if the queue is full. Returns false if the caller must run `command`.
-  bool hold_behind_hello(frame::command& command);
+  bool hold_behind_hello(frame::command& command, std::size_t bytes);
+
+  /// The size of the commands that wait for `hello`.
+  [[nodiscard]] std::size_t held_bytes() const noexcept;
 
   /// The commands that were queued behind a `hello` that now has its answer.
   [[nodiscard]] std::vector<frame::command> take_released() {

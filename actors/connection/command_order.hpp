@@ -25,14 +25,19 @@ public:
 
   /// Adds a command. It keeps its turn, but does not start before `release`.
   /// Without a subject it may overlap with all others that have none.
-  ticket add(std::string subject, overlaps overlap, Command command) {
+  ticket add(std::string subject, overlaps overlap, Command command,
+             std::size_t bytes = 0) {
     if (subject.empty())
       overlap = overlaps::with_reads;
     const auto queue = queues_.try_emplace(std::move(subject)).first;
     queue->second.waiting.push_back(++last_);
-    entries_.try_emplace(last_, std::move(command), queue, overlap);
+    entries_.try_emplace(last_, std::move(command), queue, overlap, bytes);
+    bytes_ += bytes;
     return last_;
   }
+
+  /// The size of all commands that have not finished.
+  [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
 
   /// Orders the command that was just added with those of all subjects, because
   /// it finds its real subject only when it runs.
@@ -58,6 +63,7 @@ public:
 
   void finish(ticket id) {
     const auto finished = entries_.extract(id);
+    bytes_ -= finished.mapped().bytes;
     const auto queue = finished.mapped().queue;
     --(finished.mapped().is_mark() ? queue->second.marks
                                    : queue->second.running);
@@ -86,6 +92,7 @@ private:
     Command command;
     typename queues::iterator queue;
     overlaps overlap;
+    std::size_t bytes;
     bool is_released = false;
 
     [[nodiscard]] bool has_subject() const { return !queue->first.empty(); }
@@ -134,6 +141,7 @@ private:
   std::list<ticket> due_;
   std::set<ticket> barriers_;
   ticket last_ = 0;
+  std::size_t bytes_ = 0;
 };
 
 } // namespace caucus

@@ -93,8 +93,10 @@ private:
       const auto* bad = std::get_if<frame::bad_command>(&item);
       if (bad != nullptr)
         reject(*bad);
-      if (bad != nullptr || !run(std::move(std::get<frame::command>(item))))
-        charge_site(input.text.size() / items.size());
+      const auto bytes = input.text.size() / items.size();
+      if (bad != nullptr
+          || !run(std::move(std::get<frame::command>(item)), bytes))
+        charge_site(bytes);
       advance();
     }
     ++frames_handled_;
@@ -154,6 +156,8 @@ private:
     while (client_.out
            && (send_due_calls() || start_next_command() || run_released())) {
     }
+    client_.command_bytes.set(commands_.order().bytes()
+                              + session_.held_bytes());
     limit_reading();
     // A part of the price comes with the answer. Hanging up must not avoid it.
     if (!client_.out
@@ -248,16 +252,17 @@ private:
 
   // -- a command arrives ------------------------------------------------------
 
-  /// False: the command is refused.
-  bool run(frame::command command) {
-    if (session_.hold_behind_hello(command))
-      return true;
+  /// False: the command is refused. `bytes`: its share of its frame.
+  bool run(frame::command command, std::size_t bytes = 0) {
     const auto cost = frame::cost_of(command.op);
+    bytes = std::max<std::size_t>(bytes, cost.bytes);
+    if (session_.hold_behind_hello(command, bytes))
+      return true;
     // An empty list was always allowed. Before this version it is the default.
     if (auto* send = std::get_if<frame::msg_send>(&command.op))
       send->mentions_nobody
         &= client_.node().settings.cluster_version() >= mentions_version;
-    if (auto why = refusal_of(command, cost); why.code != errc::none) {
+    if (auto why = refusal_of(command, cost, bytes); why.code != errc::none) {
       commands_.fail(commands_.make_ref(command), std::move(why));
       return false;
     }
@@ -269,14 +274,14 @@ private:
         written != nullptr && !client_.is_program())
       count_written(client_.self->system(), *client_.services, client_.user,
                     cost.bytes, *written);
-    enqueue(std::move(command));
+    enqueue(std::move(command), bytes);
     return true;
   }
 
   /// Charges the command, and counts it as in flight. Returns why it must not
   /// run, or errc::none.
   frame::failure refusal_of(const frame::command& command,
-                            const quota_cost& cost) {
+                            const quota_cost& cost, std::size_t bytes) {
     if (auto why = refusal_by_quota(cost); why.code != errc::none)
       return why;
     if (auto why = refusal_by_version(client_.node().settings.cluster_version(),
@@ -299,6 +304,8 @@ private:
       ++client_.node().metrics.frames.sends_refused;
       return {errc::rate_limited, "the node is overloaded"};
     }
+    if (!client_.may_buffer(commands_.order().bytes() + bytes))
+      return {errc::rate_limited, buffer_quota_text};
     return {commands_.admit(command.op) ? errc::none : errc::too_many_in_flight,
             {}};
   }
@@ -329,7 +336,7 @@ private:
     return {wait == 0 ? errc::none : errc::rate_limited, {}, wait};
   }
 
-  void enqueue(frame::command command) {
+  void enqueue(frame::command command, std::size_t bytes) {
     const auto& declared = frame::declaration_of(command.op);
     const auto other = named_user(command);
     const auto& user = other.value().empty() ? client_.user : other;
@@ -349,9 +356,9 @@ private:
     // Only the stored link knows which group it leads into.
     const bool is_barrier
       = std::holds_alternative<frame::invite_accept>(command.op);
-    const auto id
-      = commands_.order().add(std::move(subject), declared.overlap,
-                              {std::move(command), {user}, client_.now()});
+    const auto id = commands_.order().add(
+      std::move(subject), declared.overlap,
+      {std::move(command), {user}, client_.now()}, bytes);
     if (is_barrier)
       commands_.order().make_barrier(id);
     if (first != 0)

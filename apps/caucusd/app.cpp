@@ -12,10 +12,12 @@
 #include "apps/caucusd/service_manager.hpp"
 #include "auth/password.hpp"
 #include "model/limits.hpp"
+#include "model/limits/memory.hpp"
 
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <csignal>
 #include <initializer_list>
 #include <iostream>
@@ -169,7 +171,10 @@ int run(int argc, const char* const* argv) {
     return refuse_to_start("at most " + std::to_string(files)
                            + " files may be open (ulimit -n); it takes "
                            + std::to_string(limits::files_min));
-  const auto shares = share_files(files);
+  auto shares = share_files(files);
+  shares.connections = std::min<std::size_t>(
+    shares.connections,
+    settings.value->allowed.memory_bytes / limits::memory_bytes_per_connection);
   if (!auth::initialise())
     return refuse_to_start("the system has no source of random numbers");
   init_meta_objects();

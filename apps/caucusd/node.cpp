@@ -43,6 +43,7 @@
 #include "apps/caucusd/log.hpp"
 #include "auth/group_id.hpp"
 #include "model/limits.hpp"
+#include "model/limits/memory.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/stop_with.hpp"
@@ -195,7 +196,8 @@ net::server_options node::make_server_options() const {
           {}, // `obey` sets the limits and origins
           options_.access.addresses,
           {},
-          options_.cluster.client_url.starts_with("https://")};
+          options_.cluster.client_url.starts_with("https://"),
+          options_.allowed.memory_bytes * limits::buffer_memory_percent / 100};
 }
 
 node::~node() {

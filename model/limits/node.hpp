@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 
 // -- one node ----------------------------------------------------------------
 
-/// Open connections, or fewer if the process has too few files. Beyond: 503.
+/// Open connections, or fewer with too few files or little memory. Beyond: 503.
 inline constexpr std::size_t connections_max = 200'000;
 /// Open files that clients' sockets must leave free, mainly for the store.
 inline constexpr std::size_t files_reserve = 512;

@@ -21,7 +21,9 @@ inline constexpr std::size_t reserved_transfers = 512;
 /// when this one is written. An upload may exceed it by one read.
 inline constexpr std::size_t upload_piece_bytes = 192 * 1024;
 inline constexpr std::size_t download_piece_bytes = 512 * 1024;
-/// Unsent bytes of a transfer that the kernel holds. Beyond: the write waits.
+/// Replaces both sizes while the client's IP prefix exceeds its buffer quota.
+inline constexpr std::size_t throttled_piece_bytes = 32 * 1024;
+/// Unsent bytes of a response that the kernel holds. Beyond: the write waits.
 inline constexpr int transfer_unsent_bytes_max = 128 * 1024;
 /// After this time the next bytes end an upload's piece, however small it is.
 /// So a slow client loses little with its connection.

@@ -368,6 +368,8 @@ void http_call::ask() {
 void http_call::answered(const reply_view& reply) {
   if (command_.batch && reply.re != hello_rid) {
     command_.batch->take(reply);
+    if (hooks_)
+      hooks_->update_charge();
     ask();
   } else if (reply.ok.empty()) {
     finish(http_failure(reply.err));
@@ -381,6 +383,8 @@ void http_call::answered_page(std::string_view page) {
   if (command_.wait.count() == 0 || !is_empty_page(page, page_.empty()))
     return finish(http_json(std::string{page}));
   page_ = page;
+  if (hooks_)
+    hooks_->update_charge();
   asking_ = false;
   // The answer may lack changes that arrived after the command.
   if (std::exchange(has_changes_, false))

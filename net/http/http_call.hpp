@@ -46,6 +46,9 @@ public:
   [[nodiscard]] bool complete() const noexcept;
   [[nodiscard]] bool reads_feed() const noexcept { return reads_feed_; }
 
+  /// The size of the responses so far.
+  [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
+
   /// The connection has ended: the other outcomes are unknown.
   void give_up();
 
@@ -111,7 +114,16 @@ public:
   /// Runs a function later on the same thread.
   using defer = std::function<void(std::function<void()>)>;
 
+  /// Let the connection charge this call to the buffer budget. They are not
+  /// called after `done` or `abandon`.
+  struct buffer_hooks {
+    std::function<std::shared_ptr<buffer_account>(const user_id&)> charge_user;
+    std::function<void()> update_charge; // `waiting_bytes` has changed
+  };
+
   http_call(http_command command, on_response done, defer later);
+
+  void set_buffer_hooks(buffer_hooks hooks) { hooks_ = std::move(hooks); }
 
   /// `owner`: the new session's. Null if the node is full or stopping.
   void start(std::shared_ptr<session_events> owner);
@@ -130,12 +142,16 @@ public:
   void push(const outgoing& outgoing) override;
   void close(close_code code) override;
   void identified(std::chrono::milliseconds) override {}
+  std::shared_ptr<buffer_account> charge_user(const user_id& user) override {
+    return owner_ && hooks_ ? hooks_->charge_user(user) : nullptr;
+  }
   /// A reader of the feed may wait for long, so a revocation must reach it.
   [[nodiscard]] bool wants_events() const noexcept override {
     return command_.wait.count() > 0 || command_.reads_feed;
   }
   [[nodiscard]] std::size_t waiting_bytes() const noexcept override {
-    return 0;
+    return command_.text.size() + page_.size()
+           + (command_.batch ? command_.batch->bytes() : 0);
   }
 
 private:
@@ -147,6 +163,7 @@ private:
   http_command command_;
   on_response done_;
   defer later_;
+  std::optional<buffer_hooks> hooks_;
   std::shared_ptr<session_events> owner_; // null before and after the session
   std::string page_;                      // the last page without changes
   bool asking_ = false;                   // the command awaits its reply

@@ -8,10 +8,13 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 
 namespace caucus::net {
+
+class buffer_account;
 
 /// What happens to a frame when the socket is slow.
 enum class traffic : std::uint8_t {
@@ -67,6 +70,12 @@ public:
   /// session closes with `close_code::unauthorized`, unless a newer token came.
   /// Without any call it closes with `hello_timeout` after that limit.
   virtual void identified(std::chrono::milliseconds left) = 0;
+
+  /// Charges the connection's buffers to this user instead of its IP prefix.
+  /// Returns the user's account, or null if no budget applies.
+  virtual std::shared_ptr<buffer_account> charge_user(const user_id&) {
+    return nullptr;
+  }
 
   /// Makes the client's site pay for input that its user has not paid for.
   virtual void charge_site(std::size_t /*bytes*/) {}

@@ -122,6 +122,14 @@ void client_socket::async_handshake(any_handler handler) {
   run(shake_hands, std::move(handler));
 }
 
+void client_socket::report_input() {
+  if (session_ == nullptr
+      || unreported_bytes_ < limits::unmeasured_input_bytes_max)
+    return;
+  unreported_bytes_ = 0;
+  session_->update_charge();
+}
+
 void client_socket::read(asio::mutable_buffer into, any_handler handler) {
   if (socket_.is_open() && !meter_.try_pay())
     return read_later(into, std::move(handler));
@@ -138,12 +146,16 @@ void client_socket::read(asio::mutable_buffer into, any_handler handler) {
 }
 
 void client_socket::read_later(asio::mutable_buffer into, any_handler handler) {
+  if (session_ != nullptr) // input now piles up in the kernel
+    session_->measure_buffers();
   pause_ = std::make_unique<asio::steady_timer>(socket_.get_executor(),
                                                 limits::unpaid_input_pause);
   pause_->async_wait(
     [this, into, handler = std::move(handler)](error_code error) mutable {
       if (error)
         handler(error, 0);
+      else if (tcp_peer_has_closed(descriptor()))
+        handler(asio::error::connection_reset, 0);
       else
         read(into, std::move(handler));
     });
@@ -191,6 +203,13 @@ void client_socket::end_output() noexcept {
   say_goodbye();
   error_code ignored;
   socket_.shutdown(asio::socket_base::shutdown_send, ignored);
+}
+
+void client_socket::discard_backlog_on_close() noexcept {
+  error_code ignored;
+  if (tcp_buffer_bytes(descriptor()).output
+      > limits::unmeasured_output_bytes_max)
+    socket_.set_option(asio::socket_base::linger{true, 0}, ignored);
 }
 
 void client_socket::cut() noexcept {

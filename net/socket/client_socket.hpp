@@ -116,6 +116,14 @@ public:
 
   [[nodiscard]] input_meter& meter() noexcept { return meter_; }
 
+  [[nodiscard]] int descriptor() { return socket_.native_handle(); }
+
+  /// Beast reads many times before it calls the session back, so the socket
+  /// keeps the charge of `session` up to date meanwhile.
+  void report_input_to(monitored_connection& session) noexcept {
+    session_ = &session;
+  }
+
   /// Grows while the client still reads. Costs a system call.
   [[nodiscard]] std::uint64_t bytes_taken();
 
@@ -126,11 +134,14 @@ public:
   // object. If that moved first, they would be empty.
   template <class Buffers, class Handler>
   void async_read_some(const Buffers& into, Handler&& handler) {
+    report_input();
     const auto room = *buffer_list<asio::mutable_buffer, 1>{into}.begin();
     auto counted = [this, then = std::forward<Handler>(handler)](
                      error_code error, std::size_t size) mutable {
-      if (size != 0) // an aborted read may outlive the socket
+      if (size != 0) { // an aborted read may outlive the socket
         meter_.add(size);
+        unreported_bytes_ += size;
+      }
       std::move(then)(error, size);
     };
     if (ssl_ || !meter_.try_pay())
@@ -181,6 +192,10 @@ public:
   /// Closes the sending direction. With TLS, says so to the client first.
   void end_output() noexcept;
 
+  /// If much output is unsent, the close will reset the connection. Otherwise
+  /// the kernel would keep that output for minutes, outside of any budget.
+  void discard_backlog_on_close() noexcept;
+
   /// Closes both directions at once and aborts pending operations.
   void cut() noexcept;
 
@@ -189,6 +204,7 @@ public:
   friend void async_teardown(boost::beast::role_type role,
                              client_socket& stream, Handler&& handler) {
     stream.say_goodbye();
+    stream.discard_backlog_on_close();
     boost::beast::websocket::async_teardown(role, stream.socket_,
                                             std::forward<Handler>(handler));
   }
@@ -217,6 +233,7 @@ private:
   template <class Work>
   void run(Work work, any_handler handler, bool is_first = true);
 
+  void report_input();
   void read(asio::mutable_buffer into, any_handler handler);
   void read_later(asio::mutable_buffer into, any_handler handler);
   void write(const piece_list& from, any_handler handler);
@@ -227,6 +244,8 @@ private:
   std::unique_ptr<ssl_st, free_ssl> ssl_; // null: no TLS
   input_meter meter_;
   std::unique_ptr<asio::steady_timer> pause_; // null until a read must wait
+  monitored_connection* session_ = nullptr;
+  std::size_t unreported_bytes_ = 0;
   bool at_once_ = false;
 };
 

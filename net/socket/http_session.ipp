@@ -47,6 +47,7 @@ namespace http = boost::beast::http;
 template <class Stream>
 class http_session final
   : public timer_entry,
+    public monitored_connection,
     public http_stream,
     public std::enable_shared_from_this<http_session<Stream>> {
 public:
@@ -108,6 +109,30 @@ private:
     return static_cast<std::size_t>(std::distance(head.begin(), head.end()));
   }
 
+  std::size_t buffered_bytes() const override {
+    constexpr std::size_t bytes_per_line = 80; // Beast's overhead
+    auto bytes = buffer_.capacity() + parser_->get().body().size()
+                 + answer_.body.size() + piece_bytes_
+                 + (call_ ? call_->waiting_bytes() : 0);
+    for (const auto& line : parser_->get())
+      bytes += bytes_per_line + line.name_string().size() + line.value().size();
+    return bytes + parser_->get().target().size();
+  }
+
+  int descriptor() override { return stream_.descriptor(); }
+
+  void drop_connection() override {
+    stream_.discard_backlog_on_close();
+    on_shutdown();
+  }
+
+  bool has_buffer_room() const override { return charge().has_room(); }
+
+  /// No user id contains a colon.
+  void charge_buffers_to(address_key address) {
+    open_account("ip:" + std::to_string(site_of(address)));
+  }
+
   void read() {
     set_payer(peer_);
     parser_.emplace();
@@ -125,6 +150,7 @@ private:
   void parse() {
     // Frees the memory of earlier requests, because the client may stay idle.
     buffer_.shrink_to_fit();
+    update_charge();
     http::async_read_header(stream_, buffer_, *parser_,
                             bound(&http_session::on_header));
   }
@@ -140,8 +166,11 @@ private:
       = is_small ? limits::small_body_bytes_max : limits::http_body_bytes_max;
     const auto bytes
       = reads_body ? parser_->content_length().value_or(bytes_max) : 0;
+    const auto address = stream_.address();
+    const auto forwarded = forwarded_for();
+    charge_buffers_to(context_.guard.origin(address, forwarded));
     admitted_ = context_.guard.begin_request(
-      stream_.address(), forwarded_for(),
+      address, forwarded,
       {.is_upgrade = boost::beast::websocket::is_upgrade(parser_->get()),
        .has_large_body = !is_small && bytes > limits::small_body_bytes_max,
        .is_sign_on = declared_price(head) == http_ops::price::sign_on},
@@ -189,8 +218,9 @@ private:
   /// nothing more before it is answered, and `parse` waits for a pending read.
   void watch() {
     if (buffer_.size() != 0)
-      return;
+      return poll_for_close(true);
     watching_ = true;
+    poll_for_close(false);
     stream_.async_read_some(buffer_.prepare(limits::http_header_bytes_max / 16),
                             bound(&http_session::on_watched));
   }
@@ -201,9 +231,10 @@ private:
       return;
     buffer_.commit(size);
     const bool waits = client_ || call_;
-    if (error && waits)
+    // Asio reports the end of the input only once: another read would hang.
+    has_input_ended_ = error.failed();
+    if (error && (waits || reading_ || lingering_))
       return cut();
-    // After another error, the next read fails as well and handles it.
     if (reading_)
       parse();
     else if (lingering_)
@@ -302,6 +333,8 @@ private:
   }
 
   void route() {
+    update_charge();
+    poll_for_close(true);
     auto request = make_request();
     request.is_body_cut = !parser_->is_done();
     if (is_upload_path(request.target) || is_download_path(request.target))
@@ -359,6 +392,9 @@ private:
                                         make_defer());
     if (call_->wait().count() > 0)
       wake_after(call_->wait());
+    call_->set_buffer_hooks(
+      {[this](const user_id& user) { return open_account(user.value()); },
+       [this] { update_charge(); }});
     call_->start(accept());
     watch();
   }
@@ -414,10 +450,12 @@ private:
     settle_input();
     context_.guard.charge(admitted_, 0, now());
     const auto asked = header(http::field::sec_websocket_protocol);
-    std::make_shared<ws_session<Stream>>(std::move(stream_), context_.io,
-                                         std::move(slot_), std::move(owner))
-      ->start(http::request<http::string_body>{parser_->get().base()},
-              choose_subprotocol(asked).value_or(""));
+    stop_monitoring();
+    const auto session = std::make_shared<ws_session<Stream>>(
+      std::move(stream_), context_.io, std::move(slot_), std::move(owner));
+    session->charge_to(charge().account());
+    session->start(http::request<http::string_body>{parser_->get().base()},
+                   choose_subprotocol(asked).value_or(""));
   }
 
   // -- uploads and downloads --------------------------------------------------
@@ -434,7 +472,6 @@ private:
       = is_upload_path(request.target) ? make_upload : make_download;
     const auto transfer = make({*this, std::move(request), std::move(files),
                                 context_.guard.transfers(), make_defer()});
-    stream_.limit_unsent(limits::transfer_unsent_bytes_max);
     transfer_ = transfer;
     self_ = this->shared_from_this();
     wake_after(limits::transfer_wait_max);
@@ -456,6 +493,8 @@ private:
 
   void read_piece(on_piece then) override {
     on_piece_ = std::move(then);
+    piece_bytes_ = 0;
+    poll_for_close(false);
     piece_due_ = now() + limits::upload_piece_time;
     parser_->eager(true);
     buffer_.reserve(buffer_.max_size()); // or Beast reads 512 bytes at a time
@@ -467,13 +506,16 @@ private:
       return cut();
     auto& bytes = parser_->get().body();
     const bool is_due = !bytes.empty() && now() >= piece_due_;
-    if (!parser_->is_done() && !is_due
-        && bytes.size() < limits::upload_piece_bytes) {
+    const auto bytes_max = has_buffer_room() ? limits::upload_piece_bytes
+                                             : limits::throttled_piece_bytes;
+    if (!parser_->is_done() && !is_due && bytes.size() < bytes_max) {
       wake_after(limits::http_timeout);
       return http::async_read_some(stream_, buffer_, *parser_,
                                    bound(&http_session::fill_piece));
     }
     wake_after(limits::transfer_wait_max);
+    piece_bytes_ = bytes.size();
+    poll_for_close(true);
     const auto keep_alive = transfer_;
     std::exchange(on_piece_, nullptr)(std::exchange(bytes, {}),
                                       parser_->is_done());
@@ -500,6 +542,11 @@ private:
     on_piece_written_ = std::move(then);
     const auto body = is_head_ ? std::string_view{} : answer_.bytes();
     unsent_ = {asio::buffer(*head_), asio::buffer(body)};
+    if (body.size() > limits::unmeasured_output_bytes_max)
+      stream_.limit_unsent(limits::transfer_unsent_bytes_max);
+    piece_bytes_ = 0;
+    poll_for_close(false);
+    update_charge();
     wake_after(limits::http_timeout);
     stream_.async_write_some(unsent_, bound(&http_session::on_written));
   }
@@ -559,6 +606,7 @@ private:
       return cut();
     unsent_[1] += size - std::min(size, unsent_[0].size());
     unsent_[0] += size;
+    count_written(size);
     if (asio::buffer_size(unsent_) != 0) {
       if (transfer_)
         wake_after(limits::http_timeout);
@@ -566,9 +614,11 @@ private:
                                       bound(&http_session::on_written));
     }
     std::exchange(answer_, {}); // an assignment would keep the body's memory
+    update_charge();
     if (!on_piece_written_)
       return end_answer();
     wake_after(limits::transfer_wait_max);
+    poll_for_close(true);
     std::exchange(on_piece_written_, nullptr)();
   }
 
@@ -576,7 +626,8 @@ private:
     head_.reset();
     transfer_ = nullptr;
     self_ = nullptr;
-    if (admitted_.wait_ms != 0) // it would linger beyond its address's share
+    // A rejected request would linger beyond its address's share.
+    if (has_input_ended_ || admitted_.wait_ms != 0)
       return cut();
     if (!keep_alive_)
       return linger();
@@ -628,8 +679,12 @@ private:
     if (std::exchange(transfer_, nullptr))
       self = std::exchange(self_, nullptr);
     context_.io.wheel().cancel(*this);
+    stop_monitoring();
+    if (head_) // an incomplete response is of no use
+      stream_.discard_backlog_on_close();
     stream_.cut();
     slot_ = {};
+    admitted_.held = {};
   }
 
   Stream stream_;
@@ -652,6 +707,8 @@ private:
   std::chrono::milliseconds piece_due_{0};
   std::function<void()> on_piece_written_;
   std::uint64_t bytes_taken_ = 0; // by the client, at the last timeout
+  std::size_t piece_bytes_ = 0;   // of an upload, on their way to the disk
+  bool has_input_ended_ = false;
   bool has_asked_for_body_ = false;
   bool has_session_ = false; // the current request has begun one
   bool reading_ = false;
@@ -666,13 +723,16 @@ private:
 template <class Stream>
 http_session<Stream>::http_session(Stream&& stream, http_context& context,
                                    connection_slot slot)
-  : stream_(std::move(stream)), context_(context), slot_(std::move(slot)),
+  : monitored_connection(context.io.monitor()), stream_(std::move(stream)),
+    context_(context), slot_(std::move(slot)),
     buffer_(2 * limits::http_header_bytes_max) {}
 
 template <class Stream>
 void http_session<Stream>::start() {
   if (context_.io.stopping())
     return cut();
+  stream_.report_input_to(*this);
+  charge_buffers_to(peer_);
   read();
 }
 

@@ -3,6 +3,7 @@
 
 #include "model/limits.hpp"
 #include "model/message.hpp"
+#include "net/socket/connection_monitor.hpp"
 #include "net/socket/server_counters.hpp"
 #include "net/socket/timer_wheel.hpp"
 #include "support/encoding/cbor.hpp"
@@ -52,13 +53,17 @@ public:
 class io_thread {
 public:
   /// `seed`: for the jitter of pings. `now`: the monotonic clock, in ms.
-  io_thread(std::uint64_t seed, mono_ms now)
+  io_thread(std::uint64_t seed, mono_ms now,
+            std::shared_ptr<buffer_budget> budget
+            = std::make_shared<buffer_budget>())
     : context_(1), // 1: a single thread runs it
-      ticker_(context_), wheel_(now),
+      ticker_(context_), sweep_timer_(context_),
+      monitor_(std::move(budget), [this] { schedule_sweep(); }), wheel_(now),
       random_(static_cast<std::minstd_rand::result_type>(seed)) {}
 
   [[nodiscard]] asio::io_context& context() noexcept { return context_; }
   [[nodiscard]] timer_wheel& wheel() noexcept { return wheel_; }
+  [[nodiscard]] connection_monitor& monitor() noexcept { return monitor_; }
   [[nodiscard]] cbor_frames& cbor() noexcept { return cbor_; }
   [[nodiscard]] server_counters& counters() noexcept { return counters_; }
 
@@ -94,7 +99,7 @@ public:
     state->pieces.clear();
     state->buffers.clear();
     if (state->joined.capacity() > spare_bytes_max)
-      state->joined = {};
+      std::string{}.swap(state->joined);
     if (spare_writes_.size() < spare_max)
       spare_writes_.push_back(std::move(state));
   }
@@ -136,6 +141,7 @@ public:
   void shutdown() {
     draining_ = stopping_ = true;
     ticker_.cancel();
+    sweep_timer_.cancel();
     wheel_.shutdown();
     dirty_.clear();
   }
@@ -151,6 +157,16 @@ private:
     return time - now() > in_ms(limits::hang_time_max);
   }
 
+  void schedule_sweep() {
+    if (!is_ticking_ || stopping_)
+      return;
+    sweep_timer_.expires_after(limits::buffer_sweep_interval);
+    sweep_timer_.async_wait([this](boost::system::error_code error) {
+      if (!error && !stopping_)
+        counters_.evicted.add(monitor_.sweep());
+    });
+  }
+
   void flush() {
     flushing_.swap(dirty_);
     for (const auto& socket : flushing_)
@@ -164,6 +180,8 @@ private:
   server_counters counters_;
   asio::io_context context_;
   io_timer ticker_;
+  io_timer sweep_timer_;
+  connection_monitor monitor_;
   std::vector<std::shared_ptr<flushable>> dirty_;
   std::vector<std::shared_ptr<flushable>> flushing_;
   timer_wheel wheel_;

@@ -48,6 +48,10 @@ std::string text_of(const server_options& options,
 
 /// A running `io_thread`, and the objects that its HTTP sessions share.
 struct serving_thread {
+  explicit serving_thread(std::shared_ptr<buffer_budget> budget)
+    : io(std::random_device{}(), io_thread::monotonic_ms(), std::move(budget)) {
+  }
+
   /// Call it on this thread.
   void serve(tcp_socket socket, connection_slot slot) {
     if (tls)
@@ -55,7 +59,7 @@ struct serving_thread {
     serve_http(client_socket{std::move(socket)}, *context, std::move(slot));
   }
 
-  io_thread io{std::random_device{}(), io_thread::monotonic_ms()};
+  io_thread io;
   std::shared_ptr<session_acceptor> acceptor;
   std::optional<http_context> context;
   std::optional<tls_acceptor> tls; // empty: plain TCP, no TLS
@@ -207,7 +211,7 @@ struct server::impl {
       guard(options.addresses, options.limits, options.connections_max) {
     for (std::size_t i = 0; i < std::max<std::size_t>(options.io_threads, 1);
          ++i)
-      threads.push_back(std::make_unique<serving_thread>());
+      threads.push_back(std::make_unique<serving_thread>(budget));
   }
 
   io_thread& io(std::size_t index) { return threads.at(index)->io; }
@@ -263,6 +267,8 @@ struct server::impl {
   http_router router;
   address_guard guard;
   connection_gauge gauge;
+  std::shared_ptr<buffer_budget> budget
+    = std::make_shared<buffer_budget>(options.buffered_bytes_max);
   tls_keys keys;
   serving_threads threads;
   std::optional<listener> client_port; // destroyed before the contexts it uses
@@ -343,6 +349,8 @@ server_counts server::counts() const {
   for (const auto& serving : impl_->threads)
     result += serving->io.counters();
   result.open = impl_->gauge.open();
+  result.buffered_bytes = impl_->budget->used();
+  result.buffered_bytes_max = impl_->budget->size();
   return result;
 }
 

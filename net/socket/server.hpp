@@ -39,6 +39,8 @@ struct server_options {
   allowed_origins origins{};
   /// People reach the node by HTTPS, perhaps through a proxy.
   bool has_https_url = false;
+  /// The size of the `buffer_budget`.
+  std::size_t buffered_bytes_max = SIZE_MAX;
 };
 
 struct bind_result {

@@ -39,6 +39,7 @@ struct server_numbers {
   Number writes{};         // socket writes that carried these frames
   Number degraded{}; // times a write queue kept only heads for a slow reader
   Number dropped{};  // typing, marks and presence not sent to slow readers
+  Number evicted{};  // connections closed because the buffer budget ran out
 };
 
 /// The counts of one I/O thread.
@@ -47,6 +48,8 @@ using server_counters = server_numbers<counter>;
 /// Sums over all I/O threads.
 struct server_counts : server_numbers<std::uint64_t> {
   std::uint64_t open = 0; // connections right now
+  std::uint64_t buffered_bytes = 0;
+  std::uint64_t buffered_bytes_max = 0;
 
   server_counts& operator+=(const server_counters& more) noexcept {
     accepted += more.accepted.get();
@@ -63,6 +66,7 @@ struct server_counts : server_numbers<std::uint64_t> {
     writes += more.writes.get();
     degraded += more.degraded.get();
     dropped += more.dropped.get();
+    evicted += more.evicted.get();
     return *this;
   }
 };

@@ -2,9 +2,12 @@
 // includes the latter, whose `tcp_info` lacks the field we need.
 #include "net/socket/tcp_progress.hpp"
 
+#include <linux/sock_diag.h>
 #include <linux/tcp.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
+
+#include <poll.h>
 
 namespace caucus::net {
 
@@ -26,6 +29,19 @@ std::uint64_t tcp_bytes_acked(int socket) noexcept {
 
 std::uint32_t tcp_silence_ms(int socket) noexcept {
   return read_tcp_info(socket).tcpi_last_data_sent;
+}
+
+tcp_buffers tcp_buffer_bytes(int socket) noexcept {
+  std::uint32_t info[SK_MEMINFO_VARS]{};
+  socklen_t size = sizeof(info);
+  if (::getsockopt(socket, SOL_SOCKET, SO_MEMINFO, info, &size) != 0)
+    return {};
+  return {info[SK_MEMINFO_RMEM_ALLOC], info[SK_MEMINFO_WMEM_QUEUED]};
+}
+
+bool tcp_peer_has_closed(int socket) noexcept {
+  pollfd request{socket, POLLRDHUP, 0};
+  return ::poll(&request, 1, 0) > 0;
 }
 
 } // namespace caucus::net

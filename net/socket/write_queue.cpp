@@ -10,10 +10,12 @@
 
 namespace caucus::net {
 
-write_queue::pushed write_queue::push(const outgoing& outgoing) {
+write_queue::pushed write_queue::push(const outgoing& outgoing,
+                                      bool is_throttled) {
   auto size = outgoing.frame->size();
   if (outgoing.kind != traffic::control
-      && (late_ || waiting_bytes() + size > limits::write_queue_bytes_max))
+      && (late_ || is_throttled
+          || waiting_bytes() + size > limits::write_queue_bytes_max))
     return outgoing.kind == traffic::message ? keep_head(outgoing)
                                              : keep_latest(outgoing);
   frames_.push_back(outgoing.frame);

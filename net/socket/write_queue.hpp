@@ -41,7 +41,8 @@ public:
     overflow,
   };
 
-  pushed push(const outgoing& outgoing);
+  /// `is_throttled`: treats the credit as used up.
+  pushed push(const outgoing& outgoing, bool is_throttled = false);
 
   /// Whether there is nothing to take.
   [[nodiscard]] bool empty() const noexcept {
@@ -58,6 +59,13 @@ public:
 
   [[nodiscard]] std::size_t waiting_bytes() const noexcept {
     return queued_bytes_ + taken_bytes_;
+  }
+
+  /// An estimate that adds the overhead of frames and heads to `waiting_bytes`.
+  [[nodiscard]] std::size_t memory_bytes() const noexcept {
+    constexpr std::size_t bytes_per_item = 96;
+    const auto kept = late_ ? late_->heads.size() + late_->latest.size() : 0;
+    return waiting_bytes() + (frames_.size() - next_ + kept) * bytes_per_item;
   }
 
   [[nodiscard]] bool degraded() const noexcept { return late_ != nullptr; }

@@ -53,6 +53,7 @@ class ws_session final
   : public frame_sink,
     public flushable,
     public timer_entry,
+    public monitored_connection,
     public std::enable_shared_from_this<ws_session<Stream>> {
 public:
   using upgrade_request
@@ -76,7 +77,7 @@ public:
     if (phase_ == phase::closing || phase_ == phase::closed)
       return;
     auto before = queue_.degraded();
-    switch (queue_.push(outgoing)) {
+    switch (queue_.push(outgoing, is_throttled())) {
       case write_queue::pushed::queued: break;
       case write_queue::pushed::dropped: io_.counters().dropped.add(); break;
       case write_queue::pushed::overflow: overflowed_ = true; break;
@@ -86,6 +87,9 @@ public:
           io_.counters().degraded.add();
         break;
     }
+    // Receivers share an event's bytes, so it counts only once it has to wait.
+    if (writing_ || outgoing.kind == traffic::control)
+      update_charge();
     mark_dirty();
   }
 
@@ -108,6 +112,10 @@ public:
     io_.wheel().schedule(*this, io_.now()); // checks the token's time
   }
 
+  buffer_account_ptr charge_user(const user_id& user) override {
+    return open_account(user.value());
+  }
+
   void charge_site(std::size_t bytes) override {
     if (phase_ != phase::closed)
       meter().add(bytes);
@@ -128,6 +136,7 @@ public:
     if (overflowed_)
       return finish(close_code::stalled);
     write();
+    update_charge();
   }
 
   void on_timer(mono_ms now) override {
@@ -152,6 +161,33 @@ private:
   template <class Method>
   auto bound(Method method) {
     return boost::beast::bind_front_handler(method, this->shared_from_this());
+  }
+
+  // -- the buffer budget ------------------------------------------------------
+
+  std::size_t buffered_bytes() const override {
+    // The buffer for joined frames is a copy of them.
+    return large_.size() + queue_.memory_bytes()
+           + (writing_ ? writing_->joined.size() : 0);
+  }
+
+  int descriptor() override { return ws_.next_layer().descriptor(); }
+
+  void drop_connection() override {
+    auto keep_alive = this->shared_from_this();
+    finish(close_code::stalled);
+  }
+
+  void on_buffers_measured() override {
+    if (phase_ == phase::open)
+      resume_reading();
+  }
+
+  /// A user's connections that keep up still work when the quota is used up.
+  [[nodiscard]] bool is_throttled() const {
+    const auto unsent
+      = kernel_output_bytes() + (writing_ ? queue_.waiting_bytes() : 0);
+    return unsent >= limits::buffer_unit_bytes && !charge().has_room();
   }
 
   // -- reading ----------------------------------------------------------------
@@ -232,28 +268,30 @@ private:
     owner_->on_message(message);
     // Free the large buffer, because the session may be idle now.
     std::string{}.swap(large_);
-    if (must_pause(limits::write_queue_pause_bytes)) {
-      paused_ = true;
-      timer_.paused(true);
-      return;
-    }
-    read();
+    update_charge();
+    read_or_pause(limits::write_queue_pause_bytes);
   }
 
   /// Commands stay in the socket if the owner wants no more, or if the client
   /// sends but does not read.
-  [[nodiscard]] bool must_pause(std::size_t waiting_bytes_max) const {
-    return phase_ == phase::open
-           && (messages_read_ >= read_limit_
-               || queue_.waiting_bytes() > waiting_bytes_max);
+  void read_or_pause(std::size_t waiting_bytes_max) {
+    const bool is_open = phase_ == phase::open;
+    const bool is_busy = is_open
+                         && (messages_read_ >= read_limit_
+                             || queue_.waiting_bytes() > waiting_bytes_max);
+    // The ping timeout still applies to a throttled client. Its output may all
+    // be in the kernel, where no write would time out.
+    timer_.paused(is_busy);
+    const bool must_pause = is_busy || (is_open && is_throttled());
+    if (std::exchange(paused_, must_pause) != must_pause)
+      poll_for_close(must_pause);
+    if (!must_pause)
+      read();
   }
 
   void resume_reading() {
-    if (!paused_ || must_pause(limits::write_queue_pause_bytes / 2))
-      return;
-    paused_ = false;
-    timer_.paused(false);
-    read();
+    if (paused_)
+      read_or_pause(limits::write_queue_pause_bytes / 2);
   }
 
   // -- writing ----------------------------------------------------------------
@@ -295,7 +333,7 @@ private:
     ws_.async_write(bytes, bound(&ws_session::on_write));
   }
 
-  void on_write(error_code error, std::size_t) {
+  void on_write(error_code error, std::size_t size) {
     io_.give_back(std::move(writing_));
     timer_.write_ended();
     if (phase_ == phase::closed)
@@ -303,6 +341,7 @@ private:
     if (error)
       return broken(error);
     queue_.written();
+    count_written(size);
     resume_reading();
     if (!queue_.empty() || phase_ == phase::closing)
       mark_dirty(); // may be inside `async_write`, so do not write here
@@ -384,6 +423,8 @@ private:
     io_.wheel().cancel(*this);
     if (!timer_.is_identified())
       meter().settle();
+    stop_monitoring();
+    ws_.next_layer().discard_backlog_on_close();
     ws_.next_layer().cut();
     queue_.clear();
     slot_ = {};
@@ -434,7 +475,7 @@ private:
   bool cbor_ = false; // messages are binary
   bool dirty_ = false;
   bool pinging_ = false;
-  bool paused_ = false;     // see `must_pause`
+  bool paused_ = false;     // see `read_or_pause`
   bool overflowed_ = false; // `flush` must end the session: `push` cannot
   bool close_sent_ = false;
   std::array<char, 128> first_; // large enough for most messages
@@ -445,9 +486,11 @@ template <class Stream>
 ws_session<Stream>::ws_session(Stream&& stream, io_thread& io,
                                connection_slot slot,
                                std::shared_ptr<session_events> owner)
-  : ws_(std::move(stream)), io_(io), slot_(std::move(slot)),
-    owner_(std::move(owner)),
-    timer_(io.now(), io.jitter(session_timer::jitter_max)) {}
+  : monitored_connection(io.monitor()), ws_(std::move(stream)), io_(io),
+    slot_(std::move(slot)), owner_(std::move(owner)),
+    timer_(io.now(), io.jitter(session_timer::jitter_max)) {
+  ws_.next_layer().report_input_to(*this);
+}
 
 template <class Stream>
 void ws_session<Stream>::start(const upgrade_request& request,

@@ -1,6 +1,8 @@
 // Sends the file behind a signed address, piece by piece.
+#include "model/limits/files.hpp"
 #include "net/transfer/file_headers.hpp"
 #include "net/transfer/http_transfer.hpp"
+#include "support/image_header.hpp"
 
 #include <algorithm>
 
@@ -26,7 +28,7 @@ public:
         http_error(errc::forbidden, "this address is wrong, or has expired"));
     file_ = std::move(*file);
     if (const auto known = stream.field("If-Range");
-        !is_head() && (known.empty() || known == etag()))
+        !is_head() && !must_check_image() && (known.empty() || known == etag()))
       range_ = read_range(stream.field("Range"), file_.size);
     left_ = range_.value_or(byte_range{0, file_.size});
     if (left_.begin == left_.end)
@@ -41,14 +43,39 @@ private:
     return context_.request.method == http_method::head;
   }
 
+  /// Browsers decode an <img> by its content, whatever its declared type is. So
+  /// `?image` gets only files whose header shows that decoding is cheap.
+  [[nodiscard]] bool must_check_image() const {
+    return !has_begun_ && !is_head()
+           && query_has(context_.request.target, "image");
+  }
+
+  [[nodiscard]] std::optional<http_response>
+  check_image(std::string_view first_piece) const {
+    const auto image = read_image_header(first_piece);
+    if (!image)
+      return http_problem(
+        415, errc::bad_request,
+        "the file is not a PNG, JPEG, GIF, WebP or BMP image");
+    if (image->pixels > (file_.size <= limits::avatar_bytes_max
+                           ? limits::small_image_pixels_max
+                           : limits::image_pixels_max))
+      return http_error(errc::too_large, "the image has too many pixels");
+    return std::nullopt;
+  }
+
   /// Browsers continue a broken download only if it has one.
   [[nodiscard]] std::string etag() const { return '"' + file_.object + '"'; }
 
   /// The headers wait for the first piece, because the store may fail. For the
   /// same reason HEAD reads one byte.
   void read_next() {
-    const auto length = std::min<std::uint64_t>(
-      left_.end - left_.begin, is_head() ? 1 : limits::download_piece_bytes);
+    const auto bytes_max
+      = must_check_image() || context_.stream.has_buffer_room()
+          ? limits::download_piece_bytes
+          : limits::throttled_piece_bytes;
+    const auto length = std::min<std::uint64_t>(left_.end - left_.begin,
+                                                is_head() ? 1 : bytes_max);
     context_.files->read_piece(
       {file_.object, left_.begin, length, context_.request.from},
       resume_with<file_answer>(
@@ -57,6 +84,9 @@ private:
 
   void send_piece(file_answer answer) {
     auto& stream = context_.stream;
+    if (answer.error == errc::none && must_check_image())
+      if (auto rejection = check_image(answer.bytes))
+        return stream.respond(std::move(*rejection));
     const bool is_first = !std::exchange(has_begun_, true);
     if (answer.error != errc::none)
       return is_first ? stream.respond(http_error(answer.error, answer.text))

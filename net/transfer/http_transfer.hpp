@@ -23,6 +23,9 @@ public:
   /// A header of the request. Empty: there is none.
   [[nodiscard]] virtual std::string_view field(std::string_view name) const = 0;
 
+  /// False: the client's IP prefix has used up its quota of the buffer budget.
+  [[nodiscard]] virtual bool has_buffer_room() const = 0;
+
   /// The owner of a new session. Null if the node is full or stopping.
   virtual std::shared_ptr<session_events> accept() = 0;
 

@@ -72,6 +72,9 @@ public:
   input_meter& meter() { return meter_; }
   void end_next_write_at_once() {}
   void limit_unsent(int) {}
+  int descriptor() { return -1; }
+  void report_input_to(monitored_connection&) {}
+  void discard_backlog_on_close() {}
   void end_output() { close(); }
   void cut() { close(); }
 

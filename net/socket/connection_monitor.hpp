@@ -1,0 +1,111 @@
+// Charges the buffers of connections to the node's budget, evicts connections
+// when it runs out, and detects closed connections that nobody reads from.
+#pragma once
+
+#include "net/session/buffer_budget.hpp"
+#include "net/socket/tcp_progress.hpp"
+
+#include <boost/intrusive/list.hpp>
+
+#include <functional>
+#include <optional>
+
+namespace caucus::net {
+
+class connection_monitor;
+
+using monitor_hook = boost::intrusive::list_base_hook<
+  boost::intrusive::tag<connection_monitor>,
+  boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
+
+/// The base of HTTP and WebSocket sessions. The monitor visits a connection
+/// only while it buffers bytes or does not read, so idle ones cost no CPU.
+///
+/// Thread: the I/O thread's.
+class monitored_connection : public monitor_hook {
+public:
+  explicit monitored_connection(connection_monitor& monitor)
+    : monitor_(monitor) {}
+  virtual ~monitored_connection() = default;
+
+  /// Call this when `buffered_bytes` has changed.
+  void update_charge();
+
+  /// Also measures the kernel's buffers, which count towards a container's
+  /// memory limit. Costs a system call.
+  void measure_buffers();
+
+  void charge_to(buffer_account_ptr account) {
+    charge_.move_to(std::move(account));
+  }
+
+protected:
+  /// The bytes that this process holds for the connection.
+  [[nodiscard]] virtual std::size_t buffered_bytes() const = 0;
+  /// The socket's file descriptor, or -1.
+  [[nodiscard]] virtual int descriptor() = 0;
+  /// Closes the connection, discards its output, and calls `stop_monitoring`.
+  /// Must not destroy any other connection.
+  virtual void drop_connection() = 0;
+  /// Called at each visit, because the quota may have room again.
+  virtual void on_buffers_measured() {}
+
+  /// Moves the charge to the account with this name, and returns that account.
+  buffer_account_ptr open_account(const std::string& name);
+
+  /// Call this when the kernel has accepted `bytes` of output.
+  void count_written(std::size_t bytes);
+
+  /// Pass true while no pending read or write would notice a disconnect.
+  void poll_for_close(bool is_enabled);
+
+  /// Releases the charge for good.
+  void stop_monitoring();
+
+  [[nodiscard]] const buffer_charge& charge() const noexcept { return charge_; }
+  [[nodiscard]] std::size_t kernel_output_bytes() const noexcept {
+    return kernel_.output;
+  }
+
+private:
+  friend class connection_monitor;
+
+  void check_connection();
+
+  connection_monitor& monitor_;
+  buffer_charge charge_{buffer_kind::socket};
+  tcp_buffers kernel_;               // at the last measurement
+  std::size_t unmeasured_bytes_ = 0; // written since then
+  std::optional<std::uint8_t> sweeps_until_poll_;
+  bool is_stopped_ = false;
+};
+
+/// Monitors the connections of one I/O thread.
+class connection_monitor {
+public:
+  /// `request_sweep` must cause a later call of `sweep`.
+  connection_monitor(std::shared_ptr<buffer_budget> budget,
+                     std::function<void()> request_sweep)
+    : budget_(std::move(budget)), request_sweep_(std::move(request_sweep)) {}
+
+  /// Returns the number of evicted connections.
+  std::size_t sweep();
+
+private:
+  friend class monitored_connection;
+
+  using list
+    = boost::intrusive::list<monitored_connection,
+                             boost::intrusive::base_hook<monitor_hook>,
+                             boost::intrusive::constant_time_size<false>>;
+
+  void add(monitored_connection& connection);
+  std::size_t evict();
+
+  std::shared_ptr<buffer_budget> budget_;
+  std::function<void()> request_sweep_;
+  list connections_;
+  bool is_sweep_requested_ = false;
+};
+
+} // namespace caucus::net
