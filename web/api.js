@@ -7,7 +7,7 @@ import { fetchJson, post, withSignal } from "./client/http.js";
 import * as signOn from "./client/sign_on.js";
 import { keyOf } from "./base_url.js";
 import { errorText } from "./i18n/errors.js";
-import { t } from "./i18n/i18n.js";
+import { isEnglish, t } from "./i18n/i18n.js";
 import { nodes } from "./nodes.js";
 
 const SESSION_KEY = keyOf("session");
@@ -31,6 +31,9 @@ function textOf(error) {
       return t("The server cannot answer right now. Try again in a moment.");
     case "disconnected":
       return t("The server cannot be reached. Check your connection.");
+    case "forbidden": // only the server's text names the cause, such as a proxy's Host header
+      return isEnglish() ? error.message
+        : t("The server does not accept this: {detail}", { detail: error.message });
     default:
       return errorText(error);
   }

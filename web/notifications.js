@@ -56,7 +56,10 @@ export class Notifications {
 
   async sendTest() {
     await this.keepOn();
-    await this.#client.request("push.test", { device: deviceName(this.#storage) });
+    await this.#client.request("push.test", { device: deviceName(this.#storage) }).catch(error => {
+      throw error.code !== "refused" ? error
+        : new Error(t("The test notification failed: {reason}", { reason: error.message }));
+    });
   }
 
   async isOn() {

@@ -1,8 +1,27 @@
 // The bar that says that there is no connection, and what happens
 // next.
 
+import { BASE } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
+
+const PROBE_TIMEOUT_MS = 5_000;
+/** A single failure may only mean that the server has just restarted. */
+const FAILURES_UNTIL_PROXY_HINT = 2;
+
+function isServerReady() {
+  return fetch(`${BASE}/readyz`, { cache: "no-store", signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) })
+    .then(response => response.ok, () => false);
+}
+
+/** A connection also fails if the server rejects its `hello`, which is not a proxy's fault. */
+function canOpenSocket() {
+  const socket = new WebSocket(`${BASE.replace(/^http/, "ws")}/ws`);
+  return new Promise(resolve => {
+    socket.onopen = () => resolve(true);
+    socket.onclose = () => resolve(false);
+  }).finally(() => socket.close());
+}
 
 /** Returns {element, draw}. */
 export function bannerView(store) {
@@ -18,12 +37,27 @@ export function bannerView(store) {
   let retryAt = 0;
   let drawn = null;
   let timer = null;
+  let hasConnected = false;
+  let failuresWhileReady = 0;
+
+  function showText(usual) {
+    const blamesProxy = !hasConnected && failuresWhileReady >= FAILURES_UNTIL_PROXY_HINT;
+    element.classList.toggle("long", blamesProxy);
+    text.textContent = !blamesProxy ? usual
+      : t("The server responds, but WebSocket connections fail. A reverse proxy must forward the "
+          + "Host, Upgrade and Connection headers.");
+  }
+
+  /** Browsers hide why a WebSocket handshake failed, so compare it with plain HTTP. */
+  async function countFailure() {
+    failuresWhileReady = await isServerReady() && !await canOpenSocket() ? failuresWhileReady + 1 : 0;
+  }
 
   function countDown() {
     const seconds = Math.ceil((retryAt - performance.now()) / 1000);
     const cause = navigator.onLine ? t("No connection.") : t("You are offline.");
-    text.textContent = `${cause} ${
-      seconds > 1 ? t("Next try in {seconds} s.", { seconds }) : t("Trying again…")}`;
+    showText(`${cause} ${
+      seconds > 1 ? t("Next try in {seconds} s.", { seconds }) : t("Trying again…")}`);
   }
 
   function draw() {
@@ -31,17 +65,20 @@ export function bannerView(store) {
       return;
     drawn = store.connection;
     const { state, retryMs } = drawn;
+    hasConnected ||= state === "online";
     clearInterval(timer);
     element.dataset.state = state;
     element.classList.toggle("shown", state !== "online");
     now.hidden = state === "connecting" || state === "online";
     now.textContent = state === "stopped" ? t("Reload") : t("Try now");
     if (state === "connecting")
-      text.textContent = t("Connecting…");
+      showText(t("Connecting…"));
     else if (state === "stopped")
       text.textContent = t("The server has closed the connection.");
     if (state !== "waiting")
       return;
+    if (!hasConnected)
+      countFailure();
     retryAt = performance.now() + retryMs;
     countDown();
     timer = setInterval(countDown, 500);

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { after, before, it } from "node:test";
 
-import { Person } from "../support/person.mjs";
+import { PASSWORD, Person } from "../support/person.mjs";
 import { Proxy } from "../support/proxy.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
@@ -28,6 +28,19 @@ withNode("behind a proxy that serves the node in a folder", scene => {
     assert.deepEqual(proxy.strays.filter(path => path !== "/favicon.ico"), []);
     await scene.leave(anna, ben);
   });
+
+  for (const [header, options, event] of [["Host", { host: "upstream" }, "origin_refused"],
+                                          ["Upgrade", {}, "proxy_upgrade_missing"]])
+    it(`the web client and the log name a missing ${header} header`, { timeout: LIMIT_MS }, async t => {
+      const broken = await Proxy.start(scene.node, "/", { dropsUpgrade: true, ...options });
+      t.after(() => broken.stop());
+      const anna = await Person.arrive(scene.browser, broken.url, scene.name("anna"));
+      await anna.page.getByRole("tab", { name: "Register" }).click();
+      await anna.knock(PASSWORD);
+      await anna.page.getByText(RegExp(`reverse proxy must forward .*${header}`)).waitFor();
+      await scene.node.prints(RegExp(`msg=${event} reason=.*${header}`));
+      await anna.leave();
+    });
 
   it("the page installs itself and its push worker for that folder only",
      { timeout: LIMIT_MS }, async () => {

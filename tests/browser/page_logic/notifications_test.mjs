@@ -97,6 +97,12 @@ function workerHandlers(registration, fetch, clients) {
   return handlers;
 }
 
+test("a rejected test shows the push service's response", async () => {
+  const client = { request: () => Promise.reject({ code: "refused", message: "HTTP 403" }) };
+  const notifications = new Notifications(client, { workers: null, storage: { getItem: () => "web" } });
+  await assert.rejects(notifications.sendTest(), /test notification failed: .?HTTP 403/);
+});
+
 test("if the browser changes the subscription, the worker subscribes again", async () => {
   const asked = [];
   const handlers = workerHandlers(

@@ -11,8 +11,9 @@ export class Proxy {
   #server;
   #sockets = new Set();
 
-  /** `folder` is a path such as "/chat/". */
-  static async start(node, folder) {
+  /** `folder` is a path such as "/chat/". Like nginx by default, a proxy with `dropsUpgrade` forwards
+   * WebSocket handshakes as plain requests, and one with `host` replaces that header. */
+  static async start(node, folder, { dropsUpgrade = false, host } = {}) {
     const proxy = new Proxy();
     proxy.#server = createServer((asked, answer) => {
       const path = proxy.#innerPath(asked.url, folder);
@@ -20,15 +21,16 @@ export class Proxy {
         return answer.writeHead(404).end();
       asked.pipe(request({
         host: "127.0.0.1", port: node.port, path, method: asked.method,
-        headers: asked.headers,
+        headers: { ...asked.headers, ...host && { host }, ...dropsUpgrade && { connection: "close" } },
       }, reply => {
         answer.writeHead(reply.statusCode, reply.headers);
         reply.pipe(answer);
       }).on("error", () => answer.destroy()));
     });
     proxy.#server.on("connection", socket => proxy.#keep(socket));
-    proxy.#server.on("upgrade", (asked, socket, head) =>
-      proxy.#upgrade(node, folder, asked, socket, head));
+    if (!dropsUpgrade)
+      proxy.#server.on("upgrade", (asked, socket, head) =>
+        proxy.#upgrade(node, folder, asked, socket, head));
     proxy.#server.listen(0, "127.0.0.1");
     await once(proxy.#server, "listening");
     proxy.url = `http://127.0.0.1:${proxy.#server.address().port}${folder}`;
