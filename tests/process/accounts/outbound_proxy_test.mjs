@@ -48,5 +48,6 @@ test("the operator's addresses and push services use the proxy, and a user's do 
   const wanted = ["127.0.0.1:1", "shop.invalid:443", "web.push.apple.com:443"];
   await until(() => `more than ${[...asked]}`, () => wanted.every((host) => asked.has(host)));
   assert.deepEqual([...asked].sort(), wanted);
+  await until("the cause", () => /webhook_failed.*--outbound-proxy responded with HTTP 502/.test(node.said));
   assert(!node.said.includes("sesame"));
 });

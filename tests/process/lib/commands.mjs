@@ -3,10 +3,20 @@
 // A command without a case here makes all these tests fail.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { json } from "node:stream/consumers";
 import { password_hash } from "./back_end.mjs";
 import { readText } from "./contract/contract_files.mjs";
 
 const text = (scene) => ({ text: scene.text ?? "hello" });
+
+/// Accepts `push.test`, which waits for the response. Other pushes stay queued.
+const pushService = createServer(async (request, response) => {
+  const { type } = await json(request).catch(() => ({}));
+  response.writeHead(type === "test" ? 201 : 503, { connection: "close" }).end();
+});
+await once(pushService.listen(0, "127.0.0.1").unref(), "listening");
 
 /// A user with a password, whom each test creates with `user.put`.
 export const forgetful = { user: "forgetful", password_hash };
@@ -124,7 +134,7 @@ const cases = {
   "report.list": { fields: () => ({}) },
   "report.close": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "msg.report" },
   "push.register": { undo: "push.unregister", fields: () => ({ device: "phone",
-    kind: "webhook", url: "http://127.0.0.1:9/push", secret: "s".repeat(16) }) },
+    kind: "webhook", url: `http://127.0.0.1:${pushService.address().port}/push`, secret: "s".repeat(16) }) },
   "push.test": { fields: () => ({}) },
   "push.unregister": { fields: () => ({ device: "phone" }), undo: "push.register" },
   "user.put": { fields: ({ user, data }) => ({ user, name: "New", data }),

@@ -33,7 +33,8 @@ before(async () => {
     "/secret": article({ title: "Secret" }) });
   // No option for private addresses, and no proxy, may count for previews.
   const proxy = `http://127.0.0.1:${sites.variables.HTTP_PORT}`;
-  node = await Node.start({ args: ["--push-private", "--outbound-proxy", proxy, "--no-proxy", "127.0.0.1"],
+  node = await Node.start({ args: ["--push-private", "--outbound-proxy", proxy, "--no-proxy", "127.0.0.1",
+    "--outbound-deny", "93.184.217.0/24"],
     wrap: [...clocks.wrap("node"), `SSL_CERT_FILE=${dir}/ca.pem`, `http_proxy=${proxy}`, ...sites.wrap] });
   key = await addKey(node, "shop");
   shop = await Client.open(node, { user: "shop", token: key });
@@ -105,10 +106,26 @@ test("a writer can neither change a card, nor keep it without its link", async (
   assert.deepEqual((await preview(url, { cid: "own" })).card, withoutPicture);
 });
 
+test("neither previews nor pushes reach the address of the node's own host name", async (t) => {
+  // All names under .test have the same public address.
+  const own = await Node.start({ args: ["--client-url", "https://chat.test"],
+    wrap: ["env", `SSL_CERT_FILE=${dir}/ca.pem`, ...sites.wrap] });
+  t.after(() => own.remove());
+  const ann = await Client.open(own, ...await own.accounts("ann"));
+  const { conv } = await ann.ask("conv.create", { kind: "direct", members: [] });
+  const requestsBefore = sites.requests.length;
+  assert.deepEqual(await ann.ask("link.preview", { conv, url }), {});
+  await ann.ask("push.register", { device: "d", kind: "webhook", url: "https://changing.test/", secret: "s".repeat(16) });
+  assert.equal(await ann.refusal("push.test", {}), "refused");
+  assert.equal(sites.requests.length, requestsBefore);
+  assert.equal((await ann.ask("link.preview", { conv, url: "http://93.184.216.35/tea" })).card.title, "Tea & cake");
+});
+
 test("the node calls no private address, however a link leads there", async () => {
   const { preview } = await newScene();
   const port = sites.variables.HTTP_PORT;
   const hosts = ["127.0.0.1", "localhost", "0x7f.1", "2130706433", "0", "169.254.169.254", "intranet.test",
+    "168.63.129.16", "93.184.217.1", "[64:ff9b::93.184.217.1]",
     "[::1]", "[::ffff:10.0.0.1]", "[64:ff9b::a00:1]", `127.0.0.1:${port}`, "news.test:8080", "news.test@10.0.0.1"];
   for (const link of [...hosts.map((host) => `http://${host}/secret`), "file:///etc/passwd", "ftp://news.test:80/secret"]) {
     sites.pages["/away"] = redirect(link);

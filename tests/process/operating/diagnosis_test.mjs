@@ -41,7 +41,11 @@ before(async () => {
   key = await addKey(node, "crm");
   for (const user of [...members, "late"]) await command(null, "user.put", { user });
   await command(null, "conv.put", { conv, members });
-  for (const user of ["refused", "waiting"]) await command(user, "push.register", receiver.webhook(user));
+  // Two host names, because a push service that fails for two users is a status warning.
+  for (const [user, host] of [["refused", "localhost"], ["waiting", "127.0.0.1"]]) {
+    const device = receiver.webhook(user);
+    await command(user, "push.register", { ...device, url: device.url.replace("127.0.0.1", host) });
+  }
   await command("blocker", "block.add", { user: "ann" });
   await command("quiet", "conv.notify", { conv, level: "nothing" });
   ({ seq } = await command("ann", "msg.send", { conv, cid: "c", body: { text: "confidential" } }));

@@ -16,7 +16,7 @@ import { parallel, until } from "../lib/wait.mjs";
 /// loses anything by choosing its node. The cluster stores `files` in a way of its own.
 const machineOptions = RegExp(`^(${[
   "help|version|config|repair|trust-clock|log-level|data|files|min-free|block-cache-mib|.*-threads|backup-.*",
-  "listen|client-url|(client-)?tls-.*|.*-proxy|unlimited-address|metrics-token-file",
+  "listen|client-url|(client-)?tls-.*|.*-proxy|outbound-deny|unlimited-address|metrics-token-file",
   "initial-registration|node|zone|bootstrap-expect|cluster-.*|discovery-.*"].join("|")})$`);
 
 const work = tempDir();
@@ -128,7 +128,7 @@ describe("a cluster whose third node has other options", () => {
     const token = sign({ ...claims("sam", 600), iss: "shop" }, secret);
     await (await Client.open(third, { user: "sam", token })).close();
     for (const label of ["One", "Two"]) {
-      await set(third, "oidc", `issuer=https://id.example,client_id=c,secret=${file},label=${label}`);
+      await set(third, "oidc", `issuer=https://127.0.0.1:1,client_id=c,secret=${file},label=${label}`);
       assert.deepEqual((await request(third, "GET", "register")).oidc, { label });
     }
     assert(!(first.said + third.said + await set(first, "--json")).includes(secret));

@@ -150,6 +150,6 @@ test("a refused origin leaves a line in the log, also for a frame", async (t) =>
     t.after(() => own.remove());
     get(own.http + path, { headers }, (answer) => answer.resume());
     await until("the line", () => own.said.includes(
-      'msg=origin_refused reason="https://shop.example is not in --allow-origin"'));
+      'msg=origin_refused reason="https://shop.example is not in --allow-origin'));
   }
 });

@@ -295,6 +295,28 @@ test("a process follows a failover of Redis", async () => {
   }
 });
 
+test("a subscription whose connection goes silent is replaced", async (t) => {
+  const subscriptions = [];
+  const proxy = createServer((near) => {
+    const far = connect(redis.port, "127.0.0.1");
+    near.on("error", () => far.destroy()).pipe(far);
+    far.on("error", () => near.destroy()).pipe(near);
+    near.on("data", (bytes) => bytes.includes("SUBSCRIBE") && subscriptions.push(far));
+  }).listen(0, "127.0.0.1").unref();
+  await once(proxy, "listening");
+  const node = await startSimple(proxy.address());
+  t.after(() => node.remove());
+  const client = await Client.open(node, ...await node.accounts("silent"));
+  const { conv: notes } = await create(client);
+  const roundTrip = (text) => until(`the message "${text}"`, async () => {
+    await client.send(notes, text);
+    return client.events.some(({ body }) => body?.text === text);
+  }, { pause: 200 });
+  await roundTrip("before");
+  for (const far of subscriptions) far.unpipe().resume();
+  await roundTrip("after");
+});
+
 test("SIGHUP does not end a process", async () => {
   for (const signal of ["SIGHUP", "SIGUSR1", "SIGUSR2"])
     process.kill(here.pid, signal);
