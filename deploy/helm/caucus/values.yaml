@@ -17,6 +17,12 @@ secretName: caucus
 options:
   # Where people reach the Service.
   client-url: http://127.0.0.1:8080
+  # The pods of your ingress. Without this, all clients share one rate limit.
+  # There is no safe default: a trusted address can claim any client address.
+  # trusted-proxy: [10.42.0.0/16]
+  # Backups are encrypted with the key `backup.key` of your Secret.
+  # backup-to: s3://chat-backups
+  # backup-key-file: /etc/caucus/backup.key
 
 # Variables such as AWS_ACCESS_KEY_ID: [{secretRef: {name: my-bucket}}].
 envFrom: []
