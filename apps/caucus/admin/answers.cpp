@@ -170,7 +170,8 @@ std::string lines_of_health(const json& cluster) {
     letter = std::toupper(letter, std::locale::classic());
   auto phrases = cluster.value("problems", row{});
   if (cluster.contains("summary"))
-    phrases.insert(phrases.begin(), field_text(cluster, "summary"));
+    phrases.push_back((phrases.empty() ? "" : "the cluster ")
+                      + field_text(cluster, "summary"));
   out += ": " + joined_phrases(phrases) + '\n';
   for (const auto& step : cluster.value("advice", row{}))
     out += "to do: " + step + '\n';
@@ -260,8 +261,8 @@ std::string table_of_nodes(const json& cluster) {
               ? ", controller on node " + field_text(cluster, "controller")
               : ", no controller")
          + '\n' + aligned(rows) + line_of_upgrade(cluster)
-         + lines_of_files(cluster) + line_of_last_backup(cluster)
-         + lines_of_jobs(cluster);
+         + (cluster.contains("files") ? line_of_file_store(cluster) : "")
+         + line_of_last_backup(cluster) + lines_of_jobs(cluster);
 }
 
 std::string table_of_settings(const json& answer) {

@@ -41,15 +41,34 @@ int print_missing_status(const admin_options& options, bool is_critical,
 std::string ask_status(const admin_options& options) {
   using std::chrono::steady_clock;
   const auto until = steady_clock::now() + status_retry_time;
-  for (;; std::this_thread::sleep_for(limits::admin_poll)) {
+  for (std::string text;; std::this_thread::sleep_for(limits::admin_poll)) {
     const auto left
       = std::chrono::round<std::chrono::seconds>(until - steady_clock::now());
-    auto text = ask(options, "GET", "/api/v1/admin/cluster", json{},
-                    admin_request_time, left, until + status_answer_time);
+    try {
+      text = ask(options, "GET", "/api/v1/admin/cluster", json{},
+                 admin_request_time, left, until + status_answer_time);
+    } catch (const unanswered_request&) {
+      if (text.empty())
+        throw;
+      return text; // critical too, and it has the cause
+    }
     if (json::parse(text).at("health") != "critical"
         || steady_clock::now() >= until)
       return text;
   }
+}
+
+/// A node of 1.0.0 sends no probe write, and counts replicas that lack up to 64
+/// entries. But its status shows who still lacks entries after 2 s.
+void add_lagging_nodes(const admin_options& options, json& answer) {
+  const auto status = json::parse(ask(options, "GET", "/api/v1/admin/cluster"));
+  auto& obstacles = answer.at("obstacles");
+  if (!status.contains("controller"))
+    obstacles.push_back("the controller does not answer");
+  for (const auto& node : status.at("nodes"))
+    if (node.at("lag") != 0 && node.at("node") != options.node_to_stop)
+      obstacles.push_back("node " + node.at("node").dump() + " is catching up");
+  answer["may_stop"] = obstacles.empty();
 }
 
 /// A node that cannot be reached is an obstacle too: it may be restarting.
@@ -58,7 +77,10 @@ json ask_stop_check(const admin_options& options) {
   if (options.node_to_stop >= 0)
     path += "?node=" + std::to_string(options.node_to_stop);
   try {
-    return json::parse(ask(options, "GET", path));
+    auto answer = json::parse(ask(options, "GET", path));
+    if (answer.at("may_stop") == true && !answer.contains("probed"))
+      add_lagging_nodes(options, answer);
+    return answer;
   } catch (const unanswered_request& why) {
     return {{"may_stop", false}, {"obstacles", json::array({why.what()})}};
   }
@@ -110,6 +132,10 @@ int check_upgrade(const admin_options& options) {
     const auto line = line_of_stop_check(answer, subject);
     if (may_stop || steady_clock::now() >= until) {
       std::cout << (options.json ? answer.dump() + '\n' : line);
+      if (may_stop && !answer.contains("probed") && !options.json)
+        std::cout << "note: this node's release cannot detect a stalled disk "
+                     "in an idle "
+                     "cluster; if a node is upgraded already, ask that one\n";
       return may_stop ? 0 : 1;
     }
     if (std::exchange(said, line) != line)
