@@ -1,6 +1,7 @@
 // Decides whether a node's disk is fit to lead and to take writes.
 #pragma once
 
+#include "model/ids.hpp"
 #include "model/time.hpp"
 #include "support/version_marks.hpp"
 
@@ -8,6 +9,7 @@
 #include <chrono>
 #include <cstdint>
 #include <limits>
+#include <map>
 
 namespace caucus {
 
@@ -23,6 +25,9 @@ enum class lead_obstacle : std::uint8_t {
 constexpr auto added_values(lead_obstacle) {
   return std::array{added_value{lead_obstacle::stopping, 3}};
 }
+
+/// Has only the nodes that should not lead.
+using lead_obstacles = std::map<node_id, lead_obstacle>;
 
 /// How much room is left on a node's disk.
 enum class disk_room : std::uint8_t {

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <mutex>
 #include <unordered_map>
 #include <utility>
 
@@ -141,42 +142,41 @@ private:
   bool failed_ = false;
 };
 
-class disk_guard_state {
+/// Publishes the state of the disk. Thread safe.
+class disk_monitor {
 public:
-  static inline const char* name = "disk_guard";
+  explicit disk_monitor(disk_guard_deps deps)
+    : deps_(std::move(deps)), judge_(deps_.min_free) {}
 
-  disk_guard_state(disk_guard_actor::pointer self, disk_guard_deps deps)
-    : self_(self), deps_(std::move(deps)), judge_(deps_.min_free) {}
+  /// May block while the disk is stalled.
+  void measure_free_space() { free_ = deps_.free().value_or(unknown); }
 
-  disk_guard_actor::behavior_type make_behavior() {
-    self_->send(self_, caf::tick_atom_v);
-    return {[this](caf::tick_atom) { look(); }};
-  }
-
-private:
-  void look() {
-    self_->delayed_send(self_, limits::disk_look_interval, caf::tick_atom_v);
-    const auto seen = facts();
-    judge_.look(seen, mono_now(self_));
-    deps_.services->status.has_room_for_uploads
+  void publish(disk_guard_actor::pointer self) {
+    const std::lock_guard lock{mutex_};
+    const auto seen = facts(mono_now(self));
+    judge_.look(seen, mono_now(self));
+    auto& status = deps_.services->status;
+    status.pending_write_ms = seen.oldest_write.count();
+    status.has_room_for_uploads
       = seen.free / limits::upload_min_free_factor >= deps_.min_free;
-    deps_.services->status.room.store(judge_.room(), std::memory_order_relaxed);
+    status.room.store(judge_.room(), std::memory_order_relaxed);
     if (const auto now = judge_.obstacle(); now != std::exchange(told_, now)) {
-      self_->send(deps_.services->actors.rebalancer,
-                  node_fitness{deps_.services->actors.node, now});
+      self->send(deps_.services->actors.rebalancer,
+                 node_fitness{deps_.services->actors.node, now});
       log(now);
     }
   }
 
-  [[nodiscard]] cluster::disk_facts facts() const {
-    constexpr auto unknown = std::numeric_limits<std::uint64_t>::max();
+private:
+  static constexpr auto unknown = std::numeric_limits<std::uint64_t>::max();
+
+  [[nodiscard]] cluster::disk_facts facts(mono_ms now) const {
     cluster::disk_facts seen;
-    seen.free = deps_.free().value_or(unknown);
+    seen.free = free_;
     for (const auto& one : deps_.writers)
       if (const auto since = one->busy_since_ms.load(std::memory_order_relaxed))
         seen.oldest_write
-          = std::max(seen.oldest_write,
-                     std::chrono::milliseconds{mono_now(self_) - since});
+          = std::max(seen.oldest_write, std::chrono::milliseconds{now - since});
     return seen;
   }
 
@@ -196,10 +196,45 @@ private:
                  "there is room; free some, or add some");
   }
 
-  disk_guard_actor::pointer self_;
-  disk_guard_deps deps_;
+  const disk_guard_deps deps_;
+  std::atomic<std::uint64_t> free_{unknown};
+  std::mutex mutex_; // guards the members below
   cluster::disk_judge judge_;
   lead_obstacle told_ = lead_obstacle::none;
+};
+
+/// Reports a stall that has blocked the disk guard too: measuring free space
+/// needs the file system, and a mutex that RocksDB holds during some writes.
+disk_guard_actor::behavior_type
+watch_for_stalls(disk_guard_actor::pointer self,
+                 std::shared_ptr<disk_monitor> monitor) {
+  self->delayed_send(self, limits::disk_slow, caf::tick_atom_v);
+  return {[self, monitor](caf::tick_atom) {
+    self->delayed_send(self, limits::disk_slow, caf::tick_atom_v);
+    monitor->publish(self);
+  }};
+}
+
+class disk_guard_state {
+public:
+  static inline const char* name = "disk_guard";
+
+  disk_guard_state(disk_guard_actor::pointer self, disk_guard_deps deps)
+    : self_(self), monitor_(std::make_shared<disk_monitor>(std::move(deps))) {}
+
+  disk_guard_actor::behavior_type make_behavior() {
+    self_->spawn<caf::linked>(watch_for_stalls, monitor_);
+    self_->send(self_, caf::tick_atom_v);
+    return {[this](caf::tick_atom) {
+      self_->delayed_send(self_, limits::disk_look_interval, caf::tick_atom_v);
+      monitor_->measure_free_space();
+      monitor_->publish(self_);
+    }};
+  }
+
+private:
+  disk_guard_actor::pointer self_;
+  std::shared_ptr<disk_monitor> monitor_;
 };
 
 } // namespace

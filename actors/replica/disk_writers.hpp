@@ -2,8 +2,8 @@
 // that watches their disk. All three block, so each has a thread of its own.
 #pragma once
 
-#include "actors/replica/disk_stats.hpp"
 #include "actors/runtime/fatal.hpp"
+#include "actors/services/disk_stats.hpp"
 #include "actors/services/services.hpp"
 #include "storage/rocks/log_store.hpp"
 #include "storage/rocks/state_writer.hpp"
@@ -39,7 +39,7 @@ applier_actor spawn_applier(caf::actor_system& system,
 
 struct disk_guard_deps {
   services_ptr services;
-  /// The statistics of the log writer and the applier.
+  /// The statistics of all threads whose writes a send waits for.
   std::vector<std::shared_ptr<const disk_stats>> writers;
   /// Bytes that the node can still write. Empty: unknown.
   std::function<std::optional<std::uint64_t>()> free;

@@ -15,12 +15,15 @@ class horizon_keeper_state {
 public:
   static inline const char* name = "horizon_keeper";
 
-  horizon_keeper_state(horizon_keeper_actor::pointer,
-                       storage::node_store* store, fatal_handler fatal)
-    : store_(store), fatal_(std::move(fatal)) {}
+  horizon_keeper_state(horizon_keeper_actor::pointer self,
+                       storage::node_store* store, fatal_handler fatal,
+                       std::shared_ptr<disk_stats> stats)
+    : self_(self), store_(store), fatal_(std::move(fatal)),
+      stats_(std::move(stats)) {}
 
   horizon_keeper_actor::behavior_type make_behavior() {
     return {[this](std::int64_t horizon_ms) -> caf::result<std::int64_t> {
+      const disk_batch pending{*stats_, self_};
       const auto status
         = store_->put(fact_sequencer_horizon, std::to_string(horizon_ms));
       if (status.ok())
@@ -32,8 +35,10 @@ public:
   }
 
 private:
+  horizon_keeper_actor::pointer self_;
   storage::node_store* store_;
   fatal_handler fatal_;
+  std::shared_ptr<disk_stats> stats_;
 };
 
 /// Leases ids at once while the durable horizon is ahead of them. After a pause
@@ -155,10 +160,11 @@ private:
 
 horizon_keeper_actor spawn_horizon_keeper(caf::actor_system& system,
                                           storage::node_store* store,
-                                          fatal_handler fatal) {
+                                          fatal_handler fatal,
+                                          std::shared_ptr<disk_stats> stats) {
   return spawn_blocking<
     horizon_keeper_actor::stateful_impl<horizon_keeper_state>>(
-    system, store, std::move(fatal));
+    system, store, std::move(fatal), std::move(stats));
 }
 
 sequencer_actor spawn_sequencer(caf::actor_system& system,

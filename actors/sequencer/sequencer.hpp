@@ -5,6 +5,7 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/event_log.hpp"
 #include "actors/runtime/fatal.hpp"
+#include "actors/services/disk_stats.hpp"
 #include "model/snowflake.hpp"
 #include "storage/rocks/database.hpp"
 
@@ -20,9 +21,13 @@ using horizon_keeper_actor = caf::typed_actor<
 /// damaged: then the node must not start, because it could use an id twice.
 [[nodiscard]] std::optional<unix_ms> load_horizon(storage::node_store& store);
 
+/// After an idle period, a send waits for this write before it reaches the log.
+/// So the disk guard must watch `stats` too.
 horizon_keeper_actor spawn_horizon_keeper(caf::actor_system& system,
                                           storage::node_store* store,
-                                          fatal_handler fatal);
+                                          fatal_handler fatal,
+                                          std::shared_ptr<disk_stats> stats
+                                          = std::make_shared<disk_stats>());
 
 struct sequencer_deps {
   node_id node;

@@ -97,6 +97,10 @@ struct node_status {
   /// A quarantined node has no links, and its replicas do nothing.
   cluster::rollback_detector rollback;
 
+  /// Until this time, a link counts as relayed through a third node. Both ends
+  /// of such a link and the node in between keep extending it.
+  std::atomic<mono_ms> relayed_until{0};
+
   /// The address of a node of another cluster with this name. Empty: none.
   synchronized<std::string> other_cluster;
 
@@ -104,6 +108,10 @@ struct node_status {
   std::atomic<disk_room> room{disk_room::enough};
   std::atomic<bool> has_room_for_uploads{true};
   low_disk_nodes low_disks;
+  /// Age of the oldest unfinished disk write. The disk guard updates it.
+  std::atomic<mono_ms> pending_write_ms{0};
+  /// Of this node and all reachable ones. The rebalancer updates them.
+  synchronized<lead_obstacles> obstacles;
 
   synchronized<backup_status> backups;
 

@@ -28,6 +28,7 @@
 #include "actors/replica/disk_writers.hpp"
 #include "actors/replica/replica.hpp"
 #include "actors/replica/snapshot_transfer.hpp"
+#include "actors/runtime/blocking.hpp"
 #include "actors/runtime/scheduler.hpp"
 #include "actors/search/indexer.hpp"
 #include "actors/sequencer/sequencer.hpp"
@@ -292,7 +293,9 @@ void node::start_all(found_on_disk found) {
 void node::start_disk(unix_ms horizon_ms) {
   auto& db = *db_;
   services_->audit.sink = write_audit;
-  keep(system_->spawn<event_writer_impl>(&services_->events, write_event));
+  // The log may be a file on the disk whose stall it reports.
+  keep(spawn_blocking<event_writer_impl>(*system_, &services_->events,
+                                         write_event));
   const auto new_reader = [&] {
     return keep(spawn_reader(*system_, &db.state(), &db.log(), die,
                              &services_->status.reads));
@@ -300,7 +303,8 @@ void node::start_disk(unix_ms horizon_ms) {
   for (std::size_t i = 0; i < options_.sizes.reader_threads; ++i)
     services_->actors.readers.push_back(new_reader());
   services_->actors.background_reader = new_reader();
-  auto keeper = keep(spawn_horizon_keeper(*system_, &db.node(), die));
+  auto keeper
+    = keep(spawn_horizon_keeper(*system_, &db.node(), die, horizon_stats_));
   services_->actors.applier
     = keep(spawn_applier(*system_, &db.writer(), apply_stats_, die));
   services_->actors.log_writer
@@ -537,7 +541,7 @@ void node::leave(std::string_view event, std::string_view reason) {
 void node::start_disk_guard() {
   disk_guard_deps deps;
   deps.services = services_;
-  deps.writers = {log_stats_, apply_stats_};
+  deps.writers = {log_stats_, apply_stats_, horizon_stats_};
   deps.free = [dir = options_.data, db = db_.get()] {
     const auto space = measure_disk(dir, *db);
     return space ? std::optional{space->free} : std::nullopt;

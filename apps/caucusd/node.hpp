@@ -7,9 +7,9 @@
 #include "actors/connection/connection.hpp"
 #include "actors/delivery/push/push_stats.hpp"
 #include "actors/messages/interfaces.hpp"
-#include "actors/replica/disk_stats.hpp"
 #include "actors/runtime/pinned.hpp"
 #include "actors/runtime/supervisor.hpp"
+#include "actors/services/disk_stats.hpp"
 #include "actors/services/services.hpp"
 #include "apps/caucusd/api/http_frontend.hpp"
 #include "apps/caucusd/config/config.hpp"
@@ -190,6 +190,7 @@ private:
   std::shared_ptr<const auth::token_authority> tokens_;
   std::shared_ptr<disk_stats> log_stats_ = std::make_shared<disk_stats>();
   std::shared_ptr<disk_stats> apply_stats_ = std::make_shared<disk_stats>();
+  std::shared_ptr<disk_stats> horizon_stats_ = std::make_shared<disk_stats>();
   std::shared_ptr<push_stats> push_stats_ = std::make_shared<push_stats>();
   std::shared_ptr<node_settings> settings_;
   synchronized<std::shared_ptr<const outbound::request_maker>> push_maker_;

@@ -111,6 +111,9 @@ void node::append_state(std::string& out) const {
       "Whether clients' writes are refused because less than --min-free is "
       "free.",
       services_->status.room != disk_room::enough},
+     {"caucus_oldest_pending_write_seconds",
+      "Age of the oldest disk write that has not finished. 0: there is none.",
+      static_cast<std::uint64_t>(services_->status.pending_write_ms / 1000)},
      {"caucus_disk_min_free_bytes", "The value of --min-free.", min_free_},
      {"caucus_connections_max", "The limit of open connections.",
       open_files_.connections},

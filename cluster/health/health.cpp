@@ -15,6 +15,14 @@ namespace caucus::cluster {
 
 namespace {
 
+/// The words that follow the name of one node, and the names of several.
+struct node_finding {
+  std::string singular;
+  std::string plural;
+
+  bool operator==(const node_finding&) const = default;
+};
+
 class health_judge {
 public:
   explicit health_judge(const health_facts& facts) : facts_(facts) {}
@@ -22,12 +30,18 @@ public:
   health_report judge() && {
     measure_margin();
     check_majorities();
-    check_other_clusters();
+    for (const auto& node : facts_.nodes)
+      check_critical_reports(node);
+    flush_findings();
     const bool is_critical = !report_.problems.empty();
     for (const auto& node : facts_.nodes)
       check_node(node, is_critical);
+    flush_findings();
     if (!is_critical && facts_.nodes.size() > 1)
       check_placement();
+    for (const auto& node : facts_.nodes)
+      check_reports(node);
+    flush_findings();
     for (const auto& problem : facts_.settings_problems)
       add_problem(problem);
     // No warnings: people may do without these.
@@ -113,22 +127,29 @@ private:
         }))
       advise("wait some seconds for the election; if it takes longer, read the "
              "nodes' logs");
+    if (add_groups("writes are stalled in ", [](const auto& group) {
+          return group.is_stalled && !group.has_lost_majority();
+        }))
+      advise("check the nodes' disks, load and network");
     add_groups("too few nodes have room for ", [](const auto& group) {
       const auto unusable
         = group.count(voter_state::down) + group.count(voter_state::low_disk);
-      return 2 * unusable >= std::ssize(group.voters)
+      return (2 * unusable >= std::ssize(group.voters) || group.has_full_leader)
              && !group.has_lost_majority();
     });
   }
 
-  void check_other_clusters() {
-    for (const auto& node : facts_.nodes)
-      if (!node.other_cluster.empty())
-        return add_problem(
-          node_label(node.node) + " has met another cluster of this name at "
-            + node.other_cluster,
-          "stop the nodes of the wrong cluster, and let them join with empty "
-          "folders; or give them another --cluster-name");
+  void check_critical_reports(const node_condition& node) {
+    const auto met
+      = " met another cluster of this name at " + node.other_cluster;
+    if (!node.other_cluster.empty())
+      add_finding(
+        node, {" has" + met, " have" + met},
+        "stop the nodes of the wrong cluster, and let them join with empty "
+        "folders; or give them another --cluster-name");
+    for (const auto& problem : node.problems)
+      if (problem.blocks_sends)
+        add_reported(node, problem);
   }
 
   // -- warnings ---------------------------------------------------------------
@@ -137,6 +158,13 @@ private:
     return std::ranges::any_of(facts_.groups, [=](const auto& group) {
       const auto* voter = group.find_voter(node);
       return group.has_leader && voter != nullptr && voter->state == state;
+    });
+  }
+
+  [[nodiscard]] bool waits_for_disk(node_id node) const {
+    return std::ranges::any_of(facts_.groups, [=](const auto& group) {
+      const auto* voter = group.find_voter(node);
+      return voter != nullptr && voter->waits_for_disk;
     });
   }
 
@@ -172,30 +200,43 @@ private:
     if (!node.is_up && node.is_superseded && !is_critical
         && facts_.replace_after.count() > 0
         && has_voter(node.node, voter_state::down))
-      return add_problem(name + " is being replaced",
+      return add_finding(node, {" is being replaced", " are being replaced"},
                          "stop no node until the replicas of " + name
                            + " have been made again");
     if (!node.is_up)
-      return add_problem(name + " is down",
+      return add_finding(node, {" is down", " are down"},
                          is_critical ? "" : describe_healing(node.node));
     const auto patience = "stop no other node until " + name + " has caught up";
-    if (has_voter(node.node, voter_state::down))
-      add_problem("replicas of " + name + " do not answer", patience);
-    else if (node.lag > limits::healthy_lag_max)
-      add_problem(name + " is " + std::to_string(node.lag) + " entries behind",
+    if (waits_for_disk(node.node))
+      add_finding(
+        node, {" has a stalled or slow disk", " have stalled or slow disks"},
+        "check the disk that holds the data directory of " + name);
+    else if (has_voter(node.node, voter_state::down))
+      add_finding(node,
+                  {" has replicas that do not answer",
+                   " have replicas that do not answer"},
                   patience);
     else if (has_voter(node.node, voter_state::behind))
-      add_problem(name + " is catching up", patience);
+      add_finding(node, {" is catching up", " are catching up"}, patience);
     if (node.has_low_disk)
-      add_problem(name + " has less free disk space than --min-free",
+      add_finding(node,
+                  {" has less free disk space than --min-free",
+                   " have less free disk space than --min-free"},
                   "make room on the disk of " + name);
+  }
+
+  void check_reports(const node_condition& node) {
     if (!node.files_problem.empty())
-      add_problem(name + " has a problem with the file store",
-                  "repair the file store: " + node.files_problem);
+      add_reported(node, {"the file store has a problem: " + node.files_problem,
+                          "repair the file store"});
     if (!node.backup_problem.empty())
-      add_problem(
-        name + ": " + node.backup_problem,
-        "check the target of the backups, then try `caucus admin backup`");
+      add_reported(
+        node,
+        {node.backup_problem,
+         "check the target of the backups, then try `caucus admin backup`"});
+    for (const auto& problem : node.problems)
+      if (!problem.blocks_sends)
+        add_reported(node, problem);
   }
 
   void check_placement() {
@@ -263,6 +304,34 @@ private:
     return shards > 0 || !control.empty();
   }
 
+  void add_reported(const node_condition& node, const node_problem& problem) {
+    if (problem.text.empty())
+      return advise(problem.advice);
+    add_finding(node, {": " + problem.text, ": " + problem.text},
+                problem.advice);
+  }
+
+  void add_finding(const node_condition& node, const node_finding& finding,
+                   const std::string& advice) {
+    auto same = std::ranges::find(findings_, finding, &affected_nodes::finding);
+    if (same == findings_.end())
+      same = findings_.insert(same, affected_nodes{finding, {}});
+    same->hosts[node.node] = node.host;
+    advise(advice);
+  }
+
+  /// Writes one problem per finding, with all nodes that have it.
+  void flush_findings() {
+    for (const auto& [finding, hosts] : std::exchange(findings_, {})) {
+      std::string names;
+      for (const auto& [node, host] : hosts)
+        names += (names.empty() ? "" : ", ") + node_label(node)
+                 + (host.empty() ? "" : " (" + host + ')');
+      add_problem(names
+                  + (hosts.size() == 1 ? finding.singular : finding.plural));
+    }
+  }
+
   void add_problem(std::string problem, const std::string& advice = {}) {
     report_.problems.push_back(std::move(problem));
     advise(advice);
@@ -273,7 +342,13 @@ private:
       report_.advice.push_back(advice);
   }
 
+  struct affected_nodes {
+    node_finding finding;
+    std::map<node_id, std::string> hosts;
+  };
+
   const health_facts& facts_;
+  std::vector<affected_nodes> findings_; // not in the report yet
   health_report report_;
 };
 

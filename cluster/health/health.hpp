@@ -1,6 +1,7 @@
 // Judges how a cluster is, for monitors and for `caucus admin status`.
 #pragma once
 
+#include "cluster/health/node_problem.hpp"
 #include "cluster/health/voters.hpp"
 #include "model/message.hpp"
 
@@ -31,10 +32,11 @@ struct node_condition {
   bool is_draining = false;
   bool is_superseded = false; // a new node has joined at its address
   bool has_low_disk = false;
+  std::string host{}; // its address, for people
   std::string files_problem{};
-  std::uint64_t lag = 0;       // committed entries that it has not applied
   std::string other_cluster{}; // where it has met one of the same name
   std::string backup_problem{};
+  std::vector<node_problem> problems{};
 };
 
 struct health_facts {

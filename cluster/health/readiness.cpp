@@ -43,10 +43,15 @@ readiness judge_readiness(const readiness_facts& facts) {
   if (!facts.quarantine.empty())
     return {false, facts.quarantine};
   auto text = find_readiness_obstacle(facts);
-  const bool is_ready = text.empty();
+  // Overload can stall all disks at once, and must not empty the load balancer.
+  const bool is_stalled_alone
+    = facts.has_stalled_disk && (facts.nodes == 1 || facts.has_healthy_peer);
+  const bool is_ready = text.empty() && !is_stalled_alone;
   const auto add = [&text](const std::string& phrase) {
     text += (text.empty() ? "" : "; ") + phrase;
   };
+  if (facts.has_stalled_disk)
+    add("the disk is stalled");
   if (facts.shards_led < limits::shard_count)
     add("no leader for "
         + std::to_string(limits::shard_count - facts.shards_led) + " of "

@@ -20,7 +20,10 @@ struct readiness_facts {
   bool has_caught_up = true;        // see `catch_up_watch`
   bool is_draining = false;
   bool has_low_disk = false;
-  std::string quarantine{}; // its cause and what to do; empty: none
+  std::string quarantine{};      // its cause and what to do; empty: none
+  bool has_stalled_disk = false; // see limits::disk_stalled
+  /// Another active node is reachable, and reports no problem with its disk.
+  bool has_healthy_peer = false;
 };
 
 struct readiness {

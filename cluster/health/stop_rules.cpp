@@ -19,6 +19,8 @@ bool keeps_majority_without(const group_condition& group,
 }
 
 std::string describe_voter(const voter_condition& voter) {
+  if (voter.waits_for_disk)
+    return node_label(voter.node) + " has a stalled or slow disk";
   const auto state = name_in(
     {"is ready", "is down", "is catching up", "is short of disk space"},
     voter.state);
@@ -37,11 +39,14 @@ std::vector<std::string> find_stop_obstacles(const group_conditions& groups,
       obstacles.insert("some shards have no leader");
       continue;
     }
+    if (group.is_stalled)
+      obstacles.insert("some shards did not commit a probe write");
     if (group.voters.size() < 3)
       obstacles.insert("shards with fewer than three replicas pause while one "
                        "of them is stopped");
     for (const auto& voter : group.voters)
-      if (voter.state != voter_state::ready && voter.node != node)
+      if ((voter.state != voter_state::ready || voter.waits_for_disk)
+          && voter.node != node)
         obstacles.insert(describe_voter(voter));
   }
   return {obstacles.begin(), obstacles.end()};

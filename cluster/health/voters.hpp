@@ -10,7 +10,7 @@
 namespace caucus::cluster {
 
 enum class voter_state : std::uint8_t {
-  ready, // follows the leader, and has applied nearly all that is committed
+  ready, // follows the leader, and lags by less than limits::replica_lag_max
   down,
   behind,
   low_disk,
@@ -24,6 +24,8 @@ enum class voter_state : std::uint8_t {
 struct voter_condition {
   node_id node{};
   voter_state state = voter_state::ready;
+  /// It is behind or its group is stalled, and its node reports slow writes.
+  bool waits_for_disk = false;
 };
 
 using raft_group_voters = std::vector<voter_condition>;
@@ -31,13 +33,18 @@ using raft_group_voters = std::vector<voter_condition>;
 struct group_condition {
   raft_group_voters voters{}; // empty: no replica answers
   bool has_leader = true;     // if not, no voter is ready
+  /// The leader has not completed a write within limits::replica_lag_max.
+  bool is_stalled = false;
+  bool has_full_leader = false; // which refuses sends
 
   [[nodiscard]] std::ptrdiff_t count(voter_state state) const {
     return std::ranges::count(voters, state, &voter_condition::state);
   }
 
-  /// Ready voters beyond a majority. Negative: they are no majority.
+  /// Ready voters beyond a majority. Negative: the group cannot commit.
   [[nodiscard]] std::ptrdiff_t count_spare() const {
+    if (is_stalled)
+      return -1;
     return count(voter_state::ready) - (std::ssize(voters) / 2 + 1);
   }
 

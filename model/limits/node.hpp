@@ -61,6 +61,8 @@ inline constexpr std::chrono::milliseconds disk_well = 250ms;
 inline constexpr std::chrono::milliseconds disk_recovery_min = 2s;
 inline constexpr std::chrono::milliseconds disk_recovery_max = 5min;
 inline constexpr std::chrono::milliseconds disk_relapse_time = 10min;
+/// If a write has been pending for this long, the node is not ready.
+inline constexpr std::chrono::milliseconds disk_stalled = 10s;
 /// The default of --min-free: this share of the disk or this many bytes,
 /// whichever is less. Below it, clients' writes are refused (`unavailable`).
 inline constexpr std::uint64_t min_free_percent = 5;
@@ -97,8 +99,12 @@ inline constexpr std::chrono::seconds admin_poll{1};
 /// Time for a node to tell the state of a replica or a delivery. Beyond: it
 /// counts as down. A request has up to three such steps.
 inline constexpr std::chrono::seconds diagnosis_step_time{5};
-/// Entries that a node has yet to apply. Beyond: the status is a warning.
-inline constexpr std::uint64_t healthy_lag_max = 1000;
+/// Time for a replica to persist and apply what its leader has. Beyond: a
+/// follower counts as behind, and a leader's shard as stalled. Two such waits
+/// must fit into the 9 s that `caucus admin status` takes at most.
+inline constexpr std::chrono::seconds replica_lag_max{3};
+/// The longest pause between two looks at a replica during that time.
+inline constexpr std::chrono::milliseconds replica_lag_poll{250};
 /// How often a node surveys the replicas: for /metrics, and after its start
 /// until it has caught up.
 inline constexpr std::chrono::seconds health_interval{10};

@@ -106,19 +106,47 @@ TEST_CASE_FIXTURE(trio, "only a lost majority points to `admin recover`") {
 }
 
 TEST_CASE_FIXTURE(
-  trio,
-  "lag, moves, files and backups warn, and a second cluster is critical") {
+  trio, "moves, files and backups warn, and a second cluster is critical") {
   lacks_shared_files = true;
   CHECK(judge().level == health_level::ok);
   CHECK(judge().advice.at(0).starts_with("files need a bucket"));
-  nodes[0].lag = limits::healthy_lag_max;
-  nodes[1].lag = limits::healthy_lag_max + 1;
   nodes[2].files_problem = "it belongs to another cluster";
   nodes[2].backup_problem = "the last backup has failed";
   unsettled = 1;
   CHECK(judge().level == health_level::warning);
-  CHECK(judge().problems.size() == 4);
+  CHECK(judge().problems.size() == 3);
   nodes[1].other_cluster = "10.0.0.9:7600";
+  CHECK(judge().level == health_level::critical);
+}
+
+TEST_CASE_FIXTURE(trio, "equal causes are one problem that names the hosts") {
+  nodes[0].host = "a:1";
+  nodes[2].host = "c:1";
+  nodes[1].problems = {{"", "use a key"}};
+  CHECK(judge().level == health_level::ok);
+  nodes[0].problems = nodes[2].problems
+    = {{"push fails: 403", "check the key"}};
+  CHECK(judge().level == health_level::warning);
+  CHECK(judge().problems
+        == phrases{"node 1 (a:1), node 3 (c:1): push fails: 403"});
+  CHECK(judge().advice == phrases{"check the key", "use a key"});
+  nodes[1].problems = {{"the check fails", "", true}};
+  CHECK(judge().level == health_level::critical);
+  CHECK(judge().problems.at(0) == "node 2: the check fails");
+  set_state(0, voter_state::down);
+  set_state(2, voter_state::down);
+  CHECK(judge().problems.at(2) == "node 1 (a:1), node 3 (c:1) are down");
+}
+
+TEST_CASE_FIXTURE(trio, "a leader that cannot store a send is critical") {
+  SUBCASE("stalled") {
+    groups[3].is_stalled = true;
+    CHECK(judge().survives.nodes == 0);
+    CHECK_FALSE(find_stop_obstacles(groups, four).empty());
+  }
+  SUBCASE("full") {
+    groups[3].has_full_leader = true;
+  }
   CHECK(judge().level == health_level::critical);
 }
 
@@ -156,6 +184,15 @@ TEST_CASE("lost shards leave a node ready, unless it is on the small side") {
   CHECK(judge_readiness({7, 3, 64}).is_ready); // the others had no replicas
   CHECK_FALSE(judge_readiness({6, 2, 11}).is_ready);
   CHECK_FALSE(judge_readiness({2, 1, 0}).is_ready);
+}
+
+TEST_CASE_FIXTURE(trio,
+                  "stalled disks never make all nodes of a cluster unready") {
+  here.has_stalled_disk = true;
+  CHECK(judge_readiness(here).is_ready);
+  CHECK(judge_readiness(here).limitation == "the disk is stalled");
+  here.has_healthy_peer = true;
+  CHECK_FALSE(judge_readiness(here).is_ready);
 }
 
 TEST_CASE_FIXTURE(trio, "a node that drains or catches up is not ready") {

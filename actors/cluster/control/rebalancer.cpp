@@ -295,6 +295,7 @@ private:
       unfit_.erase(fitness.node);
     else
       unfit_[fitness.node] = fitness.obstacle;
+    services_->status.obstacles.set(unfit_);
     if (fitness.node != services_->actors.node)
       return;
     services_->actors.links.each(
@@ -313,6 +314,7 @@ private:
     balance_.link_changed(change.peer, change.up, mono_now(self_));
     if (!change.up) {
       unfit_.erase(change.peer);
+      services_->status.obstacles.set(unfit_);
       services_->status.low_disks.put(change.peer, false);
     }
     const auto link = services_->actors.links.find(change.peer);
@@ -534,7 +536,7 @@ private:
   cluster::leader_balance balance_;
   cluster::hand_over_slots leaving_;
   /// Nodes that should not lead now, and why; this one too.
-  std::map<node_id, lead_obstacle> unfit_;
+  lead_obstacles unfit_;
   std::size_t ticks_ = 0;
   std::optional<mono_ms> quiesce_since_;
   std::vector<promise> quiescing_;

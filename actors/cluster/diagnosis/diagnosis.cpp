@@ -1,6 +1,7 @@
 // Answers an operator's questions that need facts from many nodes.
 #include "actors/cluster/diagnosis/diagnosis.hpp"
 
+#include "actors/runtime/actor_clock.hpp"
 #include "actors/services/requests.hpp"
 #include "model/limits.hpp"
 
@@ -20,24 +21,67 @@ task<Answer> ask_at_node(caf::scheduled_actor* self,
   return ask(self, target, std::move(request), limits::diagnosis_step_time);
 }
 
-} // namespace
-
-task<replica_survey> survey_replicas(caf::scheduled_actor* self,
-                                     const actor_registry& actors) {
+/// Asks all reachable nodes about their replicas of `shards`, and adds this
+/// round to `survey`.
+task<replica_survey> survey_once(caf::scheduled_actor* self,
+                                 const actor_registry& actors,
+                                 std::vector<shard_id> shards,
+                                 replica_survey survey) {
   std::vector<node_id> nodes{actors.node};
   actors.links.each(
     [&nodes](node_id node, const link_actor&) { nodes.push_back(node); });
   std::vector<std::pair<node_id, task<replica_status>>> requests;
   for (const auto node : nodes)
-    for (std::uint16_t i = 0; i < actors.replicas.size(); ++i)
+    for (const auto shard : shards)
       requests.emplace_back(node, ask_at_node(self, actors, node,
-                                              actors.replicas.at(i),
-                                              read_status{shard_id{i}}));
-  replica_survey survey;
+                                              actors.replicas.at(shard.value()),
+                                              read_status{shard}));
+  std::map<shard_id, replica_survey::responses> rounds;
   for (auto& request : requests) {
     const auto status = AWAIT_RESULT(std::move(request.second));
     if (status)
-      survey.add(request.first, *status);
+      rounds[status->shard].emplace_back(request.first, *status);
+  }
+  for (const auto shard : shards)
+    survey.add_round(shard, rounds[shard]);
+  co_return survey;
+}
+
+/// Ignores the response: the next round shows the effect.
+void send_probe(caf::scheduled_actor* self, const actor_registry& actors,
+                const replica_status& leader) {
+  ask_at_node(self, actors, node_of(leader.self),
+              actors.replicas.at(leader.shard.value()),
+              read_barrier{leader.shard})
+    .detach();
+}
+
+} // namespace
+
+task<replica_survey> survey_replicas(caf::scheduled_actor* self,
+                                     const actor_registry& actors,
+                                     bool probes) {
+  replica_survey survey{probes};
+  std::vector<shard_id> shards;
+  for (std::uint16_t i = 0; i < actors.replicas.size(); ++i)
+    shards.emplace_back(i);
+  survey = AWAIT(survey_once(self, actors, shards, std::move(survey)));
+  const auto is_done
+    = [&survey](shard_id shard) { return !survey.is_pending(shard); };
+  const auto deadline = mono_now(self) + in_ms(limits::replica_lag_max);
+  auto pause = limits::replica_lag_poll / 4;
+  // The last round starts after the deadline, so a slow round blames nobody.
+  for (bool is_last = false; !is_last;) {
+    std::erase_if(shards, is_done);
+    if (shards.empty())
+      break;
+    for (const auto shard : shards)
+      if (survey.needs_probe(shard))
+        send_probe(self, actors, *survey.find_leader(shard));
+    AWAIT(delay(self, pause));
+    pause = std::min(2 * pause, limits::replica_lag_poll);
+    is_last = mono_now(self) >= deadline;
+    survey = AWAIT(survey_once(self, actors, shards, std::move(survey)));
   }
   co_return survey;
 }

@@ -10,8 +10,12 @@ namespace caucus {
 
 /// Asks every replica now: the controller's reports are seconds old. One that
 /// takes longer than limits::diagnosis_step_time counts as down.
+/// Waits up to limits::replica_lag_max for replicas that are behind. With
+/// `probes`, each idle shard commits an empty entry. Uses only messages that
+/// nodes of all releases understand.
 task<replica_survey> survey_replicas(caf::scheduled_actor* self,
-                                     const actor_registry& actors);
+                                     const actor_registry& actors,
+                                     bool probes = false);
 
 /// One page of members, with all that is known about a message's way to them.
 struct delivery_report {

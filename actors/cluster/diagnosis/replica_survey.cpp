@@ -1,73 +1,118 @@
-// What all replicas that can be reached say about themselves, at one moment.
+// What all replicas that can be reached say about themselves.
 #include "actors/cluster/diagnosis/replica_survey.hpp"
 
 #include "model/limits.hpp"
 
+#include <algorithm>
+
 namespace caucus {
 
-namespace {
-
-bool keeps_up_with(const replica_status& replica,
-                   const replica_status& leader) {
-  return replica.leader == leader.self && replica.term == leader.term
-         && replica.applied.value() + limits::raft_promotion_lag_max
-              >= leader.commit.value();
+void replica_survey::add_round(shard_id shard, const responses& round) {
+  rounds_[shard] = round;
+  std::erase_if(rounds_[shard], [](const auto& one) {
+    return one.second.self == replica_id{};
+  });
+  const auto* leader = find_leader(shard);
+  if (leader == nullptr)
+    return;
+  const auto end = std::max(
+    leader->last, log_index{leader->applied.value() + (probes_ ? 1 : 0)});
+  // A new leader may have dropped the uncommitted entries of the old one.
+  auto& target = targets_.try_emplace(shard, end).first->second;
+  target = std::min(target, end);
 }
 
-} // namespace
+const replica_survey::responses&
+replica_survey::round_of(shard_id shard) const {
+  static const responses none;
+  const auto found = rounds_.find(shard);
+  return found == rounds_.end() ? none : found->second;
+}
 
-void replica_survey::add(node_id node, const replica_status& status) {
-  if (status.self == replica_id{})
-    return;
-  replicas_[{status.shard, node}] = status;
-  if (auto& best = most_applied_[status.shard]; best.applied <= status.applied)
-    best = status;
-  const auto* known = find_leader(status.shard);
-  if (status.serves && (known == nullptr || known->term < status.term))
-    leaders_[status.shard] = status;
+bool replica_survey::is_pending(shard_id shard) const {
+  const auto group = find_group(shard);
+  return targets_.contains(shard)
+         && (group.is_stalled || group.count(cluster::voter_state::behind) > 0);
+}
+
+bool replica_survey::needs_probe(shard_id shard) const {
+  const auto* leader = find_leader(shard);
+  return leader != nullptr && leader->last < targets_.at(shard);
 }
 
 const replica_status* replica_survey::find_leader(shard_id shard) const {
-  const auto found = leaders_.find(shard);
-  return found == leaders_.end() ? nullptr : &found->second;
+  const replica_status* newest = nullptr;
+  for (const auto& [node, status] : round_of(shard))
+    if (status.serves && (newest == nullptr || newest->term < status.term))
+      newest = &status;
+  return newest;
 }
 
 const replica_status* replica_survey::find_replica(shard_id shard,
                                                    node_id node) const {
-  const auto found = replicas_.find({shard, node});
-  return found == replicas_.end() ? nullptr : &found->second;
+  for (const auto& [owner, status] : round_of(shard))
+    if (owner == node)
+      return &status;
+  return nullptr;
+}
+
+cluster::voter_state replica_survey::find_state(shard_id shard,
+                                                replica_id voter,
+                                                lead_obstacle obstacle) const {
+  using cluster::voter_state;
+  const auto* replica = find_replica(shard, node_of(voter));
+  if (replica == nullptr || replica->self != voter
+      || obstacle == lead_obstacle::stopping)
+    return voter_state::down;
+  if (obstacle == lead_obstacle::low_disk)
+    return voter_state::low_disk;
+  const auto* leader = find_leader(shard);
+  const bool keeps_up
+    = leader != nullptr && replica->leader == leader->self
+      && replica->term == leader->term
+      && replica->applied >= std::min(targets_.at(shard), leader->commit);
+  return keeps_up ? voter_state::ready : voter_state::behind;
 }
 
 cluster::group_condition
 replica_survey::find_group(shard_id shard,
-                           const std::set<node_id>& low_disks) const {
+                           const lead_obstacles& obstacles) const {
   using cluster::voter_state;
   const auto* leader = find_leader(shard);
   cluster::group_condition group{{}, leader != nullptr};
-  if (!most_applied_.contains(shard))
+  const auto& round = round_of(shard);
+  if (round.empty())
     return group;
-  for (const auto& member :
-       (leader ? *leader : most_applied_.at(shard)).members) {
+  const auto obstacle_of = [&obstacles](replica_id replica) {
+    const auto found = obstacles.find(node_of(replica));
+    return found == obstacles.end() ? lead_obstacle::none : found->second;
+  };
+  if (leader != nullptr) {
+    group.is_stalled = leader->applied < targets_.at(shard);
+    group.has_full_leader
+      = obstacle_of(leader->self) == lead_obstacle::low_disk;
+  }
+  const auto most_applied = std::ranges::max_element(
+    round, {}, [](const auto& one) { return one.second.applied.value(); });
+  for (const auto& member : (leader ? *leader : most_applied->second).members) {
     if (!member.voter)
       continue;
-    cluster::voter_condition voter{node_of(member.id)};
-    const auto* replica = find_replica(shard, voter.node);
-    if (replica == nullptr || replica->self != member.id)
-      voter.state = voter_state::down;
-    else if (low_disks.contains(voter.node))
-      voter.state = voter_state::low_disk;
-    else if (leader == nullptr || !keeps_up_with(*replica, *leader))
-      voter.state = voter_state::behind;
-    group.voters.push_back(voter);
+    const auto obstacle = obstacle_of(member.id);
+    const auto state = find_state(shard, member.id, obstacle);
+    // The obstacle alone proves nothing: it outlasts a slow write by minutes.
+    const bool waits_for_disk
+      = obstacle == lead_obstacle::slow_disk
+        && (state == voter_state::behind || group.is_stalled);
+    group.voters.push_back({node_of(member.id), state, waits_for_disk});
   }
   return group;
 }
 
 cluster::group_conditions
-replica_survey::find_groups(const std::set<node_id>& low_disks) const {
+replica_survey::find_groups(const lead_obstacles& obstacles) const {
   cluster::group_conditions groups;
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
-    groups.push_back(find_group(shard_id{i}, low_disks));
+    groups.push_back(find_group(shard_id{i}, obstacles));
   return groups;
 }
 

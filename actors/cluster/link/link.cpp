@@ -623,6 +623,8 @@ private:
   }
 
   void on_relay(const link_forward& relayed) {
+    deps_.services->status.relayed_until
+      = mono_now(self_) + in_ms(limits::link_timeout);
     if (relayed.to != deps_.services->actors.node) {
       if (!via_) // at most one node in between, so no loops
         carry_post(caf::make_message(relayed));

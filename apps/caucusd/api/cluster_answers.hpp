@@ -135,6 +135,9 @@ struct stop_check {
                           "majority of replicas that are up to date.");
     d.required("may_stop", obstacles.empty());
     d.required("obstacles", obstacles, "For people.");
+    d.optional("probed", true,
+               "Only replicas that synced a probe write were counted. Missing "
+               "if the node runs 1.0.0.");
   }
 };
 

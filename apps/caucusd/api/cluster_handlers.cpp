@@ -1,5 +1,6 @@
 // Serves net/http/operations/cluster.hpp, except for the settings.
 #include "actors/cluster/diagnosis/diagnosis.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "apps/caucusd/api/handlers.hpp"
 #include "apps/caucusd/health/health_check.hpp"
 #include "cluster/health/stop_rules.hpp"
@@ -78,9 +79,18 @@ task<stop_check> serve(api_context at, upgrade_check op) {
     co_return error_with(errc::node_not_found,
                          "there is no node "
                            + std::to_string(op.node->value()));
-  const auto survey = AWAIT(survey_replicas(at.self, at.actors()));
-  const auto groups = survey.find_groups(at.services().status.low_disks.get());
-  co_return stop_check{cluster::find_stop_obstacles(groups, op.node)};
+  const auto survey
+    = AWAIT(survey_replicas(at.self, at.actors(), /*probes=*/true));
+  const auto groups = survey.find_groups(at.services().status.obstacles.get());
+  stop_check check{cluster::find_stop_obstacles(groups, op.node)};
+  // The stopped node may be the only relay. If this node is not involved in a
+  // relayed link, it reaches all nodes directly, and can take over as the
+  // relay.
+  if (check.obstacles.empty()
+      && mono_now(at.self) < at.services().status.relayed_until)
+    check.obstacles.emplace_back("some nodes reach each other only through a "
+                                 "third node: check the network");
+  co_return check;
 }
 
 task<backup_report> serve(const api_context& at, const backup& op) {

@@ -34,6 +34,20 @@ admin_answer answer_without_controller(const node_services& services,
   return answer;
 }
 
+std::string host_of_node(const node_row& row) {
+  const bool has_cluster_port
+    = row.cluster_address.find(':') != std::string::npos;
+  return has_cluster_port ? row.cluster_address : row.client_url;
+}
+
+/// A send may wait for a disk before it reaches any log. So a shard that looks
+/// idle needs a probe write while some disk is slow.
+bool has_slow_disks(const node_services& services) {
+  return std::ranges::any_of(
+    services.status.obstacles.get(),
+    [](const auto& one) { return one.second == lead_obstacle::slow_disk; });
+}
+
 cluster::health_facts gather_health_facts(const node_services& services,
                                           const checked_cluster& checked,
                                           const replica_survey& survey) {
@@ -52,12 +66,13 @@ cluster::health_facts gather_health_facts(const node_services& services,
        .is_draining = seen.row.state == node_state::draining,
        .is_superseded = seen.row.is_superseded,
        .has_low_disk = low_disks.contains(seen.row.node),
+       .host = host_of_node(seen.row),
        .files_problem = seen.files ? seen.files->problem : "",
-       .lag = seen.lag,
        .other_cluster = notices.other_cluster,
-       .backup_problem = notices.backup_problem});
+       .backup_problem = notices.backup_problem,
+       .problems = notices.problems});
   }
-  facts.groups = survey.find_groups(low_disks);
+  facts.groups = survey.find_groups(services.status.obstacles.get());
   facts.has_controller = checked.has_controller;
   facts.unsettled = answer.unsettled;
   facts.replace_after = settings.replace_after;
@@ -84,15 +99,22 @@ cluster::readiness_facts read_readiness_facts(const node_services& services) {
                                && services.settings.map.format().version != 0;
   facts.has_caught_up = services.status.has_caught_up;
   facts.has_low_disk = services.status.room != disk_room::enough;
+  facts.has_stalled_disk
+    = services.status.pending_write_ms >= in_ms(limits::disk_stalled);
   const auto map = services.settings.map.get();
   if (!map)
     return facts;
+  const auto obstacles = services.status.obstacles.get();
   for (const auto& row : map->nodes)
     if (row.node == services.actors.node) {
       facts.is_draining = row.state != node_state::active;
     } else if (row.state != node_state::removed) {
       ++facts.nodes;
-      facts.nodes_reached += services.actors.reaches(row.node) ? 1 : 0;
+      if (!services.actors.reaches(row.node))
+        continue;
+      ++facts.nodes_reached;
+      facts.has_healthy_peer
+        |= row.state == node_state::active && !obstacles.contains(row.node);
     }
   return facts;
 }
@@ -100,12 +122,18 @@ cluster::readiness_facts read_readiness_facts(const node_services& services) {
 task<checked_cluster>
 check_health(caf::scheduled_actor* self, services_ptr services,
              std::shared_ptr<const node_settings> settings, admin_call call) {
-  const auto answer = AWAIT_RESULT(
-    ask(self, services->actors.controller, call, limits::admin_timeout));
+  // A controller stores the map, so a stalled disk can block it.
+  const bool is_optional
+    = call.op == admin_op::list && services->settings.map.get() != nullptr;
+  auto request
+    = ask(self, services->actors.controller, call,
+          is_optional ? limits::replica_lag_max : limits::admin_timeout);
+  const bool probes = has_slow_disks(*services);
+  const auto survey = AWAIT(survey_replicas(self, services->actors, probes));
+  const auto answer = AWAIT_RESULT(std::move(request));
   const auto map = services->settings.map.get();
   if (!answer && (call.op != admin_op::list || !map))
     co_return answer.error();
-  const auto survey = AWAIT(survey_replicas(self, services->actors));
   checked_cluster checked;
   checked.has_controller = static_cast<bool>(answer);
   checked.answer

@@ -23,7 +23,7 @@ struct checked_cluster {
   cluster::health_report health{};
 };
 
-/// Sends `call` to the controller, and then surveys all replicas. Fails as the
+/// Sends `call` to the controller, and surveys all replicas. Fails as the
 /// controller does, but a plain `list` fails only if this node has no map.
 task<checked_cluster>
 check_health(caf::scheduled_actor* self, services_ptr services,

@@ -3,7 +3,7 @@
 
 #include "actors/delivery/push/push_stats.hpp"
 #include "actors/messages/cluster_messages.hpp"
-#include "actors/replica/disk_stats.hpp"
+#include "actors/services/disk_stats.hpp"
 #include "actors/services/services.hpp"
 #include "auth/token_refusals.hpp"
 #include "net/socket/server_counters.hpp"

@@ -1,4 +1,4 @@
-// Statistics of the log writer and the applier, for /metrics and disk_guard.
+// Statistics of a thread that writes to disk, for /metrics and disk_guard.
 #pragma once
 
 #include "actors/runtime/actor_clock.hpp"

@@ -1,5 +1,5 @@
 // Tests the histograms of the disk threads.
-#include "actors/replica/disk_stats.hpp"
+#include "actors/services/disk_stats.hpp"
 
 #include <doctest/doctest.h>
 
