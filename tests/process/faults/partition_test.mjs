@@ -3,6 +3,7 @@
 // nodes use TLS between each other.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
+import { adminAt } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { secretArgs } from "../lib/cluster_secret.mjs";
 import { Network } from "../lib/faults/network.mjs";
@@ -68,6 +69,9 @@ for (const count of sizes) describe(`a cluster of ${count} nodes`, {
       assert(took < ms);
       await rest(Math.max(0, cutMs - (performance.now() - begin)));
       if (ms === aroundMs) assert(traffic.history.slowest(begin) < ms);
+      // Also if all replicas are up to date, because a third node relays for them.
+      for (const check of await Promise.all(cluster.nodes.map((each) => adminAt(each, "upgrade", "check"))))
+        assert.match(check.text, /^no: /);
       network.heal();
       const healed = performance.now();
       await cluster.settled();

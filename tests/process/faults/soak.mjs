@@ -5,13 +5,15 @@
 // Others upload, search and delete. At the end, every confirmed file is read back.
 // Others stream messages, and their readers check each piece.
 // Others use the real client on two devices, whose pictures must be right after each fault.
-// Nobody gives an operator's command. At the end, all messages are read once more,
+// `status` and `upgrade check` must be truthful throughout: see health_checks.mjs.
+// No operator repairs anything. At the end, all messages are read once more,
 // and every shard must have a copy in each zone.
 // Usage: node soak.mjs MINUTES [SEED]; CAUCUSD is the path of the program.
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { call } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
+import { HealthChecks } from "../lib/faults/health_checks.mjs";
 import { Network } from "../lib/faults/network.mjs";
 import { ZonedCluster, machineFaults, networkFaults, zones } from "../lib/faults/zoned_cluster.mjs";
 import { readAll } from "../lib/log.mjs";
@@ -23,7 +25,7 @@ import { Sharers } from "../lib/traffic/sharers.mjs";
 import { Streamers } from "../lib/traffic/streamers.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { Visitors } from "../lib/traffic/visitors.mjs";
-import { rest } from "../lib/wait.mjs";
+import { rest, until } from "../lib/wait.mjs";
 
 const faultsPerRound = 4; // few, so that the checks after each round stay fast
 const writerPauseMs = 40; // two cores must have time left to copy shards
@@ -38,7 +40,7 @@ const end = begin + minutes * 60000;
 const cluster = new ZonedCluster();
 const finished = []; // { user, conv, hash } of conversations that no longer change
 const unplayed = []; // faults
-let visitors, devices;
+let visitors, devices, health;
 
 function say(text) {
   const seconds = Math.round((Date.now() - begin) / 1000);
@@ -66,12 +68,12 @@ async function noteFinished(user, convs) {
   for (const conv of convs) finished.push({ user, conv, hash: await hashHistory(user, conv) });
 }
 
-/// Stores a message in every shard. Returns { conv, seq } of each.
-async function markShards() {
+/// Stores a message of a new user in every shard. Returns { conv, seq } of each.
+async function markShards(user) {
   const [node] = cluster.nodes;
   const { shards } = await cluster.status();
-  await node.register("marker");
-  const client = await Client.open(node, mint(node, "marker"));
+  await node.register(user);
+  const client = await Client.open(node, mint(node, user));
   const markers = new Map();
   while (markers.size < shards) {
     const { conv } = await client.ask("conv.create", { kind: "group", title: "marker", members: [] });
@@ -79,7 +81,6 @@ async function markShards() {
       markers.set(shardOf(conv), { conv, seq: (await client.send(conv, "first")).seq });
   }
   client.terminate();
-  await noteFinished("marker", [...markers.values()].map(({ conv }) => conv));
   return [...markers.values()];
 }
 
@@ -101,14 +102,16 @@ async function round() {
     for (let i = 0; i === 0 || (i < faultsPerRound && Date.now() < end); ++i) {
       const fault = drawFault();
       const stay = random.below(8000);
+      const nodeToStop = random.pick(cluster.nodes);
       devices.start();
       await rest(calmMs);
       await visitors.check();
       const from = performance.now();
-      const [what, heal] = await fault(cluster, random);
+      const [what, heal] = await fault(cluster, random, health);
       say(what);
       const took = await traffic.everyoneWrites(from, writableMs);
-      await rest(stay);
+      const [wasStopped] = await Promise.all([health.stopIfAllowed(nodeToStop, writableMs), rest(stay)]);
+      if (wasStopped) say(`  upgrade check said yes, and all shards were writable without node ${nodeToStop.number}`);
       await heal();
       const healed = performance.now();
       await cluster.whole();
@@ -118,6 +121,7 @@ async function round() {
         Math.round(wholeMs / 1000)} s after the fault had ended`);
       await visitors.check();
       await devices.check();
+      health.check();
     }
     say(await traffic.end(cluster));
     await noteFinished(traffic.accounts[0].user, traffic.convs);
@@ -137,7 +141,11 @@ try {
   if (problem) say(`no network faults, because ${problem}`);
   await cluster.found({ hasNetwork: !problem });
   say(`${cluster.nodes.length} nodes in ${zones.length} zones are ready`);
-  const markers = await markShards();
+  const markers = await markShards("marker");
+  await noteFinished("marker", markers.map(({ conv }) => conv));
+  health = new HealthChecks(cluster, "canary", (await markShards("canary")).map(({ conv }) => conv));
+  await until("upgrade check to allow a stop", () => health.stopIfAllowed(cluster.nodes[0], writableMs));
+  await cluster.whole();
   visitors = await Visitors.begin(cluster, random.fork());
   const sharers = await Sharers.begin(cluster, random.fork());
   const streamers = await Streamers.begin(cluster, random.fork());
@@ -147,6 +155,7 @@ try {
     await Promise.all([sharers.check(), streamers.check()]);
   } while (Date.now() < end);
   devices.close();
+  say(await health.end());
   say(`no device kept a wrong picture in ${devices.acted} actions`);
   say(await sharers.end());
   say(await streamers.end());
@@ -154,6 +163,8 @@ try {
     assert.equal(await hashHistory(user, conv), hash, `${conv} has changed since its round`);
   await cluster.whole();
   await checkCopies(markers);
+  for (const node of cluster.nodes) // no fault here rolls a disk back
+    assert.equal(/.*msg=(quarantined|link_refused).*/.exec(node.said)?.[0], undefined);
   say(`each of ${markers.length} shards has three copies in three zones`);
   say(`passed: nothing that was acknowledged is lost, doubled or out of order; ${
     await visitors.close()} sessions came and went, and missed nothing silently`);

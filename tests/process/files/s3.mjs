@@ -99,7 +99,7 @@ test("messages go on while the bucket hangs or is away, and uploads wait for it"
   garage.setAway(true);
   await talk();
   assert.equal(await statusOf(address), 503);
-  await until("the status to say so", async () => /node \d+: s3:/.test((await adminAt(node, "status")).text));
+  await until("the status to say so", async () => /the file store has a problem: s3:/.test((await adminAt(node, "status")).text));
   assert.equal(album.files.length, 1);
   garage.setAway(false);
   await uploads;

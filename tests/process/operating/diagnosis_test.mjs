@@ -118,7 +118,7 @@ test("the next node may be stopped only when the last one is back", async () => 
   await untilSays(["upgrade", "check", other.number], 1, RegExp(`^no: node ${number} is down\n`));
   await untilSays(["upgrade", "check", number], 0, /^yes/);
   await untilSays(["status"], 1, RegExp(
-    `^WARNING: survives no failure; node ${number} is down; only two copies .*\nto do: start node ${number}`));
+    `^WARNING: node ${number} \\(127.0.0.1:\\d+\\) is down; only two copies .*survives no failure\nto do: start node ${number}`));
   assert.match(await node.readiness(), /^ready/);
   await untilSays(["explain", conv, seq], 0, RegExp(`node ${number} is down[^]*given up`));
   const [check] = await Promise.all([adminAt(stopped, "upgrade", "check", "--wait", 100), stopped.up()]);
@@ -126,18 +126,25 @@ test("the next node may be stopped only when the last one is back", async () => 
   await until("the node to have caught up", async () => await stopped.readiness() === "ready");
 });
 
-/// Runs `caucus admin status` against a server with this handler.
-async function askStatusOf(handler) {
+/// Runs `caucus admin status`, or another command, against a server with this handler.
+async function askStatusOf(handler, command = ["status"]) {
   const server = createServer(handler);
   await once(server.listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${server.address().port}`;
-  return caucus("admin", "status", "--json", "--url", url, "--token", "t").finally(() => server.close());
+  return caucus("admin", ...command, "--json", "--url", url, "--token", "t").finally(() => server.close());
 }
 
 test("a moment without a leader is not critical", async () => {
   const answers = ["critical", "warning"];
   const run = await askStatusOf((_, response) => response.end(JSON.stringify({ health: answers.shift() })));
   assert.deepEqual([run.code, answers], [1, []], run.text);
+});
+
+test("a yes from a node of 1.0.0 does not count while another node lags", async () => {
+  const run = await askStatusOf(({ url }, response) => response.end(JSON.stringify(url.endsWith("/check")
+    ? { may_stop: true, obstacles: [] }
+    : { controller: 0, nodes: [{ node: 0, lag: 0 }, { node: 1, lag: 9 }] })), ["upgrade", "check"]);
+  assert.deepEqual([run.code, JSON.parse(run.text).obstacles], [1, ["node 1 is catching up"]]);
 });
 
 test("the status does not wait for a node that refuses and then hangs", async () => {
@@ -153,6 +160,6 @@ test("the status does not wait for a node that refuses and then hangs", async ()
 
 test("without a majority, the status still shows the nodes and what to do", async () => {
   await Promise.all(cluster.others(node).map((other) => other.kill()));
-  await untilSays(["status"], 2, /^CRITICAL: survives no failure; no majority [^]*admin recover[^]* active +down /);
+  await untilSays(["status"], 2, /^CRITICAL: no majority [^]*admin recover[^]* active +down /);
   assert.match(await node.readiness(), /^not ready; cut off/);
 });

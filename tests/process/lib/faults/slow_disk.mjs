@@ -1,4 +1,4 @@
-// Makes the disks of single nodes slow while the nodes run.
+// Makes the disks of single nodes slow or frozen while the nodes run.
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { tempDir } from "../node.mjs";
@@ -11,12 +11,15 @@ export class SlowDisks {
 
   /// The command that runs a node whose disk has this name.
   wrap(name) {
-    return ["env", `LD_PRELOAD=${preload("slow_sync")}`,
-      `SLOW_SYNC=${this.#knob(name)}`];
+    return ["env", `SLOW_SYNC=${this.#knob(name)}`, `FROZEN_DISK=${this.#knob(`${name}.frozen`)}`,
+      "sh", "-c", 'LD_PRELOAD="$LD_PRELOAD $0" exec "$@"', preload("slow_sync")];
   }
 
   /// From now on, each sync on this disk takes `ms` longer.
   slow(name, ms) { writeFileSync(this.#knob(name), `${ms}`); }
   mend(name) { rmSync(this.#knob(name), { force: true }); }
+  /// Writes and syncs block until `thaw` or `remove`.
+  freeze(name) { writeFileSync(this.#knob(`${name}.frozen`), ""); }
+  thaw(name) { this.mend(`${name}.frozen`); }
   remove() { rmSync(this.#dir, { recursive: true, force: true }); }
 }

@@ -1,12 +1,26 @@
 // A disk that is slow: each sync of the process waits for as many milliseconds
 // as stand in the file $SLOW_SYNC, while that exists. For LD_PRELOAD.
+// While the file $FROZEN_DISK exists, syncs, writes to files and statvfs block.
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <time.h>
+#include <unistd.h>
+
+static void wait_for_thaw(void) {
+  const char* path = getenv("FROZEN_DISK");
+  const int saved = errno;
+  while (path != NULL && access(path, F_OK) == 0)
+    usleep(20000);
+  errno = saved;
+}
 
 static void wait_for_disk(void) {
+  wait_for_thaw();
   const char* path = getenv("SLOW_SYNC");
   FILE* file = path != NULL ? fopen(path, "re") : NULL;
   if (file == NULL)
@@ -29,4 +43,21 @@ int fsync(int fd) {
 int fdatasync(int fd) {
   wait_for_disk();
   return ((sync_call)dlsym(RTLD_NEXT, "fdatasync"))(fd);
+}
+
+ssize_t write(int fd, const void* bytes, size_t size) {
+  struct stat file;
+  if (fstat(fd, &file) == 0 && S_ISREG(file.st_mode))
+    wait_for_thaw();
+  return ((__typeof__(&write))dlsym(RTLD_NEXT, "write"))(fd, bytes, size);
+}
+
+int statvfs(const char* path, struct statvfs* out) {
+  wait_for_thaw();
+  return ((__typeof__(&statvfs))dlsym(RTLD_NEXT, "statvfs"))(path, out);
+}
+
+int statvfs64(const char* path, struct statvfs64* out) {
+  wait_for_thaw();
+  return ((__typeof__(&statvfs64))dlsym(RTLD_NEXT, "statvfs64"))(path, out);
 }

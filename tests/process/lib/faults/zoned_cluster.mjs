@@ -7,6 +7,7 @@ import { freePort } from "../node.mjs";
 import { keyOf } from "../token.mjs";
 import { rest, until } from "../wait.mjs";
 import { Network } from "./network.mjs";
+import { SlowDisks } from "./slow_disk.mjs";
 
 export const zones = ["a", "b", "c"];
 const count = 2 * zones.length;
@@ -17,6 +18,7 @@ const name = (node) => `node ${node.number}`;
 
 export class ZonedCluster extends Cluster {
   network; // undefined: all nodes are on loopback
+  disks = new SlowDisks();
 
   /// Starts all nodes at once. They find each other by multicast.
   async found({ hasNetwork }) {
@@ -24,9 +26,9 @@ export class ZonedCluster extends Cluster {
     for (let i = 0; i < count; ++i) {
       const zone = zones[i % zones.length];
       const node = await this.launch({ expect: 3,
-        host: this.network?.host(i), wrap: this.network?.wrap(i),
+        host: this.network?.host(i), wrap: [...this.network?.wrap(i) ?? [], ...this.disks.wrap(`${i}`)],
         args: [...secretArgs, "--zone", zone, "--replace-after", `${replaceAfterMs / 1000}s`] });
-      node.zone = zone;
+      Object.assign(node, { zone, disk: `${i}` });
     }
     await this.whole();
     for (const node of this.nodes) node.tokenKey = keyOf(node);
@@ -74,6 +76,7 @@ export class ZonedCluster extends Cluster {
   async remove() {
     try {
       this.network?.heal();
+      this.disks.remove();
       for (const node of this.alive) process.kill(node.pid, "SIGCONT");
       await super.remove();
     } finally {
@@ -89,7 +92,7 @@ async function destroy(node) {
 
 /// Each function takes its random numbers before it waits for anything, so that
 /// a seed always gives the same faults. Returns a description, and a function
-/// that ends the fault.
+/// that ends the fault. The third argument is the soak's HealthChecks.
 export const machineFaults = {
   async kill({ nodes }, random) {
     const node = random.pick(nodes);
@@ -114,6 +117,19 @@ export const machineFaults = {
     const node = random.pick(nodes);
     process.kill(node.pid, "SIGSTOP");
     return [`${name(node)} is frozen`, () => process.kill(node.pid, "SIGCONT")];
+  },
+  async stallDisk({ nodes, disks }, random) {
+    const node = random.pick(nodes);
+    disks.freeze(node.disk);
+    return [`the disk of ${name(node)} is stalled`, () => disks.thaw(node.disk)];
+  },
+  async stallMostDisks({ nodes, disks }, random, health) {
+    const spared = random.pick(zones);
+    const victims = nodes.filter((node) => node.zone !== spared);
+    for (const node of victims) disks.freeze(node.disk);
+    await health.reportsOutage();
+    for (const node of victims) disks.thaw(node.disk);
+    return [`all disks outside zone ${spared} were stalled, and the status was critical`, () => {}];
   },
   async restart({ nodes }, random) {
     const node = random.pick(nodes);
