@@ -28,6 +28,13 @@ groups:
           summary: "{{ $labels.instance }} refuses writes, because its disk is almost full."
           runbook: docs/guides/monitor.md#caucuswritesrefused
 
+      - alert: CaucusDiskStalled
+        expr: caucus_oldest_pending_write_seconds >= 10
+        labels: { severity: critical }
+        annotations:
+          summary: "A disk write on {{ $labels.instance }} has been pending for {{ $value | humanizeDuration }}."
+          runbook: docs/guides/monitor.md#caucusdiskstalled
+
       - alert: CaucusServerErrors
         expr: |
           sum by (job) (rate(caucus_command_errors_total{code=~"internal|timeout|unavailable"}[5m]))

@@ -43,6 +43,17 @@ tests:
         exp_samples:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
 
+  - name: CaucusDiskStalled fires at once, and ignores slow writes that finish
+    interval: 1m
+    input_series:
+      - { series: 'caucus_oldest_pending_write_seconds{job="caucus", instance="a"}', values: "0x4 10" }
+      - { series: 'caucus_oldest_pending_write_seconds{job="caucus", instance="b"}', values: "9x5" }
+    promql_expr_test:
+      - expr: count by (job, instance) (ALERTS{alertname="CaucusDiskStalled", alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{job="caucus", instance="a"}', value: 1 }
+
   - name: CaucusServerErrors ignores the clients' own mistakes
     interval: 1m
     input_series:
