@@ -19,6 +19,9 @@ export function kindOf({ type = "", size }) {
   return kind === "picture" && size > PICTURE_BYTES_MAX ? "file" : kind;
 }
 
+/** The node cannot check how large an AVIF image is, so only the viewer shows one. */
+export const isAvif = ({ type = "" }) => /^image\/avif(;|$)/i.test(type);
+
 /** The size on the screen. It depends only on the message, so nothing moves when
  * the file arrives. */
 export function boxOf(file) {

@@ -23,8 +23,9 @@ export function keepDrawn(element, store, draw) {
   return element;
 }
 
-/** Its `data-state` is "loading", "loaded" or "failed". */
-export function linkedImage(id, store, alt = "") {
+/** Its `data-state` is "loading", "loaded" or "failed". The node rejects an image that would
+ * take too much memory to decode. Pass `isUnchecked` only for one that the user has opened. */
+export function linkedImage(id, store, alt = "", { isUnchecked = false } = {}) {
   let failures = 0;
   let retryAt = Infinity;
   const image = h("img", {
@@ -35,7 +36,8 @@ export function linkedImage(id, store, alt = "") {
       retryAt = performance.now() + RETRY_MS * 2 ** failures++;
     } });
   return keepDrawn(image, store, () => {
-    const url = image.dataset.state !== "loaded" && store.links.urlOf(id);
+    const link = image.dataset.state !== "loaded" && store.links.urlOf(id);
+    const url = link && (isUnchecked ? link : `${link}?image`);
     if (url && (url !== image.src || retryAt <= performance.now())) {
       retryAt = Infinity;
       image.src = url;

@@ -1,16 +1,17 @@
 // Prepares a file for its upload: measures it, makes its preview and thumbnail, and
-// removes place and camera data. A picture is drawn anew for that, which keeps nothing
-// but its pixels.
+// removes place and camera data. A still image is drawn anew for that, which keeps
+// nothing but its pixels.
 
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
-import { boxOf, kindOf } from "./kinds.js";
+import { readAnimation } from "./animation.js";
+import { boxOf, isAvif, kindOf } from "./kinds.js";
 import { removeMp4Metadata } from "./mp4.js";
 import { encodePreview } from "./preview.js";
 
 /** Browsers do not know a type for all of these. */
 const PHOTO_NAME = /\.(jpe?g|hei[cf]|tiff?|jxl|dng|cr[23]|nef|arw|orf|raf|rw2)$/i;
-const PHOTO_TYPE = /^image\/(jpeg|png|webp|avif|hei[cf]|tiff|jxl)$/;
+const PHOTO_TYPE = /^image\/(jpeg|a?png|webp|avif|hei[cf]|tiff|jxl)$/;
 const MP4_TYPE = /^video\/(mp4|quicktime|x-m4v|3gpp)$/;
 /** These may be transparent. All others become JPEG. */
 const OUTPUT_TYPES = { "image/png": "image/png", "image/webp": "image/webp",
@@ -69,16 +70,18 @@ function measure(source, { width, height } = source) {
   return { miniature, width, height, preview: encodePreview(miniature) };
 }
 
-/** Undefined if it would save little. A GIF must still move. */
-async function makeThumbnail(source, file) {
-  if (file.size <= SMALL_BYTES_MAX || file.type === "image/gif" || kindOf(file) !== "picture")
+/** Undefined if it would save little, or would hide an animation. */
+async function makeThumbnail(source, file, isAnimated = false) {
+  const isOptional = !isAvif(file);
+  if (kindOf(file) !== "picture" || (isOptional && (isAnimated || file.size <= SMALL_BYTES_MAX)))
     return undefined;
   const { width, height } = boxOf(source);
   const canvas = drawScaled(
     source, source, THUMBNAIL_DENSITY * Math.max(width / source.width, height / source.height));
   const blob = await new Promise(resolve => canvas.toBlob(
     resolve, file.type in OUTPUT_TYPES ? "image/webp" : "image/jpeg", THUMBNAIL_QUALITY));
-  return blob?.size <= Math.min(file.size / 2, THUMBNAIL_BYTES_MAX) ? blob : undefined;
+  const bytesMax = Math.min(isOptional ? file.size / 2 : Infinity, THUMBNAIL_BYTES_MAX);
+  return blob?.size <= bytesMax ? blob : undefined;
 }
 
 async function preparePicture(file, mustClean) {
@@ -86,6 +89,12 @@ async function preparePicture(file, mustClean) {
   if (!bitmap)
     return mustClean ? refuseToClean() : { file };
   try {
+    const animation = await readAnimation(file);
+    if (animation) {
+      const content = mustClean ? animation.cleaned ?? refuseToClean() : file;
+      const kept = new File([content], file.name, { type: animation.type });
+      return { file: kept, ...measure(bitmap), thumbnail: await makeThumbnail(bitmap, kept, true) };
+    }
     if (!mustClean)
       return { file, ...measure(bitmap), thumbnail: await makeThumbnail(bitmap, file) };
     const pixels = file.type === "image/png" ? PNG_PIXELS_MAX : PHOTO_PIXELS_MAX;

@@ -7,7 +7,7 @@ import { h, icon, iconButton } from "../ui/dom.js";
 import { shortTimeOf } from "../ui/format.js";
 import { closeOnBack } from "../ui/history.js";
 import { logicalKey } from "../ui/keys.js";
-import { fileNameOf, kindOf } from "./kinds.js";
+import { fileNameOf, isAvif, kindOf } from "./kinds.js";
 import { downloadLink, linkedImage } from "./linked.js";
 
 const SWIPE_PIXELS = 50;
@@ -118,8 +118,9 @@ class Viewer {
     this.#drawnId = file.id;
     this.#zoom?.reset();
     this.#title.textContent = fileNameOf(file);
-    this.#stage.replaceChildren(linkedImage(file.id, this.#store, fileNameOf(file)),
-                                h("p", {}, t("This picture cannot be loaded.")));
+    this.#stage.replaceChildren(
+      linkedImage(file.id, this.#store, fileNameOf(file), { isUnchecked: isAvif(file) }),
+      h("p", {}, t("This picture cannot be loaded.")));
     this.#download.replaceChildren(downloadLink(
       file.id, this.#store, { class: "icon-button", title: t("Download") }, icon("download")));
     if (hadFocus)

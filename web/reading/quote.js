@@ -27,7 +27,7 @@ export function quoteButton(seq, store, onGoTo) {
     type: "button", class: `quote hue-text-${hueOf(from)}`, tabindex: -1,
     title: t("Go to the original"), onClick: () => onGoTo(seq),
   }, h("strong", {}, name), h("span", { dir: "auto" }, text),
-     picture && linkedImage(picture.id, store));
+     picture && linkedImage(picture.thumbnail ?? picture.id, store));
 }
 
 export function repliesText(count) {

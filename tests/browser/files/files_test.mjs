@@ -13,6 +13,8 @@ import { checkScreen } from "../support/screens.mjs";
 const pdf = (name, size) =>
   ({ name, mimeType: "application/pdf", buffer: Buffer.alloc(size, name) });
 
+const readImage = name => readFile(new URL(`images/${name}`, import.meta.url));
+
 /** Holds back requests until the function that it returns is called. */
 async function hold(page, url, isHeld = () => true) {
   let release;
@@ -87,6 +89,34 @@ withClub("files", ["--max-file", "2MB"], club => {
     await ann.write("as it is");
     await ann.seesTick("as it is", "sent");
     assert.deepEqual((await receive(conv)).bytes, photo.buffer);
+  });
+
+  it("animated images keep their frames, but not their camera data", async () => {
+    const { conv, ann, page } = await openGroup();
+    for (const format of ["webp", "png", "avif"]) {
+      const [name, mimeType] = [`animated.${format}`, `image/${format}`];
+      await chooseFiles(page, [{ name, mimeType, buffer: await readImage(name) }]);
+      await ann.write(format);
+      await ann.seesTick(format, "sent");
+      const { type, bytes } = await receive(conv);
+      const frames = await page.evaluate(async ([type, bytes]) => {
+        const decoder = new ImageDecoder({ type, data: new Uint8Array(bytes) });
+        await decoder.decode({ frameIndex: 1 });
+        return decoder.tracks.selectedTrack.frameCount;
+      }, [type, [...bytes]]);
+      assert.deepEqual([type, frames, bytes.includes(SECRET)], [mimeType, 2, false]);
+      await button(page, `Picture: ${name}`).locator(LOADED).click();
+      await page.locator(`.viewer ${LOADED}`).waitFor();
+      await page.goBack();
+    }
+  });
+
+  it("an image with too many pixels is not decoded, whatever its message claims", async () => {
+    const { conv, page } = await openGroup();
+    const ben = benOverHttp();
+    const { id } = await ben.upload(conv, new Blob([await readImage("large.png")], { type: "image/gif" }));
+    await ben.send(conv, {}, { files: [{ id, width: 8, height: 6 }] });
+    await page.locator('.picture img[data-state="failed"]').waitFor();
   });
 
   it("a tile loads only the thumbnail, and the viewer zooms into the photo", async () => {
