@@ -8,6 +8,13 @@ import { preload } from "./faults/preload.mjs";
 /// A PNG picture of one pixel.
 export const pixel = Buffer.from("iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==", "base64");
 
+/// A PNG whose header claims a square of this size.
+export function pngWithSide(side) {
+  const bytes = Buffer.from(pixel);
+  for (const offset of [16, 20]) bytes.writeUInt32BE(side, offset);
+  return bytes;
+}
+
 export const html = (body, type = "text/html; charset=utf-8") => (response) =>
   response.writeHead(200, { "content-type": type }).end(body);
 export const redirect = (location) => (response) => response.writeHead(302, { location }).end();

@@ -13,7 +13,7 @@ import { Node, tempDir } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { download } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
-import { WebSites, article, html, pixel, redirect } from "../lib/web_sites.mjs";
+import { WebSites, article, html, pixel, pngWithSide, redirect } from "../lib/web_sites.mjs";
 import { WebhookReceiver } from "../lib/webhook.mjs";
 
 const dir = tempDir();
@@ -150,6 +150,7 @@ test("a hostile site gets a bounded fetch, and holds up no send", async () => {
     response.writeHead(200, { "content-type": "text/html" }).write(start, more);
   };
   Object.assign(sites.pages, { "/silent": () => {}, "/loop": redirect("/loop"), "/text": html("<title>A</title>", "text/plain"),
+    "/bomb.png": html(pngWithSide(5000), "image/png"),
     "/endless": pour("<title>Endless</title>"), "/endless.png": pour(pixel), "/script.png": html("<svg onload=alert(1)>", "image/png") });
   let isWaiting = true;
   const slow = preview("http://news.test/silent").finally(() => { isWaiting = false; });
@@ -159,7 +160,7 @@ test("a hostile site gets a bounded fetch, and holds up no send", async () => {
   for (const path of ["loop", "text", "missing"]) assert.deepEqual(await preview(`http://news.test/${path}`), {}, path);
   assert.equal(sites.requests.filter((request) => request.url === "/loop").length, 6);
   assert.equal((await preview("http://news.test/endless")).card.title, "Endless");
-  for (const picture of ["/endless.png", "/script.png"]) {
+  for (const picture of ["/endless.png", "/script.png", "/bomb.png"]) {
     sites.pages["/picture"] = article({ title: "Bait", picture });
     assert.equal((await preview("http://news.test/picture")).card.picture, undefined, picture);
   }

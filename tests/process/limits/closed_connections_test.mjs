@@ -1,0 +1,45 @@
+// The node releases a connection when its client closes it, whatever state it is in.
+import { once } from "node:events";
+import { after, before, test } from "node:test";
+import { Client } from "../lib/client.mjs";
+import { Node } from "../lib/node.mjs";
+import { hasOpenSocket, requestText, sendRaw, socketsOf } from "../lib/sockets.mjs";
+import { addressOf, upload } from "../lib/uploads.mjs";
+import { until } from "../lib/wait.mjs";
+
+let node, account, ann, conv;
+
+before(async () => {
+  node = await Node.start();
+  [account] = await node.accounts("ann");
+  ann = await Client.open(node, account);
+  ({ conv } = await ann.ask("conv.create", { kind: "group", title: "alone", members: [] }));
+});
+after(() => node?.remove());
+
+/// Closes the socket, and waits for half as long as the node's own timeouts would take.
+async function expectRelease(socket, what) {
+  const inode = await until("the node to accept", () => socketsOf(node)
+    .find(({ peerPort }) => peerPort === socket.localPort)?.inode);
+  socket.destroy();
+  await until(`the release of ${what}`, () => !hasOpenSocket(node, inode), { ms: 15000 });
+}
+
+test("after a response", async () => {
+  const { token } = account;
+  const file = new URL(await addressOf(node, token, await upload(node, token, Buffer.alloc(4 << 20), { conv })));
+  for (const [line, json] of [["POST /api/v1/commands", { op: "conv.list" }], ["GET /api/v1/sync"],
+    ["POST /api/v1/login", { user: "ann", password: "not her password" }], ["POST /hooks/none", {}],
+    ["GET /healthz"], ["GET /metrics"], ["POST /api/v1/uploads"], [`GET ${file.pathname}`]]) {
+    const socket = await sendRaw(node, requestText(line, token, json));
+    await once(socket, "readable");
+    await expectRelease(socket, line);
+  }
+});
+
+test("during a request, and during a long poll with or without further input", async () => {
+  const { cursor } = await ann.ask("sync");
+  const poll = requestText("POST /api/v1/sync", account.token, { cursor, wait_s: 50 });
+  for (const text of ["", poll.slice(0, 9), poll.slice(0, -1), poll, poll + poll])
+    await expectRelease(await sendRaw(node, text), `${text.length} bytes`);
+});
