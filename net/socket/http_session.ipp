@@ -128,6 +128,11 @@ private:
 
   bool has_buffer_room() const override { return charge().has_room(); }
 
+  void reserve_piece(std::size_t bytes) override {
+    piece_bytes_ = bytes;
+    update_charge();
+  }
+
   /// No user id contains a colon.
   void charge_buffers_to(address_key address) {
     open_account("ip:" + std::to_string(site_of(address)));
@@ -707,7 +712,7 @@ private:
   std::chrono::milliseconds piece_due_{0};
   std::function<void()> on_piece_written_;
   std::uint64_t bytes_taken_ = 0; // by the client, at the last timeout
-  std::size_t piece_bytes_ = 0;   // of an upload, on their way to the disk
+  std::size_t piece_bytes_ = 0;   // on their way to or from the file store
   bool has_input_ended_ = false;
   bool has_asked_for_body_ = false;
   bool has_session_ = false; // the current request has begun one

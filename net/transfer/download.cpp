@@ -76,6 +76,7 @@ private:
           : limits::throttled_piece_bytes;
     const auto length = std::min<std::uint64_t>(left_.end - left_.begin,
                                                 is_head() ? 1 : bytes_max);
+    context_.stream.reserve_piece(length);
     context_.files->read_piece(
       {file_.object, left_.begin, length, context_.request.from},
       resume_with<file_answer>(

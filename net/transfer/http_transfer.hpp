@@ -26,6 +26,9 @@ public:
   /// False: the client's IP prefix has used up its quota of the buffer budget.
   [[nodiscard]] virtual bool has_buffer_room() const = 0;
 
+  /// Charges the next piece of the response while the file store reads it.
+  virtual void reserve_piece(std::size_t bytes) = 0;
+
   /// The owner of a new session. Null if the node is full or stopping.
   virtual std::shared_ptr<session_events> accept() = 0;
 

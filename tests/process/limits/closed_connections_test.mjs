@@ -39,7 +39,7 @@ test("after a response", async () => {
 
 test("during a request, and during a long poll with or without further input", async () => {
   const { cursor } = await ann.ask("sync");
-  const poll = requestText("POST /api/v1/sync", account.token, { cursor, wait_s: 50 });
+  const poll = requestText("POST /api/v1/sync", account.token, { cursor, wait_s: 30 });
   for (const text of ["", poll.slice(0, 9), poll.slice(0, -1), poll, poll + poll])
     await expectRelease(await sendRaw(node, text), `${text.length} bytes`);
 });
