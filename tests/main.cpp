@@ -1,6 +1,8 @@
 // The `main` of every test program. `--seed N` sets the seed of random tests,
 // see caucus::test::seed(). doctest handles all other arguments.
 
+#include "support/invariant.hpp"
+
 #define DOCTEST_CONFIG_IMPLEMENT
 #include <doctest/doctest.h>
 
@@ -41,6 +43,7 @@ int main(int argc, char** argv) {
   for (int i = 1; i + 1 < argc; ++i)
     if (std::string_view{argv[i]} == "--seed")
       caucus::test::seed_value = std::strtoull(argv[i + 1], nullptr, 10);
+  caucus::abort_on_broken_invariants();
   caucus::test::allow_many_files();
 #ifdef CAUCUS_TEST_WITH_CAF
   caucus::init_meta_objects(); // must come before any actor system

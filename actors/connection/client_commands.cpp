@@ -3,6 +3,7 @@
 
 #include "actors/runtime/actor_clock.hpp"
 #include "net/protocol/frame_codec.hpp"
+#include "support/invariant.hpp"
 
 namespace caucus {
 
@@ -86,6 +87,9 @@ void client_commands::end_command(command_ref ref, errc code,
   if (ref.ticket == 0)
     return;
   pay(reading{.bytes = answer_bytes}.units());
+  check_invariant(in_flight_ > 0 && (!ref.is_page || pages_ > 0),
+                  "each command gets one response");
+  check_invariant(pages_ <= in_flight_, "pages count as commands in flight");
   pages_ -= ref.is_page ? 1 : 0;
   --in_flight_;
   client_.quota.end_commands(1);

@@ -5,6 +5,7 @@
 #include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -232,6 +233,9 @@ void client_session::begin_session() {
   const auto hello = std::exchange(hello_, nullptr);
   if (!stays)
     return;
+  check_invariant(client_.user.value().empty(),
+                  "a connection's user never changes");
+  check_invariant(released_.empty(), "no command behind a hello is lost");
   client_.user = hello->user;
   client_.session = client_.services->new_session();
   // The relay runs on this thread. So it knows the session before anything is

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "model/frames/declaration.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -63,6 +64,8 @@ public:
 
   void finish(ticket id) {
     const auto finished = entries_.extract(id);
+    check_invariant(!finished.empty() && finished.mapped().is_released,
+                    "a command finishes once, after it has started");
     bytes_ -= finished.mapped().bytes;
     const auto queue = finished.mapped().queue;
     --(finished.mapped().is_mark() ? queue->second.marks
@@ -71,6 +74,8 @@ public:
     if (queue->second.running == 0 && queue->second.marks == 0
         && queue->second.waiting.empty())
       queues_.erase(queue);
+    check_invariant(queues_.size() <= entries_.size(),
+                    "no queue outlives its commands");
     if (barriers_.erase(id) > 0) {
       for (auto& [subject, held] : queues_)
         advance(held);

@@ -20,6 +20,7 @@
 #include "model/mentions.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "net/session/frame_sink.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -203,12 +204,14 @@ private:
   }
 
   void on_answer(client_calls::ticket id, const frame::reply& reply) {
+    check_invariant(requests_ > 0, "each request gets one response");
     --requests_;
     calls_.answered(id, reply);
     advance();
   }
 
   void on_failure(client_calls::ticket id, const caf::error& why) {
+    check_invariant(requests_ > 0, "each request gets one response");
     --requests_;
     calls_.failed(id, why);
     advance();
@@ -442,6 +445,10 @@ private:
   // -- its turn has come ------------------------------------------------------
 
   void start(ticket id, waiting_command& waiting) {
+    check_invariant(!client_.user.value().empty(),
+                    "only authenticated clients run commands");
+    check_invariant(!session_.awaits_rights(),
+                    "no command starts with outdated permissions");
     auto& command = waiting.command;
     auto& by = waiting.by;
     if (waiting.looks_up_for != 0)

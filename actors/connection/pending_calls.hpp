@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/services/retry_policy.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 #include <map>
@@ -56,6 +57,7 @@ public:
   /// Removes a command after its final answer. Adds to `next` what to send now.
   Call finish(ticket id, bool worked, tickets& next) {
     auto node = calls_.extract(id);
+    check_invariant(!node.empty(), "a call finishes once");
     const auto i = stalled_.find(node.mapped().key);
     if (i != stalled_.end() && i->second.probe == id)
       end_probe(i, worked, next);
@@ -118,6 +120,8 @@ private:
   using stalls = std::map<std::string, stall>;
 
   void probe(stall& s, tickets& out) {
+    check_invariant(s.probe == 0 && !s.waiting.empty(),
+                    "one retry of a conversation is in flight");
     s.due = 0;
     s.probe = *s.waiting.begin();
     s.waiting.erase(s.waiting.begin());

@@ -9,6 +9,7 @@
 #include "actors/conversation/missing_rights.hpp"
 #include "actors/conversation/stream_appends.hpp"
 #include "model/conv_rules.hpp"
+#include "support/invariant.hpp"
 
 namespace caucus {
 
@@ -61,6 +62,8 @@ private:
       return answer;
     }
     if (context_.phase == load_phase::loaded && !lacks_rows(call)) {
+      check_invariant(queued_.empty(),
+                      "no call overtakes one that waits for a load");
       run_command(call, promise);
     } else {
       queued_.emplace_back(call, promise);
@@ -106,6 +109,10 @@ private:
 
   /// `found` has the rows for the first `calls` of those that wait.
   void on_loaded(const conv_snapshot& found, std::size_t calls) {
+    check_invariant(context_.phase == load_phase::loading,
+                    "one load of a conversation is in flight");
+    check_invariant(calls <= queued_.size(),
+                    "calls wait until their rows are loaded");
     auto& cached = context_.cached;
     if (std::exchange(is_load_stale_, false)
         || (cached && found.row

@@ -3,6 +3,7 @@
 
 #include "model/conv_rules.hpp"
 #include "net/protocol/frame_codec.hpp"
+#include "support/invariant.hpp"
 
 namespace caucus {
 
@@ -46,6 +47,8 @@ void conversation_context::retire_if_quiet() {
     .then(
       [this](bool granted) {
         retiring_ = false;
+        check_invariant(!granted || calls.size() == 0,
+                        "a conversation retires without open calls");
         if (granted)
           self->quit();
       },

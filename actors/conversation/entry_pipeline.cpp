@@ -7,6 +7,7 @@
 #include "model/conv_rules.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "storage/format/content_hash.hpp"
+#include "support/invariant.hpp"
 
 namespace caucus {
 
@@ -92,6 +93,8 @@ void entry_pipeline::propose_drafts() {
       lease_more_ids();
       return;
     }
+    check_invariant(*id > context_.cached->floor(),
+                    "ids rise within a conversation");
     context_.cached->issued(*id);
     auto* imported = std::get_if<import_messages>(&drafts_.front()->command);
     if (imported != nullptr && !number_next(*imported, *id))
@@ -259,6 +262,10 @@ void entry_pipeline::finish_entry(const draft& made,
       author != nullptr && author->unread && entry.is_message())
     members_.send_preferences(entry.from); // a message may remove the mark
   const auto& row = context_.cached->row();
+  check_invariant(entry.seq > row.head,
+                  "entries are published in order, each once");
+  check_invariant(!changes.row || changes.row->conv == context_.conv,
+                  "a result belongs to its conversation");
   const bool had_channel = row.has_channel;
   const auto earlier_removal = row.last_removal;
   auto newcomers = context_.cached->update(written);
@@ -350,6 +357,12 @@ void entry_pipeline::send_removal(const entry_result& written,
   const auto& entry = written.entry;
   const frame::event event = frame::entry_event{context_.conv, entry};
   auto staying = context_.cached->readers_of(entry.seq);
+  check_invariant(std::ranges::none_of(written.changes.removed,
+                                       [&](const user_id& user) {
+                                         return std::ranges::binary_search(
+                                           *staying.users, user);
+                                       }),
+                  "a removed member receives no further entries");
   if (staying.group)
     staying.group->earlier_removal = earlier_removal;
   send_to_users(context_.self, context_.services->actors,

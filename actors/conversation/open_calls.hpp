@@ -3,6 +3,7 @@
 
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "support/invariant.hpp"
 
 #include <map>
 #include <memory>
@@ -33,6 +34,8 @@ public:
 
     void release() noexcept {
       if (const auto held = std::move(counts_)) {
+        check_invariant(user_->second > 0 && user_->second <= held->all,
+                        "a user's open calls are part of the total");
         --held->all;
         if (--user_->second == 0)
           held->by_user.erase(user_);

@@ -7,6 +7,7 @@
 #include "actors/services/requests.hpp"
 #include "model/limits.hpp"
 #include "net/session/frame_sink.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 #include <array>
@@ -151,6 +152,8 @@ private:
     if (!session.again && !logic_.had_session()
         && logic_.shown().status != presence_status::offline)
       announced_.reset();
+    check_invariant(session.user == user_,
+                    "a session reaches its own user's actor");
     logic_.up(session.session, services_->now(), session.is_active);
     update_away_timer();
     leaving_ = false;
@@ -196,6 +199,11 @@ private:
   /// Tells the shard what others see, because it answers their queries.
   void report() {
     auto row = logic_.shown();
+    check_invariant(0 <= choosing_ && choosing_ <= saving_,
+                    "each write of a status finishes once");
+    check_invariant(!logic_.has_sessions()
+                      || logic_.stored() != presence_status::offline,
+                    "a user with a session is online");
     row.is_active = saved_active_ && saved_ && saving_ == choosing_;
     const auto stored = logic_.stored();
     if (row.status == reported_.status && stored == stored_
@@ -254,6 +262,15 @@ private:
 
   void announce(const audience& receivers) {
     const auto shown = logic_.shown();
+    check_invariant(logic_.own().status != presence_status::invisible
+                      || shown.status == presence_status::offline,
+                    "others see an invisible user as offline");
+    check_invariant(std::ranges::none_of(receivers.hidden,
+                                         [&](const user_id& user) {
+                                           return std::ranges::binary_search(
+                                             *receivers.users, user);
+                                         }),
+                    "presence never crosses a block");
     if (std::exchange(announced_, shown.status) != shown.status)
       send_to_users(self_, services_->actors,
                     {.users = receivers.users,
@@ -327,6 +344,8 @@ private:
   }
 
   void leave_if_done() {
+    check_invariant(!leaving_ || !logic_.has_sessions(),
+                    "a presence actor ends only without sessions");
     if (leaving_ && !loading_ && !saving_ && saved_ && !is_postponed_)
       self_->send(shard_, presence_changed{logic_.shown(), logic_.stored(),
                                            true, handled_});
@@ -359,6 +378,7 @@ private:
       else if (!membership.peer.value().empty())
         users.push_back(membership.peer);
     receivers.users = others(std::move(users), receivers.hidden);
+    check_invariant(loading_, "one announcement of presence is in flight");
     loading_ = false;
     price_ = presence_units(memberships.size(), receivers.hidden.size());
     announce(receivers);

@@ -5,6 +5,7 @@
 #include "actors/runtime/blocking.hpp"
 #include "actors/sequencer/sequencer_logic.hpp"
 #include "model/limits.hpp"
+#include "support/invariant.hpp"
 #include "support/text.hpp"
 
 namespace caucus {
@@ -133,6 +134,8 @@ private:
     self_->request(deps_.keeper, caf::infinite, std::int64_t{*due})
       .then(
         [this](std::int64_t horizon_ms) {
+          check_invariant(extending_,
+                          "one write of the high-water mark is in flight");
           extending_ = false;
           logic_.horizon_persisted(horizon_ms);
           // If the clock has passed it during a slow sync, it would pass the

@@ -4,6 +4,7 @@
 #include "actors/messages/client_messages.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -52,10 +53,18 @@ public:
       wanted_ms_ = std::max(wanted_ms_, ms);
       return std::nullopt;
     }
+    const auto first = snowflake::make(ms, node_, next);
+    check_invariant(first > floor, "a lease is above its conversation's ids");
+    check_invariant(ms > ms_ || (ms == ms_ && next >= next_),
+                    "leases never overlap");
+    check_invariant(next + count <= snowflake::ids_per_ms,
+                    "a lease never reaches another node's ids");
+    check_invariant(snowflake::time_of(first) < horizon_ms_,
+                    "ids stay below the durable high-water mark");
     fresh_ = false;
     ms_ = ms;
     next_ = next + count;
-    return id_lease{snowflake::make(ms, node_, next), count};
+    return id_lease{first, count};
   }
 
   /// Milliseconds until the clock has passed the mark of the run before; 0:

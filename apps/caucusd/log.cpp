@@ -2,6 +2,7 @@
 #include "apps/caucusd/log.hpp"
 
 #include "storage/rocks/log_store.hpp"
+#include "support/invariant.hpp"
 
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
@@ -20,6 +21,8 @@ void start_logging(const std::string& level) {
   audit->set_level(spdlog::level::info);
   spdlog::register_logger(audit);
   spdlog::set_default_logger(std::move(logger));
+  set_invariant_logger(
+    [](std::string_view line) { spdlog::error("{}", line); });
 }
 
 void write_audit(const std::string& line) {

@@ -2,6 +2,7 @@
 // the placement of shards, and the settings of the cluster.
 #include "model/limits.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "support/invariant.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -71,6 +72,8 @@ struct control_commands : state_machine {
     const auto number = find_free_number(known, command.wanted);
     if (!number)
       return {.error = errc::node_taken};
+    check_invariant(!known.contains(*number) || !known.at(*number).is_listed(),
+                    "two nodes never share a number");
     node_record fresh{.row = {.node = *number,
                               .state = node_state::active,
                               .cluster_address = command.cluster_address,

@@ -3,6 +3,7 @@
 #include "model/conv_rules.hpp"
 #include "model/limits/files.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 #include <set>
@@ -57,6 +58,9 @@ struct file_commands : state_machine {
   }
 
   apply_result put_file(const file_row& file) {
+    check_invariant(!file.is_released()
+                      || (file.name.empty() && file.cid.empty()),
+                    "a deleted file keeps no name");
     erase_file(file.id);
     view_.put(keys_.file(file.id), file);
     for (auto& key : index_keys(file))
@@ -99,6 +103,8 @@ struct file_commands : state_machine {
     if (ref.thumbnail != file_id{})
       attach({ref.thumbnail}, seq);
     auto file = find_file(ref.id).value_or(file_row{ref.id});
+    check_invariant(file.state == file_state::stored || !view_.error().empty(),
+                    "only a finished, unused upload is attached");
     file.thumbnail = ref.thumbnail;
     file.state = file_state::attached;
     file.seq = seq;

@@ -3,6 +3,7 @@
 // `start_job`.
 #include "model/limits/jobs.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 
@@ -131,6 +132,9 @@ struct job_commands : state_machine {
 job_queue state_machine::read_jobs() {
   job_queue queue;
   view_.read(keys_.job_queue(), queue); // no row: no job so far
+  check_invariant(queue.finished <= queue.last, "only started jobs finish");
+  check_invariant(queue.last_purge <= queue.last,
+                  "the last purge is a started job");
   return queue;
 }
 

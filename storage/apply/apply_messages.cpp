@@ -11,6 +11,7 @@
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/content_hash.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 #include <map>
@@ -387,6 +388,8 @@ struct message_commands : state_machine {
   /// message itself. In rc.1, they pass everything.
   void mark_own(const conversation_row& conv, apply_view::cached_member& sender,
                 const conv_entry& entry, written_rows& changes) {
+    check_invariant(sender.row.user == entry.from && entry.seq == conv.head,
+                    "a new message moves only its author's receipts");
     const bool is_next
       = next_seq(std::max(sender.row.read, conv.start)) == entry.seq;
     if (version_ < threads_version || (is_next && entry.is_counted())) {
@@ -447,6 +450,8 @@ struct message_commands : state_machine {
                        at.conv->row.head, command.hidden)
         && !is_cleared)
       return {};
+    check_invariant(row.read == read_before || row.read <= at.conv->row.head,
+                    "a receipt never passes the head");
     if (row.read != read_before)
       row.read_ordinal
         = std::max(row.read_ordinal, ordinal_at(at.conv->row, row.read));

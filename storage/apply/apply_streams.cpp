@@ -6,6 +6,7 @@
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "support/encoding/json_escape.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 
@@ -49,6 +50,8 @@ struct stream_commands : state_machine {
               too_many(limits::stream_body_bytes_max,
                        "bytes in the body of a streamed message")
                 .reason};
+    check_invariant(stream.length() >= append.offset + append.text.size(),
+                    "an acknowledged append is stored completely");
     ++stream.appends;
     view_.put(std::move(key), stream);
     return {.state = {.length = stream.length()},
@@ -141,6 +144,7 @@ struct stream_commands : state_machine {
   apply_result close(const context& at, const close_message& command,
                      stream_status status, conv_entry& target) {
     auto& message = *target.as<message_entry>();
+    check_invariant(message.is_open(), "a streamed message closes once");
     const auto length = fill_open_message(command.conv, target);
     message.stream = stream_state{status, length};
     edit_entry change{.target = target.seq, .stream = message.stream};

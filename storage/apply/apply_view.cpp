@@ -2,6 +2,7 @@
 #include "storage/apply/apply_view.hpp"
 
 #include "model/limits.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -118,6 +119,8 @@ std::vector<std::string> apply_view::keys_in(const std::string& begin,
 }
 
 void apply_view::erase_range(std::string begin, std::string end) {
+  check_invariant(begin <= end,
+                  "a deleted range does not end before it begins");
   const auto forget = [](auto& cache, const std::string& key) {
     if (auto* row = cache.find(key))
       cache.erase(*row);

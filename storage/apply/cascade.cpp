@@ -2,6 +2,7 @@
 // message or a person goes.
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/ownership.hpp"
+#include "support/invariant.hpp"
 
 namespace caucus::storage {
 
@@ -104,6 +105,8 @@ struct owner_cascade : state_machine {
   // -- `by_handler`, for messages ---------------------------------------------
 
   void on(rows_of<data_table::conversation>, const gone_messages& gone) {
+    check_invariant(gone.row.first_seq <= gone.begin && gone.begin < gone.end,
+                    "entries are removed only once");
     const auto is_gone
       = [&](message_seq seq) { return gone.begin <= seq && seq < gone.end; };
     std::erase_if(gone.row.pins, is_gone);

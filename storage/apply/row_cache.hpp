@@ -2,6 +2,9 @@
 // drops the least recently used rows.
 #pragma once
 
+#include "storage/apply/invariants.hpp"
+#include "support/invariant.hpp"
+
 #include <cstddef>
 #include <list>
 #include <string>
@@ -22,6 +25,7 @@ public:
     std::string key;
     Row row;
     bool dirty = false;
+    high_water_marks<Row> stored{row};
   };
 
   /// `rows_max` is how many rows `trim` keeps.
@@ -63,6 +67,8 @@ public:
   template <class Put>
   void flush(Put&& put) {
     for (auto* one : dirty_) {
+      check_changed_row(one->row, one->stored);
+      one->stored = high_water_marks<Row>{one->row};
       put(one->key, one->row);
       one->dirty = false;
     }
@@ -71,6 +77,8 @@ public:
 
   /// Drops the oldest rows beyond `rows_max`. Call it between batches.
   void trim() {
+    check_invariant(dirty_.empty(),
+                    "changed rows are written before they are evicted");
     while (order_.size() > rows_max_) {
       by_key_.erase(order_.back().key);
       order_.pop_back();

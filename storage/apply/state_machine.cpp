@@ -6,7 +6,9 @@
 #include "model/limits.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
+#include "storage/apply/invariants.hpp"
 #include "support/codec.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 
@@ -14,6 +16,7 @@ namespace caucus::storage {
 
 apply_result state_machine::apply(const command& command, log_index index,
                                   version_number version) {
+  check_invariant(index >= index_, "log entries are applied in order");
   number_ = index == index_ ? number_ + 1 : 0;
   index_ = index;
   version_ = version;
@@ -30,7 +33,9 @@ apply_result state_machine::apply(const command& command, log_index index,
         if (names_other_message(chosen.conv, chosen, chosen.target,
                                 chosen.target_id))
           return {.error = errc::message_not_found};
-      return handle(chosen);
+      auto result = handle(chosen);
+      check_apply_result(result);
+      return result;
     },
     command);
 }
@@ -72,6 +77,8 @@ bool state_machine::is_fenced(const key_list& provenance) {
 void state_machine::append_entry(apply_view::cached_conversation& conv,
                                  conv_entry& entry) {
   auto& row = conv.row;
+  check_invariant(shard_of(row.conv) == shard_,
+                  "an entry is stored in its conversation's shard");
   row.head = message_seq{row.head.value() + 1};
   row.last_id = std::max(row.last_id, entry.id);
   if (entry.is_message())
@@ -158,6 +165,9 @@ void state_machine::put_user_event(const user_id& user, unix_ms now_ms) {
 
 // Every message adds a row here, so this function must be fast.
 void state_machine::put_event(const feed_row& row, std::uint64_t number) {
+  check_invariant(number >> feed_event_bits == 0
+                    && number_ >> (feed_number_bits - feed_event_bits) == 0,
+                  "each event has its own position in the feed");
   if (!view_.feed(shard_, keys_).off)
     view_.put(keys_.feed(position_of(index_, number_, number)), row);
 }
@@ -208,6 +218,7 @@ state_machine::open_channel(apply_view::cached_conversation& group,
                             unix_ms now_ms,
                             const std::vector<user_id>& newcomers) {
   auto& row = group.row;
+  check_invariant(!row.has_channel, "a group's channel opens once");
   row.has_channel = true;
   row.last_removal = row.head; // a deleted group may have had this id
   view_.changed(group);

@@ -4,6 +4,8 @@
 //
 // Input number N depends only on N and the seeds. After a crash the driver
 // prints N. Pass it as FIRST to repeat the crash.
+#include "support/invariant.hpp"
+
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
@@ -101,6 +103,7 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "usage: %s SECONDS SEEDS_DIR [FIRST]\n", argv[0]);
     return 2;
   }
+  caucus::abort_on_broken_invariants();
   const auto seeds = read_seeds(argv[2]);
   if (seeds.empty()) {
     std::fprintf(stderr, "no seeds in %s\n", argv[2]);

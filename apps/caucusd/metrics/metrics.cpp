@@ -3,6 +3,7 @@
 
 #include "auth/certificates.hpp"
 #include "support/file.hpp"
+#include "support/invariant.hpp"
 
 #include <caf/telemetry/collector/prometheus.hpp>
 #include <caf/telemetry/importer/process.hpp>
@@ -171,7 +172,10 @@ void append_frame_metrics(std::string& out, const frame_counts& counts) {
            counts.sends_refused},
           {"caucus_read_pauses_total",
            "Pauses in reading clients that ignore retry_after_ms.",
-           counts.read_pauses}});
+           counts.read_pauses},
+          {"caucus_invariant_failures_total",
+           "Failed assertions. Each one is a bug, or damaged data.",
+           count_broken_invariants()}});
   append_histogram(out, "caucus_fan_out_delay_seconds",
                    "Time that a frame waited for its conversation's turn.",
                    counts.delay_ms, ms_as_seconds);

@@ -31,7 +31,7 @@ struct members : test::machine_fixture {
     const message_seq mark{++last};
     expected[keys.member(conv, who.value())] = mark;
     if (auto* row = view.member(keys, conv, who)) {
-      row->row.read = mark;
+      row->row.delivered = row->row.read = mark;
       view.changed(*row);
     } else {
       view.put(keys.member(conv, who.value()),
