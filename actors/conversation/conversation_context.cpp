@@ -1,6 +1,7 @@
 // Answers the callers of a conversation, and sends its events.
 #include "actors/conversation/conversation_context.hpp"
 
+#include "actors/services/event_frames.hpp"
 #include "model/conv_rules.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/invariant.hpp"
@@ -112,6 +113,8 @@ net::outgoing conversation_context::ephemeral(std::string_view kind,
 void conversation_context::send_event(const audience& receivers,
                                       const frame::event& event,
                                       net::outgoing how) {
+  if (is_membership_event(event))
+    how.topic = net::membership_topic;
   send_frame(receivers, net::encode_event(event), std::move(how));
 }
 

@@ -10,12 +10,19 @@
 
 namespace caucus {
 
+/// Whether a slow reader gets the event itself, in addition to the head.
+[[nodiscard]] inline bool is_membership_event(const frame::event& event) {
+  return std::holds_alternative<frame::conv_added_event>(event)
+         || std::holds_alternative<frame::conv_removed_event>(event);
+}
+
 /// An event at `seq` of a conversation. A slow reader gets only the head of the
 /// conversation instead.
 [[nodiscard]] inline net::outgoing
 ordered_frame(const frame::event& event, const conv_id& conv, message_seq seq) {
   return {std::make_shared<const std::string>(net::encode_event(event)),
-          net::traffic::message, conv, seq};
+          net::traffic::message, conv, seq,
+          is_membership_event(event) ? net::membership_topic : 0};
 }
 
 /// A slow reader gets only the newest of these frames for each user.

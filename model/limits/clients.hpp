@@ -20,6 +20,8 @@ inline constexpr std::size_t json_depth_max = 32;
 inline constexpr std::size_t json_fields_max = 32;
 /// Bytes that may wait for a socket. Beyond: messages wait as heads only.
 inline constexpr std::size_t write_queue_bytes_max = 256 * 1024;
+/// Further bytes for `conv.added` and `conv.removed`. Beyond: heads only.
+inline constexpr std::size_t write_queue_membership_bytes = 64 * 1024;
 /// Frames that the node sends in one array, and their bytes. Beyond: a new one.
 inline constexpr std::size_t coalesce_frames_max = 64;
 inline constexpr std::size_t coalesce_bytes_max = 64 * 1024;

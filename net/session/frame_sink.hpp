@@ -35,10 +35,16 @@ struct outgoing {
   traffic kind = traffic::control;
   conv_id conv;    // empty: a reply, a session's own event, or presence
   message_seq seq; // traffic::message only
-  /// Only for traffic::ephemeral: a frame replaces waiting ones with the same
-  /// topic (`topic_of`). 0: no other frame can replace this one.
+  /// With traffic::ephemeral, a frame replaces waiting ones with the same topic
+  /// (`topic_of`). 0: no other frame can replace this one. With
+  /// traffic::message, it is 0 or `membership_topic`.
   std::uint64_t topic = 0;
 };
+
+/// Marks `conv.added` and `conv.removed`, which are queued beyond the byte
+/// credit. It is no value of `traffic`, because frames also go to 1.0.0's
+/// nodes.
+inline constexpr std::uint64_t membership_topic = 2;
 
 /// The topic of an ephemeral frame, e.g. one user's typing in one conversation.
 /// Never 0.

@@ -22,7 +22,8 @@ namespace caucus::net {
 /// ephemeral frames only the newest one of each topic. This lasts until all
 /// queued frames have been taken. Then one `heads` event names the newest
 /// messages, the kept frames follow, and the credit counts again. So a client
-/// always learns that it has missed messages.
+/// always learns that it has missed messages. Frames with `membership_topic`
+/// have a reserve beyond the credit.
 ///
 /// Thread: only one. Allocates nothing while it is empty.
 class write_queue {
@@ -83,6 +84,7 @@ private:
   struct lateness {
     std::unordered_map<conv_id, message_seq> heads;
     std::vector<topic_frame> latest;
+    std::size_t membership_bytes = 0;
   };
 
   pushed keep_head(const outgoing& outgoing);

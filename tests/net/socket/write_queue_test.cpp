@@ -265,4 +265,20 @@ TEST_CASE("large frames are not copied into the array") {
   CHECK(pieces[1].data() == shared->data());
 }
 
+TEST_CASE("membership events follow a large reply, up to their reserve") {
+  write_queue queue;
+  auto removal = message("g:1", 7, limits::write_queue_membership_bytes / 2);
+  removal.topic = membership_topic;
+  for (int round = 0; round < 2; ++round) {
+    queue.push(control(std::string(limits::write_queue_bytes_max, 'p')));
+    for (int i = 0; i < 3; ++i)
+      queue.push(removal);
+    const auto frames = drain(queue);
+    REQUIRE(frames.size() == 4);
+    CHECK(frames[1] == *removal.frame);
+    CHECK(frames[2] == *removal.frame);
+    CHECK(nlohmann::json::parse(frames[3])["heads"]["g:1"] == 7);
+  }
+}
+
 } // namespace caucus::net::write_queue_test
