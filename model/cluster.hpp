@@ -94,10 +94,12 @@ struct cluster_map {
   cluster_format format{};
   std::string setup{}; // the value of `setting_setup`
   store_layout files{};
-  std::string settings{}; // the value of `setting_server`
+  std::string settings{};           // the value of `setting_server`
+  unix_ms plain_cursors_end_ms = 0; // see `setting_plain_cursors_end`
 
   static constexpr std::tuple added_fields{
-    added_field{&cluster_map::settings, 3}};
+    added_field{&cluster_map::settings, 3},
+    added_field{&cluster_map::plain_cursors_end_ms, 4}};
 
   bool operator==(const cluster_map&) const = default;
 };
@@ -107,6 +109,11 @@ inline constexpr std::string_view setting_cluster_id = "cluster_id";
 /// The cluster_format, in decimal. Only `raise_version` writes these two.
 inline constexpr std::string_view setting_cluster_version = "cluster_version";
 inline constexpr std::string_view setting_shards = "shards";
+/// Until this time, in decimal, `sync` accepts the unencrypted cursors
+/// of 1.0.0. `upgrade finish` sets it. A cluster that never issued any has no
+/// such setting.
+inline constexpr std::string_view setting_plain_cursors_end
+  = "plain_cursors_end";
 /// A service key is stored in the setting `key/NAME`. An empty value removes
 /// the key.
 inline constexpr std::string_view setting_key_prefix = "key/";

@@ -14,6 +14,14 @@ namespace {
 
 constexpr std::uint8_t sync_cursor_format = 1;
 
+std::string plain_cursor_header(cluster_id cluster) {
+  std::string header;
+  encoder to{header};
+  to.put(sync_cursor_format);
+  to.put(cluster);
+  return header;
+}
+
 /// Finds mistakes, and needs no secret: a cursor only selects among the rows
 /// that its sender may read anyway.
 std::uint32_t cursor_checksum(const std::string& fields, const user_id& user) {
@@ -28,35 +36,46 @@ errc sync_cursor::parse(std::string_view text, const user_id& user,
   if (!from_bytes(from_base64url(text).value_or(""), sealed)
       || sealed.second != cursor_checksum(sealed.first, user))
     return errc::bad_request;
-  decoder from{sealed.first};
-  std::uint8_t format = 0;
-  cluster_id made_by;
-  sync_cursor found;
-  from.get(format);
-  from.get(made_by);
-  if (format != sync_cursor_format || made_by != cluster)
+  const auto header = plain_cursor_header(cluster);
+  if (!sealed.first.starts_with(header))
     return errc::cursor_expired;
-  from.get(found.positions_);
-  from.get(found.reached_);
-  if (!from.done() || found.positions_.size() != slot_count
-      || (!found.reached_.empty() && found.reached_.size() != slot_count))
-    return errc::bad_request;
-  *this = std::move(found);
-  return errc::none;
+  return decode(sealed.first.substr(header.size())) ? errc::none
+                                                    : errc::bad_request;
 }
 
 std::string sync_cursor::to_text(const user_id& user,
                                  cluster_id cluster) const {
-  if (!has_positions() && reached_.empty())
+  if (empty())
     return {};
-  std::string fields;
-  encoder to{fields};
-  to.put(sync_cursor_format);
-  to.put(cluster);
-  to.put(positions_);
-  to.put(reached_);
+  const auto fields = plain_cursor_header(cluster) + encode();
   return to_base64url(
     to_bytes(std::pair{fields, cursor_checksum(fields, user)}));
+}
+
+std::string sync_cursor::encode() const {
+  std::string fields;
+  encoder to{fields};
+  to.put(positions_);
+  to.put(reached_);
+  return fields;
+}
+
+bool sync_cursor::decode(std::string_view fields) {
+  decoder from{fields};
+  sync_cursor found;
+  from.get(found.positions_);
+  from.get(found.reached_);
+  if (!from.done() || found.positions_.size() != slot_count
+      || (!found.reached_.empty() && found.reached_.size() != slot_count))
+    return false;
+  *this = std::move(found);
+  return true;
+}
+
+log_index sync_cursor::furthest(std::size_t slot) const {
+  return reached_.empty()
+           ? positions_[slot]
+           : std::max(positions_[slot], reached_[slot].value_or(log_index{}));
 }
 
 void sync_cursor::note_read(std::size_t slot, log_index applied) {
@@ -66,8 +85,7 @@ void sync_cursor::note_read(std::size_t slot, log_index applied) {
 
 void sync_cursor::end_round() {
   for (std::size_t slot = 0; slot < reached_.size(); ++slot)
-    positions_[slot]
-      = std::max(positions_[slot], reached_[slot].value_or(log_index{}));
+    positions_[slot] = furthest(slot);
   reached_.clear();
 }
 

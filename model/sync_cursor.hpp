@@ -24,13 +24,25 @@ public:
   static constexpr std::size_t list_slot = limits::shard_count;
   static constexpr std::size_t slot_count = list_slot + 1;
 
-  /// errc::bad_request: the text is damaged, or is another user's.
+  /// Reads the unencrypted text of 1.0.0. auth/cursor_codec.hpp chooses the
+  /// format. errc::bad_request: the text is damaged, or is another user's.
   /// errc::cursor_expired: another cluster made it, as before a restore.
   [[nodiscard]] errc parse(std::string_view text, const user_id& user,
                            cluster_id cluster);
   /// Empty if the cursor says nothing.
   [[nodiscard]] std::string to_text(const user_id& user,
                                     cluster_id cluster) const;
+
+  /// The fields alone, which every format contains.
+  [[nodiscard]] std::string encode() const;
+  /// False: `fields` is malformed, and the cursor is unchanged.
+  [[nodiscard]] bool decode(std::string_view fields);
+
+  [[nodiscard]] bool empty() const noexcept {
+    return !has_positions() && reached_.empty();
+  }
+  /// The position that `slot` would have if the round ended now.
+  [[nodiscard]] log_index furthest(std::size_t slot) const;
 
   /// By slot.
   [[nodiscard]] const std::vector<log_index>& positions() const noexcept {

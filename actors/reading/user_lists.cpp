@@ -2,6 +2,7 @@
 #include "actors/reading/user_lists.hpp"
 
 #include "actors/services/requests.hpp"
+#include "auth/cursor_codec.hpp"
 #include "model/limits.hpp"
 #include "model/sync_cursor.hpp"
 #include "support/text.hpp"
@@ -21,16 +22,28 @@ using memberships = std::vector<membership_row>;
 namespace {
 
 caf::error expired_cursor() {
-  return error_with(
-    errc::cursor_expired,
-    "The server has lost what this cursor covers, as after a restore. Forget "
-    "what you have, and begin again without it.");
+  return error_with(errc::cursor_expired,
+                    "This cursor is from before a restore or an upgrade. "
+                    "Forget what you have, and begin again without it.");
 }
 
 /// 0: the node has just started.
 cluster_id cluster_of(const list_owner& owner) {
   const auto map = owner.services->settings.map.get();
   return map ? map->cluster : cluster_id{};
+}
+
+auth::cursor_codec cursor_codec_of(const list_owner& owner) {
+  const auto& services = *owner.services;
+  // The version comes first, so that the map is at least as new.
+  const auto version = services.settings.cluster_version();
+  const auto map = services.settings.map.get();
+  return {*services.token_keys,
+          owner.user,
+          cluster_of(owner),
+          version,
+          map ? map->plain_cursors_end_ms : 0,
+          services.now()};
 }
 
 /// Call it before the list is read. While apply writes no stamps, there is no
@@ -71,18 +84,17 @@ bool note_answer(sync_cursor& cursor, const memberships& asked,
 /// A position beyond what this node has heard of is forged, or the log has lost
 /// entries (errc::cursor_expired), or this node is behind. Only a commit can
 /// tell. False: that has failed.
-task<bool> confirm_positions(list_owner owner,
-                             std::vector<log_index> positions) {
+task<bool> confirm_positions(list_owner owner, sync_cursor cursor) {
   for (std::uint16_t slot = 0; slot < sync_cursor::slot_count; ++slot) {
     const auto shard
       = slot == sync_cursor::list_slot ? shard_of(owner.user) : shard_id{slot};
-    if (positions[slot] <= owner.services->status.reads.known(shard))
+    if (cursor.furthest(slot) <= owner.services->status.reads.known(shard))
       continue;
     const auto barrier = AWAIT_RESULT(
       ask(owner.self, owner.services->actors.router, read_barrier{shard}));
     if (!barrier || barrier->error != errc::none)
       co_return false;
-    if (positions[slot] > owner.services->status.reads.known(shard))
+    if (cursor.furthest(slot) > owner.services->status.reads.known(shard))
       co_return expired_cursor();
   }
   co_return true;
@@ -192,7 +204,7 @@ task<list_choice> choose_newest(list_owner owner, frame::conv_list request) {
   } while (query.memberships.size() == step.limit);
   newest.finish(choice);
   cursor.end_round();
-  choice.page.cursor = cursor.to_text(owner.user, cluster_of(owner));
+  choice.page.cursor = cursor_codec_of(owner).to_text(cursor);
   co_return choice;
 }
 
@@ -310,7 +322,7 @@ public:
       gone_.erase(row.conv.conv);
   }
 
-  frame::reply finish(cluster_id cluster) {
+  frame::reply finish(const auth::cursor_codec& codec) {
     auto page = budget_.take();
     if (stops_early_) {
       page.more = true;
@@ -323,7 +335,7 @@ public:
     page.gone.assign(gone_.begin(), gone_.end());
     if (!page.more)
       cursor_.end_round();
-    page.cursor = cursor_.to_text(step_.user, cluster);
+    page.cursor = codec.to_text(cursor_);
     page.is_partial = is_partial_;
     return frame::with_units(std::move(page), work_.units());
   }
@@ -366,7 +378,7 @@ task<frame::reply> finish_sync(list_owner owner, sync_progress progress) {
     if (current) // otherwise the list counts
       progress.keep(*current);
   }
-  co_return progress.finish(cluster_of(owner));
+  co_return progress.finish(cursor_codec_of(owner));
 }
 
 } // namespace
@@ -376,14 +388,17 @@ task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
   if (!request.cursor.empty()) {
     if (cluster_of(owner) == cluster_id{})
       co_return error_with(errc::unavailable);
-    const auto why
-      = cursor.parse(request.cursor, owner.user, cluster_of(owner));
+    const auto why = cursor_codec_of(owner).parse(request.cursor, cursor);
     if (why == errc::bad_request)
       co_return error_with(why, "`cursor` is damaged, or is another user's");
     if (why != errc::none)
       co_return expired_cursor();
   }
-  const bool is_confirmed = AWAIT(confirm_positions(owner, cursor.positions()));
+  const bool is_confirmed = AWAIT(confirm_positions(owner, cursor));
+  // Once encrypted, a forged position could probe the log's length for ever.
+  if (!is_confirmed && !auth::cursor_codec::is_encrypted(request.cursor)
+      && owner.services->settings.cluster_version() >= version_1_1)
+    co_return error_with(errc::unavailable);
   if (request.after.empty())
     begin_round(owner, cursor);
   sync_progress progress{owner.user, std::move(request), std::move(cursor)};

@@ -32,7 +32,7 @@ task<frame::reply> list_conversations(list_owner owner,
                                       frame::conv_list request);
 
 /// Answers `sync`: everything that is new for this client, until the page is
-/// full. Fails as `sync_cursor::parse` does, and with errc::cursor_expired if
+/// full. Fails as `cursor_codec::parse` does, and with errc::cursor_expired if
 /// the cursor is ahead of a log.
 task<frame::reply> sync_conversations(list_owner owner, frame::sync request);
 

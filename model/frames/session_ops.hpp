@@ -144,7 +144,7 @@ struct sync {
     d.optional("after", after, api::after(limits::conv_bytes_max));
     d.optional("cursor", cursor, api::resume_cursor);
     d.error(errc::cursor_expired,
-            "The cursor is from before a restore. Forget everything.");
+            "The cursor predates a restore or an upgrade. Forget everything.");
   }
 
   void named_rights(auto&) const {}

@@ -44,6 +44,9 @@ inline constexpr std::uint64_t import_time_max = std::uint64_t{1} << 42;
 
 /// Bytes of a cursor of the event feed. Beyond: `bad_request`.
 inline constexpr std::size_t cursor_bytes_max = 2048;
+/// How long after `upgrade finish` unencrypted cursors of `sync` still work.
+/// Beyond: `cursor_expired`.
+inline constexpr auto plain_cursor_lifetime = std::chrono::hours{24 * 7};
 /// Names of events in one `event.list`. Beyond: `bad_request`.
 inline constexpr std::size_t event_types_max = 32;
 

@@ -1,6 +1,8 @@
 // Treats any bytes as a cursor of `sync`, and as the fields of one whose
 // checksum is right: a client can compute that.
+#include "auth/cursor_codec.hpp"
 #include "model/sync_cursor.hpp"
+#include "support/bytes.hpp"
 #include "support/codec.hpp"
 #include "support/encoding/base64.hpp"
 
@@ -18,16 +20,23 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   const cluster_id cluster{7};
   const std::pair sealed{
     bytes, static_cast<std::uint32_t>(stable_hash(bytes + user.value()))};
+  const auth::key_ring keys{std::string(32, 'k')};
+  const auth::cursor_codec codec{keys, user, cluster, version_1_1, 1};
+  std::string checksum;
+  append_big_endian(checksum, sealed.second, 4);
   for (const auto& text :
-       {bytes, to_base64url(bytes), to_base64url(to_bytes(sealed))}) {
+       {bytes, to_base64url(bytes), to_base64url(to_bytes(sealed)),
+        'A' + to_base64url(checksum + bytes)}) {
     sync_cursor cursor;
-    if (cursor.parse(text, user, cluster) != errc::none)
+    if (codec.parse(text, cursor) != errc::none)
       continue;
     const auto written = cursor.to_text(user, cluster);
     sync_cursor again;
     if (written.size() > limits::cursor_bytes_max
         || (!written.empty()
             && (again.parse(written, user, cluster) != errc::none
+                || again != cursor
+                || codec.parse(codec.to_text(cursor), again) != errc::none
                 || again != cursor)))
       std::abort();
     cursor.hold(sync_cursor::list_slot);

@@ -3,6 +3,7 @@
 
 #include "cluster/key_rules.hpp"
 #include "cluster/map_rules.hpp"
+#include "model/limits/back_ends.hpp"
 
 #include <algorithm>
 
@@ -126,9 +127,19 @@ task<admin_answer> operator_commands::finish_upgrade() {
     co_return error_with(no.code, no.text);
   const cluster_format format{cluster::highest_version(programs),
                               core_.services().settings.program.shards};
+  const raise_version raise{format, core_.map().version};
   raises_version_ = true;
-  const auto result
-    = AWAIT(core_.write(raise_version{format, core_.map().version}));
+  apply_result result;
+  if (core_.map().format.version < version_1_1
+      && format.version >= version_1_1) {
+    const set_setting deadline{
+      std::string{setting_plain_cursors_end},
+      std::to_string(core_.services().now()
+                     + in_ms(limits::plain_cursor_lifetime))};
+    result = AWAIT(core_.write(deadline));
+  }
+  if (result.error == errc::none)
+    result = AWAIT(core_.write(raise));
   raises_version_ = false;
   co_return AWAIT(answer(result.error));
 }

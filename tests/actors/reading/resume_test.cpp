@@ -3,6 +3,7 @@
 // CAUCUS_RESUME_SEEDS=500 runs more seeds.
 #include "actors/services/dropped_frames.hpp"
 #include "actors/services/messaging.hpp"
+#include "auth/cursor_codec.hpp"
 #include "model/conv_rules.hpp"
 #include "model/sync_cursor.hpp"
 #include "tests/fixtures/cluster/chat_cluster.hpp"
@@ -318,10 +319,13 @@ TEST_CASE_FIXTURE(world, "a cursor that is ahead of a log has expired") {
   forged.begin_round();
   forged.note_read(sync_cursor::list_slot, log_index{1});
   forged.note_read(1, log_index{1000});
-  forged.end_round();
-  call("", user_call{users[0],
-                     {},
-                     frame::sync{{}, "", forged.to_text(users[0], own_id)}});
+  SUBCASE("in a round") {}
+  SUBCASE("after a round") {
+    forged.end_round();
+  }
+  const auth::cursor_codec codec{*services[0]->token_keys, users[0], own_id,
+                                 newest_version};
+  call("", user_call{users[0], {}, frame::sync{{}, "", codec.to_text(forged)}});
   advance(1s);
   CHECK(answers->at(0).error == errc::cursor_expired);
 }

@@ -72,6 +72,20 @@ TEST_CASE_FIXTURE(older_node,
   CHECK(ask<apply_result>(control, proposal));
 }
 
+TEST_CASE_FIXTURE(older_node, "plain cursors end a week after the upgrade") {
+  upgrade();
+  REQUIRE(finish());
+  services->settings.program.highest = version_1_1;
+  advance(2 * limits::control_interval);
+  CHECK(written().plain_cursors_end_ms == 0);
+  const auto end_ms = services->now() + in_ms(std::chrono::days{7});
+  REQUIRE(finish());
+  CHECK(maps.back().plain_cursors_end_ms == end_ms);
+  services->now = [end_ms] { return end_ms; };
+  REQUIRE(finish());
+  CHECK(written().plain_cursors_end_ms == end_ms);
+}
+
 TEST_CASE_FIXTURE(older_node, "a node that does not fit gets no number") {
   upgrade();
   REQUIRE(finish());
