@@ -86,6 +86,7 @@ private:
   storage::database& db_;
   shard_id shard_;
   log_index last_;
+  log_index stored_; // the last entry that the node has written
   log_term term_;
   storage::apply_request ready_;
   std::vector<std::string> batch_;
@@ -105,6 +106,7 @@ shard_log_writer::shard_log_writer(storage::database& db, shard_id shard)
     throw std::runtime_error{
       "shard " + std::to_string(shard.value())
       + " is not as a stopped node leaves it; start one on the folder first"};
+  stored_ = last_;
   term_ = log.state.term;
   if (log.snapshot) {
     configuration_ = log.snapshot->configuration;
@@ -157,11 +159,14 @@ void shard_log_writer::finish() {
   if (tail_.empty())
     return;
   const log_index before{tail_.front().index.value() - 1};
-  const log_write all{.shard = shard_,
-                      .entries = {tail_.begin(), tail_.end()},
-                      .snapshot = snapshot_meta{before, term_, configuration_,
-                                                configuration_index_},
-                      .compact_to = before};
+  log_write all{.shard = shard_, .entries = {tail_.begin(), tail_.end()}};
+  // A complete log needs no snapshot. One at index 1 would be invalid, because
+  // C-Raft cannot send it to a new replica.
+  if (before > stored_) {
+    all.snapshot
+      = snapshot_meta{before, term_, configuration_, configuration_index_};
+    all.compact_to = before;
+  }
   check(db_.log().write({&all, 1}));
 }
 
@@ -208,7 +213,7 @@ private:
                                  user_at((number + 1) % asked_.users)};
     if (number != long_conversation && number <= asked_.busy_user)
       members.push_back(user_at(asked_.users - 1));
-    std::sort(members.begin(), members.end());
+    members = sorted_unique(std::move(members));
     to.add(create_conversation{conv, conv_kind::group, members[0], "filled",
                                members, began_ms_});
     const auto usual
@@ -254,8 +259,10 @@ private:
         return source.flush();
       finish_outbox done;
       for (const auto& row : rows) {
-        shard(shard_of(row.user))
-          .add(put_membership{row.user, std::get<membership_row>(row.work)});
+        const auto* membership = row.as<membership_row>();
+        if (membership == nullptr)
+          continue; // the node does all other work when it starts
+        shard(shard_of(row.user)).add(put_membership{row.user, *membership});
         done.rows.push_back(row.row);
       }
       after = rows.back().row;
