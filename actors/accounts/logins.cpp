@@ -119,8 +119,10 @@ account_task account_steps::issue_token(storage::credentials_row row,
   const auto verdict = AWAIT(pass_gate(*this, row, check));
   if (verdict.error != errc::none)
     co_return verdict;
-  co_return AWAIT(
-    make_login_token(*this, row, from, renewed, check.passed_ms()));
+  auto answer
+    = AWAIT(make_login_token(*this, row, from, renewed, check.passed_ms()));
+  answer.second_factor = verdict.second_factor;
+  co_return answer;
 }
 
 task<> end_own_login(account_steps& steps, auth::claims who,

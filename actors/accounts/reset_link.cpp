@@ -50,6 +50,22 @@ task<bool> check_reset_maker(account_steps& steps, reset_link link,
   co_return maker.is_operator;
 }
 
+task<storage::credentials_row> commit_reset(account_steps& steps,
+                                            finish_reset change,
+                                            net::address_key address) {
+  const auto user = change.link.user;
+  audited_request audit{steps.services().audit,
+                        {.by = change.link.by.value(),
+                         .role = "link",
+                         .action = "op=password.reset user=" + user.value(),
+                         .address = net::address_text(address)}};
+  const auto changed = AWAIT_RESULT(steps.revoke(user, change));
+  audit.finish(code_of(changed));
+  if (!changed)
+    co_return changed.error();
+  co_return *changed;
+}
+
 } // namespace
 
 account_task follow_reset_link(account_steps& steps,
@@ -80,10 +96,9 @@ account_task follow_reset_link(account_steps& steps,
     co_return check.answer();
   const auto hash = AWAIT(steps.passwords().hash(
     {request.from, link.user.value()}, *request.password));
-  steps.services().audit.add(link.by.value(), "link",
-                             "op=password.reset user=" + link.user.value());
-  const auto changed = AWAIT(steps.revoke(
-    link.user, finish_reset{link, hash, by_operator, steps.services().now()}));
+  const auto changed = AWAIT(commit_reset(
+    steps, finish_reset{link, hash, by_operator, steps.services().now()},
+    request.from.address));
   co_return AWAIT(steps.issue_token(changed, check, request.from));
 }
 

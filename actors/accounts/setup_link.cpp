@@ -41,9 +41,13 @@ account_task create_first_operator(account_steps& steps, net::credentials who,
       co_return setup_is_used();
     if (!reserved)
       co_return reserved.error();
-    steps.services().audit.add({}, "link", "op=setup user=" + who.user);
+    audited_request audit{steps.services().audit,
+                          {.role = "link",
+                           .action = "op=setup user=" + who.user,
+                           .address = net::address_text(who.from.address)}};
     row.now_ms = steps.services().now();
     const bool is_created = AWAIT(steps.create_account(row));
+    audit.finish(is_created ? errc::none : errc::user_exists);
     if (is_created) {
       AWAIT(finish_setup(steps, who.user));
       co_return account_success(row.user);

@@ -417,7 +417,8 @@ bool client_calls::escalate(ticket id, errc why) {
     return false;
   auto& call = own.message.get_mutable_as<conv_call>(0);
   call.privileged = true;
-  client_.audit(call.op, call.user == client_.user ? user_id{} : call.user);
+  commands_.audit(own.ref, call.op,
+                  call.user == client_.user ? user_id{} : call.user);
   due_.push_back(id);
   return true;
 }

@@ -26,6 +26,17 @@ bool client_commands::admit(const frame::op& op) {
   return true;
 }
 
+void client_commands::audit(command_ref ref, const frame::op& op,
+                            const user_id& as) {
+  const audit_event event{
+    client_.user.value(),
+    client_.is_operator ? "operator" : to_string(client_.role),
+    audit_text(op, as), name_credential(client_.token),
+    net::address_text(client_.out ? client_.out->address() : 0)};
+  audited_.emplace_front(std::piecewise_construct, std::tie(ref.ticket),
+                         std::tie(client_.node().audit, event));
+}
+
 void client_commands::answer(command_ref ref, const frame::reply& reply) {
   if (const auto* stream = std::get_if<frame::stream_reply>(&reply);
       stream != nullptr && stream->error != errc::none)
@@ -86,6 +97,11 @@ void client_commands::end_command(command_ref ref, errc code,
     ref.stats->add(client_.now() - ref.since, code);
   if (ref.ticket == 0)
     return;
+  for (auto& [ticket, request] : audited_)
+    if (ticket == ref.ticket)
+      request.finish(code);
+  audited_.remove_if(
+    [&](const auto& entry) { return entry.first == ref.ticket; });
   pay(reading{.bytes = answer_bytes}.units());
   check_invariant(in_flight_ > 0 && (!ref.is_page || pages_ > 0),
                   "each command gets one response");

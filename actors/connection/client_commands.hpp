@@ -5,6 +5,8 @@
 #include "actors/connection/command_order.hpp"
 #include "actors/connection/rights.hpp"
 
+#include <forward_list>
+
 namespace caucus {
 
 /// The command that a call or an answer belongs to. Default: none, because the
@@ -49,6 +51,10 @@ public:
     return order_;
   }
 
+  /// Writes a line to the audit log. The outcome follows when the command ends.
+  /// `as`: the user on whose behalf it runs, or empty.
+  void audit(command_ref ref, const frame::op& op, const user_id& as);
+
   /// These three write the answer to the client, and end the command: call
   /// exactly one of them. `fail` and `pass_error` add the standard text if the
   /// error has none.
@@ -71,6 +77,8 @@ private:
 
   client_context& client_;
   command_order<waiting_command> order_;
+  /// By ticket. A list costs an idle connection only one pointer.
+  std::forward_list<std::pair<std::uint64_t, audited_request>> audited_;
   mono_ms in_debt_until_ = 0;
   std::uint16_t in_flight_ = 0; // `order_` without the look-ups
   std::uint16_t pages_ = 0;     // among them

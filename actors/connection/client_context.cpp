@@ -1,8 +1,8 @@
 // Writes to a client's socket, and charges its work.
 #include "actors/connection/client_context.hpp"
 
-#include "actors/connection/rights.hpp"
 #include "model/limits/directory.hpp"
+#include "model/rights/user_rights.hpp"
 
 #include <algorithm>
 
@@ -38,11 +38,6 @@ void client_context::close(net::close_code code) {
   closing = true;
   if (out)
     out->close(code);
-}
-
-void client_context::audit(const frame::op& op, const user_id& as) const {
-  node().audit.add(user.value(), is_operator ? "operator" : to_string(role),
-                   audit_text(op, as));
 }
 
 std::uint32_t client_context::prepay(std::size_t units) {

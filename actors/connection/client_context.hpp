@@ -54,9 +54,6 @@ struct client_context {
   /// Adds `conv` to `recent`.
   void note_recent(const conv_id& conv);
 
-  /// Writes a line about this session to the audit log.
-  void audit(const frame::op& op, const user_id& as) const;
-
   /// Charges work before it is done, and returns 0. If the user is in debt, it
   /// charges nothing and returns the milliseconds to wait.
   std::uint32_t prepay(std::size_t units);

@@ -464,13 +464,13 @@ private:
     if (by.user == client_.user)
       by.hidden = client_.status == presence_status::invisible;
     by.needs_role = declared.sender != user_role::member;
-    if (auto why = refusal_to_start(waiting); why.code != errc::none)
-      return commands_.fail(ref, std::move(why));
     switch (audit_of(client_.role, command)) {
       case audit_step::none: break;
       case audit_step::count: ++client_.node().audit.ordinary; break;
-      case audit_step::log: client_.audit(command.op, command.as); break;
+      case audit_step::log: commands_.audit(ref, command.op, command.as); break;
     }
+    if (auto why = refusal_to_start(waiting); why.code != errc::none)
+      return commands_.fail(ref, std::move(why));
     std::visit([&](auto& request) { on(ref, waiting.by, request); },
                command.op);
   }

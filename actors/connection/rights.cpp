@@ -233,11 +233,16 @@ audit_step audit_of(user_role role, const frame::command& command) {
   const bool is_own = command.as.value().empty()
                       && (declared.site == runs_at::own_user
                           || declared.site == runs_at::session);
-  // A streamed message leaves its line when it begins, and not for each word.
-  const bool is_ordinary
-    = declared.audit == audited::unless_service
-      && (field_for_services(command.op).empty()
-          || std::holds_alternative<frame::msg_append>(command.op));
+  // A service can read everything anyway, so `as` adds nothing to a read.
+  const bool acts_for_user
+    = (!command.as.value().empty() && declared.does != effect::reads)
+      || !field_for_services(command.op).empty();
+  // These repeat while one message is written, and that has its own line.
+  const bool is_repeated
+    = std::holds_alternative<frame::msg_append>(command.op)
+      || std::holds_alternative<frame::typing_set>(command.op);
+  const bool is_ordinary = declared.audit == audited::unless_service
+                           && (!acts_for_user || is_repeated);
   return is_own || is_ordinary ? audit_step::count : audit_step::log;
 }
 

@@ -1,6 +1,12 @@
-// Records each use of a privilege: who did what, and to whom.
+// Records security events: who did what, from where, and with which outcome.
+// docs/reference/rights.md describes the lines.
 #pragma once
 
+#include "model/error.hpp"
+#include "model/rate_bucket.hpp"
+#include "model/token_rule.hpp"
+
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -9,24 +15,60 @@
 
 namespace caucus {
 
-/// Unlike `event_log`, this never joins lines and never delays them. A line is
-/// written before its command runs, so neither a later command nor a crash can
-/// hide it. Thread safe once `sink` is set.
-struct audit_log {
+/// The fields of one line. Empty ones are left out. The caller quotes any value
+/// that a client can choose freely.
+struct audit_event {
+  std::string by{}; // a user or an API key
+  std::string_view role{};
+  std::string action{}; // `key=value` pairs, beginning with `op=`
+  std::string credential{};
+  std::string address{};
+};
+
+/// Names a credential without revealing it: `key`, `login:ID` or `token`.
+[[nodiscard]] std::string name_credential(const token_facts& token);
+
+/// Unlike `event_log`, this never merges or delays lines. Thread safe once
+/// `sink` is set.
+class audit_log {
+public:
   /// Writes one line.
   std::function<void(const std::string&)> sink = [](const std::string&) {};
   /// Ordinary reads and sends of services, which get no line.
   std::atomic<std::uint64_t> ordinary{0};
 
-  /// `by` is a user or a key, and empty for an operator's token. `action` has
-  /// `key=value` pairs, beginning with `op=`.
-  void add(std::string_view by, std::string_view role,
-           std::string_view action) const {
-    std::string line = "msg=audit";
-    if (!by.empty())
-      line.append(" by=").append(by);
-    sink(line.append(" role=").append(role).append(" ").append(action));
-  }
+  /// Writes a single line for an event whose outcome is already known.
+  void add(const audit_event& event, errc outcome) const;
+
+  /// Like `add`, for an event that its sender can repeat at will. `source`
+  /// identifies the sender, such as a client IP prefix. Returns false if the
+  /// rate limit has dropped the line.
+  bool add_limited(const audit_event& event, errc outcome, std::uint64_t source,
+                   rate_bucket::time now) const;
+
+private:
+  friend class audited_request;
+
+  mutable std::atomic<std::uint64_t> last_request_{0};
+  mutable std::array<rate_bucket, limits::audit_buckets> buckets_{};
+};
+
+/// Writes one line before a request runs, so that a crash cannot hide it, and
+/// one with its outcome. Without a call of `finish`, the outcome is `unknown`.
+class audited_request {
+public:
+  audited_request(const audit_log& log, const audit_event& event);
+  audited_request(const audited_request&) = delete;
+  audited_request& operator=(const audited_request&) = delete;
+  ~audited_request();
+
+  void finish(errc outcome);
+
+private:
+  void write_outcome(std::string_view outcome);
+
+  const audit_log& log_;
+  std::string fields_; // empty once the outcome is written
 };
 
 } // namespace caucus

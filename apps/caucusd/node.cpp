@@ -107,6 +107,8 @@ public:
     spdlog::warn("msg=handshake_failed address={} reason=\"the other end does "
                  "not have this node's cluster secret or CA\" tls=\"{}\"",
                  peer, reason);
+    write_audit("msg=audit role=node op=node.connect address=" + peer
+                + " outcome=forbidden");
   }
 
 private:

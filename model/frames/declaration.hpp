@@ -67,7 +67,7 @@ enum class overlaps : std::uint8_t {
 /// When a privilege that the command uses leaves a line in the log.
 enum class audited : std::uint8_t {
   always,
-  /// A service's ordinary reads and sends are only counted.
+  /// A service's reads, and what it does in its own name, are only counted.
   unless_service,
   /// The command reads nobody's data, and clients repeat it by themselves.
   never,

@@ -58,6 +58,11 @@ inline constexpr std::uint32_t wrong_passwords_crowd = 50;
 inline constexpr auto wrong_passwords_kept = 15min;
 /// Pairs of user and address that are counted. Beyond: some pair is forgotten.
 inline constexpr std::size_t wrong_passwords_max = 64 * 1024;
+/// Audit lines about unauthenticated failures of one client IP prefix. Beyond:
+/// they are only counted. All prefixes share `audit_buckets` such limits, which
+/// bounds the total. That number is prime, because prefixes end in zero bits.
+inline constexpr std::uint32_t audit_failures_per_minute = 20;
+inline constexpr std::size_t audit_buckets = 31;
 /// How long an activation link is valid: the default, and the longest time.
 inline constexpr auto activation_default = std::chrono::days{7};
 inline constexpr auto activation_max = std::chrono::days{365};

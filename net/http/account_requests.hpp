@@ -79,6 +79,8 @@ struct second_factor_facts {
   bool is_required = false;
   std::uint32_t recovery_codes_left = 0;
   std::vector<std::string> recovery_codes{}; // only when they are new
+  /// For the audit log: `totp` or `recovery_code`. Empty: no code was checked.
+  std::string_view checked_code{};
 };
 
 /// The answer to any of these. A refusal is a value too, because it may say
@@ -86,6 +88,7 @@ struct second_factor_facts {
 struct account_answer {
   errc error = errc::none;
   std::string text{}; // text of the error
+  /// A refusal has it only if the password or the reset link was right.
   user_id user{};
   std::string token{}; // empty: no new token
   unix_ms expires_ms = 0;

@@ -95,6 +95,13 @@ public:
 
   /// The number of bytes that wait for the socket.
   [[nodiscard]] virtual std::size_t waiting_bytes() const noexcept = 0;
+
+  /// The client's `address_key`, also behind a trusted proxy. 0: unknown.
+  [[nodiscard]] std::uint64_t address() const noexcept { return address_; }
+  void set_address(std::uint64_t address) noexcept { address_ = address; }
+
+private:
+  std::uint64_t address_ = 0;
 };
 
 } // namespace caucus::net

@@ -372,9 +372,13 @@ private:
     context_.router.route(request, std::move(done));
   }
 
+  address_key find_address() {
+    return context_.guard.origin(stream_.address(), forwarded_for());
+  }
+
   caller find_caller() {
     const auto agent = parser_->get()[http::field::user_agent];
-    return {context_.guard.origin(stream_.address(), forwarded_for()), client_,
+    return {find_address(), client_,
             std::string{agent.substr(0, limits::login_agent_bytes_max)}};
   }
 
@@ -395,6 +399,7 @@ private:
   void command(http_command command, http_call::on_response done) {
     call_ = std::make_shared<http_call>(std::move(command), std::move(done),
                                         make_defer());
+    call_->set_address(find_address());
     if (call_->wait().count() > 0)
       wake_after(call_->wait());
     call_->set_buffer_hooks(
@@ -456,8 +461,10 @@ private:
     context_.guard.charge(admitted_, 0, now());
     const auto asked = header(http::field::sec_websocket_protocol);
     stop_monitoring();
+    const auto address = find_address();
     const auto session = std::make_shared<ws_session<Stream>>(
       std::move(stream_), context_.io, std::move(slot_), std::move(owner));
+    session->set_address(address);
     session->charge_to(charge().account());
     session->start(http::request<http::string_body>{parser_->get().base()},
                    choose_subprotocol(asked).value_or(""));
@@ -471,8 +478,7 @@ private:
       return respond(context_.io.draining()
                        ? http_error(errc::shutting_down, {})
                        : http_no_endpoint());
-    request.from = {context_.guard.origin(stream_.address(), forwarded_for()),
-                    cancel_token::of_client()};
+    request.from = {find_address(), cancel_token::of_client()};
     const auto make
       = is_upload_path(request.target) ? make_upload : make_download;
     const auto transfer = make({*this, std::move(request), std::move(files),

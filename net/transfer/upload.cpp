@@ -176,6 +176,7 @@ private:
         then();
       }),
       context_.post);
+    call_->set_address(context_.request.from.address);
     call_->start(context_.stream.accept());
   }
 

@@ -134,7 +134,7 @@ json declaration_json(const http_ops::declaration& declared) {
               "accounts accounts accounts operators operators webhooks")},
      {"effect", effect_json(declared.does)},
      {"price", name_of(declared.cost, "request login sign_on")},
-     {"audit", name_of(declared.audit, "no yes by_handler")}});
+     {"audit", name_of(declared.audit, "no yes by_handler afterwards")}});
 }
 
 json method_json(const std::string& signature, description& request) {

@@ -58,6 +58,7 @@ account_task enable_second_factor(account_steps& steps,
   const auto codes = add_recovery_codes(change);
   const auto changed = AWAIT(steps.revoke(credentials.user, change));
   auto answer = AWAIT(steps.issue_token(changed, confirmed, request.from));
+  answer.second_factor = proof.answer().second_factor;
   answer.second_factor.recovery_codes = codes;
   co_return answer;
 }

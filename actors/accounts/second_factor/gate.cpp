@@ -15,14 +15,23 @@ std::string secret_in(const storage::credentials_row& credentials) {
                                    : std::string{};
 }
 
+/// Names the user, so that the audit log never drops this failure.
+net::account_answer refuse_second_factor(const user_id& user, errc code,
+                                         std::string_view text = {}) {
+  auto refusal = account_refusal(code, text);
+  refusal.user = user;
+  return refusal;
+}
+
 net::account_answer answer_to_code(const user_id& user,
                                    const otp_result& result) {
   if (result.is_accepted)
     return account_success(user);
   if (result.wait_ms == 0)
-    return account_refusal(errc::bad_otp);
-  auto refusal = account_refusal(
-    errc::rate_limited, "Too many wrong codes. Wait, or use a recovery code.");
+    return refuse_second_factor(user, errc::bad_otp);
+  auto refusal = refuse_second_factor(
+    user, errc::rate_limited,
+    "Too many wrong codes. Wait, or use a recovery code.");
   refusal.retry_after_ms = result.wait_ms;
   return refusal;
 }
@@ -36,7 +45,8 @@ second_factor_check::of_code(account_steps& steps,
   if (!credentials.second_factor)
     co_return second_factor_check{account_success(credentials.user)};
   if (otp.empty())
-    co_return second_factor_check{account_refusal(errc::otp_required)};
+    co_return second_factor_check{
+      refuse_second_factor(credentials.user, errc::otp_required)};
   try_code attempt{.user = credentials.user,
                    .secret = secret_in(credentials),
                    .recovery_hash
@@ -47,17 +57,20 @@ second_factor_check::of_code(account_steps& steps,
   if (attempt.recovery_hash.empty()) {
     const auto key = steps.tokens().decrypt(attempt.secret);
     if (!key)
-      co_return second_factor_check{account_refusal(
-        errc::bad_otp, "This server has lost the key to your app's codes. Use "
-                       "a recovery code, and set the app up again.")};
+      co_return second_factor_check{refuse_second_factor(
+        credentials.user, errc::bad_otp,
+        "This server has lost the key to your app's codes. Use "
+        "a recovery code, and set the app up again.")};
     attempt.step = auth::find_totp_step(*key, otp, attempt.now_ms);
   }
   // Right and wrong codes take the same path, so a guess that the log has not
   // counted tells nothing.
   const auto applied = AWAIT(steps.commit(shard_of(credentials.user), attempt));
-  co_return second_factor_check{
-    answer_to_code(credentials.user, std::get<otp_result>(applied.content)),
-    attempt.secret};
+  auto answer
+    = answer_to_code(credentials.user, std::get<otp_result>(applied.content));
+  answer.second_factor.checked_code
+    = attempt.recovery_hash.empty() ? "totp" : "recovery_code";
+  co_return second_factor_check{answer, attempt.secret};
 }
 
 second_factor_check
@@ -79,10 +92,11 @@ second_factor_check::of_new_secret(const account_steps& steps,
   const auto step = auth::find_totp_step(key, otp, steps.services().now());
   // web/second_factor/parts.js looks for "new_otp" in the text.
   return second_factor_check{
-    step != 0 ? account_success(user)
-              : account_refusal(errc::bad_otp,
-                                "`new_otp` is no current code of `secret`. Is "
-                                "the clock of your device right?"),
+    step != 0
+      ? account_success(user)
+      : refuse_second_factor(user, errc::bad_otp,
+                             "`new_otp` is no current code of `secret`. Is "
+                             "the clock of your device right?"),
     steps.tokens().encrypt(key), step};
 }
 
@@ -112,8 +126,9 @@ account_task pass_gate(account_steps& steps,
     co_return account_refusal(errc::conflict,
                               storage::second_factor_has_changed);
   const bool must_enroll = AWAIT(lacks_second_factor(steps, credentials));
-  co_return must_enroll ? account_refusal(errc::second_factor_required)
-                        : check.answer();
+  co_return must_enroll
+    ? refuse_second_factor(credentials.user, errc::second_factor_required)
+    : check.answer();
 }
 
 } // namespace caucus

@@ -157,9 +157,12 @@ task<user_id> enter_account(account_steps& steps, sign_on_account person,
   if (!result)
     co_return result.error();
   if (result->fresh && person.role)
-    steps.services().audit.add({}, "oidc",
-                               "op=user.put user=" + user.value() + " new_role="
-                                 + std::string{to_string(*person.role)});
+    steps.services().audit.add(
+      {.role = "oidc",
+       .action = "op=user.put user=" + user.value()
+                 + " new_role=" + std::string{to_string(*person.role)},
+       .address = net::address_text(person.from.address)},
+      errc::none);
   co_return user;
 }
 

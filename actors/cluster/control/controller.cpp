@@ -473,11 +473,12 @@ private:
 
   caf::result<join_answer> on_join(const join_request& request) {
     if (request.cluster_name != deps_.cluster_name)
-      return error_with(errc::forbidden,
-                        "this is cluster " + deps_.cluster_name);
+      return admission_.reject(request, errc::forbidden,
+                               "this is cluster " + deps_.cluster_name);
     if (auto why = find_incompatibility(request.program, map_.format);
         !why.empty())
-      return error_with(errc::incompatible, "this program " + why);
+      return admission_.reject(request, errc::incompatible,
+                               "this program " + why);
     if (request.wanted)
       addresses_.claim_address(*request.wanted, request.cluster_address);
     if (!ready())

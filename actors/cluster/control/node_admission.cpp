@@ -2,8 +2,29 @@
 #include "actors/cluster/control/node_admission.hpp"
 
 #include "cluster/map_rules.hpp"
+#include "support/encoding/json_writer.hpp"
 
 namespace caucus {
+
+namespace {
+
+/// The address is the one that the node advertises, so it is quoted.
+audit_event make_join_event(std::string action, const join_request& request) {
+  audit_event event{.role = "node", .action = std::move(action)};
+  append_string(event.address, request.cluster_address);
+  return event;
+}
+
+} // namespace
+
+caf::error node_admission::reject(const join_request& request, errc code,
+                                  std::string_view text) {
+  core_.services().audit.add_limited(
+    make_join_event("op=node.join", request), code,
+    stable_hash(request.cluster_address),
+    core_.self()->clock().now().time_since_epoch());
+  return error_with(code, text);
+}
 
 task<join_answer> node_admission::admit(join_request request) {
   // The first node's number counts as free until the node is in the map.
@@ -36,11 +57,16 @@ task<join_answer> node_admission::admit(join_request request) {
     outcome
       = AWAIT(update_address(result->as<admission_result>()->node, request));
   if (outcome != errc::none)
-    co_return error_with(outcome, describe(outcome));
+    co_return reject(request, outcome, describe(outcome));
   // A start takes a member that the map on disk lacks as proof of an old copy.
   const auto node = result->as<admission_result>()->node;
   if (cluster::find_node(core_.map(), node) == nullptr)
     co_return error_with(errc::unavailable, "the new map is not stored yet");
+  if (!request.is_member) // members ask again and again while a peer is down
+    core_.services().audit.add(
+      make_join_event("op=node.join node=" + std::to_string(node.value()),
+                      request),
+      errc::none);
   co_return join_answer{node, core_.deps().cluster,
                         core_.services().token_keys->encode(), core_.map()};
 }
@@ -58,8 +84,13 @@ task<errc> node_admission::update_address(node_id node, join_request request) {
   if (!change)
     co_return errc::none;
   const auto moved = AWAIT(core_.write(*change));
-  if (moved.fresh)
+  if (moved.fresh) {
+    core_.services().audit.add(
+      make_join_event("op=node.move node=" + std::to_string(node.value()),
+                      request),
+      errc::none);
     core_.plan_soon();
+  }
   co_return moved.error == errc::node_not_found ? errc::unavailable
                                                 : moved.error;
 }

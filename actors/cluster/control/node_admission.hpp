@@ -16,6 +16,10 @@ public:
   /// control group becomes an entry of its log.
   task<join_answer> admit(join_request request);
 
+  /// Writes the rejection to the audit log, and returns it as an error.
+  caf::error reject(const join_request& request, errc code,
+                    std::string_view text);
+
   /// The node has left the map.
   void forget(node_id node) { joins_.forget(node); }
 

@@ -27,7 +27,7 @@ struct command_context {
   [[nodiscard]] unix_ms now() const { return client.node().now(); }
 
   void audit(const frame::op& op) const {
-    client.audit(op, by.user == client.user ? user_id{} : by.user);
+    commands.audit(ref, op, by.user == client.user ? user_id{} : by.user);
   }
 
   /// Gives the client the result of `work`.

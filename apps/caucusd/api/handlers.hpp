@@ -18,6 +18,9 @@ struct api_context {
   /// Who uses a privilege: a person or a key. No user: an operator's token.
   auth::claims sender{};
   caf::scheduled_actor* self = nullptr; // only if `serve` returns a task
+  /// Shared by all copies. Empty until `audit` is called.
+  std::shared_ptr<std::optional<audited_request>> audited
+    = std::make_shared<std::optional<audited_request>>();
 
   node_services& services() const { return *parts->services; }
   const actor_registry& actors() const { return services().actors; }
@@ -31,12 +34,8 @@ struct api_context {
                limits::admin_timeout);
   }
 
-  void audit(std::string_view action) const {
-    services().audit.add(
-      sender.user.value(),
-      sender.role == user_role::member ? "operator" : to_string(sender.role),
-      action);
-  }
+  /// Writes a line to the audit log. The outcome follows with the response.
+  void audit(std::string action) const;
 };
 
 // Each returns the operation's `answer`, or the base of that. A task runs in an

@@ -10,6 +10,16 @@
 #include <algorithm>
 #include <utility>
 
+void caucus::http_ops::api_context::audit(std::string action) const {
+  audited->emplace(services().audit,
+                   audit_event{sender.user.value(),
+                               sender.role == user_role::member
+                                 ? "operator"
+                                 : to_string(sender.role),
+                               std::move(action), name_credential(sender.token),
+                               net::address_text(request->from.address)});
+}
+
 namespace caucus::node {
 
 namespace {
@@ -65,12 +75,64 @@ task<auth::claims> check_operator(api_context at, std::string token) {
   co_return at.sender;
 }
 
+/// The user whom a failed request names, in its body or by its token.
+std::string find_claimed_user(const api_context& at) {
+  return std::visit(
+    [&at]<class Op>(const Op& op) -> std::string {
+      if constexpr (std::derived_from<Op, net::credentials>)
+        return valid_user_id(op.user) ? op.user : "";
+      else
+        return at.sender.user.value();
+    },
+    at.request->op);
+}
+
+/// Logs a login, or a change that users make to their own account.
+void audit_account_request(api_context at, const net::account_answer& answer) {
+  const auto& services = at.services();
+  const auto& call = *at.request;
+  const auto& tokens = *at.parts->tokens;
+  const auto token
+    = call.declared.sender == access::user ? call.token : answer.token;
+  const bool has_token
+    = tokens.is_login(token, services.now())
+      && tokens.verify(token, services.now(), at.sender) == errc::none;
+  const bool is_authenticated = !answer.user.value().empty();
+  auto line = call.line;
+  line.add("user",
+           is_authenticated ? answer.user.value() : find_claimed_user(at));
+  line.add("otp", answer.second_factor.checked_code);
+  const audit_event event{.action = line.text,
+                          .credential
+                          = has_token ? name_credential(at.sender.token) : "",
+                          .address = net::address_text(call.from.address)};
+  if (is_authenticated)
+    services.audit.add(event, answer.error);
+  else if (!services.audit.add_limited(
+             event, answer.error, net::site_of(call.from.address),
+             std::chrono::steady_clock::now().time_since_epoch()))
+    services.events.add(log_level::warning, "audit_lines_dropped", {},
+                        "too many unauthenticated failures, the last from "
+                          + event.address);
+}
+
+void audit_outcome(const api_context& at, const net::account_answer& answer) {
+  if (at.request->declared.audit == http_ops::logged::afterwards)
+    audit_account_request(at, answer);
+  else if (auto& request = *at.audited)
+    request->finish(answer.error);
+}
+
 template <class Answer, class Result>
 void send_result(Result result, const api_context& at,
                  const on_response& done) {
-  if constexpr (std::is_same_v<Result, net::account_answer>)
+  if constexpr (std::is_same_v<Result, net::account_answer>) {
+    audit_outcome(at, result);
     if (result.error != errc::none)
       return done(http_ops::make_refusal(result));
+  } else {
+    audit_outcome(at, {});
+  }
   done(http_ops::make_success(at.request->status,
                               net::encode_object(Answer{std::move(result)})));
 }
@@ -81,9 +143,10 @@ void send_result(task<Result> work, const api_context& at,
                  const on_response& done) {
   std::move(work).then([at, done](caf::expected<Result> result) {
     if (result)
-      send_result<Answer>(std::move(*result), at, done);
-    else if (at.services().status.stopping && retryable(code_of(result))
-             && !is_privileged(at.request->declared.sender))
+      return send_result<Answer>(std::move(*result), at, done);
+    audit_outcome(at, {code_of(result)});
+    if (at.services().status.stopping && retryable(code_of(result))
+        && !is_privileged(at.request->declared.sender))
       done(net::http_error(errc::shutting_down, {}));
     else
       done(net::http_error(code_of(result), text_of(result.error())));

@@ -136,7 +136,7 @@ struct registration_info {
 struct account_register : net::credentials {
   static constexpr declaration declared{"account.register", access::visitor,
                                         effect::stores, price::login,
-                                        logged::no};
+                                        logged::afterwards};
   using answer = account;
 
   void describe(auto& d) {
@@ -174,8 +174,9 @@ struct account_register : net::credentials {
 /// This and `token_refresh` rewrite the user's list of logins. They are
 /// declared as reads, because they work on a full disk.
 struct account_login : net::credentials {
-  static constexpr declaration declared{
-    "account.login", access::visitor, effect::reads, price::login, logged::no};
+  static constexpr declaration declared{"account.login", access::visitor,
+                                        effect::reads, price::login,
+                                        logged::afterwards};
   using answer = login;
 
   void describe(auto& d) {
@@ -206,13 +207,17 @@ struct account_logout {
 
   static constexpr declaration declared{"account.logout", access::user,
                                         effect::takes_away, price::request,
-                                        logged::no};
+                                        logged::afterwards};
   using answer = account;
 
   void describe(auto& d) {
     d.about("Ends this token's login, with its sessions and pushes.");
     d.route("POST", "/api/v1/logout", "logout");
     d.optional("everywhere", everywhere, "Revokes all tokens of the user.");
+  }
+
+  void audit(audit_line& line) const {
+    line.add("everywhere", everywhere ? "true" : "");
   }
 };
 
@@ -222,7 +227,7 @@ struct password_change {
 
   static constexpr declaration declared{"password.change", access::user,
                                         effect::takes_away, price::login,
-                                        logged::no};
+                                        logged::afterwards};
   using answer = login;
 
   void describe(auto& d) {
@@ -251,7 +256,7 @@ struct reset_check : net::reset_request {
 struct password_reset : net::reset_request {
   static constexpr declaration declared{"password.reset", access::visitor,
                                         effect::takes_away, price::login,
-                                        logged::by_handler};
+                                        logged::afterwards};
   using answer = login;
 
   void describe(auto& d) {
@@ -308,8 +313,9 @@ struct sign_on_start : sign_on_step {
 };
 
 struct sign_on_finish : sign_on_step {
-  static constexpr declaration declared{
-    "oidc.finish", access::visitor, effect::stores, price::sign_on, logged::no};
+  static constexpr declaration declared{"oidc.finish", access::visitor,
+                                        effect::stores, price::sign_on,
+                                        logged::afterwards};
   using answer = login;
 
   void describe(auto& d) {

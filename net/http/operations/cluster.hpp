@@ -156,6 +156,10 @@ struct setting_put {
       errc::conflict,
       "The change needs `confirm`. The text says how much data it removes.");
   }
+
+  void audit(audit_line& line) const {
+    line.add("name", valid_own_name(name) ? name : "");
+  }
 };
 
 // -- data ---------------------------------------------------------------------

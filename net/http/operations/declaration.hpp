@@ -31,12 +31,13 @@ enum class price : std::uint8_t {
   last = sign_on,
 };
 
-/// Whether the operation leaves a line in the audit log before it runs.
+/// Whether the operation leaves a line in the audit log.
 enum class logged : std::uint8_t {
   no, // it needs no privilege, or monitors ask all the time and it names nobody
-  yes,        // with the fields that its function `audit` adds
+  yes,        // before it runs, with the fields that its `audit` adds
   by_handler, // once that has checked the request, and taken out the secrets
-  last = by_handler,
+  afterwards, // a login or a change of one's own account: one line
+  last = afterwards,
 };
 
 struct declaration {

@@ -55,8 +55,9 @@ struct login_list {
 struct login_end {
   std::string id;
 
-  static constexpr declaration declared{
-    "login.end", access::user, effect::takes_away, price::request, logged::no};
+  static constexpr declaration declared{"login.end", access::user,
+                                        effect::takes_away, price::request,
+                                        logged::afterwards};
   using answer = account;
 
   void describe(auto& d) {
@@ -71,6 +72,8 @@ struct login_end {
             "`id` must be the id of a login, or `others`");
     d.error(errc::forbidden, "A back end or another issuer made the token.");
   }
+
+  void audit(audit_line& line) const { line.add("login", id); }
 };
 
 } // namespace caucus::http_ops

@@ -100,7 +100,7 @@ struct second_factor_enable
   : proven_change<net::second_factor_change::kind::enable> {
   static constexpr declaration declared{"second_factor.enable", access::visitor,
                                         effect::takes_away, price::login,
-                                        logged::no};
+                                        logged::afterwards};
   using answer = enrollment;
 
   void describe(auto& d) {
@@ -119,7 +119,7 @@ struct second_factor_disable
   : proven_change<net::second_factor_change::kind::disable> {
   static constexpr declaration declared{"second_factor.disable",
                                         access::visitor, effect::takes_away,
-                                        price::login, logged::no};
+                                        price::login, logged::afterwards};
   using answer = account;
 
   void describe(auto& d) {
@@ -134,7 +134,7 @@ struct second_factor_renew
   : proven_change<net::second_factor_change::kind::renew> {
   static constexpr declaration declared{"second_factor.renew", access::visitor,
                                         effect::takes_away, price::login,
-                                        logged::no};
+                                        logged::afterwards};
   using answer = recovery_codes;
 
   void describe(auto& d) {

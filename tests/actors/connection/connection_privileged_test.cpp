@@ -20,7 +20,12 @@ std::string send_as(const std::string& user, const std::string& conv,
 
 struct fixture : connection_fixture {
   fixture() {
-    services->audit.sink = [this](const auto& line) { lines.push_back(line); };
+    services->audit.sink = [this](const std::string& line) {
+      if (line.starts_with("msg=audit "))
+        lines.push_back(line.substr(0, line.find(" credential=")));
+      else
+        outcomes.push_back(line.substr(line.find("request=")));
+    };
     script.on_check = [this](const check_token& request) {
       return frame::reply{
         frame::user_reply{{.user = request.user, .role = role}}};
@@ -35,6 +40,10 @@ struct fixture : connection_fixture {
       row.user = call.user;
       return frame::reply{frame::user_reply{row}};
     };
+  }
+
+  ~fixture() {
+    services->audit.sink = [](const std::string&) {};
   }
 
   /// A connection of a user with this role.
@@ -61,6 +70,7 @@ struct fixture : connection_fixture {
   user_row other; // of every user for whom a service acts
   errc user_error = errc::none;
   std::vector<std::string> lines; // of the audit log
+  std::vector<std::string> outcomes;
 };
 
 constexpr auto commands_of_back_ends = {
@@ -246,7 +256,7 @@ TEST_CASE_FIXTURE(fixture, "who has lost the role gets no event any more") {
 }
 
 TEST_CASE_FIXTURE(fixture, "a service's changes get a line each, and its reads "
-                           "and sends are counted") {
+                           "are counted") {
   auto conn = enter_as(user_role::service);
   answer(conn, R"({"op":"conv.info","rid":2,"conv":"g:1"})");
   answer(conn, send_as("ann", "g:1"));
@@ -254,13 +264,25 @@ TEST_CASE_FIXTURE(fixture, "a service's changes get a line each, and its reads "
   answer(
     conn,
     R"({"op":"conv.remove","rid":2,"as":"ann","conv":"g:2","members":["a","b"]})");
-  CHECK(services->audit.ordinary == 2);
+  CHECK(services->audit.ordinary == 1);
   CHECK(
     lines
     == std::vector<std::string>{
+      "msg=audit by=shop role=service op=msg.send as=ann conv=g:1",
       "msg=audit by=shop role=service op=user.put user=ann password=removed",
       "msg=audit by=shop role=service op=conv.remove as=ann conv=g:2 "
       "members=a,b"});
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "the outcome of an action on behalf of a user is audited") {
+  auto conn = enter_as(user_role::service);
+  answer(conn, send_as("ann", "g:1"));
+  other.disabled = true;
+  answer(conn, send_as("ann", "g:1"));
+  CHECK(outcomes
+        == std::vector<std::string>{"request=1 outcome=ok",
+                                    "request=2 outcome=forbidden"});
 }
 
 TEST_CASE_FIXTURE(fixture,
