@@ -86,6 +86,12 @@ std::uint64_t hash_of(std::string_view token) noexcept {
   return hash == 0 ? 1 : hash;
 }
 
+bool is_recent_login(unix_ms login_ms, const token_facts& token, unix_ms now) {
+  if (login_ms == 0 && token.serial == 0) // a renewal would have added a serial
+    login_ms = token.issued_ms;
+  return now - login_ms <= in_ms(limits::admin_login_age_max);
+}
+
 /// The claims in a token of this cluster.
 struct token_authority::grants {
   std::string user; // empty: none

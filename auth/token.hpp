@@ -63,6 +63,12 @@ struct claims {
   std::optional<unix_ms> key_id{};
 };
 
+/// Whether the token's holder has authenticated within
+/// limits::admin_login_age_max. A renewal does not count. The users of a back
+/// end or another issuer cannot log in here, so a new token from there counts.
+[[nodiscard]] bool is_recent_login(unix_ms login_ms, const token_facts& token,
+                                   unix_ms now);
+
 /// Signs and checks tokens, and checks service keys. Thread safe. A call takes
 /// a few microseconds.
 class token_authority {

@@ -65,6 +65,7 @@ constexpr std::array<entry, errc_max + 1> entries{{
   {"bad_otp", false, "The code is wrong, or was used before."},
   {"second_factor_required", false,
    "This server requires a second factor. Set one up to log in."},
+  {"login_too_old", false, "This action needs a recent login. Log in again."},
 }};
 
 const entry& entry_of(errc code) noexcept {

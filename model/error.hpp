@@ -1,6 +1,8 @@
 // Error codes: why a request was refused.
 #pragma once
 
+#include "support/version_marks.hpp"
+
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -53,11 +55,18 @@ enum class errc : std::uint8_t {
   otp_required = 38,
   bad_otp = 39,
   second_factor_required = 40,
-  last = second_factor_required,
+  login_too_old = 41, // clients get it as the `reason` of `forbidden`
+  last = login_too_old,
 };
 
-/// Returns bad_token for one of its reasons, and any other code as it is.
+constexpr auto added_values(errc) {
+  return std::array{added_value{errc::login_too_old, 4}};
+}
+
+/// Returns the code that a reason belongs to, and any other code as it is.
 [[nodiscard]] constexpr errc without_reason(errc code) noexcept {
+  if (code == errc::login_too_old)
+    return errc::forbidden;
   const bool is_reason = code == errc::password_reset
                          || code == errc::removal_pending
                          || code == errc::account_removed;

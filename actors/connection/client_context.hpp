@@ -33,6 +33,12 @@ struct client_context {
     return has_key || role == user_role::service;
   }
 
+  /// Whether the client is an admin who must log in again to grant access.
+  [[nodiscard]] bool is_admin_with_old_login() const {
+    return role == user_role::admin && !has_key
+           && !auth::is_recent_login(login_ms, token, node().now());
+  }
+
   [[nodiscard]] bool is_node_overloaded() const {
     return node().status.overload.is_active(in_ms(now()));
   }

@@ -490,6 +490,9 @@ private:
     if (auto why = refusal_by_rights(waiting.by, waiting.command.op);
         why.code != errc::none)
       return why;
+    if (needs_recent_login(waiting.command.op)
+        && client_.is_admin_with_old_login())
+      return {errc::login_too_old, {}};
     return refusal_by_role(waiting.by.role, waiting.command.op);
   }
 

@@ -223,6 +223,18 @@ frame::failure refusal_by_version(version_number cluster_version,
             + " until the operator finishes the upgrade"};
 }
 
+bool needs_recent_login(const frame::op& op) {
+  if (const auto* put = std::get_if<frame::user_put>(&op))
+    return put->role || put->is_operator.has_value()
+           || put->disabled.has_value() || put->restricted.has_value()
+           || put->rights;
+  if (const auto* put = std::get_if<frame::conv_put>(&op))
+    return put->policy && put->policy->check;
+  return std::holds_alternative<frame::user_reset>(op)
+         || std::holds_alternative<frame::user_remove>(op)
+         || std::holds_alternative<frame::hook_create>(op);
+}
+
 audit_step audit_of(user_role role, const frame::command& command) {
   const auto& declared = frame::declaration_of(command.op);
   if (declared.audit == audited::never)

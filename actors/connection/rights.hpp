@@ -46,6 +46,11 @@ struct person {
 [[nodiscard]] frame::failure refusal_by_version(version_number cluster_version,
                                                 const frame::op& op);
 
+/// Whether an admin's stolen token could use the command to gain lasting access
+/// or to lock others out. `invite.create` depends on settings, and checks
+/// itself.
+[[nodiscard]] bool needs_recent_login(const frame::op& op);
+
 enum class audit_step : std::uint8_t { none, count, log };
 
 /// What a command of a session with this role leaves behind before it runs. An

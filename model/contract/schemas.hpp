@@ -226,13 +226,15 @@ inline constexpr auto watched = list(1, limits::watches_max, errc::too_large);
 // -- errors -------------------------------------------------------------------
 
 inline constexpr auto token_reason
-  = one_of({errc::password_reset, errc::removal_pending, errc::account_removed})
+  = one_of({errc::password_reset, errc::removal_pending, errc::account_removed,
+            errc::login_too_old})
       .named("TokenReason",
-             "Only with `bad_token`, if the text has news for the person.");
+             "Why the token is not accepted. `login_too_old` comes with "
+             "`forbidden`, the others with `bad_token`.");
 inline constexpr auto error_code
   = all_but({errc::none, errc::not_leader, errc::node_taken, errc::node_removed,
              errc::overloaded, errc::incompatible, errc::password_reset,
-             errc::removal_pending, errc::account_removed})
+             errc::removal_pending, errc::account_removed, errc::login_too_old})
       .named("ErrorCode", "Why a request was refused.");
 
 } // namespace caucus::api

@@ -13,6 +13,9 @@ using namespace std::chrono_literals;
 
 /// How long a token is valid.
 inline constexpr auto token_lifetime = std::chrono::hours{24 * 7};
+/// How long after a login an admin may grant access or reconfigure the server.
+/// Beyond: `forbidden`, with the reason `login_too_old`.
+inline constexpr auto admin_login_age_max = 5min;
 /// Keys in `token.key`: one for each rotation. Beyond: `too_large`.
 inline constexpr std::size_t token_keys_max = 1000;
 /// Old secrets that are valid beside the newest: of tokens, of one service, or

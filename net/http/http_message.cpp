@@ -243,6 +243,7 @@ unsigned http_status_of(errc code) noexcept {
     case errc::bad_otp:
     case errc::bad_credentials: return 401;
     case errc::second_factor_required:
+    case errc::login_too_old:
     case errc::not_member:
     case errc::refused:
     case errc::forbidden: return 403;

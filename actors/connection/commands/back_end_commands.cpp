@@ -122,7 +122,7 @@ reply_task run_in_connection(command_context context,
   const auto login_age = context.client.node().now() - context.client.login_ms;
   if (context.by.user == context.client.user
       && login_age > in_ms(limits::removal_login_age_max))
-    return refuse_command(errc::forbidden,
+    return refuse_command(errc::login_too_old,
                           "you can delete your account only right after a "
                           "login: log in again, or ask an admin");
   return context.call_user(context.by.user, request);

@@ -67,8 +67,12 @@ reply_task run_in_connection(command_context context,
   // Letting new people in is a privilege, unless members may do it too.
   if (context.by.role == user_role::admin && policy.may_invite(context.by.role)
       && !(has_group ? policy.may_register(user_role::member)
-                     : policy.members_invite))
+                     : policy.members_invite)) {
     context.audit(request);
+    if (policy.mode != registration::open
+        && context.client.is_admin_with_old_login())
+      return refuse_command(errc::login_too_old, {});
+  }
   return store_invite(context, std::move(request));
 }
 

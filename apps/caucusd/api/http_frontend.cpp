@@ -153,10 +153,26 @@ void send_result(task<Result> work, const api_context& at,
   });
 }
 
+/// A stolen browser token must not be enough to change the server. API keys and
+/// the tokens of `caucus admin` have no login.
+bool must_log_in_again(const api_context& at) {
+  const auto& sender = at.sender;
+  const bool is_person
+    = sender.role == user_role::member && !sender.user.value().empty();
+  return is_person && at.request->declared.does != effect::reads
+         && !auth::is_recent_login(sender.login_ms, sender.token,
+                                   at.services().now());
+}
+
 void serve_call(const api_context& at, const on_response& done) {
   const auto& call = *at.request;
   if (call.mistake)
     return done(*call.mistake);
+  if (must_log_in_again(at)) {
+    at.audit(call.line.text);
+    audit_outcome(at, {errc::login_too_old});
+    return done(net::http_error(errc::login_too_old, {}));
+  }
   if (call.declared.audit == http_ops::logged::yes)
     at.audit(call.line.text);
   std::visit(
