@@ -66,10 +66,11 @@ std::string key_ring::encode_if_rotated() const {
   return file.size() > key_bytes ? file : std::string{};
 }
 
-std::optional<std::string> key_ring::with_new_key(unix_ms now,
-                                                  bool ends_older) const {
+std::optional<std::string>
+key_ring::with_new_key(unix_ms now, std::chrono::seconds overlap) const {
+  const bool ends_older = overlap.count() == 0;
   token_key key{std::max(now, newest().id + 1),
-                ends_older ? 0 : now + in_ms(limits::token_lifetime),
+                ends_older ? 0 : now + in_ms(overlap),
                 std::string(key_bytes, '\0')};
   randombytes_buf(key.bytes.data(), key.bytes.size());
   auto file = encode();

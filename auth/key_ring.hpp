@@ -49,9 +49,9 @@ public:
   [[nodiscard]] std::string encode_if_rotated() const;
 
   /// The file with one more random key. The older keys stay valid for
-  /// limits::token_lifetime at most, unless `ends_older`. Empty: too many keys.
-  [[nodiscard]] std::optional<std::string> with_new_key(unix_ms now,
-                                                        bool ends_older) const;
+  /// `overlap` at most; 0 ends them at once. Empty: too many keys.
+  [[nodiscard]] std::optional<std::string>
+  with_new_key(unix_ms now, std::chrono::seconds overlap) const;
 
   /// The source of what must never change: the Web Push key, and group ids.
   [[nodiscard]] token_key first() const;

@@ -86,7 +86,11 @@ account_task make_login_token(account_steps& steps,
   const auto before
     = renewed ? *renewed : new_login(row, passed_ms.value_or(now));
   auto who = before;
-  who.expires_ms = whole_seconds(now + in_ms(limits::token_lifetime));
+  const bool is_password_login = who.login_ms != 0 && row.identity.empty();
+  const std::chrono::seconds lifetime = is_password_login
+                                          ? services.settings.session_lifetime()
+                                          : limits::token_lifetime;
+  who.expires_ms = whole_seconds(now + in_ms(lifetime));
   if (row.lists_all_logins
       || services.settings.cluster_version() >= record_login::added_in) {
     const auto by = renewed ? std::optional{who.token} : std::nullopt;

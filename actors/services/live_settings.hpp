@@ -62,6 +62,15 @@ struct live_settings : synchronized<server_settings> {
              : get().second_factor;
   }
 
+  /// A node of 1.0.0 keeps old signing keys for only limits::token_lifetime. So
+  /// no token may last longer during an upgrade.
+  [[nodiscard]] std::chrono::seconds session_lifetime() const noexcept {
+    const auto chosen = get().session_lifetime;
+    return cluster_version() < version_1_1
+             ? std::min<std::chrono::seconds>(chosen, limits::token_lifetime)
+             : chosen;
+  }
+
   [[nodiscard]] bool has_search() const noexcept { return get().has_search; }
 };
 

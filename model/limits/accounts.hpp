@@ -11,8 +11,12 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-/// How long a token is valid.
+/// How long the token of an SSO login is valid, and at most that of a back end.
 inline constexpr auto token_lifetime = std::chrono::hours{24 * 7};
+/// The setting `session-lifetime`, for the tokens of password logins.
+inline constexpr auto session_lifetime_default = std::chrono::days{30};
+inline constexpr auto session_lifetime_min = 1h;
+inline constexpr auto session_lifetime_max = std::chrono::days{365};
 /// How long after a login an admin may grant access or reconfigure the server.
 /// Beyond: `forbidden`, with the reason `login_too_old`.
 inline constexpr auto admin_login_age_max = 5min;

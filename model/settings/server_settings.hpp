@@ -32,6 +32,7 @@ struct server_settings {
   directory_mode directory = directory_mode::all;
   right_set denied_rights{};
   second_factor_rule second_factor = second_factor_rule::optional;
+  std::chrono::seconds session_lifetime = limits::session_lifetime_default;
   bool restricts_provider_users = false;
   bool has_issuers = false;
   client_limits clients{};

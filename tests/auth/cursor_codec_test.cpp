@@ -66,9 +66,9 @@ TEST_CASE_FIXTURE(node, "a changed cursor fails even with a right checksum") {
 
 TEST_CASE_FIXTURE(node, "cursors survive key rotations") {
   const node with_first_key;
-  REQUIRE(keys.merge(keys.with_new_key(1, false).value()));
+  REQUIRE(keys.merge(keys.with_new_key(1, std::chrono::hours{1}).value()));
   CHECK(with_first_key.parse(codec.to_text(cursor)) == errc::none);
-  REQUIRE(keys.merge(keys.with_new_key(2, true).value()));
+  REQUIRE(keys.merge(keys.with_new_key(2, std::chrono::seconds{0}).value()));
   CHECK(parse(text) == errc::none);
   CHECK(with_first_key.parse(codec.to_text(cursor)) == errc::cursor_expired);
 }

@@ -15,7 +15,11 @@ constexpr unix_ms week = in_ms(limits::token_lifetime);
 
 struct fixture {
   void rotate(bool ends_older, unix_ms time = start) {
-    REQUIRE(ring->merge(ring->with_new_key(time, ends_older).value()));
+    REQUIRE(
+      ring->merge(ring
+                    ->with_new_key(time, ends_older ? std::chrono::hours{0}
+                                                    : limits::token_lifetime)
+                    .value()));
   }
 
   std::string first = std::string(32, 'a');
@@ -50,7 +54,7 @@ TEST_CASE_FIXTURE(fixture, "an ended key decrypts only what it has encrypted") {
 }
 
 TEST_CASE_FIXTURE(fixture, "two rotations at once merge to the same ring") {
-  key_ring other{ring->with_new_key(start, true).value()};
+  key_ring other{ring->with_new_key(start, {}).value()};
   rotate(false);
   const auto ours = ring->encode();
   CHECK(ring->merge(other.encode()));
@@ -75,8 +79,8 @@ TEST_CASE_FIXTURE(fixture, "a node that may lack the new key logs nobody out") {
 TEST_CASE_FIXTURE(fixture, "a thief cannot fill the ring to keep a key valid") {
   for (std::size_t i = 0; i < limits::old_secrets_max; ++i)
     rotate(false);
-  CHECK_FALSE(ring->with_new_key(start, false));
-  CHECK(ring->with_new_key(start, true));
+  CHECK_FALSE(ring->with_new_key(start, limits::token_lifetime));
+  CHECK(ring->with_new_key(start, {}));
 }
 
 } // namespace caucus::auth::key_ring_test

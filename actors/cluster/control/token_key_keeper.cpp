@@ -13,7 +13,11 @@ token_key_keeper::token_key_keeper(controller_core& core)
 
 task<std::vector<node_id>> token_key_keeper::rotate(bool ends_older) {
   const auto& actors = core_.services().actors;
-  const auto file = ring_.with_new_key(core_.services().now(), ends_older);
+  // The older keys must outlast every token that they have signed.
+  const auto overlap = std::max<std::chrono::seconds>(
+    core_.services().settings.session_lifetime(), limits::token_lifetime);
+  const auto file = ring_.with_new_key(
+    core_.services().now(), ends_older ? std::chrono::seconds{0} : overlap);
   if (!file)
     co_return error_with(errc::too_large, "there are too many keys of tokens "
                                           "(docs/guides/secrets.md)");

@@ -63,8 +63,9 @@ int rotate_token_key(const admin_options& options) {
     = json::parse(ask(options, "POST", "/api/v1/admin/token-key/rotate",
                       {{"now", options.ends_older_keys}}));
   std::cout << "the cluster has a new key of tokens: the older ones "
-            << (options.ends_older_keys ? "have ended\n"
-                                        : "end within 7 days\n");
+            << (options.ends_older_keys
+                  ? "have ended\n"
+                  : "end when their tokens have expired\n");
   for (const auto& node : answer.at("missing"))
     std::cout << "node " << node
               << " has not stored it: it gets it when it is back\n";

@@ -151,6 +151,8 @@ task<shown_settings> serve(api_context at, setting_put op) {
   const auto stored = newest_settings(here, cluster);
   if (!stored || cluster.format.version < stored_settings::added_in)
     co_return error_with(errc::upgrade_pending, no_settings_text);
+  if (cluster.format.version < find_setting(op.name)->added_in)
+    co_return error_with(errc::upgrade_pending);
   if (source_of(op.name, here, stored) == setting_source::option)
     co_return error_with(
       errc::forbidden,

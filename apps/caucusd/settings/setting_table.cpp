@@ -333,6 +333,13 @@ const std::vector<setting> setting_table = {
    "once, and sets one up at the next login",
    choice_type(&server_settings::second_factor, {"optional", "admins", "all"},
                strictest::last)},
+  {.name = "session-lifetime",
+   .help
+   = "a password login ends after this time without use, such as 12h or 90d",
+   .type
+   = time_type(&server_settings::session_lifetime, limits::session_lifetime_min,
+               limits::session_lifetime_max),
+   .added_in = version_1_1},
   {"server-name",
    "the name that the page shows, also before a login",
    {.read = read_server_name}},

@@ -54,6 +54,8 @@ struct setting {
   setting_type type;
   /// Only for a setting that removes data: the value that removes least.
   std::string safe_text{};
+  /// Below this cluster version, some nodes would ignore the setting.
+  version_number added_in = first_version;
 };
 
 [[nodiscard]] std::span<const setting> all_settings();

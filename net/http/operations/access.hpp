@@ -156,7 +156,8 @@ struct token_key_rotate {
 
   void describe(auto& d) {
     d.about("Gives all nodes a new key of tokens.",
-            "The older keys stay valid for 7 days, so nobody is logged out.");
+            "The older keys stay valid for `session-lifetime`, and at least 7 "
+            "days, so nobody is logged out.");
     d.route("POST", "/api/v1/admin/token-key/rotate", "rotateTokenKey");
     d.optional(
       "now", ends_older,
