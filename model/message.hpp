@@ -329,10 +329,13 @@ struct user_row {
   std::optional<notification_settings> notifications{};
   /// A person uses a session, even if invisibly. Clients never see this.
   bool is_active = false;
+  /// Never stored: a reader copies it from the credentials on request.
+  bool has_second_factor = false;
 
   static constexpr std::tuple added_fields{
     added_field{&user_row::notifications, 3},
-    added_field{&user_row::is_active, 3}};
+    added_field{&user_row::is_active, 3},
+    added_field{&user_row::has_second_factor, 4}};
 
   bool operator==(const user_row&) const = default;
 };

@@ -114,6 +114,10 @@ struct read_users {
   bool only_ids = false;
   user_id adder{};
   conv_kind kind = conv_kind::group;
+  bool with_second_factor = false; // fills `user_row::has_second_factor`
+
+  static constexpr std::tuple added_fields{
+    added_field{&read_users::with_second_factor, 4}};
 };
 
 /// Answers the user's credentials, or errc::user_not_found.

@@ -20,6 +20,11 @@ namespace caucus {
 struct all_users_query {
   static constexpr unsigned wire_id = 0;
   using page = frame::user_page;
+
+  bool with_second_factor = false; // fills `user_row::has_second_factor`
+
+  static constexpr std::tuple added_fields{
+    added_field{&all_users_query::with_second_factor, 4}};
 };
 
 /// Users whose id or name matches, also disabled ones and services.
@@ -28,6 +33,10 @@ struct matching_users_query {
   using page = frame::user_page;
 
   std::string text{};
+  bool with_second_factor = false; // fills `user_row::has_second_factor`
+
+  static constexpr std::tuple added_fields{
+    added_field{&matching_users_query::with_second_factor, 4}};
 };
 
 /// People whose id or name matches.

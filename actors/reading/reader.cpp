@@ -74,6 +74,9 @@ caf::result<std::vector<user_row>> load_users(storage::state_store& store,
     if (!row
         || (row->removal && query.only_ids && query.kind == conv_kind::group))
       continue;
+    if (query.with_second_factor)
+      if (const auto credentials = store.credentials(user))
+        row->has_second_factor = credentials->second_factor.has_value();
     // Each person can start only one direct conversation with a user.
     const bool is_limited
       = !query.adder.value().empty()

@@ -408,8 +408,10 @@ task<> user_commands::tell_sessions(user_id user) {
 
 task<frame::reply> user_commands::read_row(user_id user, std::size_t units,
                                            bool is_new) {
-  auto found
-    = AWAIT(ask(self_, services_->actors.reader(), read_users{{user}}));
+  const read_users query{
+    .users = {user},
+    .with_second_factor = services_->settings.cluster_version() >= version_1_1};
+  auto found = AWAIT(ask(self_, services_->actors.reader(), query));
   if (found.empty())
     co_return error_with(errc::user_not_found);
   co_return frame::with_units(

@@ -153,6 +153,9 @@ void describe(auto& d, const user_row& row) {
   d.required("disabled", row.disabled, "The user cannot log in.");
   d.required("claimed", !row.unclaimed,
              "The account has been given a way to log in.");
+  d.optional("second_factor", row.has_second_factor,
+             "The user has two-factor authentication (2FA). Always absent "
+             "until an upgrade from 1.0 is finished.");
   d.optional("restricted", row.restricted, api::restricted);
   d.optional("right_overrides", row.rights.value_or(right_overrides{}));
   d.optional("origin", row.origin, api::origin);

@@ -130,8 +130,11 @@ reply_task run_in_connection(command_context context,
 
 reply_task run_in_connection(command_context context,
                              frame::user_list request) {
-  const auto query = request.text.empty() ? list_query{all_users_query{}}
-                                          : matching_users_query{request.text};
+  const bool with_second_factor
+    = context.client.node().settings.cluster_version() >= version_1_1;
+  const auto query = request.text.empty()
+                       ? list_query{all_users_query{with_second_factor}}
+                       : matching_users_query{request.text, with_second_factor};
   return context.call_list({query, request.after, request.limit});
 }
 

@@ -78,6 +78,12 @@ std::vector<std::string> match_by_rows(list_source source,
   return matches;
 }
 
+void load_second_factor(list_source source, user_row& user) {
+  ++source.work.rows;
+  const auto credentials = source.store.credentials(user.user);
+  user.has_second_factor = credentials && credentials->second_factor;
+}
+
 } // namespace
 
 // -- user.list ----------------------------------------------------------------
@@ -86,9 +92,13 @@ list_ranges ranges_of(const all_users_query&) {
   return {storage::key_range{storage::data_table::user}};
 }
 
-std::optional<user_row> load_row(list_source source, const all_users_query&,
+std::optional<user_row> load_row(list_source source,
+                                 const all_users_query& query,
                                  const std::string& position) {
-  return source.store.user(user_id{position});
+  auto user = source.store.user(user_id{position});
+  if (user && query.with_second_factor)
+    load_second_factor(source, *user);
+  return user;
 }
 
 list_ranges ranges_of(const matching_users_query& query) {
@@ -101,6 +111,8 @@ std::optional<user_row> load_row(list_source source,
   auto user = source.store.user(user_id{storage::id_at(position)});
   if (!user || !is_shown_at(position, storage::listing_of(*user), query.text))
     return std::nullopt;
+  if (query.with_second_factor)
+    load_second_factor(source, *user);
   return user;
 }
 

@@ -130,6 +130,22 @@ int print_reset_link(const admin_options& options) {
   return 0;
 }
 
+int list_second_factors(const admin_options& options) {
+  std::string lines = "2FA\tROLE\tUSER\n";
+  std::string after;
+  do {
+    const auto page = json::parse(
+      ask(options, "GET", "/api/v1/admin/second-factors?after=" + after));
+    for (const auto& row : page.at("users"))
+      lines += (row.at("enabled").get<bool>() ? "on\t" : "off\t")
+               + row.at("role").get<std::string>() + '\t'
+               + row.at("user").get<std::string>() + '\n';
+    after = page.value("next", "");
+  } while (!after.empty());
+  std::cout << lines << std::flush;
+  return std::cout ? 0 : 1;
+}
+
 int remove_second_factor(const admin_options& options) {
   const auto answer = json::parse(
     ask(options, "DELETE", user_path(options) + "/second-factor"));
@@ -553,6 +569,8 @@ void add_tokens(CLI::App& admin, admin_options& into) {
               "Prints a link with which a user chooses a new password")
     .add_option("user", into.user, "Name of the user")
     ->required();
+  add_request(admin, into, "list-second-factors", list_second_factors,
+              "Lists who has two-factor authentication (2FA)");
   add_request(admin, into, "remove-second-factor", remove_second_factor,
               "Removes the second factor of an account, and logs its user out")
     .add_option("user", into.user, "Name of the user")

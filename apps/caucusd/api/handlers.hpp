@@ -93,6 +93,7 @@ dead_pushes serve(const api_context&, const push_list&);
 
 // second_factor_handlers.cpp
 task<net::account_answer> serve(const api_context&, const second_factor_info&);
+task<second_factor_page> serve(api_context, second_factor_list);
 totp_secret serve(const api_context&, const second_factor_start&);
 task<net::account_answer> serve(const api_context&,
                                 const net::second_factor_change&);

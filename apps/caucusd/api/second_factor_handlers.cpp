@@ -10,6 +10,20 @@ task<net::account_answer> serve(const api_context& at,
              read_second_factor{at.request->token});
 }
 
+task<second_factor_page> serve(api_context at, second_factor_list op) {
+  if (at.services().settings.cluster_version() < version_1_1)
+    co_return error_with(errc::upgrade_pending);
+  const read_list request{all_users_query{.with_second_factor = true},
+                          op.after.value()};
+  const auto reply = AWAIT(at.ask_router(request));
+  const auto& found = std::get<frame::user_page>(reply);
+  second_factor_page page{{}, found.next};
+  for (const auto& row : found.users)
+    if (!row.removal && row.role != user_role::service)
+      page.users.push_back({row.user, row.role, row.has_second_factor});
+  co_return page;
+}
+
 totp_secret serve(const api_context& at, const second_factor_start& op) {
   const auto secret = auth::new_totp_secret();
   return {secret,

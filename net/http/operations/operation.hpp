@@ -21,7 +21,7 @@ using operation = std::variant<
   token_key_rotate, reset_create, webhook_list, webhook_put, webhook_remove,
   webhook_rotate, webhook_retire, webhook_rewind, second_factor_info,
   second_factor_start, second_factor_enable, second_factor_disable,
-  second_factor_renew, second_factor_remove>;
+  second_factor_renew, second_factor_list, second_factor_remove>;
 
 struct call {
   operation op;

@@ -54,6 +54,32 @@ struct removed_second_factor : net::account_answer {
   }
 };
 
+struct second_factor_user {
+  user_id user;
+  user_role role = user_role::member;
+  bool is_enabled = false;
+
+  void describe(auto& d) const {
+    d.object("SecondFactorUser",
+             "Whether a person has two-factor authentication.");
+    d.required("user", user);
+    d.required("role", role, api::server_role);
+    d.required("enabled", is_enabled);
+  }
+};
+
+struct second_factor_page {
+  std::vector<second_factor_user> users;
+  std::string next;
+
+  void describe(auto& d) const {
+    d.object("SecondFactorPage",
+             "By id. A page may be empty and still have a `next`.");
+    d.required("users", users, api::rows);
+    d.optional("next", next, api::next);
+  }
+};
+
 // -- operations ---------------------------------------------------------------
 
 struct second_factor_info {
@@ -141,6 +167,21 @@ struct second_factor_renew
     d.about("Replaces all recovery codes.");
     d.route("POST", "/api/v1/second-factor/renew", "renewRecoveryCodes");
     proven_change::describe(d);
+  }
+};
+
+struct second_factor_list {
+  user_id after;
+
+  static constexpr declaration declared{"second_factor.list",
+                                        access::admin_keys, effect::reads,
+                                        price::request, logged::yes};
+  using answer = second_factor_page;
+
+  void describe(auto& d) {
+    d.about("Lists who has two-factor authentication (2FA), and who does not.");
+    d.route("GET", "/api/v1/admin/second-factors", "listSecondFactors");
+    d.optional("after", after, after_user);
   }
 };
 
