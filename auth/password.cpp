@@ -2,7 +2,9 @@
 #include "auth/password.hpp"
 
 #include "model/limits.hpp"
+#include "support/folding.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <cstdio>
@@ -56,6 +58,56 @@ int compare_cost(const std::string& hash) {
                                         crypto_pwhash_MEMLIMIT_INTERACTIVE);
 }
 
+/// Only the first guesses of an online attack. Rate limits slow down the rest.
+constexpr std::string_view common_password_words[]{
+  "abc",      "abcd",     "admin",    "administrator", "asdf",   "baseball",
+  "caucus",   "changeme", "computer", "contrasena",    "dragon", "football",
+  "hello",    "iloveyou", "internet", "letmein",       "monkey", "pass",
+  "passw0rd", "password", "passwort", "princess",      "qwer",   "qwerty",
+  "qwertz",   "secret",   "sunshine", "superman",      "test",   "trustno",
+  "welcome",  "whatever"};
+
+constexpr std::string_view key_sequences[]{
+  "012345678901234567890",      "12345678910",     "abcdefghijklmnopqrstuvwxyz",
+  "qwertyuiopasdfghjklzxcvbnm", "qwertzuiop",      "azertyuiop",
+  "1q2w3e4r5t6y7u8i9o0p",       "1qaz2wsx3edc4rfv"};
+
+/// Drops case, accents, whitespace and punctuation.
+std::string fold_password(std::string_view text) {
+  std::string folded;
+  for (const auto& word : fold_words(text))
+    folded += word;
+  return folded;
+}
+
+bool is_key_sequence(const std::string& folded) {
+  constexpr std::size_t length_min = 6;
+  const std::string reversed{folded.rbegin(), folded.rend()};
+  return folded.size() >= length_min
+         && std::ranges::any_of(key_sequences, [&](std::string_view keys) {
+              return keys.find(folded) != keys.npos
+                     || keys.find(reversed) != keys.npos;
+            });
+}
+
+/// Whether `folded` has only `word`, once or repeated, and a trivial addition.
+bool is_variation_of(std::string_view word, std::string folded) {
+  constexpr std::size_t digits_max = 6;
+  if (word.empty() || folded.find(word) == folded.npos)
+    return false;
+  for (auto at = folded.find(word); at != folded.npos;
+       at = folded.find(word, at))
+    folded.erase(at, word.size());
+  return is_key_sequence(folded)
+         || (folded.size() <= digits_max
+             && folded.find_first_not_of("0123456789") == folded.npos);
+}
+
+/// Such as "aaaaaaaa" or "12341234". `text` must have more than four bytes.
+bool is_short_repetition(std::string_view text) {
+  return text.starts_with(text.substr(3)) || text.starts_with(text.substr(4));
+}
+
 } // namespace
 
 bool initialise() noexcept {
@@ -75,12 +127,32 @@ std::string normalise(std::string_view password) {
   return {reinterpret_cast<const char*>(found.get()), size};
 }
 
-bool is_acceptable(std::string_view password) {
-  if (password.size() > limits::password_typed_bytes_max)
-    return false;
-  const auto size = normalise(password).size();
-  return size >= limits::password_bytes_min
-         && size <= limits::password_bytes_max;
+std::string_view find_password_problem(std::string_view password,
+                                       std::string_view user,
+                                       std::string_view display_name) {
+  const auto normal = password.size() > limits::password_typed_bytes_max
+                        ? ""
+                        : normalise(password);
+  if (normal.size() < limits::password_bytes_min
+      || normal.size() > limits::password_bytes_max)
+    return "The password must have 8 to 256 bytes.";
+  auto names = fold_words(std::string{user} + ' ' + std::string{display_name});
+  names.push_back(fold_password(user));
+  names.push_back(fold_password(user.substr(0, user.find('@'))));
+  names.push_back(fold_password(display_name));
+  auto spelled = normal; // as in "P@$$word"
+  std::ranges::replace(spelled, '@', 'a');
+  std::ranges::replace(spelled, '$', 's');
+  for (const auto& folded : {fold_password(normal), fold_password(spelled)}) {
+    const auto matches
+      = [&](std::string_view word) { return is_variation_of(word, folded); };
+    if (std::ranges::any_of(names, matches))
+      return "This password is too similar to your name. Choose another one.";
+    if (std::ranges::any_of(common_password_words, matches)
+        || is_key_sequence(folded) || is_short_repetition(normal))
+      return "This password is too easy to guess. Choose another one.";
+  }
+  return {};
 }
 
 std::string hash_password(std::string_view password) {

@@ -14,8 +14,13 @@ namespace caucus::auth {
 /// depending on the system. Returns text that is not UTF-8 unchanged.
 [[nodiscard]] std::string normalise(std::string_view password);
 
-/// Whether an account may have this password: 8 to 256 bytes once normalised.
-[[nodiscard]] bool is_acceptable(std::string_view password);
+/// Says why an account may not get this password, as a sentence for its user.
+/// Empty: it may. A password has 8 to 256 bytes once normalised, and is not a
+/// common word, a simple pattern or a name of the user (NIST SP 800-63B,
+/// section 5.1.1.2). Never call it for a login: old passwords stay valid.
+[[nodiscard]] std::string_view
+find_password_problem(std::string_view password, std::string_view user,
+                      std::string_view display_name = {});
 
 /// Returns a salted hash as libsodium's string. Takes 64 MiB of memory and some
 /// 50 ms on purpose, so never call it on a scheduler or I/O thread. Empty if

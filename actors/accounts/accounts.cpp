@@ -30,8 +30,7 @@ std::string_view credentials_fault(const net::credentials& who,
     return "user: 1 to 64 of a-z 0-9 _ . -, the first a letter or a digit";
   if (who.name.size() > limits::name_bytes_max)
     return "name: at most 64 characters";
-  return auth::is_acceptable(who.password) ? std::string_view{}
-                                           : "password: 8 to 256 bytes";
+  return auth::find_password_problem(who.password, who.user, who.name);
 }
 
 class hasher_state {
@@ -277,8 +276,6 @@ private:
   }
 
   account_task on(change_password request) {
-    if (!auth::is_acceptable(request.new_password))
-      co_return error_with(errc::bad_request, "new_password: 8 to 256 bytes");
     const auto who = AWAIT(authenticate(request.token));
     if (who.token.issuer != 0)
       co_return error_with(errc::forbidden,
@@ -288,6 +285,11 @@ private:
       user, who.credentials.password_hash, request.password));
     if (!checked.is_right)
       co_return refuse_password(checked);
+    const auto profile = AWAIT(steps_.read_user(who.user));
+    if (const auto problem = auth::find_password_problem(
+          request.new_password, who.user.value(), profile.name);
+        !problem.empty())
+      co_return error_with(errc::bad_request, problem);
     const auto hash
       = AWAIT(steps_.passwords().hash(user, request.new_password));
     // Retried only if nothing was done. If the first try had succeeded

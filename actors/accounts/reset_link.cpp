@@ -78,8 +78,6 @@ account_task follow_reset_link(account_steps& steps,
                          verdict == errc::token_expired
                            ? "This link has expired. Ask for a new one."
                            : "This link is not valid. Did you copy all of it?");
-  if (request.password && !auth::is_acceptable(*request.password))
-    co_return error_with(errc::bad_request, "password: 8 to 256 bytes");
   const auto credentials = AWAIT(steps.require_credentials(link.user));
   const bool by_operator = AWAIT(check_reset_maker(steps, link, credentials));
   const auto row = AWAIT(steps.read_user(link.user));
@@ -90,6 +88,10 @@ account_task follow_reset_link(account_steps& steps,
     answer.reset_by = link.by;
     co_return answer;
   }
+  if (const auto problem = auth::find_password_problem(
+        *request.password, link.user.value(), row.name);
+      !problem.empty())
+    co_return error_with(errc::bad_request, problem);
   const auto check = AWAIT(second_factor_check::of_code(
     steps, credentials, request.otp, first_factor::reset_link));
   if (!check.has_passed())

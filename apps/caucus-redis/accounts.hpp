@@ -59,10 +59,14 @@ private:
 
   void register_user(const net::credentials& who, const net::caller& from,
                      on_account done) {
-    if (!valid_own_name(who.user) || !auth::is_acceptable(who.password))
+    if (!valid_own_name(who.user))
       return done(account_failure(
         errc::bad_request, "user: 1 to 64 of a-z 0-9 _ . -, the first a letter "
-                           "or a digit; password: 8 to 256 bytes"));
+                           "or a digit"));
+    if (const auto problem
+        = auth::find_password_problem(who.password, who.user);
+        !problem.empty())
+      return done(account_failure(errc::bad_request, std::string{problem}));
     take_turn(from, std::move(done), [this, who] {
       const auto hash = auth::hash_password(who.password);
       if (hash.empty()) // no memory

@@ -84,7 +84,28 @@ TEST_CASE("an imported hash of a password that was not normalised works") {
   CHECK_FALSE(verify_password(old, "cafe\u0301 noire"));
 }
 
+TEST_CASE("a new password is neither common nor the user's name") {
+  const auto problem_of = [](const std::string& password) {
+    return find_password_problem(password, "z.miller@example.org",
+                                 "Zoë Weißmüller");
+  };
+  for (const std::string weak :
+       {"password", "Password1!", "P@ssw0rd", "ｐａｓｓｗｏｒｄ",
+        "passwordpassword", "12345678", "87654321", "qwertyuiop", "aaaaaaaa",
+        "        ", "123123123", "z.miller@example.org", "Z.Miller2027",
+        "zoe weissmuller", "Weißmüller"})
+    CHECK_MESSAGE(!problem_of(weak).empty(), weak);
+  for (const std::string good :
+       {"correct horse", "a new password", "zoe rides at dawn", "83920174650",
+        "!#%&(*;?+", "正しい馬の電池"})
+    CHECK_MESSAGE(problem_of(good).empty(), good);
+}
+
 TEST_CASE("the length of a password is checked in its normalised form") {
+  const auto is_acceptable = [](const std::string& password) {
+    return find_password_problem(password, "ann").find("bytes")
+           == std::string_view::npos;
+  };
   CHECK(is_acceptable("12345678"));
   CHECK_FALSE(is_acceptable("1234567"));
   CHECK_FALSE(is_acceptable("12345e\u0301")); // 8 bytes as typed, 7 as hashed

@@ -11,6 +11,8 @@ namespace caucus::http_ops {
 
 /// Users and passwords that are malformed fail later, like wrong ones.
 inline constexpr auto typed_text = api::opaque(1, limits::http_body_bytes_max);
+inline constexpr auto new_password_rule
+  = "8 to 256 bytes. Not a common password, and not the user's name.";
 inline constexpr auto card_code = api::opaque(0, limits::token_bytes_max);
 inline constexpr auto oidc_text = api::text(1, limits::oidc_field_bytes_max);
 
@@ -145,7 +147,7 @@ struct account_register : net::credentials {
     d.required("user", user, typed_text,
                "1 to 64 of `a-z 0-9 _ . -`, the first a letter or a digit. "
                "With an activation link, any id.");
-    d.required("password", password, typed_text, "8 to 256 bytes.");
+    d.required("password", password, typed_text, new_password_rule);
     d.optional("name", name, api::display_name);
     d.optional("setup", setup, card_code,
                "The code of the setup link. It makes this user an operator, "
@@ -234,7 +236,7 @@ struct password_change {
     d.about("Changes the password, and revokes all older tokens.");
     d.route("POST", "/api/v1/password", "password");
     d.required("password", password, typed_text);
-    d.required("new_password", new_password, typed_text, "8 to 256 bytes.");
+    d.required("new_password", new_password, typed_text, new_password_rule);
     d.error(errc::bad_credentials, "`password` is wrong.");
     d.error(errc::conflict, "The tokens were revoked in the meantime.");
   }
@@ -265,7 +267,7 @@ struct password_reset : net::reset_request {
     d.required("code", code, typed_text);
     d.required("password", password,
                api::opaque(1, limits::password_typed_bytes_max),
-               "8 to 256 bytes.");
+               new_password_rule);
     describe_otp(d, otp);
     d.error(errc::forbidden, "The link no longer works.");
     d.error(errc::rate_limited, "There were several wrong codes.");

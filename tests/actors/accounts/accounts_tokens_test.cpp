@@ -18,6 +18,9 @@ struct fixture : connection_fixture {
   fixture() {
     REQUIRE(auth::initialise());
     row.user = user_id{"alice"};
+    script.on_user = [](const user_call&) -> caf::result<frame::reply> {
+      return frame::reply{frame::user_reply{}};
+    };
     script.on_credentials =
       [this](const read_credentials&) -> caf::result<storage::credentials_row> {
       return row;

@@ -50,6 +50,9 @@ private:
 
 struct fixture : connection_fixture {
   fixture() {
+    script.on_user = [](const user_call&) -> caf::result<frame::reply> {
+      return frame::reply{frame::user_reply{}};
+    };
     script.on_credentials = [](const read_credentials& query)
       -> caf::result<storage::credentials_row> {
       if (query.user == user_id{"nobody"})
