@@ -185,6 +185,13 @@ groups:
           summary: "Deleted text is still on the disk of {{ $labels.instance }}."
           runbook: docs/guides/monitor.md#caucuspurgestuck
 
+      - alert: CaucusInvariantBroken
+        expr: caucus_invariant_failures_total > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "An assertion has failed on {{ $labels.instance }}."
+          runbook: docs/guides/monitor.md#caucusinvariantbroken
+
       - alert: CaucusUpgradeUnfinished
         expr: max by (job) (caucus_supported_cluster_version) > max by (job) (caucus_cluster_version)
         for: 3d

@@ -279,6 +279,17 @@ tests:
         exp_samples:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
 
+  - name: CaucusInvariantBroken also reports a failure before the first scrape
+    interval: 5m
+    input_series:
+      - { series: 'caucus_invariant_failures_total{job="caucus", instance="a"}', values: "1x4" }
+      - { series: 'caucus_invariant_failures_total{job="caucus", instance="b"}', values: "0x4" }
+    promql_expr_test:
+      - expr: count by (job, instance) (ALERTS{alertname="CaucusInvariantBroken", alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{job="caucus", instance="a"}', value: 1 }
+
   - name: CaucusUpgradeUnfinished leaves three days to go back
     interval: 5m
     input_series:

@@ -88,6 +88,7 @@ function environment() {
   const env = { ...process.env };
   for (const name of Object.keys(env))
     if (name.startsWith("CAUCUS_")) delete env[name];
+  env.CAUCUS_TEST_ASSERTIONS = "abort";
   const asan = env.ASAN_OPTIONS ? `${env.ASAN_OPTIONS}:` : "";
   // Tests preload a library before that of the sanitizer, which would otherwise
   // refuse to start.
@@ -173,6 +174,11 @@ export class Node {
     this.#child = child;
     this.#gone = once(child, "close");
     this.#gone.catch(() => {}); // it could not be started, which `ready` notices
+    // Otherwise a failover or a restart could hide the abort.
+    child.on("close", (_, signal) => {
+      const failure = signal === "SIGABRT" && /msg=invariant_broken.*/.exec(this.#said);
+      if (failure) assert.fail(`caucusd has aborted: ${failure[0]}`);
+    });
     for (const stream of [child.stdout, child.stderr])
       stream.on("data", (bytes) => {
         this.#said += bytes;
