@@ -128,5 +128,10 @@ test("the row of somebody who has joined says where", async () => {
   await until("the row", async () => (await sync()).rows[0]?.joined_after === seq - 1);
 });
 
+test("a cursor does not show that nothing has happened", async () => {
+  const cursors = await parallel(Array(5).fill(), 1, async () => (await bob.ask("sync", { cursor })).cursor);
+  assert.equal(new Set(cursors).size, cursors.length);
+});
+
 test("another user's cursor is refused", async () =>
   assert.equal(await ann.refusal("sync", { cursor }), "bad_request"));
