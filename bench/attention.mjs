@@ -8,6 +8,7 @@ import { countMessageMarks } from "../tests/process/lib/costs/marks.mjs";
 import { countLoginPresence } from "../tests/process/lib/costs/presence.mjs";
 import { countReconnect } from "../tests/process/lib/costs/resume.mjs";
 import { Node } from "../tests/process/lib/node.mjs";
+import { isSmokeTest, sized } from "./smoke.mjs";
 
 const rows = [];
 
@@ -22,27 +23,28 @@ function addRow(name, value, unit, max) {
   const isMet = value <= max;
   rows.push({ name, value, unit, max });
   console.log(`${name}: ${Number(value.toFixed(1))} ${unit}, at most ${max}${isMet ? "" : ": MISSED"}`);
-  if (!isMet) process.exitCode = 1;
+  if (!isMet && !isSmokeTest) process.exitCode = 1;
 }
 
 // Half the people get half the limits, so that the cost is linear.
-for (const people of [50, 100]) {
+for (const people of sized([50, 100], [10])) {
   const readers = people / 5;
   const { events, bytes } = await measure(countMessageMarks, { people, readers, spreadMs: 1000 });
   addRow(`a message to ${people} people, ${readers} read it`, events, "events", 4 * people);
   addRow(`a message to ${people} people, traffic`, bytes / 1000, "KB", people / 2);
 }
 
-const large = await measure(countMessageMarks, { people: 1000, readers: 200, spreadMs: 3000 });
+const large = await measure(countMessageMarks,
+  { people: sized(1000, 10), readers: sized(200, 2), spreadMs: sized(3000, 0) });
 addRow("a message to 1000 people, 200 read it", large.logEntries, "log entries", 10);
 addRow("a message to 1000 people, mark.delivered", large.deliveredMarks, "commands", 0);
 
-for (const conversations of [300, 3000]) {
+for (const conversations of sized([300, 3000], [300])) {
   const { reconnect } = await measure(countReconnect, { conversations });
   addRow(`a reconnect with ${conversations} unchanged conversations`, reconnect.bytes / 1000, "KB", 4);
 }
 
-const login = await measure(countLoginPresence, { people: 1000, groupsEach: 10, groupSize: 50 });
+const login = await measure(countLoginPresence, { people: sized(1000, 50), groupsEach: 10, groupSize: 50 });
 addRow("presence for each of 1000 logins, in ten groups of 50", login.events, "events", 40);
 
 writeFileSync(join(process.argv[2], "attention.json"), JSON.stringify({ rows }));

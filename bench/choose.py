@@ -18,7 +18,8 @@ import threading
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-WRITERS, AWAY_S, KILLED_AFTER_S, END_S = 8, 60, 80, 90
+IS_SMOKE_TEST = bool(os.environ.get("CAUCUS_TEST_SMOKE"))
+WRITERS, AWAY_S, KILLED_AFTER_S, END_S = (2, 2, 2, 3) if IS_SMOKE_TEST else (8, 60, 80, 90)
 PAUSE_S = 0.005  # between two messages of one writer
 PEERS = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache",
                      "caucus/peers/debian/usr")
@@ -208,13 +209,16 @@ def rooms(build, peer, folder):
 
 
 def main(build):
-    subprocess.run([ROOT / "bench/peers/install.sh"], check=True, stdout=sys.stderr)
+    if not IS_SMOKE_TEST:
+        subprocess.run([ROOT / "bench/peers/install.sh"], check=True, stdout=sys.stderr)
     always = ["--appendonly", "yes", "--appendfsync", "always"]
     columns = []
     # Not in /tmp, which is often in memory: a sync must reach a disk.
     with tempfile.TemporaryDirectory(dir=build) as work:
         for peer, settings in (("redis_chat", []), ("redis_chat_durable", always),
                                ("caucus", None)):
+            if IS_SMOKE_TEST and settings is not None and not PEERS.exists():
+                continue
             print(f"==> {peer}", file=sys.stderr)
             folder = pathlib.Path(work, peer)
             folder.mkdir()

@@ -12,6 +12,7 @@ import { Client } from "../tests/process/lib/client.mjs";
 import { Cluster } from "../tests/process/lib/cluster.mjs";
 import { parallel } from "../tests/process/lib/wait.mjs";
 import { Generator, UNLIMITED } from "./generator.mjs";
+import { isSmokeTest } from "./smoke.mjs";
 
 const P99_MAX_US = 100_000;
 /// A run also fails if pages, searches and reconnects are slower than this.
@@ -54,6 +55,7 @@ async function findCapacity(generator, firstSize) {
   let failed = Infinity;
   for (let users = firstSize; users > 0; users = chooseSize(best, failed)) {
     const report = await startDay(generator, users, options.seconds).report;
+    if (isSmokeTest) return report ?? assert.fail("the people did not come online");
     if (report?.good && report.delivery.p99_us <= P99_MAX_US
       && report.errand.p99_us <= ANSWER_P99_MAX_US) best = report;
     else failed = users;

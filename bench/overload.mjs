@@ -11,17 +11,19 @@ import { Node } from "../tests/process/lib/node.mjs";
 import { Chatters, figures } from "../tests/process/lib/traffic/chatters.mjs";
 import { parallel, rest, until } from "../tests/process/lib/wait.mjs";
 import { Generator, UNLIMITED } from "./generator.mjs";
+import { isSmokeTest, sized } from "./smoke.mjs";
 
+const [SESSIONS, ROOM] = sized([2000, 3000], [64, 8]);
 /// Senders who ignore `rate_limited`. The window finds their node's capacity.
 const SHAPES = {
-  pairs: { window: 1024, options: ["--connections", 2000, "--users", 64] },
-  room: { window: 128, options: ["--scenario", "fanout", "--connections", 3000, "--members", 3000] },
-  commands: { window: 1024, options: ["--connections", 2000, "--users", 2000] },
+  pairs: { window: 1024, options: ["--connections", SESSIONS, "--users", 64] },
+  room: { window: 128, options: ["--scenario", "fanout", "--connections", ROOM, "--members", ROOM] },
+  commands: { window: 1024, options: ["--connections", SESSIONS, "--users", SESSIONS] },
 };
 const TIMES_CAPACITY = 3;
-const PEAK_SECONDS = 15;
-const OVERLOAD_SECONDS = 60;
-const FAILOVER_PEOPLE = 9000;
+const PEAK_SECONDS = sized(15, 1);
+const OVERLOAD_SECONDS = sized(60, 1);
+const FAILOVER_PEOPLE = sized(9000, 300);
 /// The last third of a run may be so much slower than the first. With a queue
 /// that grows steadily, it is five times as slow.
 const GROWTH_MAX = 2;
@@ -96,5 +98,5 @@ for (const shape of shapes) {
   console.log(`${shape}: the quiet pair waited ${max} ms at most, and ${
     thirds.join(", ")} ms in the median of each third\n`);
   writeFileSync(join(results, `overload-${shape}.json`), JSON.stringify(result));
-  assert(thirds[2] <= GROWTH_MAX * thirds[0] + NOISE_MS, "the quiet pair's wait grows");
+  assert(isSmokeTest || thirds[2] <= GROWTH_MAX * thirds[0] + NOISE_MS, "the quiet pair's wait grows");
 }

@@ -8,6 +8,7 @@ import { dirname, join } from "node:path";
 import { Client } from "../tests/process/lib/client.mjs";
 import { Node, binary } from "../tests/process/lib/node.mjs";
 import { parallel, rest, until } from "../tests/process/lib/wait.mjs";
+import { sized } from "./smoke.mjs";
 
 const results = process.argv[2];
 const messages = Number(process.argv[3]);
@@ -94,12 +95,13 @@ async function measureFilled(node) {
   return found;
 }
 
+const [MANY, SENDS] = sized([2000, 40_000], [20, 200]);
 const report = {};
 for (const [name, measure] of Object.entries({
-  "1 conversation, 200 in flight": (node) => measureSends(node, 1, 200, 40_000),
-  "64 conversations, 200 in flight": (node) => measureSends(node, 64, 200, 40_000),
-  "2000 conversations, 200 in flight": (node) => measureSends(node, 2000, 200, 40_000),
-  "2000 conversations, 1 in flight": (node) => measureSends(node, 2000, 1, 4000),
+  "1 conversation, 200 in flight": (node) => measureSends(node, 1, 200, SENDS),
+  "64 conversations, 200 in flight": (node) => measureSends(node, 64, 200, SENDS),
+  "2000 conversations, 200 in flight": (node) => measureSends(node, MANY, 200, SENDS),
+  "2000 conversations, 1 in flight": (node) => measureSends(node, MANY, 1, SENDS / 10),
   filled: measureFilled,
 })) {
   const node = await Node.start({ args, realHashes: true });

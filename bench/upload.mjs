@@ -1,8 +1,6 @@
 // Measures what uploads of 100 MB do to the sends of other people, and to the
 // node's memory. Quiet and busy rounds alternate. curl sends the bytes, so that
-// this process only measures.
-//
-// Usage: CAUCUSD=build/release/caucusd node bench/upload.mjs
+// this process only measures. scripts/bench/upload.sh runs it.
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
@@ -11,8 +9,9 @@ import { promisify } from "node:util";
 import { Client } from "../tests/process/lib/client.mjs";
 import { Node, tempDir } from "../tests/process/lib/node.mjs";
 import { rest } from "../tests/process/lib/wait.mjs";
+import { sized } from "./smoke.mjs";
 
-const size = 100e6;
+const size = sized(100e6, 2e6);
 const folder = tempDir();
 const file = join(folder, "large");
 const run = promisify(execFile);
@@ -49,14 +48,14 @@ try {
   const [ann, ...uploaders] = await node.accounts("ann", "bob", "eve");
   const client = await Client.open(node, ann);
   const { conv } = await client.ask("conv.create", { kind: "group", title: "Files", members: ["bob", "eve"] });
-  await timeSends(client, conv, rest(2000));
+  await timeSends(client, conv, rest(sized(2000, 50)));
   for (const rate of [12.5e6, 0]) {
     const { token } = uploaders.pop();
     const rounds = rate === 0 ? 6 : 3;
     const quiet = [], busy = [];
     let ms = 0, growth = 0;
     for (let i = 0; i < rounds; ++i) {
-      quiet.push(...await timeSends(client, conv, rest(3000)));
+      quiet.push(...await timeSends(client, conv, rest(sized(3000, 50))));
       const began = performance.now(), rss = node.rss();
       const watch = setInterval(() => { growth = Math.max(growth, node.rss() - rss); }, 50);
       busy.push(...await timeSends(client, conv, upload(node, token, conv, rate)).finally(() => clearInterval(watch)));

@@ -88,7 +88,7 @@ load() {
   local pid watched=()
   for pid in "${nodes[@]}"; do watched+=(--server-pid "$pid"); done
   say "$1: ${*:2}"
-  "$caucus" load --url "ws://127.0.0.1:$port" --scenario send \
+  generate "$caucus" load --url "ws://127.0.0.1:$port" --scenario send \
     ${watched[@]+"${watched[@]}"} --user-prefix bench "${@:2}" \
     --json "$results/$1.json" || echo "    $1: caucus load reported errors"
 }
@@ -98,7 +98,7 @@ load() {
 kill_one() {
   local victim="${nodes[1]}" watched=("${nodes[@]}") talk
   nodes=()
-  load "cluster-kill" --connections 32 --rate 200 --seconds 9 --read-back \
+  smoke_seconds=9 load "cluster-kill" --connections 32 --rate 200 --seconds 9 --read-back \
     2>"$work/kill.log" &
   talk=$!
   # The second line of progress comes in the measured time. Before the first,
@@ -118,7 +118,7 @@ crowd() {
   local i talks=() each=19000
   say "sessions: $((each * ${#nodes[@]}))"
   for i in "${!nodes[@]}"; do
-    "$caucus" load --url "ws://127.0.0.1:${ports[i]}" --scenario idle \
+    generate "$caucus" load --url "ws://127.0.0.1:${ports[i]}" --scenario idle \
       --connections "$each" --users 50 --seconds 2 --server-pid "${nodes[i]}" \
       --user-prefix "crowd$i" --json "$work/crowd-$i.json" >"$work/crowd-$i.log" &
     talks+=($!)
@@ -153,7 +153,7 @@ seconds=8
 measure 3
 if [ "${2:-}" != short ]; then
   load cluster-3-one --connections 1 --window 1 --seconds 5
-  "$caucus" probe disk --dir "$work" --seconds 3 >"$results/disk-cluster.json"
+  generate "$caucus" probe disk --dir "$work" --seconds 3 >"$results/disk-cluster.json"
   kill_one
 fi
 stop_nodes
@@ -162,7 +162,7 @@ if [ "${2:-}" = full ]; then
   await_settled 3
   crowd
   stop_nodes
-  for count in 1 2 5; do
+  for count in $(sized "1 2 5" 1); do
     measure "$count"
     stop_nodes
   done

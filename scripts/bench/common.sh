@@ -24,6 +24,27 @@ ulimit -n "$(ulimit -Hn)"
 no_limits=(--connections-per-user 0 --commands-per-second 0
   --user-commands-per-second 0)
 
+# Whether this is the smoke test, ./dev check bench.
+is_smoke_test() { [ -n "${CAUCUS_TEST_SMOKE:-}" ]; }
+
+# Prints the size for this run. Usage: sized NORMAL SMOKE_TEST
+sized() { if is_smoke_test; then echo "$2"; else echo "$1"; fi; }
+
+# Runs a load generator. The smoke test caps its options, and exits if it fails.
+# Usage: generate PROGRAM ARGUMENT...
+generate() {
+  is_smoke_test || { "$@"; return; }
+  local -A caps=([--seconds]="${smoke_seconds:-1}" [--connections]=4 [--members]=4 [--users]=4
+    [--window]=4 [--rate]=20 [--depth]=100)
+  local word cap="" line=()
+  for word; do
+    [ -z "$cap" ] || word=$((word < cap ? word : cap))
+    line+=("$word")
+    cap="${caps[$word]:-}"
+  done
+  "${line[@]}" || fail "this failed: ${line[*]}"
+}
+
 # Waits until a node is ready; fails after 60 s or if the node ends. Usage:
 # await_ready PORT PID LOG
 await_ready() {

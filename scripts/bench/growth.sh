@@ -25,12 +25,12 @@ trap 'exit 130' INT TERM
 # Adds data to the folder, or reads pages of it. Usage: fill MESSAGES OPTIONS...
 fill() {
   "$build/caucus_fill" --data "$work/data" --conversations "$(($1 / 10))" \
-    --messages "$1" --long-one "$(($1 / 10))" --users 10000 "${@:2}" >/dev/null
+    --messages "$1" --long-one "$(($1 / 10))" --users "$(sized 10000 10)" "${@:2}" >/dev/null
 }
 
 # Loads the node as load.sh loads an empty one, to show the difference.
 load() {
-  "$caucus" load --url "ws://127.0.0.1:$port" --server-pid "$server" \
+  generate "$caucus" load --url "ws://127.0.0.1:$port" --server-pid "$server" \
     --user-prefix fill --json "$results/$1.json" "${@:2}" || echo "    $1: caucus load reported errors"
 }
 
@@ -55,7 +55,7 @@ measure() {
   stop_node
   fill "$1" --json "$results/fill-$1.json"
   say "pages of 50 from a conversation of $(($1 / 10))"
-  fill "$1" --pages 20000 --json "$results/pages-$1.json"
+  fill "$1" --pages "$(sized 20000 10)" --json "$results/pages-$1.json"
   say "three starts on that folder, and load"
   for _ in 1 2 3; do
     stop_node

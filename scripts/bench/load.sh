@@ -27,7 +27,7 @@ load() {
   local name="$1"
   shift
   say "$name"
-  "$caucus" load --url "ws://127.0.0.1:$port" --server-pid "$server" \
+  generate "$caucus" load --url "ws://127.0.0.1:$port" --server-pid "$server" \
     --user-prefix bench --json "$results/$name.json" "$@" || echo "    $name: caucus load reported errors"
 }
 
@@ -44,16 +44,16 @@ scenarios() {
   load groups --scenario groups --connections 400 --seconds 4
   load history --scenario history --depth 5000 --seconds 4
   load storm --scenario storm --connections 2000 --seconds 4
-  for n in 2 10 30 300 1000 3000 10000; do
+  for n in $(sized "2 10 30 300 1000 3000 10000" 2); do
     load "members-$n" --scenario fanout --connections "$n" --members "$n" --seconds 3
   done
-  for n in 500 2000 5000 10000 15000; do
+  for n in $(sized "500 2000 5000 10000 15000" 500); do
     load "rate-$n" --scenario send --connections 32 --rate "$n" --seconds 3
   done
   # Each size gets a new node: memory that an old one had freed would hide the
   # cost of a session. Few machines allow more than 20000 descriptors for a
   # process; cluster.sh measures more sessions.
-  for n in 1000 3000 10000 19000; do
+  for n in $(sized "1000 3000 10000 19000" 1000); do
     stop_node
     start_node
     load "idle-$n" --scenario idle --connections "$n" --users 50 --seconds 2
@@ -63,13 +63,13 @@ scenarios() {
 say "what the machine allows"
 for way in send uring; do
   probe "sockets-$way" sockets --by "$way" --connections 1000 --rate 20 \
-    --bytes 204 --seconds 3
+    --bytes 204 --seconds "$(sized 3 1)"
 done
 start_node
 load idle --scenario idle --connections 5000 --users 50 --seconds 27
-probe disk-before disk --dir "$work" --seconds 3
+probe disk-before disk --dir "$work" --seconds "$(sized 3 1)"
 load send-1 --scenario send --connections 1 --window 1 --seconds 5
-probe disk-after disk --dir "$work" --seconds 3
+probe disk-after disk --dir "$work" --seconds "$(sized 3 1)"
 load send-256 --scenario send --connections 32 --window 256 --seconds 8
 stop_node
 start_node --feed-days 0 # shows what the event feed costs

@@ -33,7 +33,7 @@ start_caucus() {
 room() {
   local pid watched=()
   for pid in "${pids[@]}"; do watched+=(--server-pid "$pid"); done
-  timeout 120 "$build/caucus_rooms" --url "ws://127.0.0.1:$port" \
+  generate timeout 120 "$build/caucus_rooms" --url "ws://127.0.0.1:$port" \
     --dialect "$dialect" "${watched[@]}" --json "$results/room-$1-$2.json" "${@:3}" \
     || {
       echo "    $1, $2: caucus_rooms failed; the server's log ends with:"
@@ -55,7 +55,7 @@ measure() {
   "$is_short" || room "$1" 1000 --connections 1000 --rate 20 --seconds 4
 }
 
-"$root/bench/peers/install.sh"
+is_smoke_test || "$root/bench/peers/install.sh"
 is_short=false
 [ "${2:-}" != short ] || { is_short=true && shift; }
 peers_wanted=("${@:2}")

@@ -7,4 +7,4 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
 . "$root/scripts/bench/javascript.sh"
 
-run_benchmark purge 50000
+run_benchmark purge "$(sized 50000 200)"

@@ -7,4 +7,4 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
 . "$root/scripts/bench/javascript.sh"
 
-run_benchmark retention 160
+run_benchmark retention "$(sized 160 2)"

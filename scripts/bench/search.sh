@@ -8,4 +8,4 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
 . "$root/scripts/bench/javascript.sh"
 
-run_benchmark search "${MESSAGES:-1000000}"
+run_benchmark search "${MESSAGES:-$(sized 1000000 5000)}"

@@ -20,6 +20,6 @@ fi
 
 code=0
 for count in "${counts[@]}"; do
-  run_benchmark spread "$count" 5 "${shapes[@]}" || code=1
+  run_benchmark spread "$count" "$(sized 5 1)" "${shapes[@]}" || code=1
 done
 exit "$code"

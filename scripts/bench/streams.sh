@@ -7,4 +7,4 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
 . "$root/scripts/bench/javascript.sh"
 
-run_benchmark streams 1000 20
+run_benchmark streams "$(sized 1000 4)" "$(sized 20 1)"

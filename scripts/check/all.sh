@@ -15,7 +15,7 @@ step() {
 }
 
 step check workflow
-step build release caucusd caucus caucus-redis caucus_bench caucus_rooms caucus_fill
+step check bench # builds the release
 step build plain # finds forgotten includes
 step test --sanitize
 step check package
