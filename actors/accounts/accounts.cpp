@@ -164,9 +164,17 @@ private:
     if (auth::needs_rehash(row.password_hash)
         && services_->settings.cluster_version() >= rehash_password::added_in)
       renew_hash(row, who).detach(); // after an error, the next login does it
+    std::optional<auth::claims> renewed;
+    if (!who.token.empty()) {
+      renewed = AWAIT(authenticate(who.token));
+      if (renewed->user != row.user)
+        co_return error_with(errc::bad_token);
+      // Only in the new token, so a stolen copy of the old one gains nothing.
+      renewed->login_ms = services_->now();
+    }
     const auto check = AWAIT(second_factor_check::of_code(
       steps_, row, who.otp, first_factor::password));
-    co_return AWAIT(steps_.issue_token(row, check, who.from));
+    co_return AWAIT(steps_.issue_token(row, check, who.from, renewed));
   }
 
   account_task on(change_second_factor message) {

@@ -21,6 +21,7 @@ struct credentials {
   std::string setup{};  // only to register: the code of the setup link
   std::string invite{}; // only to register: the code of an invite link
   std::string otp{};    // from the authenticator app, or a recovery code
+  std::string token{};  // only to log in: re-authenticates this token's login
 };
 
 /// The owner of an account changes its second factor.

@@ -185,6 +185,9 @@ struct account_login : net::credentials {
     d.about("Logs in, and returns a token for `hello`.");
     d.route("POST", "/api/v1/login", "login");
     describe_credentials(d, *this);
+    d.optional("token", token, card_code,
+               "A valid token of this user. The new token continues its login, "
+               "with its push devices and reset links.");
     d.error(errc::second_factor_required,
             "The user must log in with `second_factor.enable`.");
   }
