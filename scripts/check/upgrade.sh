@@ -12,5 +12,8 @@ build_previous_release
 [ -n "${CAUCUSD:-}" ] || "$root/dev" build quick caucusd caucus
 use_node
 install_npm_packages "$root/tests/process"
-CAUCUSD="${CAUCUSD:-$root/build/quick/caucusd}" PREVIOUS_RELEASE="$previous_release" \
-  node --test-reporter=spec "$root/tests/process/releases/rolling_upgrade.mjs"
+export CAUCUSD="${CAUCUSD:-$root/build/quick/caucusd}" PREVIOUS_RELEASE="$previous_release"
+for scenario in rollback rolling_upgrade; do
+  # After a failure, an SDK would retry for ever.
+  timeout --foreground 1200 node --test-reporter=spec "$root/tests/process/releases/upgrade/$scenario.mjs"
+done

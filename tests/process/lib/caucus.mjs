@@ -5,15 +5,17 @@ import { binary } from "./node.mjs";
 
 /// Returns { code, text }; `text` is stdout followed by stderr. Rejects if the
 /// program crashes or hangs, or if a sanitizer reports an error.
-export function caucus(...args) {
+export function runCli(program, ...args) {
   return new Promise((resolve, reject) =>
-    execFile(join(dirname(binary), "caucus"), args, { timeout: 120000 },
+    execFile(program, args, { timeout: 120000 },
       (error, stdout, stderr) => {
         if (error?.signal || /Sanitizer|runtime error:/.test(stderr))
           reject(error ?? new Error(stderr));
         else resolve({ code: error?.code ?? 0, text: stdout + stderr });
       }));
 }
+
+export const caucus = (...args) => runCli(join(dirname(binary), "caucus"), ...args);
 
 /// Runs `caucus admin` against this node.
 export const adminAt = (node, ...args) =>

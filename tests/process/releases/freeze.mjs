@@ -13,14 +13,11 @@ import { rest, until } from "../lib/wait.mjs";
 import { WebSites, article } from "../lib/web_sites.mjs";
 import { checkFields, exportKinds, readExport, writeExports } from "./exports.mjs";
 import { isTransient, kindsOfRows, missingRows } from "./rows.mjs";
-import { signOnArgs, startProvider } from "./sign_on.mjs";
-import { Story } from "./story.mjs";
+import { startProvider } from "./sign_on.mjs";
+import { Story, storyArgs as args } from "./story.mjs";
 
 const release = process.argv[2];
 const formats = readText("tests/formats.txt");
-// A small daily quota is stored after a few messages.
-const args = [...signOnArgs, "--push-private", "--webhook-private", "--stream-silence", "1h",
-  "--registration", "open", "--user-bytes-per-day", "100000"];
 
 /// Stops the node again and again, until `isDone` accepts the kinds of rows that it lacks.
 /// The node runs for much less than a slow sync in between, so no row passes unseen.

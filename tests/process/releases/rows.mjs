@@ -12,7 +12,8 @@ const ldb = (data, family, ...words) => execFileSync("ldb", [`--db=${data}/db`,
 /// Leaves a folder whose node has applied no entry of its logs.
 export const dropTables = (data) => ldb(data, "data", "deleterange", "0x00", "0xFF");
 
-function scan(data, family) {
+/// Returns [key, value] for each row of a column family.
+export function scan(data, family) {
   return [...ldb(data, family, "scan").matchAll(/^0x(\w+) \S+ 0x(\w*)$/gm)]
     .map((row) => row.slice(1).map((hex) => Buffer.from(hex, "hex")));
 }

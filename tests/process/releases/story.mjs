@@ -13,13 +13,17 @@ import { parallel, until } from "../lib/wait.mjs";
 import { pixel } from "../lib/web_sites.mjs";
 import { askWebhooks } from "../lib/webhook.mjs";
 import { command, replay, send } from "./exchanges.mjs";
-import { checkUrl, deviceUrl, signOn } from "./sign_on.mjs";
+import { checkUrl, deviceUrl, signOn, signOnArgs } from "./sign_on.mjs";
 
 const nowhere = "http://127.0.0.1:9/";
 const device = { device: "phone", kind: "webhook", url: nowhere, secret: "s".repeat(32) };
 const conv = "a:team";
 const actions = [{ id: "y", label: "Yes" }, { id: "n", label: "No" }];
 const range = (count) => [...Array(count).keys()];
+
+/// The options that the node needs. A small daily quota is stored after a few messages.
+export const storyArgs = [...signOnArgs, "--push-private", "--webhook-private", "--stream-silence", "1h",
+  "--registration", "open", "--user-bytes-per-day", "100000"];
 
 export class Story {
   #node;

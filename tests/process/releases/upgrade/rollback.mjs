@@ -1,0 +1,71 @@
+// ./dev check upgrade: until `upgrade finish`, this build stores only what the previous
+// release would have stored. It writes every kind of row, and that release takes over.
+import assert from "node:assert/strict";
+import { copyFileSync, cpSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { adminAt, runCli } from "../../lib/caucus.mjs";
+import { Node, tempDir } from "../../lib/node.mjs";
+import { WebSites, article } from "../../lib/web_sites.mjs";
+import { replay } from "../exchanges.mjs";
+import { dropTables, scan } from "../rows.mjs";
+import { startProvider } from "../sign_on.mjs";
+import { Story, storyArgs } from "../story.mjs";
+import { current, previous } from "./builds.mjs";
+
+const work = tempDir();
+const sites = await WebSites.start();
+sites.pages["/"] = article({ title: "News", description: "Of today" });
+const wrap = [...await startProvider(), ...sites.wrap];
+let exchanges;
+
+async function withNode(build, folder, use = () => {}) {
+  const node = await Node.start({ program: build.caucusd, data: join(work, folder), args: storyArgs, wrap });
+  try {
+    await use(node);
+  } finally {
+    await node.stop();
+  }
+}
+
+function copyData(folder) {
+  cpSync(join(work, "data"), join(work, folder), { recursive: true });
+  return join(work, folder);
+}
+
+async function expectResponses(node) {
+  for (const exchange of exchanges) await replay(node, exchange);
+}
+
+before(async () => {
+  await withNode(previous, "data");
+  await withNode(current, "data", async (node) => {
+    exchanges = await new Story(node).tell({ purges: false });
+    const { code, text } = await adminAt(node, "backup", "--dir", join(work, "backup"));
+    assert.equal(code, 0, text);
+  });
+});
+after(() => rmSync(work, { recursive: true }));
+
+test("the previous release serves the data and the search index of this build", async () => {
+  copyData("rolled-back");
+  await withNode(previous, "rolled-back", expectResponses);
+});
+
+test("the previous release restores a backup of this build", async () => {
+  const { code, text } = await runCli(previous.caucus, "admin", "restore",
+    "--from", join(work, "backup"), "--data", join(work, "restored"));
+  assert.equal(code, 0, text);
+  copyFileSync(join(work, "data/token.key"), join(work, "restored/token.key"));
+  await withNode(previous, "restored", expectResponses);
+});
+
+// Values cannot be compared byte by byte: the codec writes an unused new field as a zero.
+test("both releases apply the same Raft log with the same result", async () => {
+  const keysOf = (data) => scan(data, "data").map(([key]) => key.toString("hex"));
+  const replayed = copyData("replayed");
+  dropTables(replayed);
+  await withNode(previous, "replayed");
+  assert.deepEqual(keysOf(replayed), keysOf(join(work, "data")));
+  await withNode(previous, "replayed", expectResponses);
+});

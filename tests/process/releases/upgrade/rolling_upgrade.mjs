@@ -1,0 +1,158 @@
+// ./dev check upgrade: follows docs/guides/upgrade.md from the previous release to this
+// build, while the SDKs of both releases write.
+import assert from "node:assert/strict";
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { addKey } from "../../lib/back_end.mjs";
+import { adminAt, runCli } from "../../lib/caucus.mjs";
+import { Cluster } from "../../lib/cluster.mjs";
+import { fileStates } from "../../lib/files.mjs";
+import { run, tempDir } from "../../lib/node.mjs";
+import { Traffic } from "../../lib/traffic/traffic.mjs";
+import { longMs, parallel, until } from "../../lib/wait.mjs";
+import { command, replay, send } from "../exchanges.mjs";
+import { current, previous } from "./builds.mjs";
+import { SdkUser } from "./sdk_user.mjs";
+
+const work = tempDir();
+/// A token and a sync cursor from each stage of the upgrade.
+const issued = [];
+let cluster, nodes, traffic, sdkUsers, token, conv, message, version;
+
+const ask = async (node, op, fields) => (await send(node, command(token, op, fields))).answer;
+
+before(async () => {
+  cluster = await Cluster.start(3, { program: previous.caucusd });
+  nodes = cluster.nodes;
+  version = (await cluster.status()).cluster_version;
+  [{ token }] = await nodes[0].accounts("ann");
+  ({ conv } = (await ask(nodes[0], "conv.create", { kind: "group", members: [] })).ok);
+  message = (await ask(nodes[0], "msg.send", { conv, cid: "1", body: { text: "Lunch?" } })).ok;
+  await issueAt(nodes[0]);
+  const key = await addKey(nodes[0], "shop");
+  sdkUsers = await parallel([previous, current], 1, (build) => SdkUser.start(build, nodes, key));
+  // A client that gave up early would hide a rejection.
+  traffic = await Traffic.begin(cluster, { pause: 100, patience: longMs });
+});
+after(async () => {
+  sdkUsers?.forEach((user) => user.close());
+  await traffic?.close();
+  await cluster?.remove();
+  rmSync(work, { recursive: true });
+});
+
+/// Runs the CLI of the release that is installed on this node.
+async function admin(node, ...words) {
+  const { caucus } = node.program === previous.caucusd ? previous : current;
+  const { code, text } = await runCli(caucus, "admin", ...words, "--url", node.http, "--data", node.data);
+  assert.equal(code, 0, text);
+  return text;
+}
+
+/// Exit code 3 says that all shards are there, but a leader has just moved.
+async function backUp(dir) {
+  const { code, text } = await adminAt(nodes[0], "backup", "--dir", dir);
+  assert(code === 0 || code === 3, text);
+}
+
+async function issueAt(node) {
+  const { cursor } = (await ask(node, "sync")).ok;
+  assert(cursor);
+  issued.push({ token: (await node.login("ann")).token, cursor });
+}
+
+/// Every node accepts all tokens and cursors that were issued so far, and can search.
+async function expectCompatibility() {
+  for (const node of nodes) {
+    for (const { token, cursor } of issued)
+      await replay(node, { ...command(token, "sync", { cursor }), status: 200, answer: { ok: {} } });
+    await replay(node, { ...command(token, "msg.search", { text: "lunch" }),
+      status: 200, answer: { ok: { messages: [{ id: message.id }] } } });
+  }
+}
+
+async function stop(node) {
+  await admin(node, "upgrade", "check", "--wait", "100");
+  await node.stop();
+  await traffic.everyoneWrites();
+}
+
+/// Also waits until the node leads shards, so that each release writes entries
+/// that the other one applies.
+async function install(node, build) {
+  await stop(node);
+  node.program = build.caucusd;
+  await node.up();
+  await cluster.balanced();
+  await traffic.everyoneWrites();
+  await issueAt(node);
+  await expectCompatibility();
+}
+
+/// Returns a node's response to a field that the previous release lacks.
+async function tryNewField(node) {
+  const answer = await ask(node, "msg.pin", { conv, seq: message.seq, id: message.id });
+  return answer.ok ? "ok" : (answer.err ?? answer).code;
+}
+
+test("two nodes are upgraded, and new features must wait", async () => {
+  await install(nodes[0], current);
+  await install(nodes[1], current);
+  assert.equal(await tryNewField(nodes[0]), "upgrade_pending");
+  assert.equal(await tryNewField(nodes[2]), "bad_request");
+  const { code, text } = await adminAt(nodes[0], "upgrade", "finish");
+  assert.notEqual(code, 0, text);
+});
+
+test("a node rolls back after all were upgraded, and reads what they wrote", async () => {
+  await install(nodes[2], current);
+  assert.equal(await tryNewField(nodes[2]), "upgrade_pending");
+  const sent = await ask(nodes[1], "msg.send", { conv, cid: "plain", body: { text: "Hi" } });
+  await install(nodes[1], previous);
+  const { ok } = await ask(nodes[1], "msg.get", { conv, seqs: [sent.ok.seq] });
+  assert.deepEqual(ok.messages[0].body, { text: "Hi" });
+  await install(nodes[1], current);
+});
+
+test("until `upgrade finish`, the previous release verifies new backups", async () => {
+  await backUp(join(work, "before"));
+  const { code, text } = await runCli(previous.caucus, "admin", "backup", "verify", "--from", join(work, "before"));
+  assert.equal(code, 0, text);
+});
+
+test("after `upgrade finish`, every node has the new features, and nobody is logged out", async () => {
+  assert.match(await admin(nodes[0], "upgrade", "finish"),
+    RegExp(`from version ${version} to ${version + 1}`));
+  for (const node of nodes)
+    await until("the node to learn the new version", async () => await tryNewField(node) === "ok");
+  await install(nodes[0], current); // a restart, so that clients reconnect
+});
+
+test("then the previous release rejects the data and the backup, and changes no file", async () => {
+  const [backup, restored] = [join(work, "after"), join(work, "restored")];
+  const node = nodes[2];
+  await backUp(backup);
+  await stop(node);
+  const states = [node.data, backup].map(fileStates);
+  for (const { code, stderr, text } of [
+    await run(["--data", node.data, ...node.args], { program: previous.caucusd }),
+    await run(["--data", node.data, "--repair"], { program: previous.caucusd }),
+    await runCli(previous.caucus, "admin", "restore", "--from", backup, "--data", restored),
+    await runCli(previous.caucus, "admin", "backup", "verify", "--from", backup),
+  ]) {
+    assert.notEqual(code, 0);
+    assert.match(stderr ?? text, /run a newer Caucus/);
+  }
+  assert.deepEqual([node.data, backup].map(fileStates), states);
+  assert(!existsSync(restored));
+  await node.up();
+});
+
+test("no command was rejected, and no message was lost", async () => {
+  await traffic.everyoneWrites();
+  for (const user of sdkUsers) console.log(`upgrade: ${await user.end()} approvals in ${user.conv}`);
+  console.log(`upgrade: ${await traffic.end(cluster)}`);
+  assert.deepEqual(traffic.roamers.flatMap(({ refusals }) => refusals), []);
+  for (const node of nodes) assert.doesNotMatch(node.said, /link_item_unknown|malformed/);
+});
