@@ -28,6 +28,7 @@ step check sim
 step check fuzz
 step check tsan
 step check clang
+step check cmake
 step check arm64
 printf '%s\n' "${summary[@]}"
 [ "$failures" = 0 ] || fail "$failures of ${#summary[@]} steps failed; their errors are above"

@@ -5,14 +5,14 @@
 long="${1:-}"
 long="${long#--}"
 case "$long" in
-  all | bench | package | upgrade | sim | fuzz | tsan | clang | arm64 | monitoring | s3 | openapi | helm | workflow)
+  all | bench | package | upgrade | sim | fuzz | tsan | clang | cmake | arm64 | monitoring | s3 | openapi | helm | workflow)
     shift
     # shellcheck source=/dev/null
     . "$root/scripts/check/$long.sh"
     exit 0
     ;;
 esac
-[ $# = 0 ] || fail "usage: ./dev check [all | bench [BUILD_DIR [NAME]...] | package [STEP]... | upgrade | sim [SEEDS] | fuzz [SECONDS] | tsan | clang | arm64 | monitoring | s3 | openapi | helm | workflow]"
+[ $# = 0 ] || fail "usage: ./dev check [all | bench [BUILD_DIR [NAME]...] | package [STEP]... | upgrade | sim [SEEDS] | fuzz [SECONDS] | tsan | clang | cmake | arm64 | monitoring | s3 | openapi | helm | workflow]"
 
 failed=()
 
