@@ -47,14 +47,27 @@ export interface Action {
   label: string;
 }
 
+/** How the deciding click was authenticated: a password or SSO `login`, a `token` from a back
+ * end or an external issuer, or an API `key`. */
+export type CredentialKind = "login" | "token" | "key";
+
 /** The click that has won. */
-export interface Decision {
+export interface Decision<B = Body> {
   /** A user's id. Case matters. `.` and `..` are not allowed. */
   by: string;
   /** The `id` of a button. An empty one takes the vote back. */
   action: string;
   /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
   ts: number;
+  /** How the deciding click was authenticated: a password or SSO `login`, a `token` from a back
+   * end or an external issuer, or an API `key`. */
+  credential?: CredentialKind;
+  /** The name of the API key or service that sent the deciding click. */
+  key?: string;
+  /** The message's `edited` at the deciding click. */
+  edited?: number;
+  /** The body that was decided on, if the message was edited afterwards. */
+  body?: B;
 }
 
 /** A message. */
@@ -107,7 +120,7 @@ export interface MessageEvent<B = Body> {
   /** The votes for each of `actions`. Absent before the first one. */
   counts?: number[];
   /** The click that has won. */
-  decided?: Decision;
+  decided?: Decision<B>;
   /** The caller's vote. Lists of search results, mentions and reports leave it out. */
   chosen?: string;
   /** An entry's position in its conversation's log. */
@@ -349,6 +362,13 @@ export interface MessageActedEvent {
   action: string;
   /** This click has decided. */
   once?: true;
+  /** How the deciding click was authenticated: a password or SSO `login`, a `token` from a back
+   * end or an external issuer, or an API `key`. */
+  credential?: CredentialKind;
+  /** The name of the API key or service that sent the deciding click. */
+  key?: string;
+  /** The message's `edited` at the deciding click. */
+  edited?: number;
   /** The counts that the poll has now. Absent if it is gone. */
   counts?: number[];
 }
@@ -501,8 +521,9 @@ export interface GoawayEvent {
 /** Why a request was refused. */
 export type ErrorCode = "bad_request" | "unknown_op" | "hello_required" | "already_hello" | "bad_token" | "token_expired" | "bad_credentials" | "user_exists" | "user_not_found" | "conv_not_found" | "not_member" | "conflict" | "too_large" | "rate_limited" | "too_many_in_flight" | "timeout" | "unavailable" | "internal" | "shutting_down" | "too_many_members" | "forbidden" | "node_not_found" | "message_not_found" | "quota_exceeded" | "cursor_expired" | "upgrade_pending" | "refused" | "gap" | "closed" | "otp_required" | "bad_otp" | "second_factor_required";
 
-/** Only with `bad_token`, if the text has news for the person. */
-export type TokenReason = "password_reset" | "removal_pending" | "account_removed";
+/** Why the token is not accepted. `login_too_old` comes with `forbidden`, the others with
+ * `bad_token`. */
+export type TokenReason = "password_reset" | "removal_pending" | "account_removed" | "login_too_old";
 
 /** A command without `rid` was refused. */
 export interface ErrorEvent {
@@ -511,7 +532,8 @@ export interface ErrorEvent {
   cursor?: string;
   /** Why a request was refused. */
   code: ErrorCode;
-  /** Only with `bad_token`, if the text has news for the person. */
+  /** Why the token is not accepted. `login_too_old` comes with `forbidden`, the others with
+   * `bad_token`. */
   reason?: TokenReason;
   /** For people and logs. */
   text: string;
@@ -598,6 +620,9 @@ export interface UserChangedEvent {
   disabled: boolean;
   /** The account has been given a way to log in. */
   claimed: boolean;
+  /** The user has two-factor authentication (2FA). Always absent until an upgrade from 1.0 is
+   * finished. */
+  second_factor?: true;
   /** The user has only the right `send` by default, and is not in the directory. */
   restricted?: true;
   /** The rights that a back end has given or taken. */
@@ -841,6 +866,8 @@ export interface Hello {
   operator?: true;
   /** A reset link has replaced the password in the last 30 days. Show it to the user. */
   password_reset?: PasswordReset;
+  /** Tells which commands and fields the cluster accepts. Absent: at most 3. */
+  cluster_version?: number;
   /** The commands that this server knows. Absent: all of them. */
   commands?: string[];
 }
@@ -934,7 +961,7 @@ export interface Message<B = Body> {
   /** The votes for each of `actions`. Absent before the first one. */
   counts?: number[];
   /** The click that has won. */
-  decided?: Decision;
+  decided?: Decision<B>;
   /** The caller's vote. Lists of search results, mentions and reports leave it out. */
   chosen?: string;
   /** An entry's position in its conversation's log. */
@@ -1156,6 +1183,9 @@ export interface MsgSendFields<B = Body> {
   from?: string;
   /** The message that this one answers. */
   reply_to?: number;
+  /** A precondition: the `id` of the message at that seq. If it differs, the error is
+   * `message_not_found`. Needs cluster version 4. */
+  reply_to_id?: string;
   /** The reply stays in its thread. Only those who take part have it as unread. */
   thread_only?: boolean;
   /** Finished uploads for this conversation. */
@@ -1193,6 +1223,9 @@ export interface MsgEditFields<B = Body> {
   conv: string;
   /** An entry's position in its conversation's log. */
   seq: number;
+  /** A precondition: the `id` of the message at that seq. If it differs, the error is
+   * `message_not_found`. Needs cluster version 4. */
+  id?: string;
   /** Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node keeps it
    * byte for byte. */
   body: B;
@@ -1224,6 +1257,9 @@ export interface MsgDeleteFields {
   conv: string;
   /** An entry's position in its conversation's log. */
   seq: number;
+  /** A precondition: the `id` of the message at that seq. If it differs, the error is
+   * `message_not_found`. Needs cluster version 4. */
+  id?: string;
 }
 
 /** Puts a reaction on a message, or takes it off. */
@@ -1232,6 +1268,9 @@ export interface MsgReactFields {
   conv: string;
   /** An entry's position in its conversation's log. */
   seq: number;
+  /** A precondition: the `id` of the message at that seq. If it differs, the error is
+   * `message_not_found`. Needs cluster version 4. */
+  id?: string;
   /** Usually an emoji. A text that shows nothing is refused. */
   reaction: string;
   on?: boolean;
@@ -1245,6 +1284,9 @@ export interface MsgPinFields {
   conv: string;
   /** An entry's position in its conversation's log. */
   seq: number;
+  /** A precondition: the `id` of the message at that seq. If it differs, the error is
+   * `message_not_found`. Needs cluster version 4. */
+  id?: string;
   on?: boolean;
 }
 
@@ -1345,6 +1387,9 @@ export interface MsgAppendFields {
   conv: string;
   /** An entry's position in its conversation's log. */
   seq: number;
+  /** A precondition: the `id` of the message at that seq. If it differs, the error is
+   * `message_not_found`. Needs cluster version 4. */
+  id?: string;
   offset: number;
   /** At most 16 KiB. */
   text: string;
@@ -1364,6 +1409,9 @@ export interface MsgCloseFields {
   conv: string;
   /** An entry's position in its conversation's log. */
   seq: number;
+  /** A precondition: the `id` of the message at that seq. If it differs, the error is
+   * `message_not_found`. Needs cluster version 4. */
+  id?: string;
   /** How a streamed message has ended. */
   status?: ClosedStatus;
   /** Closes the message only if its text has so many bytes. */
@@ -1386,6 +1434,9 @@ export interface MsgActFields {
   conv: string;
   /** An entry's position in its conversation's log. */
   seq: number;
+  /** A precondition: the `id` of the message at that seq. If it differs, the error is
+   * `message_not_found`. Needs cluster version 4. */
+  id?: string;
   /** The `id` of a button. An empty one takes the vote back. */
   action: string;
   /** The client's own id of a message. */
@@ -1945,7 +1996,7 @@ export interface MatchedMessage<B = Body> {
   /** The votes for each of `actions`. Absent before the first one. */
   counts?: number[];
   /** The click that has won. */
-  decided?: Decision;
+  decided?: Decision<B>;
   /** The caller's vote. Lists of search results, mentions and reports leave it out. */
   chosen?: string;
   /** An entry's position in its conversation's log. */
@@ -2029,7 +2080,7 @@ export interface ListedMessage<B = Body> {
   /** The votes for each of `actions`. Absent before the first one. */
   counts?: number[];
   /** The click that has won. */
-  decided?: Decision;
+  decided?: Decision<B>;
   /** The caller's vote. Lists of search results, mentions and reports leave it out. */
   chosen?: string;
   /** An entry's position in its conversation's log. */
@@ -2250,6 +2301,9 @@ export interface MsgReportFields {
   conv: string;
   /** An entry's position in its conversation's log. */
   seq: number;
+  /** A precondition: the `id` of the message at that seq. If it differs, the error is
+   * `message_not_found`. Needs cluster version 4. */
+  id?: string;
   reason?: string;
 }
 
@@ -2302,6 +2356,9 @@ export interface ReportCloseFields {
   conv: string;
   /** An entry's position in its conversation's log. */
   seq: number;
+  /** A precondition: the `id` of the message at that seq. If it differs, the error is
+   * `message_not_found`. Needs cluster version 4. */
+  id?: string;
   /** Also deletes the message if it has an open report. */
   delete_message?: boolean;
 }
@@ -2333,6 +2390,9 @@ export interface UserInfo {
   disabled: boolean;
   /** The account has been given a way to log in. */
   claimed: boolean;
+  /** The user has two-factor authentication (2FA). Always absent until an upgrade from 1.0 is
+   * finished. */
+  second_factor?: true;
   /** The user has only the right `send` by default, and is not in the directory. */
   restricted?: true;
   /** The rights that a back end has given or taken. */
@@ -2421,6 +2481,9 @@ export interface User {
   disabled: boolean;
   /** The account has been given a way to log in. */
   claimed: boolean;
+  /** The user has two-factor authentication (2FA). Always absent until an upgrade from 1.0 is
+   * finished. */
+  second_factor?: true;
   /** The user has only the right `send` by default, and is not in the directory. */
   restricted?: true;
   /** The rights that a back end has given or taken. */
@@ -2586,7 +2649,7 @@ export interface ImportedMessage<B = Body> {
   /** The votes for each of `actions`. Absent before the first one. */
   counts?: number[];
   /** The click that has won. */
-  decided?: Decision;
+  decided?: Decision<B>;
 }
 
 /** Adds messages of the past. */
@@ -2648,7 +2711,7 @@ export interface AccountRegisterFields {
   /** 1 to 64 of `a-z 0-9 _ . -`, the first a letter or a digit. With an activation link, any
    * id. */
   user: string;
-  /** 8 to 256 bytes. */
+  /** 8 to 256 bytes. Not a common password, and not the user's name. */
   password: string;
   /** A display name. */
   name?: string;
@@ -2676,6 +2739,9 @@ export interface AccountLoginFields {
   password: string;
   /** The code from the authenticator app, or a recovery code. Each works once. */
   otp?: string;
+  /** A valid token of this user. The new token continues its login, with its push devices and
+   * reset links. */
+  token?: string;
 }
 
 /** A token, and when it expires. */
@@ -2738,7 +2804,7 @@ export interface LoginEndFields {
 /** Changes the password, and revokes all older tokens. */
 export interface PasswordChangeFields {
   password: string;
-  /** 8 to 256 bytes. */
+  /** 8 to 256 bytes. Not a common password, and not the user's name. */
   new_password: string;
 }
 
@@ -2750,7 +2816,7 @@ export interface ResetCheckFields {
 /** Sets a new password, revokes all tokens, and logs in. */
 export interface PasswordResetFields {
   code: string;
-  /** 8 to 256 bytes. */
+  /** 8 to 256 bytes. Not a common password, and not the user's name. */
   password: string;
   /** The code from the authenticator app, or a recovery code. Each works once. */
   otp?: string;
@@ -2954,6 +3020,8 @@ export interface StopCheck {
   may_stop: boolean;
   /** For people. */
   obstacles: string[];
+  /** Only replicas that synced a probe write were counted. Missing if the node runs 1.0.0. */
+  probed?: true;
 }
 
 /** Raises the cluster version to the one that all nodes know. */
@@ -3496,6 +3564,29 @@ export interface RecoveryCodes {
   recovery_codes: string[];
 }
 
+/** Lists who has two-factor authentication (2FA), and who does not. */
+export interface SecondFactorListFields {
+  /** The `next` of the previous page. */
+  after?: string;
+}
+
+/** Whether a person has two-factor authentication. */
+export interface SecondFactorUser {
+  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  user: string;
+  /** What a user may do on the server. `admin`: what an owner may do, in every group.
+   * `service`: a program, which may also act for others. */
+  role: UserRole;
+  enabled: boolean;
+}
+
+/** By id. A page may be empty and still have a `next`. */
+export interface SecondFactorPage {
+  users: SecondFactorUser[];
+  /** Present if more rows follow. Pass it as `after`. */
+  next?: string;
+}
+
 /** Removes the second factor of an account, and revokes its tokens. */
 export interface SecondFactorRemoveFields {
   /** A user's id. Case matters. `.` and `..` are not allowed. */
@@ -3641,7 +3732,8 @@ export interface Methods<B = Body> {
    * Rows are ordered by `conv` (its bytes), and each conversation comes at most once. One that
    * neither `cursor` nor `since` covers comes with its newest messages, at most 50.
    *
-   * Fails with `cursor_expired`: The cursor is from before a restore. Forget everything.
+   * Fails with `cursor_expired`: The cursor predates a restore or an upgrade. Forget
+   * everything.
    * @param since For each conversation, the highest seq up to which the client has everything;
    * 0 if it has nothing. */
   sync(since?: Record<string, number>, options?: {
@@ -3694,8 +3786,10 @@ export interface Methods<B = Body> {
   unregisterPush(device: string): Promise<Empty>;
   /** Sends a test to the caller's devices.
    *
-   * It goes out at once, even in quiet hours, and is tried once. The answer does not wait for
-   * the push service. */
+   * It goes out at once, even in quiet hours, and is tried once. The response waits up to 5 s
+   * for the push services.
+   *
+   * Fails with `refused`: A push service did not accept the test. The text has its response. */
   testPush(options?: {
     /** Only to this device, which must exist. */
     device?: string;
@@ -3724,6 +3818,9 @@ export interface Methods<B = Body> {
     from?: string;
     /** The message that this one answers. */
     reply_to?: number;
+    /** A precondition: the `id` of the message at that seq. If it differs, the error is
+     * `message_not_found`. Needs cluster version 4. */
+    reply_to_id?: string;
     /** The reply stays in its thread. Only those who take part have it as unread. */
     thread_only?: boolean;
     /** Finished uploads for this conversation. */
@@ -3753,6 +3850,9 @@ export interface Methods<B = Body> {
    * @param body Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
    * node keeps it byte for byte. */
   edit(conv: string, seq: number, body: B, options?: {
+    /** A precondition: the `id` of the message at that seq. If it differs, the error is
+     * `message_not_found`. Needs cluster version 4. */
+    id?: string;
     /** An idempotency key: a retry with the same one gets the first answer. */
     cid?: string;
     /** Absent: the node follows what has changed in `body.text`. */
@@ -3767,7 +3867,11 @@ export interface Methods<B = Body> {
    * Fails with `message_not_found`: There is no such message.
    * @param conv A conversation's id, opaque to clients.
    * @param seq An entry's position in its conversation's log. */
-  deleteMessage(conv: string, seq: number): Promise<Entered>;
+  deleteMessage(conv: string, seq: number, options?: {
+    /** A precondition: the `id` of the message at that seq. If it differs, the error is
+     * `message_not_found`. Needs cluster version 4. */
+    id?: string;
+  }): Promise<Entered>;
   /** Puts a reaction on a message, or takes it off.
    *
    * Fails with `message_not_found`: There is no such message.
@@ -3777,6 +3881,9 @@ export interface Methods<B = Body> {
    * @param seq An entry's position in its conversation's log.
    * @param reaction Usually an emoji. A text that shows nothing is refused. */
   react(conv: string, seq: number, reaction: string, on?: boolean, options?: {
+    /** A precondition: the `id` of the message at that seq. If it differs, the error is
+     * `message_not_found`. Needs cluster version 4. */
+    id?: string;
     /** An idempotency key: a retry with the same one gets the first answer. */
     cid?: string;
   }): Promise<Entered>;
@@ -3788,7 +3895,11 @@ export interface Methods<B = Body> {
    * Fails with `too_large`: The conversation has too many pins.
    * @param conv A conversation's id, opaque to clients.
    * @param seq An entry's position in its conversation's log. */
-  pin(conv: string, seq: number, on?: boolean): Promise<Entered>;
+  pin(conv: string, seq: number, on?: boolean, options?: {
+    /** A precondition: the `id` of the message at that seq. If it differs, the error is
+     * `message_not_found`. Needs cluster version 4. */
+    id?: string;
+  }): Promise<Entered>;
   /** Reads a page of messages.
    *
    * Without `before` and `after`, returns the newest page.
@@ -3855,6 +3966,9 @@ export interface Methods<B = Body> {
    * @param seq An entry's position in its conversation's log.
    * @param text At most 16 KiB. */
   append(conv: string, seq: number, offset: number, text: string, options?: {
+    /** A precondition: the `id` of the message at that seq. If it differs, the error is
+     * `message_not_found`. Needs cluster version 4. */
+    id?: string;
     /** In whose name a service writes. The user need not be a member. Others may not use it. */
     from?: string;
   }): Promise<StreamLength>;
@@ -3868,6 +3982,9 @@ export interface Methods<B = Body> {
    * @param seq An entry's position in its conversation's log.
    * @param status How a streamed message has ended. */
   closeMessage(conv: string, seq: number, status?: ClosedStatus, options?: {
+    /** A precondition: the `id` of the message at that seq. If it differs, the error is
+     * `message_not_found`. Needs cluster version 4. */
+    id?: string;
     /** Closes the message only if its text has so many bytes. */
     length?: number;
     /** In whose name a service writes. The user need not be a member. Others may not use it. */
@@ -3885,6 +4002,9 @@ export interface Methods<B = Body> {
    * @param seq An entry's position in its conversation's log.
    * @param action The `id` of a button. An empty one takes the vote back. */
   act(conv: string, seq: number, action: string, options?: {
+    /** A precondition: the `id` of the message at that seq. If it differs, the error is
+     * `message_not_found`. Needs cluster version 4. */
+    id?: string;
     /** The client's own id of a message. */
     cid?: string;
     /** The `edited` of the message that the caller saw. Absent: it had none. */
@@ -4256,7 +4376,11 @@ export interface Methods<B = Body> {
    * Fails with `message_not_found`: There is no such message.
    * @param conv A conversation's id, opaque to clients.
    * @param seq An entry's position in its conversation's log. */
-  report(conv: string, seq: number, reason?: string): Promise<Empty>;
+  report(conv: string, seq: number, reason?: string, options?: {
+    /** A precondition: the `id` of the message at that seq. If it differs, the error is
+     * `message_not_found`. Needs cluster version 4. */
+    id?: string;
+  }): Promise<Empty>;
   /** Reads a page of open reports. */
   reports(options?: {
     /** The `next` of the previous page. */
@@ -4267,9 +4391,14 @@ export interface Methods<B = Body> {
   /** Counts the open reports, for a badge. */
   countReports(): Promise<ReportCount>;
   /** Deletes the reports of a message.
+   *
+   * Fails with `message_not_found`: The reported message has another `id`.
    * @param conv A conversation's id, opaque to clients.
    * @param seq An entry's position in its conversation's log. */
   closeReport(conv: string, seq: number, options?: {
+    /** A precondition: the `id` of the message at that seq. If it differs, the error is
+     * `message_not_found`. Needs cluster version 4. */
+    id?: string;
     /** Also deletes the message if it has an open report. */
     delete_message?: boolean;
   }): Promise<Empty>;

@@ -627,7 +627,7 @@ operations:
     description: |-
       Rows are ordered by `conv` (its bytes), and each conversation comes at most once. One that neither `cursor` nor `since` covers comes with its newest messages, at most 50.
 
-      - `cursor_expired`: The cursor is from before a restore. Forget everything.
+      - `cursor_expired`: The cursor predates a restore or an upgrade. Forget everything.
     x-errors:
       - cursor_expired
     messages:
@@ -707,8 +707,12 @@ operations:
     channel:
       $ref: "#/channels/client"
     summary: Sends a test to the caller's devices.
-    description: It goes out at once, even in quiet hours, and is tried once. The answer does not wait for the push service.
-    x-errors: []
+    description: |-
+      It goes out at once, even in quiet hours, and is tried once. The response waits up to 5 s for the push services.
+
+      - `refused`: A push service did not accept the test. The text has its response.
+    x-errors:
+      - refused
     messages:
       - $ref: "#/channels/client/messages/command.push.test"
     reply:
@@ -1753,7 +1757,9 @@ operations:
     channel:
       $ref: "#/channels/client"
     summary: Deletes the reports of a message.
-    x-errors: []
+    description: "- `message_not_found`: The reported message has another `id`."
+    x-errors:
+      - message_not_found
     messages:
       - $ref: "#/channels/client/messages/command.report.close"
     reply:
@@ -4596,6 +4602,13 @@ components:
               anyOf:
                 - required:
                     - peer
+    CredentialKind:
+      type: string
+      enum:
+        - login
+        - token
+        - key
+      description: "How the deciding click was authenticated: a password or SSO `login`, a `token` from a back end or an external issuer, or an API `key`."
     Cursor:
       type: string
       maxLength: 2048
@@ -4619,6 +4632,17 @@ components:
           $ref: "#/components/schemas/ActionId"
         ts:
           $ref: "#/components/schemas/SentTime"
+        credential:
+          $ref: "#/components/schemas/CredentialKind"
+        key:
+          $ref: "#/components/schemas/UserId"
+          description: The name of the API key or service that sent the deciding click.
+        edited:
+          $ref: "#/components/schemas/SentTime"
+          description: The message's `edited` at the deciding click.
+        body:
+          $ref: "#/components/schemas/Body"
+          description: The body that was decided on, if the message was edited afterwards.
     DirectoryMode:
       type: string
       enum:
@@ -5363,6 +5387,10 @@ components:
           description: This admin is also an operator.
         password_reset:
           $ref: "#/components/schemas/PasswordReset"
+        cluster_version:
+          type: integer
+          minimum: 0
+          description: "Tells which commands and fields the cluster accepts. Absent: at most 3."
         commands:
           type: array
           items:
@@ -6833,6 +6861,14 @@ components:
           type: boolean
           const: true
           description: This click has decided.
+        credential:
+          $ref: "#/components/schemas/CredentialKind"
+        key:
+          $ref: "#/components/schemas/UserId"
+          description: The name of the API key or service that sent the deciding click.
+        edited:
+          $ref: "#/components/schemas/SentTime"
+          description: The message's `edited` at the deciding click.
         counts:
           type: array
           minItems: 1
@@ -6859,6 +6895,12 @@ components:
           $ref: "#/components/schemas/UserId"
         body:
           $ref: "#/components/schemas/Body"
+        kind:
+          description: "`body.text` is not a message, but a reaction, or a group's new title, topic and data."
+          type: string
+          enum:
+            - reaction
+            - settings
         cid:
           $ref: "#/components/schemas/Cid"
         seq:
@@ -7278,6 +7320,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         action:
           $ref: "#/components/schemas/ActionId"
         cid:
@@ -7316,6 +7361,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         offset:
           type: integer
           minimum: 0
@@ -7379,6 +7427,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         status:
           $ref: "#/components/schemas/ClosedStatus"
         length:
@@ -7416,6 +7467,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
     MsgDeleteReply:
       type: object
       required:
@@ -7446,6 +7500,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         body:
           $ref: "#/components/schemas/Body"
         cid:
@@ -7609,6 +7666,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         "on":
           type: boolean
           default: true
@@ -7642,6 +7702,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         reaction:
           type: string
           minLength: 1
@@ -7682,6 +7745,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         reason:
           type: string
           maxLength: 1024
@@ -7780,6 +7846,9 @@ components:
         reply_to:
           $ref: "#/components/schemas/Seq"
           description: The message that this one answers.
+        reply_to_id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         thread_only:
           type: boolean
           default: false
@@ -8725,6 +8794,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         delete_message:
           type: boolean
           default: false
@@ -9277,7 +9349,8 @@ components:
         - password_reset
         - removal_pending
         - account_removed
-      description: Only with `bad_token`, if the text has news for the person.
+        - login_too_old
+      description: Why the token is not accepted. `login_too_old` comes with `forbidden`, the others with `bad_token`.
     TokenRenewCommand:
       type: object
       description: Replaces the session's token.
@@ -9540,6 +9613,10 @@ components:
         claimed:
           type: boolean
           description: The account has been given a way to log in.
+        second_factor:
+          type: boolean
+          const: true
+          description: The user has two-factor authentication (2FA). Always absent until an upgrade from 1.0 is finished.
         restricted:
           type: boolean
           const: true
@@ -9594,6 +9671,10 @@ components:
         claimed:
           type: boolean
           description: The account has been given a way to log in.
+        second_factor:
+          type: boolean
+          const: true
+          description: The user has two-factor authentication (2FA). Always absent until an upgrade from 1.0 is finished.
         restricted:
           type: boolean
           const: true
@@ -9648,6 +9729,10 @@ components:
         claimed:
           type: boolean
           description: The account has been given a way to log in.
+        second_factor:
+          type: boolean
+          const: true
+          description: The user has two-factor authentication (2FA). Always absent until an upgrade from 1.0 is finished.
         restricted:
           type: boolean
           const: true

@@ -366,7 +366,7 @@ paths:
         "200":
           $ref: "#/components/responses/Text"
         "503":
-          description: The node is starting, catching up, cut off, draining or stopping.
+          description: The node is starting, catching up, cut off, draining or stopping, or its disk is stalled.
           headers:
             Retry-After:
               $ref: "#/components/headers/Retry-After"
@@ -402,7 +402,7 @@ paths:
       description: |-
         Rows are ordered by `conv` (its bytes), and each conversation comes at most once. One that neither `cursor` nor `since` covers comes with its newest messages, at most 50.
 
-        - `cursor_expired`: The cursor is from before a restore. Forget everything.
+        - `cursor_expired`: The cursor predates a restore or an upgrade. Forget everything.
       security:
         - session: []
       parameters:
@@ -480,7 +480,7 @@ paths:
       description: |-
         Rows are ordered by `conv` (its bytes), and each conversation comes at most once. One that neither `cursor` nor `since` covers comes with its newest messages, at most 50.
 
-        - `cursor_expired`: The cursor is from before a restore. Forget everything.
+        - `cursor_expired`: The cursor predates a restore or an upgrade. Forget everything.
       security:
         - session: []
       parameters:
@@ -1269,7 +1269,7 @@ paths:
         sender: visitor
         effect: stores
         price: login
-        audit: "no"
+        audit: afterwards
       parameters: []
       requestBody:
         required: true
@@ -1323,7 +1323,7 @@ paths:
         sender: visitor
         effect: reads
         price: login
-        audit: "no"
+        audit: afterwards
       parameters: []
       requestBody:
         required: true
@@ -1418,7 +1418,7 @@ paths:
         sender: user
         effect: takes_away
         price: request
-        audit: "no"
+        audit: afterwards
       parameters: []
       requestBody:
         required: false
@@ -1517,7 +1517,7 @@ paths:
         sender: user
         effect: takes_away
         price: request
-        audit: "no"
+        audit: afterwards
       parameters:
         - name: id
           in: path
@@ -1573,7 +1573,7 @@ paths:
         sender: user
         effect: takes_away
         price: login
-        audit: "no"
+        audit: afterwards
       parameters: []
       requestBody:
         required: true
@@ -1676,7 +1676,7 @@ paths:
         sender: visitor
         effect: takes_away
         price: login
-        audit: by_handler
+        audit: afterwards
       parameters:
         - name: code
           in: path
@@ -1838,7 +1838,7 @@ paths:
         sender: visitor
         effect: stores
         price: sign_on
-        audit: "no"
+        audit: afterwards
       parameters: []
       requestBody:
         required: true
@@ -3179,7 +3179,7 @@ paths:
       tags:
         - operators
       summary: Gives all nodes a new key of tokens.
-      description: The older keys stay valid for 7 days, so nobody is logged out.
+      description: The older keys stay valid for `session-lifetime`, and at least 7 days, so nobody is logged out.
       security:
         - operator: []
       x-caucus:
@@ -3709,7 +3709,7 @@ paths:
         sender: visitor
         effect: takes_away
         price: login
-        audit: "no"
+        audit: afterwards
       parameters: []
       requestBody:
         required: true
@@ -3764,7 +3764,7 @@ paths:
         sender: visitor
         effect: takes_away
         price: login
-        audit: "no"
+        audit: afterwards
       parameters: []
       requestBody:
         required: true
@@ -3818,7 +3818,7 @@ paths:
         sender: visitor
         effect: takes_away
         price: login
-        audit: "no"
+        audit: afterwards
       parameters: []
       requestBody:
         required: true
@@ -3837,6 +3837,59 @@ paths:
           $ref: "#/components/responses/Problem"
         "401":
           $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/admin/second-factors:
+    get:
+      operationId: listSecondFactors
+      tags:
+        - operators
+      summary: Lists who has two-factor authentication (2FA), and who does not.
+      security:
+        - operator: []
+      x-caucus:
+        name: second_factor.list
+        sender: admin_keys
+        effect: reads
+        price: request
+        audit: "yes"
+      parameters:
+        - name: after
+          in: query
+          required: false
+          description: The `next` of the previous page.
+          schema:
+            type: string
+            maxLength: 64
+            pattern: ^[^\u0000-\u001f\u007f]*$
+            description: The `next` of the previous page.
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SecondFactorPage"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
         "403":
           $ref: "#/components/responses/Problem"
         "404":
@@ -5504,6 +5557,13 @@ components:
         last:
           $ref: "#/components/schemas/Message"
           description: The newest message. Only for members, and in `sync` only if the client may lack it.
+    CredentialKind:
+      type: string
+      enum:
+        - login
+        - token
+        - key
+      description: "How the deciding click was authenticated: a password or SSO `login`, a `token` from a back end or an external issuer, or an API `key`."
     Cursor:
       type: string
       maxLength: 2048
@@ -5560,6 +5620,17 @@ components:
           $ref: "#/components/schemas/ActionId"
         ts:
           $ref: "#/components/schemas/SentTime"
+        credential:
+          $ref: "#/components/schemas/CredentialKind"
+        key:
+          $ref: "#/components/schemas/UserId"
+          description: The name of the API key or service that sent the deciding click.
+        edited:
+          $ref: "#/components/schemas/SentTime"
+          description: The message's `edited` at the deciding click.
+        body:
+          $ref: "#/components/schemas/Body"
+          description: The body that was decided on, if the message was edited afterwards.
     Delivery:
       type: object
       description: A message, and a page of up to 100 members, by id.
@@ -5883,6 +5954,11 @@ components:
           $ref: "#/components/schemas/MuteEnd"
         action:
           $ref: "#/components/schemas/ActionId"
+        credential:
+          $ref: "#/components/schemas/CredentialKind"
+        key:
+          $ref: "#/components/schemas/UserId"
+          description: The name of the API key or service that sent the deciding click.
       required:
         - conv
         - seq
@@ -6945,6 +7021,10 @@ components:
           type: string
           maxLength: 64
           description: The code from the authenticator app, or a recovery code. Each works once.
+        token:
+          type: string
+          maxLength: 4096
+          description: A valid token of this user. The new token continues its login, with its push devices and reset links.
     LogoutRequest:
       type: object
       properties:
@@ -7324,6 +7404,14 @@ components:
         once:
           type: boolean
           description: This click has decided.
+        credential:
+          $ref: "#/components/schemas/CredentialKind"
+        key:
+          $ref: "#/components/schemas/UserId"
+          description: The name of the API key or service that sent the deciding click.
+        edited:
+          $ref: "#/components/schemas/SentTime"
+          description: The message's `edited` at the deciding click.
         counts:
           type: array
           minItems: 1
@@ -7694,6 +7782,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         action:
           $ref: "#/components/schemas/ActionId"
         cid:
@@ -7722,6 +7813,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         offset:
           type: integer
           minimum: 0
@@ -7777,6 +7871,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         status:
           $ref: "#/components/schemas/ClosedStatus"
         length:
@@ -7805,6 +7902,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
     MsgEditCommand:
       type: object
       description: Replaces a message's body.
@@ -7825,6 +7925,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         body:
           $ref: "#/components/schemas/Body"
         cid:
@@ -7944,6 +8047,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         "on":
           type: boolean
           default: true
@@ -7967,6 +8073,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         reaction:
           type: string
           minLength: 1
@@ -7997,6 +8106,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         reason:
           type: string
           maxLength: 1024
@@ -8075,6 +8187,9 @@ components:
         reply_to:
           $ref: "#/components/schemas/Seq"
           description: The message that this one answers.
+        reply_to_id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         thread_only:
           type: boolean
           default: false
@@ -8410,7 +8525,7 @@ components:
           type: string
           minLength: 1
           maxLength: 131072
-          description: 8 to 256 bytes.
+          description: 8 to 256 bytes. Not a common password, and not the user's name.
     Presence:
       type: object
       description: A user's presence.
@@ -8922,7 +9037,7 @@ components:
           type: string
           minLength: 1
           maxLength: 131072
-          description: 8 to 256 bytes.
+          description: 8 to 256 bytes. Not a common password, and not the user's name.
         name:
           $ref: "#/components/schemas/Name"
         setup:
@@ -9053,6 +9168,9 @@ components:
           $ref: "#/components/schemas/ConvId"
         seq:
           $ref: "#/components/schemas/Seq"
+        id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         delete_message:
           type: boolean
           default: false
@@ -9116,7 +9234,7 @@ components:
           type: string
           minLength: 1
           maxLength: 1024
-          description: 8 to 256 bytes.
+          description: 8 to 256 bytes. Not a common password, and not the user's name.
         otp:
           type: string
           maxLength: 64
@@ -9260,6 +9378,33 @@ components:
           type: integer
           minimum: 0
           format: int64
+    SecondFactorPage:
+      type: object
+      description: By id. A page may be empty and still have a `next`.
+      required:
+        - users
+      properties:
+        users:
+          type: array
+          maxItems: 100
+          items:
+            $ref: "#/components/schemas/SecondFactorUser"
+        next:
+          $ref: "#/components/schemas/Next"
+    SecondFactorUser:
+      type: object
+      description: Whether a person has two-factor authentication.
+      required:
+        - user
+        - role
+        - enabled
+      properties:
+        user:
+          $ref: "#/components/schemas/UserId"
+        role:
+          $ref: "#/components/schemas/UserRole"
+        enabled:
+          type: boolean
     Seen:
       type: integer
       minimum: 0
@@ -9288,6 +9433,9 @@ components:
         reply_to:
           $ref: "#/components/schemas/Seq"
           description: The message that this one answers.
+        reply_to_id:
+          $ref: "#/components/schemas/Id"
+          description: "A precondition: the `id` of the message at that seq. If it differs, the error is `message_not_found`. Needs cluster version 4."
         thread_only:
           type: boolean
           default: false
@@ -9500,6 +9648,9 @@ components:
           items:
             type: string
           description: For people.
+        probed:
+          type: boolean
+          description: Only replicas that synced a probe write were counted. Missing if the node runs 1.0.0.
     StreamStatus:
       type: string
       enum:
@@ -9769,7 +9920,8 @@ components:
         - password_reset
         - removal_pending
         - account_removed
-      description: Only with `bad_token`, if the text has news for the person.
+        - login_too_old
+      description: Why the token is not accepted. `login_too_old` comes with `forbidden`, the others with `bad_token`.
     Topic:
       type: string
       maxLength: 250
@@ -9960,6 +10112,9 @@ components:
         claimed:
           type: boolean
           description: The account has been given a way to log in.
+        second_factor:
+          type: boolean
+          description: The user has two-factor authentication (2FA). Always absent until an upgrade from 1.0 is finished.
         restricted:
           type: boolean
           description: The user has only the right `send` by default, and is not in the directory.
@@ -10012,6 +10167,9 @@ components:
         claimed:
           type: boolean
           description: The account has been given a way to log in.
+        second_factor:
+          type: boolean
+          description: The user has two-factor authentication (2FA). Always absent until an upgrade from 1.0 is finished.
         restricted:
           type: boolean
           description: The user has only the right `send` by default, and is not in the directory.
@@ -10064,6 +10222,9 @@ components:
         claimed:
           type: boolean
           description: The account has been given a way to log in.
+        second_factor:
+          type: boolean
+          description: The user has two-factor authentication (2FA). Always absent until an upgrade from 1.0 is finished.
         restricted:
           type: boolean
           description: The user has only the right `send` by default, and is not in the directory.

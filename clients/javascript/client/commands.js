@@ -46,25 +46,27 @@ export class Commands {
 
   async send(conv, body, options = {}) {
     return this._write("msg.send", { conv, body },
-      withCid(checkedOptions(options, "cid", "mentions", "mentions_all", "from", "reply_to", "thread_only", "files", "link_preview", "stream", "actions", "once", "for")));
+      withCid(checkedOptions(options, "cid", "mentions", "mentions_all", "from", "reply_to", "reply_to_id", "thread_only", "files", "link_preview", "stream", "actions", "once", "for")));
   }
 
   async edit(conv, seq, body, options = {}) {
     return this._write("msg.edit", { conv, seq, body },
-      withCid(checkedOptions(options, "cid", "mentions", "mentions_all")));
+      withCid(checkedOptions(options, "id", "cid", "mentions", "mentions_all")));
   }
 
-  async deleteMessage(conv, seq) {
-    return this._write("msg.delete", { conv, seq });
+  async deleteMessage(conv, seq, options = {}) {
+    return this._write("msg.delete", { conv, seq },
+      checkedOptions(options, "id"));
   }
 
   async react(conv, seq, reaction, on = true, options = {}) {
     return this._write("msg.react", { conv, seq, reaction, on },
-      withCid(checkedOptions(options, "cid")));
+      withCid(checkedOptions(options, "id", "cid")));
   }
 
-  async pin(conv, seq, on = true) {
-    return this._write("msg.pin", { conv, seq, on });
+  async pin(conv, seq, on = true, options = {}) {
+    return this._write("msg.pin", { conv, seq, on },
+      checkedOptions(options, "id"));
   }
 
   async history(conv, options = {}) {
@@ -96,17 +98,17 @@ export class Commands {
 
   async append(conv, seq, offset, text, options = {}) {
     return this._write("msg.append", { conv, seq, offset, text },
-      checkedOptions(options, "from"));
+      checkedOptions(options, "id", "from"));
   }
 
   async closeMessage(conv, seq, status, options = {}) {
     return this._write("msg.close", { conv, seq, status },
-      checkedOptions(options, "length", "from"));
+      checkedOptions(options, "id", "length", "from"));
   }
 
   async act(conv, seq, action, options = {}) {
     return this._write("msg.act", { conv, seq, action },
-      withCid(checkedOptions(options, "cid", "edited")));
+      withCid(checkedOptions(options, "id", "cid", "edited")));
   }
 
   async create(options = {}) {
@@ -300,8 +302,9 @@ export class Commands {
     return this._write("hook.revoke", { conv, id });
   }
 
-  async report(conv, seq, reason) {
-    return this._write("msg.report", { conv, seq, reason });
+  async report(conv, seq, reason, options = {}) {
+    return this._write("msg.report", { conv, seq, reason },
+      checkedOptions(options, "id"));
   }
 
   async reports(options = {}) {
@@ -315,7 +318,7 @@ export class Commands {
 
   async closeReport(conv, seq, options = {}) {
     return this._write("report.close", { conv, seq },
-      checkedOptions(options, "delete_message"));
+      checkedOptions(options, "id", "delete_message"));
   }
 
   async removeUser(user, options = {}) {

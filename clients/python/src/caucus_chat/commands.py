@@ -33,7 +33,8 @@ class Commands(Sender):
         One that neither `cursor` nor `since` covers comes with its newest messages, at most
         50.
 
-        Fails with `cursor_expired`: The cursor is from before a restore. Forget everything.
+        Fails with `cursor_expired`: The cursor predates a restore or an upgrade. Forget
+        everything.
 
         `since`: For each conversation, the highest seq up to which the client has
         everything; 0 if it has nothing.
@@ -130,8 +131,11 @@ class Commands(Sender):
     ) -> types.Empty:
         """Sends a test to the caller's devices.
 
-        It goes out at once, even in quiet hours, and is tried once. The answer does not
-        wait for the push service.
+        It goes out at once, even in quiet hours, and is tried once. The response waits up
+        to 5 s for the push services.
+
+        Fails with `refused`: A push service did not accept the test. The text has its
+        response.
 
         `device`: Only to this device, which must exist."""
         return cast(types.Empty, await self._persist("push.test", **{
@@ -148,6 +152,7 @@ class Commands(Sender):
         mentions_all: types.MentionScope | None = None,
         author: str | None = None,
         reply_to: int | None = None,
+        reply_to_id: str | None = None,
         thread_only: bool | None = None,
         files: Iterable[types.FileRef] | None = None,
         link_preview: str | None = None,
@@ -176,6 +181,8 @@ class Commands(Sender):
         `author`: In whose name a service writes. The user need not be a member. Others may
         not use it.
         `reply_to`: The message that this one answers.
+        `reply_to_id`: A precondition: the `id` of the message at that seq. If it differs,
+        the error is `message_not_found`. Needs cluster version 4.
         `thread_only`: The reply stays in its thread. Only those who take part have it as
         unread.
         `files`: Finished uploads for this conversation.
@@ -193,6 +200,7 @@ class Commands(Sender):
             **given(mentions_all=mentions_all),
             **author_field(author),
             **given(reply_to=reply_to),
+            **given(reply_to_id=reply_to_id),
             **given(thread_only=thread_only),
             **given(files=None if files is None else checked_list(files, "files")),
             **given(link_preview=link_preview),
@@ -208,6 +216,7 @@ class Commands(Sender):
         seq: int,
         body: types.Body,
         *,
+        id: str | None = None,
         cid: str | None = None,
         mentions: Iterable[str] | None = None,
         mentions_all: types.MentionScope | None = None,
@@ -225,6 +234,8 @@ class Commands(Sender):
         `seq`: An entry's position in its conversation's log.
         `body`: Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
         node keeps it byte for byte.
+        `id`: A precondition: the `id` of the message at that seq. If it differs, the error
+        is `message_not_found`. Needs cluster version 4.
         `cid`: An idempotency key: a retry with the same one gets the first answer.
         `mentions`: Absent: the node follows what has changed in `body.text`.
         `mentions_all`: The message mentions all members. `here` causes no push."""
@@ -232,6 +243,7 @@ class Commands(Sender):
             "conv": conv,
             "seq": seq,
             "body": body,
+            **given(id=id),
             **given(cid=cid_or_new(cid)),
             **given(mentions=None if mentions is None else checked_list(mentions, "mentions")),
             **given(mentions_all=mentions_all),
@@ -241,6 +253,8 @@ class Commands(Sender):
         self,
         conv: str,
         seq: int,
+        *,
+        id: str | None = None,
     ) -> types.Entered:
         """Deletes a message.
 
@@ -249,10 +263,13 @@ class Commands(Sender):
         Fails with `message_not_found`: There is no such message.
 
         `conv`: A conversation's id, opaque to clients.
-        `seq`: An entry's position in its conversation's log."""
+        `seq`: An entry's position in its conversation's log.
+        `id`: A precondition: the `id` of the message at that seq. If it differs, the error
+        is `message_not_found`. Needs cluster version 4."""
         return cast(types.Entered, await self._persist("msg.delete", **{
             "conv": conv,
             "seq": seq,
+            **given(id=id),
         }))
 
     async def react(
@@ -262,6 +279,7 @@ class Commands(Sender):
         reaction: str,
         on: bool | None = None,
         *,
+        id: str | None = None,
         cid: str | None = None,
     ) -> types.Entered:
         """Puts a reaction on a message, or takes it off.
@@ -273,12 +291,15 @@ class Commands(Sender):
         `conv`: A conversation's id, opaque to clients.
         `seq`: An entry's position in its conversation's log.
         `reaction`: Usually an emoji. A text that shows nothing is refused.
+        `id`: A precondition: the `id` of the message at that seq. If it differs, the error
+        is `message_not_found`. Needs cluster version 4.
         `cid`: An idempotency key: a retry with the same one gets the first answer."""
         return cast(types.Entered, await self._persist("msg.react", **{
             "conv": conv,
             "seq": seq,
             "reaction": reaction,
             **given(on=on),
+            **given(id=id),
             **given(cid=cid_or_new(cid)),
         }))
 
@@ -287,6 +308,8 @@ class Commands(Sender):
         conv: str,
         seq: int,
         on: bool | None = None,
+        *,
+        id: str | None = None,
     ) -> types.Entered:
         """Pins a message, or takes the pin off.
 
@@ -296,11 +319,14 @@ class Commands(Sender):
         Fails with `too_large`: The conversation has too many pins.
 
         `conv`: A conversation's id, opaque to clients.
-        `seq`: An entry's position in its conversation's log."""
+        `seq`: An entry's position in its conversation's log.
+        `id`: A precondition: the `id` of the message at that seq. If it differs, the error
+        is `message_not_found`. Needs cluster version 4."""
         return cast(types.Entered, await self._persist("msg.pin", **{
             "conv": conv,
             "seq": seq,
             **given(on=on),
+            **given(id=id),
         }))
 
     async def history(
@@ -393,6 +419,7 @@ class Commands(Sender):
         offset: int,
         text: str,
         *,
+        id: str | None = None,
         author: str | None = None,
     ) -> types.StreamLength:
         """Adds text to an open message.
@@ -408,6 +435,8 @@ class Commands(Sender):
         `conv`: A conversation's id, opaque to clients.
         `seq`: An entry's position in its conversation's log.
         `text`: At most 16 KiB.
+        `id`: A precondition: the `id` of the message at that seq. If it differs, the error
+        is `message_not_found`. Needs cluster version 4.
         `author`: In whose name a service writes. The user need not be a member. Others may
         not use it."""
         return cast(types.StreamLength, await self._persist("msg.append", **{
@@ -415,6 +444,7 @@ class Commands(Sender):
             "seq": seq,
             "offset": offset,
             "text": text,
+            **given(id=id),
             **author_field(author),
         }))
 
@@ -424,6 +454,7 @@ class Commands(Sender):
         seq: int,
         status: types.ClosedStatus | None = None,
         *,
+        id: str | None = None,
         length: int | None = None,
         author: str | None = None,
     ) -> types.StreamClosed:
@@ -438,6 +469,8 @@ class Commands(Sender):
         `conv`: A conversation's id, opaque to clients.
         `seq`: An entry's position in its conversation's log.
         `status`: How a streamed message has ended.
+        `id`: A precondition: the `id` of the message at that seq. If it differs, the error
+        is `message_not_found`. Needs cluster version 4.
         `length`: Closes the message only if its text has so many bytes.
         `author`: In whose name a service writes. The user need not be a member. Others may
         not use it."""
@@ -445,6 +478,7 @@ class Commands(Sender):
             "conv": conv,
             "seq": seq,
             **given(status=status),
+            **given(id=id),
             **given(length=length),
             **author_field(author),
         }))
@@ -455,6 +489,7 @@ class Commands(Sender):
         seq: int,
         action: str,
         *,
+        id: str | None = None,
         cid: str | None = None,
         edited: int | None = None,
     ) -> types.Entered:
@@ -470,12 +505,15 @@ class Commands(Sender):
         `conv`: A conversation's id, opaque to clients.
         `seq`: An entry's position in its conversation's log.
         `action`: The `id` of a button. An empty one takes the vote back.
+        `id`: A precondition: the `id` of the message at that seq. If it differs, the error
+        is `message_not_found`. Needs cluster version 4.
         `cid`: The client's own id of a message.
         `edited`: The `edited` of the message that the caller saw. Absent: it had none."""
         return cast(types.Entered, await self._persist("msg.act", **{
             "conv": conv,
             "seq": seq,
             "action": action,
+            **given(id=id),
             **given(cid=cid_or_new(cid)),
             **given(edited=edited),
         }))
@@ -1213,17 +1251,22 @@ class Commands(Sender):
         conv: str,
         seq: int,
         reason: str | None = None,
+        *,
+        id: str | None = None,
     ) -> types.Empty:
         """Reports a message to the admins of the server.
 
         Fails with `message_not_found`: There is no such message.
 
         `conv`: A conversation's id, opaque to clients.
-        `seq`: An entry's position in its conversation's log."""
+        `seq`: An entry's position in its conversation's log.
+        `id`: A precondition: the `id` of the message at that seq. If it differs, the error
+        is `message_not_found`. Needs cluster version 4."""
         return cast(types.Empty, await self._persist("msg.report", **{
             "conv": conv,
             "seq": seq,
             **given(reason=reason),
+            **given(id=id),
         }))
 
     def reports(
@@ -1247,16 +1290,22 @@ class Commands(Sender):
         conv: str,
         seq: int,
         *,
+        id: str | None = None,
         delete_message: bool | None = None,
     ) -> types.Empty:
         """Deletes the reports of a message.
 
+        Fails with `message_not_found`: The reported message has another `id`.
+
         `conv`: A conversation's id, opaque to clients.
         `seq`: An entry's position in its conversation's log.
+        `id`: A precondition: the `id` of the message at that seq. If it differs, the error
+        is `message_not_found`. Needs cluster version 4.
         `delete_message`: Also deletes the message if it has an open report."""
         return cast(types.Empty, await self._persist("report.close", **{
             "conv": conv,
             "seq": seq,
+            **given(id=id),
             **given(delete_message=delete_message),
         }))
 

@@ -54,16 +54,29 @@ Action = TypedDict("Action", {
 
 `id`: Clicks keep it even after the message is deleted."""
 
+CredentialKind = Literal["login", "token", "key"]
+"""How the deciding click was authenticated: a password or SSO `login`, a `token` from
+a back end or an external issuer, or an API `key`."""
+
 Decision = TypedDict("Decision", {
     "by": str,
     "action": str,
     "ts": int,
+    "credential": NotRequired[CredentialKind],
+    "key": NotRequired[str],
+    "edited": NotRequired[int],
+    "body": NotRequired[Body],
 })
 """The click that has won.
 
 `by`: A user's id. Case matters. `.` and `..` are not allowed.
 `action`: The `id` of a button. An empty one takes the vote back.
-`ts`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time."""
+`ts`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
+`credential`: How the deciding click was authenticated: a password or SSO `login`, a
+`token` from a back end or an external issuer, or an API `key`.
+`key`: The name of the API key or service that sent the deciding click.
+`edited`: The message's `edited` at the deciding click.
+`body`: The body that was decided on, if the message was edited afterwards."""
 
 MessageEvent = TypedDict("MessageEvent", {
     "ev": Literal["message"],
@@ -371,6 +384,9 @@ MessageActedEvent = TypedDict("MessageActedEvent", {
     "target": int,
     "action": str,
     "once": NotRequired[Literal[True]],
+    "credential": NotRequired[CredentialKind],
+    "key": NotRequired[str],
+    "edited": NotRequired[int],
     "counts": NotRequired[list[int]],
 })
 """Somebody has clicked a button of a message.
@@ -385,6 +401,10 @@ do not.
 `target`: An entry's position in its conversation's log.
 `action`: The `id` of a button. An empty one takes the vote back.
 `once`: This click has decided.
+`credential`: How the deciding click was authenticated: a password or SSO `login`, a
+`token` from a back end or an external issuer, or an API `key`.
+`key`: The name of the API key or service that sent the deciding click.
+`edited`: The message's `edited` at the deciding click.
 `counts`: The counts that the poll has now. Absent if it is gone."""
 
 ClosedStatus = Literal["done", "cancelled", "failed"]
@@ -556,8 +576,9 @@ do not."""
 ErrorCode = Literal["bad_request", "unknown_op", "hello_required", "already_hello", "bad_token", "token_expired", "bad_credentials", "user_exists", "user_not_found", "conv_not_found", "not_member", "conflict", "too_large", "rate_limited", "too_many_in_flight", "timeout", "unavailable", "internal", "shutting_down", "too_many_members", "forbidden", "node_not_found", "message_not_found", "quota_exceeded", "cursor_expired", "upgrade_pending", "refused", "gap", "closed", "otp_required", "bad_otp", "second_factor_required"]
 """Why a request was refused."""
 
-TokenReason = Literal["password_reset", "removal_pending", "account_removed"]
-"""Only with `bad_token`, if the text has news for the person."""
+TokenReason = Literal["password_reset", "removal_pending", "account_removed", "login_too_old"]
+"""Why the token is not accepted. `login_too_old` comes with `forbidden`, the others
+with `bad_token`."""
 
 ErrorEvent = TypedDict("ErrorEvent", {
     "ev": Literal["error"],
@@ -575,7 +596,8 @@ ErrorEvent = TypedDict("ErrorEvent", {
 `cursor`: A position in the event feed. Events that come from there have it, others
 do not.
 `code`: Why a request was refused.
-`reason`: Only with `bad_token`, if the text has news for the person.
+`reason`: Why the token is not accepted. `login_too_old` comes with `forbidden`, the
+others with `bad_token`.
 `text`: For people and logs.
 `retry`: The same command may succeed later.
 `status`: How a streamed message has ended.
@@ -650,6 +672,7 @@ UserChangedEvent = TypedDict("UserChangedEvent", {
     "operator": NotRequired[Literal[True]],
     "disabled": bool,
     "claimed": bool,
+    "second_factor": NotRequired[Literal[True]],
     "restricted": NotRequired[Literal[True]],
     "right_overrides": NotRequired[RightsOverrides],
     "origin": NotRequired[str],
@@ -672,6 +695,8 @@ group. `service`: a program, which may also act for others.
 `operator`: This admin is also an operator.
 `disabled`: The user cannot log in.
 `claimed`: The account has been given a way to log in.
+`second_factor`: The user has two-factor authentication (2FA). Always absent until
+an upgrade from 1.0 is finished.
 `restricted`: The user has only the right `send` by default, and is not in the
 directory.
 `right_overrides`: The rights that a back end has given or taken.
@@ -995,6 +1020,7 @@ Hello = TypedDict("Hello", {
     "search": NotRequired[Literal[True]],
     "operator": NotRequired[Literal[True]],
     "password_reset": NotRequired[PasswordReset],
+    "cluster_version": NotRequired[int],
     "commands": NotRequired[list[str]],
 })
 """The answer to `hello`.
@@ -1020,6 +1046,8 @@ the group's own limit.
 `operator`: This admin is also an operator.
 `password_reset`: A reset link has replaced the password in the last 30 days. Show
 it to the user.
+`cluster_version`: Tells which commands and fields the cluster accepts. Absent: at
+most 3.
 `commands`: The commands that this server knows. Absent: all of them."""
 
 Empty = TypedDict("Empty", {
@@ -1849,6 +1877,7 @@ UserInfo = TypedDict("UserInfo", {
     "operator": NotRequired[Literal[True]],
     "disabled": bool,
     "claimed": bool,
+    "second_factor": NotRequired[Literal[True]],
     "restricted": NotRequired[Literal[True]],
     "right_overrides": NotRequired[RightsOverrides],
     "origin": NotRequired[str],
@@ -1870,6 +1899,8 @@ group. `service`: a program, which may also act for others.
 `operator`: This admin is also an operator.
 `disabled`: The user cannot log in.
 `claimed`: The account has been given a way to log in.
+`second_factor`: The user has two-factor authentication (2FA). Always absent until
+an upgrade from 1.0 is finished.
 `restricted`: The user has only the right `send` by default, and is not in the
 directory.
 `right_overrides`: The rights that a back end has given or taken.
@@ -1890,6 +1921,7 @@ User = TypedDict("User", {
     "operator": NotRequired[Literal[True]],
     "disabled": bool,
     "claimed": bool,
+    "second_factor": NotRequired[Literal[True]],
     "restricted": NotRequired[Literal[True]],
     "right_overrides": NotRequired[RightsOverrides],
     "origin": NotRequired[str],
@@ -1910,6 +1942,8 @@ group. `service`: a program, which may also act for others.
 `operator`: This admin is also an operator.
 `disabled`: The user cannot log in.
 `claimed`: The account has been given a way to log in.
+`second_factor`: The user has two-factor authentication (2FA). Always absent until
+an upgrade from 1.0 is finished.
 `restricted`: The user has only the right `send` by default, and is not in the
 directory.
 `right_overrides`: The rights that a back end has given or taken.
@@ -2187,11 +2221,14 @@ are unknown.
 StopCheck = TypedDict("StopCheck", {
     "may_stop": bool,
     "obstacles": list[str],
+    "probed": NotRequired[Literal[True]],
 })
 """A node may be stopped if every shard keeps a majority of replicas that are up to
 date.
 
-`obstacles`: For people."""
+`obstacles`: For people.
+`probed`: Only replicas that synced a probe write were counted. Missing if the node
+runs 1.0.0."""
 
 NodeOption = TypedDict("NodeOption", {
     "node": int,
@@ -2542,6 +2579,25 @@ RecoveryCodes = TypedDict("RecoveryCodes", {
 """Only this answer shows them.
 
 `recovery_codes`: Each works once, as `otp`."""
+
+SecondFactorUser = TypedDict("SecondFactorUser", {
+    "user": str,
+    "role": UserRole,
+    "enabled": bool,
+})
+"""Whether a person has two-factor authentication.
+
+`user`: A user's id. Case matters. `.` and `..` are not allowed.
+`role`: What a user may do on the server. `admin`: what an owner may do, in every
+group. `service`: a program, which may also act for others."""
+
+SecondFactorPage = TypedDict("SecondFactorPage", {
+    "users": list[SecondFactorUser],
+    "next": NotRequired[str],
+})
+"""By id. A page may be empty and still have a `next`.
+
+`next`: Present if more rows follow. Pass it as `after`."""
 
 RemovedSecondFactor = TypedDict("RemovedSecondFactor", {
     "user": str,
