@@ -8,6 +8,12 @@ import { CaucusError } from "./errors.js";
 
 /** With less time left, the client gets a new token. */
 const RENEW_BELOW_S = 3 * 24 * 3600;
+/** A login is also renewed after this part of its lifetime, so that it ends only without use. */
+const LOGIN_RENEWAL_PART = 1 / 30;
+/** Renewals count against the rate limit for logins. */
+const LOGIN_RENEWAL_MIN_S = 600;
+/** A shorter `session-lifetime` or a new signing key takes effect only with a renewal. */
+const LOGIN_RENEWAL_MAX_S = 24 * 3600;
 /** No browser's timer waits longer than 24 days, so a long wait has parts. */
 const LONGEST_WAIT_S = 24 * 3600;
 /** After this time, a call of `renewToken` counts as failed. */
@@ -22,6 +28,7 @@ export class TokenKeeper {
   clockOffsetMs = 0;
   #said; // the last one that was sent to the node
   #ended; // the last one that the node has refused or ended
+  #unrenewable; // the last one whose renewal was rejected, as after SSO
   #refusals = 0;
   #failures = 0;
   #options;
@@ -71,7 +78,18 @@ export class TokenKeeper {
   watch(leftS, renewed = false) {
     this.#refusals = 0;
     this.#failures = 0;
-    this.#wait(Math.max(leftS - RENEW_BELOW_S, renewed ? leftS / 2 : 0));
+    const latestS = Math.max(leftS - RENEW_BELOW_S, renewed ? leftS / 2 : 0);
+    this.#wait(Math.min(latestS, this.#secondsToLoginRenewal(leftS)));
+  }
+
+  #secondsToLoginRenewal(leftS) {
+    const { auth_time, iat, exp } = claimsOf(this.#said);
+    if (!auth_time || !iat || this.#options.renewToken || this.token === this.#unrenewable)
+      return Infinity;
+    const lifetimeS = exp - iat;
+    const intervalS = Math.min(Math.max(lifetimeS * LOGIN_RENEWAL_PART, LOGIN_RENEWAL_MIN_S),
+                               LOGIN_RENEWAL_MAX_S);
+    return Math.max(intervalS - (lifetimeS - leftS), 0);
   }
 
   /** The node counts `leftS` from its own clock to the end of the token, so the
@@ -97,7 +115,9 @@ export class TokenKeeper {
         this.watch(leftS, true);
     } catch (error) {
       // After a refusal the session ends with its token.
-      if (error.retry && mine === this.#timer)
+      if (!error.retry)
+        this.#unrenewable = this.token;
+      else if (mine === this.#timer)
         this.#wait(againS);
     }
   }

@@ -27,6 +27,30 @@ function nodeWithTokens(days) {
   return { node, renewals };
 }
 
+describe("a login of 30 days", () => {
+  const token = `.${btoa(JSON.stringify({ auth_time: 1, iat: 1, exp: 1 + 30 * 24 * 3600 }))}.`;
+
+  it("is renewed once it is a day old, and only once if the server rejects that", async t => {
+    for (const [ageHours, waitHours] of [[92, 0], [0, 24]]) {
+      const { mock } = t.mock.method(globalThis, "fetch",
+        async () => Response.json({ code: "forbidden" }, { status: 403 }));
+      const { node } = nodeWithTokens(30 - ageHours / 24);
+      const { client, timers } = await connected(node, { token });
+      if (waitHours > 0) {
+        await timers.advance(waitHours * 3600_000 - 1000);
+        assert.equal(mock.callCount(), 0);
+      }
+      await timers.advance(2000);
+      assert.equal(mock.callCount(), 1);
+      node.drop();
+      await timers.advance(2 * DAY_MS);
+      assert.deepEqual([node.opened.length, mock.callCount()], [2, 1]);
+      client.close();
+      mock.restore();
+    }
+  });
+});
+
 describe("a token that expires", () => {
   it("is replaced in time, on the same connection", async () => {
     const { node, renewals } = nodeWithTokens(7);
