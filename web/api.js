@@ -11,6 +11,8 @@ import { isEnglish, t } from "./i18n/i18n.js";
 import { nodes } from "./nodes.js";
 
 const SESSION_KEY = keyOf("session");
+/** The server keeps at most this many logins of a user. */
+const LOGINS_MAX = 100;
 /** The login form appears without an answer that takes longer. */
 const PATIENCE_MS = 10_000;
 
@@ -116,7 +118,11 @@ export function startSignOn(redirect_uri) {
 /** Remembers and returns the new session. */
 export async function finishSignOn(fields) {
   const session = await ask(signOn.finishSignOn, fields, signOnWords());
-  return remember({ ...session, usesSignOn: true });
+  // A re-authentication starts a new login, so "Log out" must end the earlier ones too.
+  const before = rememberedSession();
+  const earlierTokens = before?.user === session.user
+    ? [before.token, ...before.earlierTokens ?? []].slice(0, LOGINS_MAX) : [];
+  return remember({ ...session, usesSignOn: true, earlierTokens });
 }
 
 /** The CaucusError with which the node refuses the token, or null. */
@@ -148,11 +154,10 @@ export async function login(user, password) {
   }
 }
 
-/** Returns the token of a new login, which the page does not remember. */
-export async function confirmPassword(user, password) {
-  const { token } = await askForToken(user, account.login, { user, password },
-                                      { bad_credentials: t("This is not your password.") });
-  return token;
+/** Returns a session that counts as a recent login. It continues the login of `token`. */
+export function confirmPassword({ user, token }, password) {
+  return askForToken(user, account.login, { user, password, token },
+                     { bad_credentials: t("This is not your password.") });
 }
 
 /** Changes the password. Remembers and returns the new session. */
@@ -200,10 +205,9 @@ export function forgetUser({ user }) {
     localStorage.removeItem(SESSION_KEY);
 }
 
-/** Revokes the token. If the node cannot be reached, the token stays valid
- * until it expires. */
-export async function logOut({ token }) {
-  await ask(account.logout, { token }).catch(() => {});
+/** Ends the token's login. Resolves with false if the token may still be valid. */
+export function revokeToken(token) {
+  return account.logout(nodes, { token }, fetchSoon).then(() => true, needsLogin);
 }
 
 /** Revokes all tokens that the user has now. */

@@ -20,6 +20,7 @@ import { isolate, t } from "./i18n/i18n.js";
 import { applyLanguage } from "./i18n/page.js";
 import { shareLanguage } from "./i18n/worker.js";
 import { welcomeNewcomer } from "./invites/first_steps.js";
+import { withReauthentication } from "./logins/reauthenticate.js";
 import { findNodes, nodes, socketUrls } from "./nodes.js";
 import { Notifications } from "./notifications.js";
 import { installWorker, showOfflineNotice } from "./offline.js";
@@ -142,12 +143,15 @@ function showConversations(remembered) {
     else
       showEntry({ expired: expired ? remembered : null });
   } });
+  client.persist = withReauthentication(session, client.persist.bind(client));
+  const operate = withReauthentication(
+    session, (...request) => operatorRequest(session.token, ...request));
   followSession({ onLogOut: () => session.followOut() }, ended.signal);
   followEntryLinks(ended.signal);
   client.on("ready", () => showResetNotice(client.hello.password_reset));
   followDevice(store, client, written, ended.signal);
   if (isAtAdminPage()) {
-    show(...adminPage(store, session, ended.signal));
+    show(...adminPage(store, operate, ended.signal));
     return client.connect();
   }
   renewDevice(client, notifications);
@@ -164,7 +168,7 @@ function showConversations(remembered) {
   show(...shellView(store, {
     title: "Caucus", written, signal: ended.signal, settings: { ...settings, isOpen },
     account: { user: remembered.user, onLogout, onSettings },
-    operate: (...request) => operatorRequest(session.token, ...request),
+    operate,
     bell: levelButton(store, alerts), offer: notificationOffer(store, alerts, ended.signal) }));
   store.on("change", () => ended.signal.aborted || setTitle(store));
   followAddress(store, ended.signal);

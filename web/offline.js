@@ -2,6 +2,7 @@
 
 import { BASE } from "./base_url.js";
 import { t } from "./i18n/i18n.js";
+import { retryLogouts } from "./logins/pending_logouts.js";
 import { h } from "./ui/dom.js";
 
 /** Call this after the first view, so that the worker's downloads do not delay
@@ -11,12 +12,27 @@ export function installWorker() {
     .catch(() => {}); // the page works without it, and the next visit retries
 }
 
-/** Says that the device has no network. After the login, the banner does that. */
+/** Says that the device has no network, or that a logout has not reached the server. After the
+ * login, the banner replaces it. */
 export function showOfflineNotice() {
-  const notice = h("div", { class: "banner shown offline-notice", role: "status" },
-                   h("span", {}, t("You are offline. Logging in needs a network.")));
-  const draw = () => navigator.onLine ? notice.remove()
-    : document.body.append(notice);
+  const text = h("span");
+  const notice = h("div", { class: "banner shown offline-notice", role: "status" }, text);
+  let isLogoutPending = false;
+  function draw() {
+    text.textContent = isLogoutPending
+      ? t("Your logout has not reached the server. Your session stays valid until this page reconnects.")
+      : t("You are offline. Logging in needs a network.");
+    if (isLogoutPending || !navigator.onLine)
+      document.body.append(notice);
+    else
+      notice.remove();
+  }
+  retryLogouts(isPending => {
+    if (isLogoutPending === isPending)
+      return; // screen readers would repeat the notice
+    isLogoutPending = isPending;
+    draw();
+  });
   addEventListener("online", draw);
   addEventListener("offline", draw);
   draw();

@@ -1,8 +1,9 @@
 // The session of the page: its token, which a new password or another
 // tab may replace, and how the session ends.
 
-import { changePassword, forgetSession, forgetUser, logOut,
+import { changePassword, confirmPassword, forgetSession, forgetUser,
          logOutEverywhere, remember, rememberedSession } from "./api.js";
+import { logOut } from "./logins/pending_logouts.js";
 
 export class Session {
   #session;
@@ -42,6 +43,13 @@ export class Session {
    * if the node refuses. */
   changePassword(password, new_password) {
     return this.replaceToken(changePassword(this.#session, password, new_password));
+  }
+
+  /** Gets a token that counts as a recent login. Throws if the password is wrong. */
+  async reauthenticate(password) {
+    this.#renewed(await confirmPassword(this.#session, password));
+    this.#client.setToken(this.token);
+    await this.#client.request("token.renew", { token: this.token });
   }
 
   /** `request` revokes all older tokens, and resolves with a new session. */

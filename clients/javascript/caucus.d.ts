@@ -348,8 +348,9 @@ export function resetPassword(base: Addresses, link: { code: string; password: s
 /** `otp`: the code from the authenticator app, or a recovery code. */
 export interface Credentials { user: string; password: string; otp?: string }
 /** Logs in. Returns {user, token, expires_ms}. After `otp_required`, call it again with `otp`.
- * After `second_factor_required`, log in with `enableSecondFactor`. */
-export function login(base: Addresses, account: Credentials,
+ * After `second_factor_required`, log in with `enableSecondFactor`.
+ * With `token`, it re-authenticates that token's login instead of starting a new one. */
+export function login(base: Addresses, account: Credentials & { token?: string },
                       fetch?: typeof globalThis.fetch): Promise<Login>;
 /** Ends this token's login; with `everywhere`, all of the user's logins. */
 export function logout(base: Addresses, session: { token: string; everywhere?: boolean },

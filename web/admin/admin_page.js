@@ -15,23 +15,23 @@ export function isAtAdminPage() {
 
 const notice = text => h("p", { class: "admin-notice", role: "status" }, text);
 
-async function contentFor(store, session, signal) {
+async function contentFor(store, operate, signal) {
   if (store.client.hello.role !== "admin")
     return notice(t("This page is for the admins of this server."));
   return import("./tabs.js").then(
-    ({ tabsView }) => tabsView(store, session, signal),
+    ({ tabsView }) => tabsView(store, operate, signal),
     () => notice(t("This page could not be loaded. Please reload it.")));
 }
 
 /** Returns the page's elements. `signal` aborts when the session ends. */
-export function adminPage(store, session, signal) {
+export function adminPage(store, operate, signal) {
   document.title = `${t("Administration")} · Caucus`;
   const banner = bannerView(store);
   const body = h("div", {}, notice(t("Loading…")));
   store.on("change", () => banner.draw());
   const off = store.client.on("ready", async () => {
     off();
-    body.replaceChildren(await contentFor(store, session, signal));
+    body.replaceChildren(await contentFor(store, operate, signal));
   });
   // A click on a notification sets the address of its conversation.
   addEventListener("hashchange", () => {

@@ -82,12 +82,14 @@ async function endSessions({ user, name }, { client, store }) {
   store.emit("problem", { text: t("{name} is logged out everywhere.", { name }) });
 }
 
-async function removeSecondFactor({ user, name }, { operate, store }) {
+async function removeSecondFactor(person, { operate, store, list }) {
+  const { user, name } = person;
   if (!await ask({ title: t("Remove the second factor of {name}?", { name }), button: t("Remove"),
                    text: t("They are logged out, and can log in with their password alone. "
                      + "Make sure that the request really comes from them.") }))
     return;
   const { removed } = await operate("DELETE", `admin/users/${encodeURIComponent(user)}/second-factor`);
+  showChanged({ ...person, second_factor: false }, { list });
   store.emit("problem", { text: removed ? t("{name} no longer has a second factor.", { name })
     : t("{name} has no second factor.", { name }) });
 }
@@ -165,6 +167,7 @@ function rowOf(person, tab) {
                                                     { time: shortTimeOf(last_seen) })),
     disabled && disabledBadge(),
     !disabled && !person.claimed && h("span", { class: "role" }, t("Unclaimed")),
+    person.second_factor && h("span", { class: "role" }, t("2FA")),
     role !== "member" && roleBadge(roleOf(person)),
     mayManage && iconButton("more", label, ({ currentTarget }) =>
       openMenu(currentTarget, label, menuOf(person, tab)),

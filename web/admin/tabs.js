@@ -7,7 +7,6 @@ import { clusterTab } from "./cluster.js";
 import { groupsTab } from "./groups.js";
 import { invitesTab } from "./invites.js";
 import { keysTab } from "./keys.js";
-import { operatorRequest } from "./operator_request.js";
 import { peopleTab } from "./people.js";
 import { reportBadge } from "./report_badge.js";
 import { reportsTab } from "./reports.js";
@@ -28,9 +27,8 @@ const listTabs = () => [
   { hash: "#cluster", label: t("Cluster"), build: clusterTab, forOperators: true },
 ];
 
-export function tabsView(store, session, signal) {
+export function tabsView(store, operate, signal) {
   const { client } = store;
-  const operate = (...request) => operatorRequest(session.token, ...request);
   const tabs = listTabs().filter(tab => !tab.forOperators || client.hello.operator);
   const links = tabs.map(
     ({ hash, label, badge }) => h("a", { href: hash }, label, badge?.(store, signal)));

@@ -40,7 +40,8 @@ function textsByCode(detail) {
     unavailable, shutting_down: unavailable,
     disconnected: unreachable, cannot_connect: unreachable,
     timeout: uncertain, internal: uncertain, no_answer: uncertain,
-    // The reasons of `bad_token`:
+    // The reasons of `forbidden` and `bad_token`:
+    login_too_old: t("This action needs a recent login."),
     password_reset: t("Your password was reset."),
     removal_pending: t("Your account is being removed."),
     account_removed: t("Your account was removed."),

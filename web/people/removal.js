@@ -1,6 +1,5 @@
 // The dialog that removes a person: the user, or somebody whom an admin chose.
 
-import { confirmPassword } from "../api.js";
 import { t } from "../i18n/i18n.js";
 import { actionForm, field, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -35,18 +34,17 @@ export function showRemoval({ title, button, user, remove, proof }) {
 }
 
 /** The node wants a recent login for this, so a password logs in once more. */
-export function showOwnRemoval({ client, me }, { hasPassword }, onRemoved) {
+export function showOwnRemoval({ client, me }, session, onRemoved) {
+  const { hasPassword } = session;
   const password = h("input", { type: "password", required: true,
                                 autocomplete: "current-password" });
   async function remove(options) {
     if (hasPassword)
-      await client.request("token.renew", { token: await confirmPassword(me, password.value) });
+      await session.reauthenticate(password.value);
     await client.removeAccount(options);
     onRemoved();
   }
-  const proof = hasPassword ? field(t("Your password"), password)
-    : h("p", { class: "hint" }, t("This works only within two minutes of a login. "
-                                + "If yours is older, log out and in again first."));
+  const proof = hasPassword && field(t("Your password"), password);
   showRemoval({ title: t("Delete your account?"), button: t("Delete account"), user: me,
                 remove, proof });
 }

@@ -42,8 +42,8 @@ export async function resetPassword(base, fields, fetch = globalThis.fetch) {
 }
 
 export async function login(base, fields, fetch = globalThis.fetch) {
-  const { user, password, otp } = checkedOptions(fields, "user", "password", "otp");
-  return post(nodesOf(base).repeating(fetch), "/api/v1/login", { user, password, otp });
+  const { user, password, otp, token } = checkedOptions(fields, "user", "password", "otp", "token");
+  return post(nodesOf(base).repeating(fetch), "/api/v1/login", { user, password, otp, token });
 }
 
 export async function logout(base, fields, fetch = globalThis.fetch) {

@@ -96,9 +96,12 @@ withNode("a second factor", scene => {
   it("is taken off by an operator, and turned off by its owner", limit, async () => {
     await operate("PUT", "admin/settings/second-factor", { value: "optional" });
     await olga.page.goto(`${base}/admin`);
+    const badge = olga.page.locator('li[data-user="zoe"]').getByText("2FA");
+    await badge.waitFor();
     await olga.page.locator('li[data-user="zoe"]').getByRole("button").click();
     await olga.page.getByRole("menuitem", { name: "Remove second factor" }).click();
     await olga.confirm("Remove");
+    await badge.waitFor({ state: "detached" });
     await zoe.page.getByText("Your session has ended.").waitFor();
     await zoe.logIn("another one");
     await olga.page.goto(base);

@@ -131,6 +131,9 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     }
     await ask("user.put", { user: "ann2", disabled: true });
     await assert.rejects(signOn("3", {}), /disabled/);
+    for (const line of [/op=oidc.finish user=ann2 .*address=127\S+ outcome=ok/,
+                        /op=oidc.finish address=127\S+ outcome=forbidden/])
+      await until(`${line}`, () => line.test(second.said));
   });
 
   it("takes a code once and with its verifier, for a session of a week", async () => {

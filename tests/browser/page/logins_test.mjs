@@ -6,6 +6,8 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { login } from "../../../clients/javascript/caucus.js";
+import { aged } from "../../process/lib/token.mjs";
+import { until } from "../../process/lib/wait.mjs";
 import { PASSWORD, Person } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
@@ -13,6 +15,14 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 const IPHONE = "Mozilla/5.0 (iPhone; CPU iPhone OS 17_5 like Mac OS X) AppleWebKit/605.1.15 "
   + "(KHTML, like Gecko) Version/17.5 Mobile/15E148 Safari/604.1";
 const PROGRAM = `<img src=x>${"w".repeat(100)}`;
+
+/** Returns the remembered token, after replacing it with `next` if that is given. */
+const storedToken = (page, next) => page.evaluate(token => {
+  const key = Object.keys(localStorage).find(name => name.includes("session"));
+  const session = { ...JSON.parse(localStorage[key]), ...token && { token } };
+  localStorage[key] = JSON.stringify(session);
+  return session.token;
+}, next);
 
 withNode("the user's own logins", scene => {
   it("are listed, and end one by one or all together", { timeout: LIMIT_MS }, async () => {
@@ -46,5 +56,66 @@ withNode("the user's own logins", scene => {
     await anna.page.reload();
     await anna.connected();
     await scene.leave(anna, phone);
+  });
+
+  const listLogins = token => fetch(`${scene.node.url}api/v1/logins`,
+                                    { headers: { Authorization: `Bearer ${token}` } });
+
+  it("are renewed by use, but admin actions then need the password", { timeout: LIMIT_MS }, async () => {
+    const olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga");
+    const { page } = olga;
+    await olga.createAccount("Olga");
+    await olga.connected();
+    const old = aged({ data: scene.node.folder }, await storedToken(page), 92 * 3600);
+    async function returnTo(tab) {
+      await storedToken(page, old);
+      await page.goto(`${scene.node.url}admin?${tab}#${tab}`);
+      await until("a renewal", async () => await storedToken(page) !== old);
+    }
+    async function enterPassword(password) {
+      await page.getByLabel("Your password").fill(password);
+      await olga.confirm("Continue");
+    }
+
+    await returnTo("keys");
+    await page.getByLabel("Name").fill("billing");
+    await page.getByRole("button", { name: "Create key" }).click();
+    await enterPassword("a wrong guess");
+    await page.getByText("This is not your password.").waitFor();
+    await checkScreen(page, "reauthenticate");
+    await enterPassword(PASSWORD);
+    await page.getByLabel("Secret").waitFor();
+
+    await returnTo("people");
+    await page.locator('li[data-user="anna"]').getByRole("button").click();
+    await page.getByRole("menuitem", { name: "Reset password" }).click();
+    await enterPassword(PASSWORD);
+    await page.getByText("Reset link for").waitFor();
+    assert.equal((await (await listLogins(old)).json()).logins.length, 1);
+    await scene.leave(olga);
+  });
+
+  it("end at the next contact after a logout while offline", { timeout: LIMIT_MS }, async () => {
+    const ben = await Person.arrive(scene.browser, scene.node.url, "ben");
+    const { page } = ben;
+    await ben.register();
+    const token = await storedToken(page);
+    await page.route("**/api/v1/logout", route => route.abort());
+    await page.context().setOffline(true);
+    await ben.choose("Log out");
+    const notice = page.getByText("Your logout has not reached the server.");
+    await notice.waitFor();
+    await checkScreen(page, "pending_logout");
+    await page.context().setOffline(false);
+    await page.reload();
+    await notice.waitFor();
+    assert.equal((await listLogins(token)).status, 200);
+
+    await page.unroute("**/api/v1/logout");
+    await page.evaluate(() => dispatchEvent(new Event("online")));
+    await notice.waitFor({ state: "detached" });
+    assert.equal((await listLogins(token)).status, 401);
+    assert(!(await page.evaluate(() => JSON.stringify(localStorage))).includes(token));
+    await scene.leave(ben);
   });
 });

@@ -27,6 +27,14 @@ export function sign(what, key, alg = "HS256") {
   return `${text}.${mac}`;
 }
 
+/// The same token as it would be `seconds` after its login.
+export function aged(node, token, seconds) {
+  const found = JSON.parse(Buffer.from(token.split(".")[1], "base64url"));
+  for (const time of ["iat", "exp", "auth_time"])
+    if (time in found) found[time] -= seconds;
+  return sign(found, keyOf(node));
+}
+
 /// A token for operators. The node must have created its secret already.
 export function adminToken(node, seconds = 300) {
   const { iss, iat, exp } = claims("", seconds);
