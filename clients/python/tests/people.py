@@ -69,16 +69,16 @@ async def get_in(url: str, ann: CaucusClient, shop: CaucusServer) -> None:
 
 
 async def use_second_factor(url: str) -> None:
-    await account.register(url, "dee", "password")
+    await account.register(url, "dee", "blue teapot")
     secret = (await account.start_second_factor(url, "dee"))["secret"]
     code = subprocess.check_output(["oathtool", "--totp", "--base32", secret], text=True)
     added = await account.enable_second_factor(
-        url, "dee", "password", secret=secret, new_otp=code.strip())
+        url, "dee", "blue teapot", secret=secret, new_otp=code.strip())
     renewed = await account.renew_recovery_codes(
-        url, "dee", "password", otp=added["recovery_codes"][0])
+        url, "dee", "blue teapot", otp=added["recovery_codes"][0])
     first, second, *_ = renewed["recovery_codes"]
-    token = (await account.login(url, "dee", "password", otp=first))["token"]
-    await account.disable_second_factor(url, "dee", "password", otp=second)
+    token = (await account.login(url, "dee", "blue teapot", otp=first))["token"]
+    await account.disable_second_factor(url, "dee", "blue teapot", otp=second)
     assert not (await account.second_factor(url, token))["enabled"]
 
 

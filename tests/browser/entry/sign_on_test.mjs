@@ -12,6 +12,7 @@ import { Cluster } from "../../process/lib/cluster.mjs";
 import { fetch } from "../../process/lib/contract/contract_http.mjs";
 import { Node, tempDir } from "../../process/lib/node.mjs";
 import { makeCertificate } from "../../process/lib/tls.mjs";
+import { aged } from "../../process/lib/token.mjs";
 import { until } from "../../process/lib/wait.mjs";
 import { freePort } from "../support/caucusd.mjs";
 import { command } from "../support/over_http.mjs";
@@ -110,6 +111,27 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     await ben.write("Hello");
     await ben.seesExactly(["Hello"]);
     await ben.leave();
+  });
+
+  it("re-authenticates an admin at the provider, and a logout ends both logins", async () => {
+    provider.people.set("ada", { preferred_username: "ada", groups: ["staff"] });
+    const ada = await arrive("");
+    await button(ada.page).click();
+    await provider.confirmIn(ada.page, "ada");
+    await ada.connected();
+    const token = await ada.storedToken(aged(first, await ada.storedToken(), 600));
+    await ada.page.goto(`${proxy.url}admin`);
+    await ada.page.locator('li[data-user="ann"]').getByRole("button").click();
+    await ada.page.getByRole("menuitem", { name: "Reset password" }).click();
+    await Promise.all([ada.page.waitForResponse(/oidc\/finish/),
+                       ada.page.getByRole("button", { name: "Continue" }).click()]);
+    await ada.page.getByRole("link", { name: "Back to the chat" }).click();
+    await ada.connected();
+    await command(first.http, { token: await ada.storedToken() }, "user.put", { user: "ann", disabled: false });
+    await ada.choose("Log out");
+    await until("the first login to end",
+      () => command(first.http, { token }, "sync").then(() => false, () => true));
+    await ada.leave();
   });
 
   it("keeps an account with its person, whatever the claims say", async () => {

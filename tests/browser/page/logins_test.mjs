@@ -16,14 +16,6 @@ const IPHONE = "Mozilla/5.0 (iPhone; CPU iPhone OS 17_5 like Mac OS X) AppleWebK
   + "(KHTML, like Gecko) Version/17.5 Mobile/15E148 Safari/604.1";
 const PROGRAM = `<img src=x>${"w".repeat(100)}`;
 
-/** Returns the remembered token, after replacing it with `next` if that is given. */
-const storedToken = (page, next) => page.evaluate(token => {
-  const key = Object.keys(localStorage).find(name => name.includes("session"));
-  const session = { ...JSON.parse(localStorage[key]), ...token && { token } };
-  localStorage[key] = JSON.stringify(session);
-  return session.token;
-}, next);
-
 withNode("the user's own logins", scene => {
   it("are listed, and end one by one or all together", { timeout: LIMIT_MS }, async () => {
     const anna = await Person.arrive(scene.browser, scene.node.url, "anna");
@@ -66,15 +58,15 @@ withNode("the user's own logins", scene => {
     const { page } = olga;
     await olga.createAccount("Olga");
     await olga.connected();
-    const old = aged({ data: scene.node.folder }, await storedToken(page), 92 * 3600);
+    const old = aged({ data: scene.node.folder }, await olga.storedToken(), 92 * 3600);
     async function returnTo(tab) {
-      await storedToken(page, old);
+      await olga.storedToken(old);
       await page.goto(`${scene.node.url}admin?${tab}#${tab}`);
-      await until("a renewal", async () => await storedToken(page) !== old);
+      await until("a renewal", async () => await olga.storedToken() !== old);
     }
     async function enterPassword(password) {
       await page.getByLabel("Your password").fill(password);
-      await olga.confirm("Continue");
+      await page.getByRole("button", { name: "Continue" }).click();
     }
 
     await returnTo("keys");
@@ -99,7 +91,7 @@ withNode("the user's own logins", scene => {
     const ben = await Person.arrive(scene.browser, scene.node.url, "ben");
     const { page } = ben;
     await ben.register();
-    const token = await storedToken(page);
+    const token = await ben.storedToken();
     await page.route("**/api/v1/logout", route => route.abort());
     await page.context().setOffline(true);
     await ben.choose("Log out");

@@ -71,6 +71,16 @@ export class Person {
     return person;
   }
 
+  /** Returns the remembered token, after replacing it with `next` if that is given. */
+  storedToken(next) {
+    return this.page.evaluate(token => {
+      const key = Object.keys(localStorage).find(name => name.includes("session"));
+      const session = { ...JSON.parse(localStorage[key]), ...token && { token } };
+      localStorage[key] = JSON.stringify(session);
+      return session.token;
+    }, next);
+  }
+
   async register() {
     await this.page.getByRole("tab", { name: "Register" }).click();
     await this.logIn();

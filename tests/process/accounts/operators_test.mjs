@@ -26,7 +26,7 @@ const statusAt = async ({ token }, path) => (await call(node, token, "GET", path
 const check = ({ code }) => call(node, "", "GET", `resets/${code}`);
 const use = ({ code }, password = "a new password") =>
   node.post(`/api/v1/resets/${code}`, { password });
-const logged = (line) => until(line, () => node.said.includes(`msg=audit ${line}\n`));
+const logged = (line) => until(line, () => node.said.includes(`msg=audit ${line} `));
 
 before(async () => {
   node = await Node.start();

@@ -134,6 +134,16 @@ describe("one node", () => {
     await require("optional");
   });
 
+  test("admins see who has it", async () => {
+    await enrolled(node, "ivy");
+    await node.accounts("ivo");
+    assert.equal((await shop("GET", "users/ivy")).second_factor, true);
+    for (const path of ["users", "users?text=iv"])
+      assert.deepEqual((await shop("GET", path)).users.filter(({ user }) => user.startsWith("iv"))
+        .map((row) => row.second_factor), [undefined, true]);
+    assert.match((await adminAt(node, "list-second-factors")).text, /off\tmember\tivo\non\tmember\tivy/);
+  });
+
   test("an operator takes it off others, with an audit line", async () => {
     const gus = await enrolled(node, "gus");
     const { token } = await enroll(node, { user: "root", password });

@@ -8,7 +8,7 @@ import { addKey, backEnd, call, password_hash } from "../lib/back_end.mjs";
 import { openapi } from "../lib/contract/contract_files.mjs";
 import { Node, password } from "../lib/node.mjs";
 import { setupCode } from "../lib/setup.mjs";
-import { adminToken } from "../lib/token.mjs";
+import { adminToken, aged } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
 let node, operate, shop, invite;
@@ -75,7 +75,7 @@ const cases = {
     "password.change": withToken({ password: "password", new_password: password }),
   },
   admin_keys: {
-    "cluster.status": {},
+    "cluster.status": {}, "second_factor.list": {},
     "cluster.activity": { period: "hour" },
     "upgrade.check": { node: 0 },
     ...Object.fromEntries(["drain", "undrain", "remove"].map((verb) =>
@@ -109,6 +109,7 @@ const operations = Object.entries(openapi.doc.paths).flatMap(([path, methods]) =
     ({ ...route["x-caucus"], path: path.replace("/api/v1/", ""), method: method.toUpperCase() })));
 
 /// Returns the case's `fields` and `status`, and `send`, which takes changes to the request.
+/// Its `by` is a token, or the name of one.
 async function prepare({ name, sender, path, method }) {
   const found = cases[sender][name];
   const { status = 200, token = privileged[sender] ? tokens.terminal : "", ...fields }
@@ -121,7 +122,7 @@ async function prepare({ name, sender, path, method }) {
       return encodeURIComponent(value);
     });
     const search = new URLSearchParams({ ...(method === "GET" && rest), ...query });
-    return call(node, tokens[by] ?? token, method, `${target}?${search}`,
+    return call(node, tokens[by] ?? by ?? token, method, `${target}?${search}`,
       method === "GET" ? undefined : rest);
   };
   return { fields, status, send };
@@ -132,7 +133,7 @@ async function audited(act) {
   const mark = async () => {
     const user = newName();
     await shop("PUT", `users/${user}`, {});
-    await until("the audit log", () => node.said.includes(`user=${user}\n`));
+    await until("the audit log", () => node.said.includes(`user=${user} `));
     return node.said.length;
   };
   const from = await mark();
@@ -156,7 +157,7 @@ before(async () => {
   tokens.helpdesk = await addKey(node, "helpdesk", "admin");
   operate = backEnd(node, tokens.terminal);
   shop = backEnd(node, tokens.shop);
-  tokens.root = (await node.login("root")).token;
+  tokens.root = aged(node, (await node.login("root")).token, -3600); // recent for the whole run
   tokens.member = await newToken();
   tokens.admin = await newToken({ role: "admin" });
   await shop("PUT", "conversations/a:room", { members: ["root"] });
@@ -203,6 +204,19 @@ test("laws 3 and 7: only the declared senders get in, and each use leaves a line
     assert(audit !== "no" || effect === "reads", name);
     assert.deepEqual(lines.map((line) => / by=(\S+)/.exec(line)?.[1] ?? "terminal"),
       audit === "no" ? [] : allowed, name);
+    for (const line of lines)
+      assert(node.said.includes(`${line.replace("audit", "audit_result")} outcome=`), line);
+  }
+});
+
+test("law 3: an operator whose login is old can only read", async () => {
+  const by = aged(node, tokens.root, 7200);
+  for (const operation of operations.filter(({ sender }) => privileged[sender])) {
+    const { fields, send } = await prepare(operation);
+    const { body } = await send({ by });
+    assert.equal(body.reason === "login_too_old", operation.effect !== "reads", operation.name);
+    if (operation.path.startsWith("webhooks/")) // the number of webhooks is limited
+      await call(node, tokens.terminal, "DELETE", `webhooks/${fields.name}`);
   }
 });
 

@@ -7,7 +7,7 @@ import { Client, Refused } from "../lib/client.mjs";
 import { commands, forgetful, outcome, poll } from "../lib/commands.mjs";
 import { exchange } from "../lib/contract/contract_http.mjs";
 import { Node } from "../lib/node.mjs";
-import { adminToken } from "../lib/token.mjs";
+import { adminToken, aged } from "../lib/token.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
 const args = ["--push-private", "--link-previews", "all", "--user-commands-per-second", "0",
@@ -37,6 +37,7 @@ before(async () => {
   await shop.ask("user.put", forgetful);
   for (const user of people)
     tokens[user] = (await shop.ask("user.token", { user })).token;
+  tokens.root = aged(node, tokens.root, -3600); // a recent login for the whole run
   await connect();
 });
 after(() => node?.remove());
@@ -114,7 +115,7 @@ function refusal(command, { as, who }, open) {
 
 /// How many lines the command must leave in the audit log.
 function linesFor(command, { by, as, who }, open) {
-  if (!roleAllows(command, who) || (as && command.site === "session")) return 0;
+  if (as ? command.site === "session" : !roleAllows(command, who)) return 0;
   if (command.op === "report.count") return 0; // it reads nobody's data
   const isAboutOthersLinks = ["invite.list", "invite.revoke"].includes(command.op);
   const needsRole = isAboutOthersLinks
@@ -122,7 +123,8 @@ function linesFor(command, { by, as, who }, open) {
   if (by !== "shop")
     return who === "root" && (needsRole || command.sender !== "everybody") ? 1 : 0;
   const isOwn = !as && !isAboutOthersLinks && ["own user", "session"].includes(command.site);
-  return (command.audit === "logged" && !isOwn ? 1 : 0)
+  const actsForUser = as && command.effect !== "reads" && !["msg.append", "typing"].includes(command.op);
+  return (actsForUser || (command.audit === "logged" && !isOwn) ? 1 : 0)
     + (who === "root" && needsRole ? 1 : 0);
 }
 
@@ -132,14 +134,17 @@ async function audited(act) {
   const mark = async () => {
     const user = `mark-${++count}`;
     await shop.ask("user.put", { user });
-    await until("the audit log", () => node.said.includes(`user=${user}
-`));
+    await until("the audit log", () => node.said.includes(`user=${user} `));
     return node.said.length;
   };
   const from = await mark();
   await act();
   const to = await mark();
-  return node.said.slice(from, to).match(/msg=audit .*/g).slice(0, -1);
+  const log = node.said.slice(from, to);
+  const lines = log.match(/msg=audit .*/g).slice(0, -1);
+  for (const line of lines)
+    assert(line.includes(" address=127.") && log.includes(`${line.replace("audit", "audit_result")} outcome=`), line);
+  return lines.map((line) => line.split(" credential=")[0]);
 }
 
 for (const command of commands)

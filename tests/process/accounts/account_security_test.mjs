@@ -1,0 +1,117 @@
+// Audited logins, the recent-login rule, session lifetimes and the password policy.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { enroll, wrongCodeOf } from "../lib/authenticator.mjs";
+import { addKey, backEnd, call, password_hash } from "../lib/back_end.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { binary, Node, password } from "../lib/node.mjs";
+import { setupCode } from "../lib/setup.mjs";
+import { adminToken, aged } from "../lib/token.mjs";
+import { until } from "../lib/wait.mjs";
+
+let node, key, shop;
+const operate = (...request) => backEnd(node, adminToken(node))(...request);
+const post = async (path, fields, token = "") => (await call(node, token, "POST", path, fields)).body;
+const logged = (line) => until(`${line}`, () => line.test(node.said));
+const daysUntil = (ms) => Math.round((ms - Date.now()) / 86_400_000);
+
+before(async () => {
+  node = await Node.start({ args: ["--trusted-proxy", "127.0.0.1"] });
+  await node.post("/api/v1/register", { user: "root", password, setup: await setupCode(node) });
+  key = await addKey(node, "shop");
+  shop = backEnd(node, key);
+  await node.accounts("ann", "bob");
+});
+after(() => node?.remove());
+
+test("a failed login is audited with the client's address, and cannot forge a field", async () => {
+  await fetch(`${node.http}/api/v1/login`, { method: "POST", body: JSON.stringify({ user: "bob", password: "x" }),
+    headers: { "content-type": "application/json", "x-forwarded-for": "192.0.2.7" } });
+  await logged(/msg=audit op=account.login user=bob address=192.0.2.7 outcome=bad_credentials/);
+  await post("login", { user: "x outcome=ok", password });
+  await logged(/msg=audit op=account.login address=127.0.0.1 outcome=bad_credentials/);
+});
+
+test("a flood of anonymous failures is rate-limited, and hides no wrong code or 2FA change", async () => {
+  await until("dropped lines", async () => {
+    await post("login", { user: "?", password });
+    return node.said.includes("msg=audit_lines_dropped");
+  });
+  const proof = { user: "ann", password };
+  const { secret, recovery_codes } = await enroll(node, proof);
+  for (let i = 0; i < 10; ++i) await post("login", { ...proof, otp: wrongCodeOf(secret) });
+  await post("login", { ...proof, otp: recovery_codes[0] });
+  await post("second-factor/disable", { ...proof, otp: recovery_codes[1] });
+  await logged(/op=second_factor.disable user=ann otp=recovery_code address=127.0.0.1 outcome=ok/);
+  assert.match(node.said, /op=second_factor.enable user=ann .* outcome=ok/);
+  assert.match(node.said, /op=account.login user=ann otp=recovery_code credential=login:\d+ .* outcome=ok/);
+  assert.equal(node.said.match(/user=ann otp=totp address=127.0.0.1 outcome=(bad_otp|rate_limited)/g).length, 10);
+  for (const text of [password, secret, ...recovery_codes]) assert(!node.said.includes(text));
+});
+
+test("an action on behalf of a user names the key", async () => {
+  await post("commands", { op: "msg.act", as: "bob", conv: "a:none", seq: 1, action: "yes", cid: "c" }, key);
+  await logged(/audit_result by=shop .*op=msg.act as=bob .*credential=key address=127.0.0.1 .*outcome=conv_not_found/);
+});
+
+test("the join of a node is audited", async (t) => {
+  const cluster = await Cluster.start(2);
+  t.after(() => cluster.remove());
+  await until("the audit line", () => cluster.nodes.some(({ said }) =>
+    /role=node op=node.join node=\d+ address="127\S+" outcome=ok/.test(said)));
+});
+
+test("a weak password is rejected wherever it is set, but an existing one logs in", async () => {
+  const person = { user: "cvandermeer", name: "Carol Smith" };
+  await shop("PUT", `users/${person.user}`, { name: person.name, password_hash });
+  const { token } = await post("login", { user: person.user, password: "password" });
+  const { code } = await operate("POST", `admin/users/${person.user}/reset`);
+  for (const weak of ["password", person.user, person.name])
+    for (const [path, fields] of [
+      ...[{}, { invite: "x" }, { setup: "x" }].map((link) => ["register", { ...person, ...link, password: weak }]),
+      ["password", { password: "password", new_password: weak }], [`resets/${code}`, { password: weak }]])
+      assert.match((await post(path, fields, token)).detail, /This password is too/, `${path}: ${weak}`);
+});
+
+test("a stolen token grants no access, even after a renewal or its owner's re-authentication", async () => {
+  await operate("PUT", "admin/settings/registration", { value: "invite" });
+  const stolen = aged(node, (await node.login("root")).token, 301);
+  assert.equal((await post("login", { user: "bob", password, token: stolen })).code, "bad_token");
+  const owner = await post("login", { user: "root", password, token: stolen });
+  const { token } = await post("token", {}, stolen);
+  await shop("PUT", "conversations/a:room", { members: ["root"] });
+  for (const command of [{ op: "invite.create" }, { op: "invite.create", conv: "a:room" },
+    { op: "hook.create", conv: "a:room", name: "x" }, { op: "conv.put", conv: "a:room", check: "" },
+    { op: "user.reset", user: "bob" }, { op: "user.remove", user: "ann", messages: "keep" },
+    ...[{ role: "admin" }, { operator: true }, { disabled: false }, { restricted: false }]
+      .map((change) => ({ op: "user.put", user: "bob", ...change }))]) {
+    const { err } = await post("commands", command, token);
+    assert.deepEqual([err?.code, err?.reason], ["forbidden", "login_too_old"], JSON.stringify(command));
+    assert.equal((await post("commands", command, owner.token)).err, undefined);
+  }
+  assert.equal((await post("admin/keys", { name: "thief" }, token)).reason, "login_too_old");
+  await logged(/op=key.add key=thief .*credential=login:.* outcome=login_too_old/);
+});
+
+test("session-lifetime applies to password logins and old signing keys, but not to back ends", async () => {
+  const first = await post("login", { user: "root", password });
+  assert.equal(daysUntil(first.expires_ms), 30);
+  await operate("PUT", "admin/settings/session-lifetime", { value: "90d" });
+  assert.equal(daysUntil((await post("token", {}, first.token)).expires_ms), 90);
+  await shop("PUT", "users/customer", {});
+  assert.equal(daysUntil((await shop("POST", "users/customer/token", {})).expires_ms), 7);
+  await operate("POST", "admin/token-key/rotate", {});
+  // The file ends with the time at which the older keys expire.
+  assert.equal(daysUntil(Number(readFileSync(join(node.data, "token.key")).subarray(-8).readBigUInt64LE())), 90);
+});
+
+test("at the cluster version of 1.0.0, tokens last 7 days and the new features must wait", async (t) => {
+  const old = await Node.start({ program: `${binary}-older`, wrap: ["env", "PRETEND_VERSION=3"] });
+  t.after(() => old.remove());
+  await old.accounts("ann");
+  assert.equal(daysUntil((await enroll(old, { user: "ann", password })).expires_ms), 7);
+  for (const request of [["PUT", "admin/settings/session-lifetime", { value: "90d" }], ["GET", "admin/second-factors"]])
+    assert.equal((await call(old, adminToken(old), ...request)).body.code, "upgrade_pending");
+});
