@@ -1,4 +1,5 @@
-// Where a list of messages is scrolled to. It follows the end when new ones arrive.
+// Where a list of messages is scrolled to. It stays at the newest message until the reader
+// scrolls away, whatever changes the size of the list or of its rows.
 
 /** This close to the end, in CSS pixels, the reader counts as being there. */
 const AT_END = 60;
@@ -11,18 +12,24 @@ export class ScrollPosition {
   #hasNewer = false;
   #scroller;
   #knownTop = 0;
+  #knownHeight = 0;
 
-  constructor(scroller, onMove) {
+  constructor(scroller, content, onMove) {
     this.#scroller = scroller;
     scroller.addEventListener("scroll", () => {
-      this.#measure();
+      if (this.follows && !this.#hasNewer)
+        this.#noticeScroll();
+      else
+        this.#measure();
       onMove();
     });
-    new ResizeObserver(() => {
+    const sizes = new ResizeObserver(() => {
       this.#noticeScroll();
       if (this.follows)
         this.toEnd();
-    }).observe(scroller);
+    });
+    for (const element of [scroller, content])
+      sizes.observe(element, { box: "border-box" });
   }
 
   get isNearStart() {
@@ -40,7 +47,7 @@ export class ScrollPosition {
 
   toEnd() {
     this.#scroller.scrollTop = this.#scroller.scrollHeight;
-    this.#knownTop = this.#scroller.scrollTop;
+    this.#remember();
     this.follows = true;
   }
 
@@ -74,13 +81,24 @@ export class ScrollPosition {
 
   #measure() {
     this.follows = !this.#hasNewer && this.#distanceToEnd < AT_END;
+    this.#remember();
+  }
+
+  #remember() {
     this.#knownTop = this.#scroller.scrollTop;
+    this.#knownHeight = this.#scroller.clientHeight;
   }
 
   /** The scroll event comes a frame late. A redraw before it must not pull
-   * readers back who have just left the end. */
+   * readers back who have just left the end. But the browser also scrolls when the list
+   * changes its height, by less than the height of the window. */
   #noticeScroll() {
-    if (this.follows && this.#scroller.scrollTop < this.#knownTop - 1)
+    if (!this.follows)
+      return;
+    const movedUp = this.#knownTop - this.#scroller.scrollTop;
+    if (this.#scroller.clientHeight !== this.#knownHeight && movedUp < innerHeight)
+      this.toEnd();
+    else if (movedUp > 1)
       this.#measure();
   }
 }

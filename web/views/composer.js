@@ -242,8 +242,8 @@ export class Composer {
   }
 
   /** Starts to edit a message. The draft of a new one comes back afterwards. */
-  edit({ conv, seq, body, files }) {
-    const message = { conv, seq, body, files };
+  edit({ conv, seq, id, body, files }) {
+    const message = { conv, seq, id, body, files };
     this.#show(this.#edited ? this.#below : this.input.value,
                { message, text: textOf(message) });
     this.#keep();
@@ -383,8 +383,12 @@ export class Composer {
   /** Fits the box, the button and the card of a link to the text. */
   #fit() {
     const { input } = this;
+    // If the box shrank during the measurement, the browser would scroll the messages.
+    const box = input.parentElement;
+    box.style.minHeight = getComputedStyle(box).height;
     input.style.height = "auto";
     input.style.height = `${input.scrollHeight}px`;
+    box.style.minHeight = "";
     const excess = this.#excessBytes;
     this.problem.textContent = excess > 0
       ? tn("Too long by {count} byte.", "Too long by {count} bytes.", excess) : "";

@@ -52,7 +52,7 @@ export class MessageList {
       showReaders: (tick, seq) => showReaders(tick, seq, store),
     };
     this.#build(label);
-    this.position = new ScrollPosition(this.scroller, () => {
+    this.position = new ScrollPosition(this.scroller, this.#list, () => {
       this.#rows.followView();
       onMove();
     });

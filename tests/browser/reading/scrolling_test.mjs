@@ -62,6 +62,43 @@ describe("scrolling", { skip: !chromiumIsHere() && "needs Chromium", timeout: 60
   after(() => browser?.close());
   afterEach(() => anna.leave());
 
+  it("only the reader's own scrolling leaves the end", async () => {
+    await openGroup(80);
+    const scroller = page.locator(".scroller");
+    const distanceToEnd = () => scroller.evaluate(async element => {
+      await new Promise(requestAnimationFrame);
+      await new Promise(requestAnimationFrame); // scroll events come a frame late
+      return element.scrollHeight - element.scrollTop - element.clientHeight;
+    });
+    const staysAfter = async (what, action) => {
+      await action;
+      assert.ok(await distanceToEnd() <= 1, what);
+    };
+    const receive = text => {
+      node.tellEntry(group.say("ben", text));
+      return anna.sees(text);
+    };
+    for (const key of [..."ab\ncd\nef\ngh\ni", "Backspace", "Backspace"])
+      await staysAfter(key, page.locator("#composer").press(key === "\n" ? "Shift+Enter" : key));
+    await staysAfter("a new message", receive("incoming"));
+    await staysAfter("sending", page.keyboard.press("Enter").then(() => sees(82)));
+    await staysAfter("the reply bar", anna.act("incoming", "Reply"));
+    for (const [width, height] of [[1280, 400], [390, 844], [1280, 800]])
+      await staysAfter(`a window of ${width} x ${height}`, page.setViewportSize({ width, height }));
+    await staysAfter("a row that grows", anna.message("incoming").evaluate(row => { row.style.height = "300px"; }));
+    await staysAfter("a bar that is replaced", page.locator(".composer:visible").evaluate(composer => {
+      composer.style.display = "none";
+      composer.getBoundingClientRect();
+      Object.assign(composer.style, { display: "", paddingTop: "100px" });
+    }));
+
+    await scroller.evaluate(element => { element.scrollTop -= 200; });
+    await distanceToEnd();
+    await page.locator("#composer").press("Shift+Enter");
+    await receive("later");
+    assert.ok(await distanceToEnd() > 200);
+  });
+
   it("a long history needs few elements, never jumps, and keeps the place", async t => {
     await openGroup(MESSAGES, { others: 3000, textOf: seq => seq % 7 ? "short" : "three\nshort\nlines" });
     await page.keyboard.press("Control+k"); // loads all conversations
