@@ -7,9 +7,10 @@ and logs them in. `types` has the objects of the protocol.
 
 from . import account, types
 from .client import CaucusClient
+from .cursor_file import CursorFile
 from .errors import CaucusError
 from .server import CaucusServer
 from .webhook import sign_webhook, verify_webhook
 
-__all__ = ["CaucusClient", "CaucusError", "CaucusServer", "account", "sign_webhook", "types",
-           "verify_webhook"]
+__all__ = ["CaucusClient", "CaucusError", "CaucusServer", "CursorFile", "account",
+           "sign_webhook", "types", "verify_webhook"]

@@ -92,16 +92,16 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     # -- events ----------------------------------------------------------------
 
     async def events(
-            self, *, after: str = "", types: Iterable[str] = (),
+            self, *, after: str | None = "", types: Iterable[str] = (),
             save: Callable[[str], object] | None = None,
     ) -> AsyncIterator[Event]:
         """All events of the cluster, for ever, each with its `cursor`.
 
         Waits through failures of Caucus. `after` is the cursor behind which to
         begin; without it, begins now. `save(cursor)` is called when your loop
-        has finished with an event: keep the cursor, and pass it as `after` when
-        your program starts again. `types` are the events to get, such as
-        ["message"].
+        has finished with an event: keep the cursor in a `CursorFile`, and pass it as
+        `after` when your program starts again. `types` are the events to get, such
+        as ["message"].
         """
         async def keep(cursor: str) -> None:
             saving = save(cursor) if save else None
