@@ -38,8 +38,9 @@ export interface Outbox<B = Body> {
   all(): OutboxEntry<B>[];
   /** Returns the messages of one conversation. */
   of(conv: string): OutboxEntry<B>[];
-  /** Returns the message with this `cid`. */
-  get(cid: string): OutboxEntry<B> | undefined;
+  /** Returns the message with this `cid`. The scope of a `cid` is one conversation, so
+   * this throws a TypeError if `conv` is missing and several conversations use it. */
+  get(cid: string, conv?: string): OutboxEntry<B> | undefined;
 }
 
 /** Where a client keeps its cache. It may lose all records at any time, but never only some. */
@@ -223,7 +224,7 @@ export class CaucusClient<B extends object = Body> {
    * the message that it answers. `files` has up to 10 results of `upload`, to
    * which you may add `width`, `height`, `preview` and `thumbnail`. */
   send(conv: string, body: B, mentions?: string[],
-       options?: ButtonOptions & { cid?: string; reply_to?: number; thread_only?: boolean;
+       options?: ButtonOptions & { cid?: string; reply_to?: number; reply_to_id?: string; thread_only?: boolean;
                    mentions_all?: "here" | "everyone"; files?: FileRef[];
                    /** The answer of `previewLink`, or its `code`. */
                    link_preview?: string | Answer<"link.preview"> }): Promise<Ack>;
@@ -250,9 +251,9 @@ export class CaucusClient<B extends object = Body> {
    * those that the user may not read. A `url` needs no token. */
   fileLinks(ids: string[]): Promise<{ links: FileUrl[] }>;
   /** Sends a message again that was given up. It keeps its cid. */
-  retry(cid: string): void;
+  retry(cid: string, conv?: string): void;
   /** Drops a message from the outbox. Its `send` rejects with `discarded`. */
-  discard(cid: string): void;
+  discard(cid: string, conv?: string): void;
   /** Sends messages that another client of the user has saved and left behind.
    * They keep their cid: even if both clients send one, it is stored once. */
   takeOver(saved: Unsent<B>[]): void;
@@ -375,7 +376,7 @@ export function baseOf(url: string): string;
 // -- buttons --
 
 /** A message, or the answer of `send`. */
-export type SeenMessage = Pick<Message, "conv" | "seq" | "edited">;
+export type SeenMessage = Pick<Message, "conv" | "seq" | "edited"> & { id?: string };
 
 /** Clicks a button of `message`, as you have seen it. Rejects with `conflict` if another click
  * has won, or if the message was edited since. In a poll, "" takes the vote back. */

@@ -51,6 +51,7 @@ import { ReconnectingSocket } from "./client/reconnecting_socket.js";
 import { Outbox } from "./client/outbox.js";
 import { requestPersistently } from "./client/persistent.js";
 import { Rights } from "./client/rights.js";
+import { Preconditions } from "./client/rollback.js";
 import { Sender } from "./client/sender.js";
 import { Choice, Status } from "./client/status.js";
 import { writeStream } from "./client/streams/stream_writer.js";
@@ -90,6 +91,7 @@ export class CaucusClient extends Commands {
   #socket;
   #inbox;
   #sender;
+  #preconditions;
   #catchUp;
   #keeper;
   #status;
@@ -107,6 +109,7 @@ export class CaucusClient extends Commands {
     this.#timers = options.timers ?? realTimers;
     this.outbox = new Outbox(options.outboxStore);
     this.#socket = this.#makeSocket();
+    this.#preconditions = new Preconditions(this, this.#socket, () => this.#catchUp.isVerified);
     const shared = { outbox: this.outbox, socket: this.#socket,
                      timers: this.#timers };
     this.#status = new Status({ ...shared, random: this.#options.random });
@@ -130,7 +133,7 @@ export class CaucusClient extends Commands {
     });
     this.on("state", ({ state }) => this.#catchUp.takeState(state));
     this.#sender = new Sender({
-      ...shared, random: this.#options.random,
+      ...shared, random: this.#options.random, preconditions: this.#preconditions,
       onChange: (conv, cid) => this.emit("outbox", { conv, cid }),
       onAck: (entry, ack) => this.#inbox.takeAck(entry, ack),
     });
@@ -244,6 +247,7 @@ export class CaucusClient extends Commands {
    * the state is "online". */
   async #greet(connection) {
     await this.cache.loaded;
+    this.#catchUp.planRollbackCheck();
     const { device, agent } = this.#options;
     const status = this.#status.unsaid;
     this.#active.unsaid = null;
@@ -272,11 +276,12 @@ export class CaucusClient extends Commands {
     return this.#socket.request(op, checkedFields(fields));
   }
 
-  async persist(op, fields) {
+  async persist(op, fields = {}) {
     toJson(checkedFields(fields)); // throws now, even without a connection
     const { random } = this.#options;
-    return requestPersistently(
-      { socket: this.#socket, timers: this.#timers, random }, op, fields);
+    const preconditions = this.#preconditions;
+    return requestPersistently({ socket: this.#socket, preconditions, timers: this.#timers, random },
+                               op, preconditions.add(op, fields));
   }
 
   _read(op, fields, options) {
@@ -302,18 +307,17 @@ export class CaucusClient extends Commands {
 
   async send(conv, body, mentions, options = {}) {
     checkedOptions(options, "cid", "mentions_all", "reply_to", "thread_only", "files",
-                   "link_preview", "actions", "once", "for");
+                   "reply_to_id", "link_preview", "actions", "once", "for");
     if (mentions && !Array.isArray(mentions))
       throw new TypeError("mentions must be a list; the options are the fourth argument");
     const reply_to = options.reply_to ?? undefined;
     const files = [...options.files ?? []];
     checkedFields({ conv });
     const cid = options.cid ?? randomId();
-    if (this.outbox.get(cid))
-      throw new CaucusError("conflict", "A message with this cid is being sent.");
     // Copies what the node will store, so that later changes to `body` do no
     // harm.
     const entry = JSON.parse(toJson({ conv, cid, body, mentions, reply_to,
+                                      reply_to_id: options.reply_to_id,
                                       thread_only: options.thread_only || undefined,
                                       mentions_all: options.mentions_all,
                                       link_preview: options.link_preview,
@@ -321,7 +325,8 @@ export class CaucusClient extends Commands {
                                         actions: options.actions, once: options.once,
                                         for: options.for },
                                       ...(files.length > 0 && { files }) }));
-    const { promise } = this.outbox.add({ ...entry, at: this.#timers.now() });
+    const promise = this.outbox.add({ ...this.#preconditions.add("msg.send", entry),
+                                      at: this.#timers.now(), hasChosenCid: cid === options.cid });
     this.emit("outbox", { conv, cid });
     return promise;
   }
@@ -355,14 +360,18 @@ export class CaucusClient extends Commands {
       this.emit("outbox", { conv });
   }
 
-  retry(cid) {
-    this.#sender.retry(cid);
+  retry(cid, conv) {
+    const entry = this.outbox.get(cid, conv);
+    if (entry)
+      this.#sender.retry(entry);
   }
 
-  discard(cid) {
-    const conv = this.outbox.get(cid)?.conv;
-    this.outbox.discard(cid);
-    this.emit("outbox", { conv, cid });
+  discard(cid, conv) {
+    const entry = this.outbox.get(cid, conv);
+    if (!entry)
+      return;
+    this.outbox.discard(entry);
+    this.emit("outbox", { conv: entry.conv, cid });
   }
 
   async create(options) {

@@ -10,7 +10,7 @@ export type ConversationSummary<B = Body> = Pick<Conversation<B>,
   | "data" | "read" | "unread" | "firstUnread" | "mentioned" | "notify" | "last" | "activeAt"
   | "unreadReplies" | "folder" | "draft">;
 
-/** After a failure, call the client's `retry(cid)` or `discard(cid)`. */
+/** After a failure, call the client's `retry(cid, conv)` or `discard(cid, conv)`. */
 export type UnsentSnapshot<B = Body> = Readonly<Omit<Unsent<B>, "user" | "refusal">
   & ({ state: "sending"; error?: undefined } | { state: "failed"; error: CaucusError })>;
 

@@ -48,7 +48,7 @@ export function reportMessage(store, message) {
   const reason = h("input", { maxlength: REASON_MAX, autocomplete: "off",
                               autofocus: true, dir: "auto" });
   async function send() {
-    await store.client.report(message.conv, message.seq, reason.value.trim());
+    await store.client.report(message.conv, message.seq, reason.value.trim(), { id: message.id });
     dialog.close();
     store.emit("problem", { text: t("Reported to the admins.") });
   }

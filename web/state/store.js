@@ -263,32 +263,32 @@ export class Store extends People {
   }
 
   /** Replaces the text of a message and keeps all other fields of its body. */
-  edit({ conv, seq, body }, typed) {
+  edit({ conv, seq, id, body }, typed) {
     return this.attempt(() => this.mentions.resolve(conv, typed, ({ text, ...named }) => {
-      const edit = options => this.client.edit(conv, seq, { ...body, text }, options);
+      const edit = options => this.client.edit(conv, seq, { ...body, text }, { id, ...options });
       return edit(named).catch(
         error => error.code === "upgrade_pending" ? edit() : Promise.reject(error));
     }));
   }
 
-  deleteMessage({ conv, seq }) {
-    return this.attempt(() => this.client.deleteMessage(conv, seq));
+  deleteMessage({ conv, seq, id }) {
+    return this.attempt(() => this.client.deleteMessage(conv, seq, { id }));
   }
 
-  stopMessage({ conv, seq }) {
-    return this.attempt(() => this.client.closeMessage(conv, seq, "cancelled"));
+  stopMessage({ conv, seq, id }) {
+    return this.attempt(() => this.client.closeMessage(conv, seq, "cancelled", { id }));
   }
 
   /** Adds or removes the user's reaction. Ignores further calls until the first
    * one has finished, because its outcome is not known before. */
-  async toggleReaction({ conv, seq, reactions = {} }, reaction) {
+  async toggleReaction({ conv, seq, id, reactions = {} }, reaction) {
     const key = `${conv} ${seq} ${reaction}`;
     if (this.#reacting.has(key))
       return;
     const users = usersOf(reactions, reaction);
     this.#reacting.add(key);
     await this.attempt(() => this.client.react(
-      conv, seq, reaction, !users.includes(this.me)));
+      conv, seq, reaction, !users.includes(this.me), { id }));
     this.#reacting.delete(key);
   }
 
@@ -298,9 +298,9 @@ export class Store extends People {
     return this.mayHere("pin") && (kind === "direct" || role !== "member" || open);
   }
 
-  togglePin({ conv, seq }) {
+  togglePin({ conv, seq, id }) {
     return this.attempt(
-      () => this.client.pin(conv, seq, !this.pins.has(seq)));
+      () => this.client.pin(conv, seq, !this.pins.has(seq), { id }));
   }
 
   toggleContact(user) {

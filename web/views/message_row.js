@@ -44,8 +44,8 @@ function reactorsOf(users, { profiles }) {
 
 /** Changes with the text of a message. */
 export function textVersionOf(message) {
-  const { edited, deleted, stream } = message;
-  return [edited, deleted, stream, textOf(message).length, hasCodes()].join();
+  const { id, edited, deleted, stream } = message;
+  return [id, edited, deleted, stream, textOf(message).length, hasCodes()].join();
 }
 
 /** Returns `rowOf(message)` for `reconcile`. If the message breaks its row, this shows

@@ -13,9 +13,11 @@ const PAGE_MAX = 100;
 const isClick = ({ ev }) => ev === "message.acted";
 const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
 
-export async function click(caucus, { conv, seq, edited }, action, options = {}) {
+export async function click(caucus, { conv, seq, id, edited }, action, options = {}) {
   checkedOptions(options, "cid");
-  return caucus.act(conv, seq, action, { ...edited && { edited }, ...options });
+  // Over HTTP, there is no `hello` that says whether the server accepts the id.
+  return caucus.act(conv, seq, action,
+                    { ...edited && { edited }, ...id && caucus.hello && { id }, ...options });
 }
 
 function nextReady(client) {
@@ -81,7 +83,7 @@ function watchMessage(caucus, conv, seq, wake) {
   return () => stops.forEach(stop => stop());
 }
 
-export async function waitForDecision(caucus, { conv, seq }, options = {}) {
+export async function waitForDecision(caucus, { conv, seq, id }, options = {}) {
   const { signal } = checkedOptions(options, "signal");
   let wake;
   let timer;
@@ -93,7 +95,7 @@ export async function waitForDecision(caucus, { conv, seq }, options = {}) {
       signal?.throwIfAborted();
       // Before the read, so that no event falls between the two.
       const changed = new Promise(resolve => { wake = resolve; });
-      const decided = await readDecision(caucus, conv, seq);
+      const decided = await readDecision(caucus, conv, seq, id);
       if (decided)
         return decided;
       timer = setTimeout(wake, caucus.state === "online" ? REREAD_WITH_EVENTS_MS : REREAD_MS);
@@ -107,7 +109,7 @@ export async function waitForDecision(caucus, { conv, seq }, options = {}) {
 }
 
 /** Undefined: nobody has decided yet, or Caucus cannot answer just now. */
-async function readDecision(caucus, conv, seq) {
+async function readDecision(caucus, conv, seq, id) {
   let message;
   try {
     [message] = (await caucus.getMessages(conv, [seq], { seen: seq })).messages;
@@ -116,7 +118,7 @@ async function readDecision(caucus, conv, seq) {
       return undefined;
     throw error;
   }
-  if (!message?.body)
+  if (!message?.body || (id && message.id !== id)) // a rollback reuses seqs
     throw new CaucusError("message_not_found", "The message does not exist, or was deleted.");
   if (!message.once)
     throw new TypeError("waitForDecision needs a message that was sent with `once`");

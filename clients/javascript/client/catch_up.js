@@ -4,6 +4,7 @@
 
 import { retryWaitMs } from "./backoff.js";
 import { CaucusError } from "./errors.js";
+import { isRolledBack, newestEntries } from "./rollback.js";
 
 const PAGE = 100;
 /** So many of the longest ids fit into a frame. The node repeats the entries of
@@ -36,6 +37,8 @@ export class CatchUp {
   /** conv -> head: what the inbox had before it lost its cursor, until the list
    * confirms it. */
   #unconfirmed = new Map();
+  /** The newest entries from before this connection, until the server has confirmed one. */
+  #unverified = [];
   /** Whether the inbox had all conversations before it lost its cursor. */
   #hadAll = false;
   /** Where the list of all conversations goes on. */
@@ -57,6 +60,17 @@ export class CatchUp {
   constructor(options) {
     this.#options = options;
     this.#inbox = options.inbox;
+  }
+
+  /** Whether the rollback check has finished. */
+  get isVerified() {
+    return this.#unverified.length === 0 && this.#unconfirmed.size === 0;
+  }
+
+  /** Call this before `hello`, because entries from the new connection prove nothing. */
+  planRollbackCheck() {
+    if (this.#cursor !== null && this.#unverified.length === 0)
+      this.#unverified = newestEntries(this.#inbox.conversations);
   }
 
   /** Catches up on a new connection. Returns whether the cursor was enough.
@@ -86,6 +100,7 @@ export class CatchUp {
 
   /** The next round lists the conversations again. */
   dropCursor() {
+    this.planRollbackCheck();
     this.#cursor = null;
   }
 
@@ -187,7 +202,7 @@ export class CatchUp {
     this.#isRunning = true;
     this.#isBehind = false;
     try {
-      const resumed = this.#cursor !== null && await this.#sync(round);
+      const resumed = await this.#resume(round);
       if (!resumed)
         await this.#listNewest(round);
       while (!this.hasAll && !round.problem
@@ -225,6 +240,30 @@ export class CatchUp {
 
   // -- with a cursor ----------------------------------------------------------
 
+  /** Returns whether the cursor was enough. Both requests share one round trip. */
+  async #resume(round) {
+    const unreadable = [];
+    const [synced, rolledBack] = await Promise.all([
+      this.#cursor !== null && this.#sync(round),
+      isRolledBack(round.connection, this.#unverified, conv => unreadable.push(conv))
+        .catch(error => { round.problem = error; })]);
+    if (rolledBack)
+      this.#distrustAll();
+    else if (rolledBack === false)
+      this.#unverified = [];
+    // `gone` does not list a conversation whose creation was rolled back.
+    unreadable.forEach(conv => this.#inbox.recheck(conv));
+    return synced && !rolledBack;
+  }
+
+  /** After a restore or a rollback, the same seqs may belong to other entries. */
+  #distrustAll() {
+    this.#cursor = null;
+    this.#unverified = [];
+    for (const conv of this.#inbox.conversations.keys())
+      this.#unconfirmed.set(conv, Infinity);
+  }
+
   /** Returns false if the node cannot use the cursor. */
   async #sync(round) {
     const { conversations } = this.#inbox;
@@ -254,11 +293,9 @@ export class CatchUp {
   #takeRefusal(error) {
     if (error.retry && error.code !== "internal")
       throw error;
-    this.dropCursor();
-    // After a restore, the same seqs may belong to other entries.
+    this.#cursor = null;
     if (error.code === "cursor_expired")
-      for (const conv of this.#inbox.conversations.keys())
-        this.#unconfirmed.set(conv, Infinity);
+      this.#distrustAll();
   }
 
   #takeChanges({ gone = [], conversations }, heads) {
@@ -348,10 +385,12 @@ export class CatchUp {
   save() {
     return this.#cursor === null || this.#unconfirmed.size > 0 ? null
       : { cursor: this.#cursor, touched: [...this.#touched], hasAll: this.hasAll,
+          unverified: this.#unverified,
           importantAfter: this.hasAll ? undefined : this.#importantAfter };
   }
 
-  restore({ cursor, touched, hasAll, importantAfter }) {
+  restore({ cursor, touched, hasAll, importantAfter, unverified = [] }) {
+    this.#unverified = unverified;
     this.#importantAfter = importantAfter;
     this.#cursor = cursor;
     this.#touched = new Set(touched);

@@ -352,7 +352,7 @@ export class Conversation {
   forget(start) {
     this.log = new MessageLog(start, this.#user);
     this.unfinished.clear();
-    Object.assign(this, { unreadReplies: [], repliesAsOf: 0, threadMarks: {} });
+    Object.assign(this, { unreadReplies: [], repliesAsOf: 0, threadMarks: {}, lastClose: null });
     this.read = 0;
     this.delivered = 0;
     this.#listed = null;

@@ -40,6 +40,7 @@ export class Inbox {
   #streams;
   /** conv -> {promise, isStale, wasAdded}: the requests for rows. */
   #asked = new Map();
+  #rechecked = new Set();
 
   /** `emit(name, detail)`: for the events that caucus.js lists.
    * `onMarked(conv)`: the node may have stored a mark, for which it sends no event.
@@ -97,6 +98,9 @@ export class Inbox {
     if (restored) {
       restored.forget(startOf(row));
       this.marks.drop(row.conv);
+      for (const entry of this.#outbox.pending(row.conv))
+        if (entry.state === "acked") // the server may have lost it
+          this.#outbox.setState(entry, "queued");
     }
     this.#doubtRow(row.conv);
     this.takeRow(row, isRestored);
@@ -113,6 +117,12 @@ export class Inbox {
   #reloadRow(conv) {
     this.#doubtRow(conv);
     this.loadRow(conv).catch(() => {});
+  }
+
+  /** The next `loadMissing` asks whether the user is still in this conversation. */
+  recheck(conv) {
+    if (this.conversations.has(conv))
+      this.#rechecked.add(conv);
   }
 
   /** Loads the row of a conversation. Returns the Conversation. */
@@ -195,8 +205,8 @@ export class Inbox {
     this.#doubtRow(conv);
     if (!this.conversations.has(conv))
       return;
-    for (const { cid } of this.#outbox.of(conv))
-      this.#outbox.discard(cid);
+    for (const entry of this.#outbox.pending(conv))
+      this.#outbox.discard(entry);
     this.forget(conv);
   }
 
@@ -380,7 +390,7 @@ export class Inbox {
   loadMissing() {
     for (const one of this.conversations.values()) {
       this.#holes.lookAt(one);
-      if (one.unknown || one.wantsRow)
+      if (this.#rechecked.delete(one.conv) || one.unknown || one.wantsRow)
         this.loadRow(one.conv).catch(() => {});
     }
   }
@@ -393,9 +403,10 @@ export class Inbox {
   /** Takes messages out of the outbox that are now in the conversation. */
   #settle(messages) {
     for (const { conv, seq, id, ts, from, cid } of messages) {
-      if (from !== this.me || !this.#outbox.get(cid))
+      const entry = from === this.me && this.#outbox.get(cid, conv);
+      if (!entry)
         continue;
-      this.#outbox.settle(cid, { conv, seq, id, ts });
+      this.#outbox.settle(entry, { conv, seq, id, ts });
       this.#emit("outbox", { conv, cid });
     }
   }
@@ -403,9 +414,9 @@ export class Inbox {
   #restart(one, start) {
     const joined = one.restart(start);
     this.#streams.load(one);
-    for (const { cid, state, outcome } of this.#outbox.of(one.conv))
-      if (state === "acked" && outcome.seq <= one.log.base)
-        this.#outbox.settle(cid, outcome);
+    for (const entry of this.#outbox.pending(one.conv))
+      if (entry.state === "acked" && entry.outcome.seq <= one.log.base)
+        this.#outbox.settle(entry, entry.outcome);
     this.loadRow(one.conv).catch(() => {});
     this.#emit("restarted", one);
     this.#announce(one, joined);

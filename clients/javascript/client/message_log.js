@@ -25,6 +25,8 @@ export class MessageLog {
   firstSeq = 1;
   /** Messages and notices of the run, in rising seq. */
   lines = [];
+  /** {seq, id} of the newest entry of any kind that has joined the run, or null. */
+  newest = null;
   #held = new Map();
   #early = [];
   #user;
@@ -110,6 +112,7 @@ export class MessageLog {
   }
 
   #take(entry) {
+    this.newest = { seq: entry.seq, id: entry.id };
     if (isLine(entry))
       this.lines.push(entry);
     else if (isChange(entry))

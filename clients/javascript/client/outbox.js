@@ -1,7 +1,20 @@
 // Messages that were sent and are not in the conversation yet. They
-// keep their `cid`, so it is safe to send them again after any failure.
+// keep their `cid`, so it is safe to send them again after any failure. As on the
+// server, the scope of a `cid` is one user in one conversation.
 
 import { CaucusError } from "./errors.js";
+
+/** The fields of an entry that go to the server. */
+function contentOf({ conv, cid, body, mentions, mentions_all, reply_to, thread_only, files,
+                     buttons, link_preview }) {
+  return { conv, cid, body, mentions, ...(mentions_all && { mentions_all }),
+           ...(reply_to !== undefined && { reply_to }), ...(files && { files }),
+           ...(thread_only && { thread_only }), ...(buttons && { buttons }),
+           ...(link_preview && { link_preview }) };
+}
+
+/** A message that was written before the first `hello` has no user. */
+const isSameUser = (a, b) => !a || !b || a === b;
 
 /**
  * The states of an entry:
@@ -14,7 +27,7 @@ export class Outbox {
   /** The user whose messages are shown and sent. Messages of other users wait
    * until these log in again, and are never sent in another name. */
   user = null;
-  #entries = new Map();
+  #entries = new Set();
   #store;
 
   /** `store`: {load() -> entries, save(entries)}, keeps entries over
@@ -27,97 +40,107 @@ export class Outbox {
   /** Adds saved entries, for example of a page that was closed. Returns the
    * conversations of those that are new here. */
   adopt(saved) {
-    const fresh = saved.filter(({ cid }) => !this.#entries.has(cid));
+    const held = [...this.#entries];
+    const fresh = saved.filter(({ user, conv, cid }) => !held.some(
+      entry => entry.cid === cid && entry.conv === conv && isSameUser(entry.user, user)));
     for (const { refusal, ...entry } of fresh)
-      this.#entries.set(entry.cid, refusal
+      this.#entries.add(refusal
         ? { ...entry, state: "failed", outcome: CaucusError.fromWire(refusal) }
         : { ...entry, state: "queued" });
     return new Set(fresh.map(({ conv }) => conv));
   }
 
-  /** Adds an entry and returns it. Its `promise` resolves with the ack. */
-  add(entry) {
-    const added = { ...entry, user: this.user, state: "queued" };
-    added.promise = new Promise((resolve, reject) => {
-      added.resolve = resolve;
-      added.reject = reject;
-    });
-    this.#entries.set(added.cid, added);
-    this.#save();
-    return added;
+  /** Adds a message, and returns a promise of its ack. As on the server, a retry gets the
+   * same ack, other content is a `conflict`, and a failed message leaves its `cid` free. */
+  add(message) {
+    let entry = this.get(message.cid, message.conv);
+    if (!entry || entry.state === "failed") {
+      this.#entries.delete(entry);
+      this.#entries.add(entry = { ...message, user: this.user, state: "queued" });
+      this.#save();
+    } else if (JSON.stringify(contentOf(entry)) !== JSON.stringify(contentOf(message))) {
+      throw new CaucusError("conflict", "Another message with this cid is being sent.");
+    }
+    return entry.promise ??= new Promise(
+      (resolve, reject) => Object.assign(entry, { resolve, reject }));
   }
 
-  get(cid) {
-    return this.#entries.get(cid);
+  get(cid, conv) {
+    const found = this.pending(conv).filter(entry => entry.cid === cid);
+    if (conv === undefined && found.length > 1)
+      throw new TypeError("several conversations use this cid: pass conv as the second argument");
+    return found[0];
   }
 
-  /** All entries of the user, in the order in which they were written. */
+  /** The user's entries in one or all conversations, in the order of writing. */
+  pending(conv) {
+    return [...this.#entries].filter(
+      entry => entry.conv === (conv ?? entry.conv) && isSameUser(entry.user, this.user));
+  }
+
   all() {
-    return [...this.#entries.values()].filter(
-      ({ user }) => !user || !this.user || user === this.user);
+    return this.of();
   }
 
+  /** The entries to show: not those that the conversation shows already. */
   of(conv) {
-    return this.all().filter(entry => entry.conv === conv);
+    return this.pending(conv).filter(({ isInLog, state }) => !isInLog || state === "failed");
   }
 
   conversations() {
-    return new Set(this.all().map(entry => entry.conv));
+    return new Set(this.pending().map(entry => entry.conv));
   }
 
   /** The next entry to send, or null. A conversation sends only one at a time,
    * so that messages arrive in the order in which they were written. */
   next(conv) {
-    const entries = this.of(conv);
+    const entries = this.pending(conv);
     if (entries.some(entry => entry.state === "sending"))
       return null;
     return entries.find(entry => entry.state === "queued") ?? null;
   }
 
-  setState(cid, state, outcome = null) {
-    const entry = this.#entries.get(cid);
-    if (!entry)
+  setState(entry, state, outcome = null) {
+    if (!this.#entries.has(entry))
       return;
     const wasFailed = entry.state === "failed";
     entry.state = state;
     entry.outcome = outcome;
     if (state === "acked")
       entry.resolve?.(outcome);
-    if (state === "failed")
+    if (state === "failed") {
       entry.reject?.(outcome);
+      entry.promise = null;
+    }
     if (wasFailed || state === "failed")
       this.#save();
   }
 
-  /** Removes a message that is in the conversation now. `ack`: {conv, seq, id,
-   * ts}. */
-  settle(cid, ack) {
-    const entry = this.#entries.get(cid);
-    if (!entry)
+  /** The conversation has a message with this entry's `cid`. `ack`: {conv, seq, id, ts}.
+   * A `cid` that the caller chose may have been used for other content, so only the
+   * server's response completes such an entry. */
+  settle(entry, ack) {
+    entry.isInLog = true;
+    if (entry.hasChosenCid && entry.state !== "acked")
       return;
-    this.#entries.delete(cid);
+    this.#entries.delete(entry);
     entry.resolve?.(ack);
     this.#save();
   }
 
-  discard(cid) {
-    const entry = this.#entries.get(cid);
-    this.#entries.delete(cid);
-    entry?.reject?.(new CaucusError("discarded"));
+  discard(entry) {
+    this.#entries.delete(entry);
+    entry.reject?.(new CaucusError("discarded"));
     this.#save();
   }
 
   #save() {
-    this.#store?.save([...this.#entries.values()].map(
-      ({ conv, cid, body, mentions, mentions_all, reply_to, thread_only, files,
-         buttons, link_preview, at, user, state, outcome }) =>
-        ({ conv, cid, body, mentions, at, ...(user && { user }),
-           ...(mentions_all && { mentions_all }),
-           ...(reply_to !== undefined && { reply_to }), ...(files && { files }),
-           ...(thread_only && { thread_only }), ...(buttons && { buttons }),
-           ...(link_preview && { link_preview }),
-           ...(state === "failed" && { refusal: {
-             code: outcome.code, text: outcome.message,
-             retry: outcome.retry } }) })));
+    this.#store?.save([...this.#entries].map(entry => {
+      const { at, user, reply_to_id, hasChosenCid, state, outcome } = entry;
+      return { ...contentOf(entry), at, ...(user && { user }),
+               ...(reply_to_id && { reply_to_id }), ...(hasChosenCid && { hasChosenCid }),
+               ...(state === "failed" && { refusal: {
+                 code: outcome.code, text: outcome.message, retry: outcome.retry } }) };
+    }));
   }
 }

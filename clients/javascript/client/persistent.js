@@ -7,12 +7,12 @@ import { retryWaitMs } from "./backoff.js";
 const WITHIN_MS = 30_000;
 
 /** Returns the `ok` of a command, or throws CaucusError. */
-export async function requestPersistently({ socket, timers, random }, op,
+export async function requestPersistently({ socket, preconditions, timers, random }, op,
                                           fields) {
   const until = timers.now() + WITHIN_MS;
   for (let tries = 1; ; ++tries) {
     try {
-      return await socket.request(op, fields);
+      return await preconditions.request(op, fields);
     } catch (error) {
       const delayMs = retryWaitMs(error, tries, random);
       if (!error.retry || timers.now() + delayMs > until

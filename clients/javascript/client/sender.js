@@ -23,15 +23,17 @@ const APART_MS = 300;
 export class Sender {
   #outbox;
   #socket;
+  #preconditions;
   #timers;
   #random;
   #handlers;
 
   /** `onChange(conv, cid)`: the state of an entry has changed. `onAck(entry,
    * ack)`: the node has stored the message. */
-  constructor({ outbox, socket, timers, random, onChange, onAck }) {
+  constructor({ outbox, socket, preconditions, timers, random, onChange, onAck }) {
     this.#outbox = outbox;
     this.#socket = socket;
+    this.#preconditions = preconditions;
     this.#timers = timers;
     this.#random = random;
     this.#handlers = { onChange, onAck };
@@ -50,12 +52,9 @@ export class Sender {
         this.#timers.set(() => this.pump(conv), delayMs += APART_MS);
   }
 
-  retry(cid) {
-    const entry = this.#outbox.get(cid);
-    if (!entry)
-      return;
-    this.#outbox.setState(cid, "queued");
-    this.#handlers.onChange(entry.conv, cid);
+  retry(entry) {
+    this.#outbox.setState(entry, "queued");
+    this.#handlers.onChange(entry.conv, entry.cid);
     this.pump(entry.conv);
   }
 
@@ -66,10 +65,10 @@ export class Sender {
     if (!entry)
       return;
     const { cid } = entry;
-    this.#outbox.setState(cid, "sending");
+    this.#outbox.setState(entry, "sending");
     try {
       const ack = await this.#send(entry);
-      this.#outbox.setState(cid, "acked", ack);
+      this.#outbox.setState(entry, "acked", ack);
       this.#handlers.onChange(conv, cid);
       this.#handlers.onAck(entry, ack);
     } catch (error) {
@@ -79,35 +78,35 @@ export class Sender {
   }
 
   async #send({ conv, cid, body, buttons, mentions, mentions_all, reply_to, thread_only, files,
-                link_preview, at }) {
+                reply_to_id, link_preview, at }) {
     if (this.#timers.now() - at > AGE_MAX_MS)
       throw new CaucusError("expired", "It has waited for days. Check whether "
                             + "an earlier attempt has arrived.");
-    return this.#socket.request(
+    return this.#preconditions.request(
       "msg.send",
       { conv, cid, body, ...buttons, ...(mentions && { mentions }),
         ...(mentions_all && { mentions_all }),
         ...(files && { files: fileRefsOf(files) }),
         link_preview: typeof link_preview === "string" ? link_preview : link_preview?.code,
         ...(thread_only && { thread_only }),
-        ...(reply_to !== undefined && { reply_to }) });
+        ...(reply_to !== undefined && { reply_to, reply_to_id }) });
   }
 
   #onFailure(entry, error) {
     const { conv, cid } = entry;
     if (error.code === "disconnected") {
       entry.losses = (entry.losses ?? 0) + 1;
-      this.#outbox.setState(cid, "queued");
+      this.#outbox.setState(entry, "queued");
     } else if (error.code === "upgrade_pending" && entry.thread_only) {
       delete entry.thread_only; // until the upgrade, all replies are in the room
-      this.#outbox.setState(cid, "queued");
+      this.#outbox.setState(entry, "queued");
     } else if (this.#isFinal(entry, error)) {
-      this.#outbox.setState(cid, "failed", error);
+      this.#outbox.setState(entry, "failed", error);
       this.#handlers.onChange(conv, cid);
     } else {
       // The state stays "sending", so that no later message overtakes it.
       entry.tries = (entry.tries ?? 0) + 1;
-      this.#timers.set(() => this.retry(cid),
+      this.#timers.set(() => this.retry(entry),
                        retryWaitMs(error, entry.tries, this.#random));
     }
   }

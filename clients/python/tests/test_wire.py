@@ -190,7 +190,7 @@ class Order(unittest.IsolatedAsyncioTestCase):
             CaucusError("cursor_expired"), {"messages": [old, new]},
             {"conversations": [{"conv": "g", "head": 3, "first_seq": 1, "messages": [new]}]}])
         running = Inbox(ask, {})
-        running.start_at([{"conv": "g", "head": 3, "last": {"id": "60"}}], "before")
+        running.start_at([{"conv": "g", "head": 3, "last": {"seq": 3, "id": "60"}}], "before")
         for inbox in (running, Inbox(ask, running.position)):
             self.addCleanup(asyncio.create_task(inbox.run()).cancel)
             inbox.catch_up()

@@ -105,7 +105,8 @@ describe("a frame that the node cannot read", () => {
     refuseFramesWith(node, '"cursor"');
     const { client, timers } = await connected(node);
     await reconnect(node, timers);
-    assert.deepEqual([client.state, node.refused], ["online", 1]);
+    assert.deepEqual([client.state, node.refused], ["online", 2],
+                     "once with the rollback check in its frame, and once alone");
   });
 });
 

@@ -34,7 +34,7 @@ it("starts offline, keeps a read mark, and then asks only what has changed", asy
   group.say("ben", "missed");
   const { shown } = await connected(node, { storage });
   assert.deepEqual(shown, ["missed"]);
-  assert.deepEqual(node.heard.map(({ op }) => op), ["hello", "sync", "mark.read"]);
+  assert.deepEqual(node.heard.map(({ op }) => op), ["hello", "sync", "msg.history", "mark.read"]);
 });
 
 for (const [name, remove] of Object.entries({

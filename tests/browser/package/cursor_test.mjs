@@ -51,7 +51,8 @@ it("brings every missed message, in pages, also of unlisted conversations", asyn
   convs.forEach(conv => node.append(conv, "ben", conv));
   await reconnect(node, timers);
   assert.deepEqual(shown, convs);
-  assert.deepEqual([node.count("conv.list"), node.count("msg.history")], [1, 0]);
+  assert.deepEqual([node.count("conv.list"), node.count("msg.history")], [1, 1],
+                   "the only history request is the rollback check");
 });
 
 it("brings all messages since the user joined, offline or online", async () => {

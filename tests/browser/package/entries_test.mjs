@@ -35,7 +35,7 @@ describe("pages", () => {
     assert.deepEqual(shown, ["new"], "older messages are not new");
     assert.equal(linesOf(client)[0].body.text, "second");
     assert.equal(linesOf(client)[1].pinned, true);
-    assert.equal(node.count("msg.history"), 1, "sync has left no hole");
+    assert.equal(node.count("msg.history"), 2, "one is the rollback check; sync has left no hole");
   });
 
   it("do not continue a run unless they say what changed", async () => {
@@ -90,7 +90,7 @@ describe("entries before first_seq", () => {
     group.row.first_seq = 5;
     await reconnect(node, timers);
     assert.deepEqual([restarted, shown, seqsOf(client)], [1, ["kept"], [5]]);
-    assert.equal(node.count("msg.history"), 0);
+    assert.equal(node.count("msg.history"), 1, "only the rollback check");
   });
 });
 

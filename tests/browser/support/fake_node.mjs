@@ -117,8 +117,9 @@ export class FakeNode {
       this.heard.push(command);
       if (this.intercept(command, socket))
         continue;
-      const reply = command.op === "sync" && !this.cursors.has(command.cursor)
-        ? { err: { code: "cursor_expired" } } : { ok: this.#answer(command) };
+      const code = command.op === "sync" && !this.cursors.has(command.cursor) ? "cursor_expired"
+        : command.op === "msg.history" && !this.conversations.has(command.conv) && "conv_not_found";
+      const reply = code ? { err: { code } } : { ok: this.#answer(command) };
       if (command.rid !== undefined)
         queueMicrotask(() => this.sockets.has(socket)
                              && socket.say({ re: command.rid, ...reply }));
@@ -222,7 +223,11 @@ export class FakeNode {
     return { conv, changed: true, seq: entry.seq, id: entry.id, ts: entry.ts };
   }
 
-  #history(one, { before = Infinity, after, limit = 50 }) {
+  #history(one, { before = Infinity, after, limit = 50, entries }) {
+    if (entries) {
+      const page = one.pageAfter(after, limit);
+      return { ...page, messages: one.log.slice(page.from_seq - 1, page.to_seq) };
+    }
     return after === undefined ? one.pageBefore(before, limit)
       : one.pageAfter(after, limit);
   }

@@ -15,6 +15,8 @@ class ButtonCommands(Commands):
 
     _reread_s = 1.0
     """How often `wait_for_decision` reads the message, unless an event comes first."""
+    _checks_ids = False
+    """Whether the precondition `id` works with every version of the server."""
 
     async def click(self, message: Mapping[str, Any], action: str, *,
                     cid: str | None = None) -> Entered:
@@ -24,7 +26,8 @@ class ButtonCommands(Commands):
         was edited since. In a poll, "" takes the vote back.
         """
         return await self.act(message["conv"], message["seq"], action, cid=cid,
-                              edited=message.get("edited"))
+                              edited=message.get("edited"),
+                              id=message.get("id") if self._checks_ids else None)
 
     async def wait_for_decision(self, message: Mapping[str, Any]) -> Decision:
         """Returns the click that has won on a message with `once`, even if that was
@@ -38,13 +41,13 @@ class ButtonCommands(Commands):
         with self._watch_message(conv, seq) as changed:
             while True:
                 changed.clear()  # before the read, so that no event falls between the two
-                if decision := await self._read_decision(conv, seq):
+                if decision := await self._read_decision(conv, seq, message.get("id")):
                     return decision
                 with contextlib.suppress(TimeoutError):
                     async with asyncio.timeout(self._reread_s):
                         await changed.wait()
 
-    async def _read_decision(self, conv: str, seq: int) -> Decision | None:
+    async def _read_decision(self, conv: str, seq: int, id_: str | None) -> Decision | None:
         """None: nobody has decided yet, or Caucus cannot answer just now."""
         try:
             page = await self._persist("msg.get", conv=conv, seqs=[seq], seen=seq)
@@ -53,7 +56,7 @@ class ButtonCommands(Commands):
                 return None
             raise
         message = next(iter(page["messages"]), {})
-        if "body" not in message:
+        if "body" not in message or (id_ and message["id"] != id_):  # a rollback reuses seqs
             raise CaucusError("message_not_found", "the message does not exist, or was deleted")
         if not message.get("once"):
             raise ValueError("wait_for_decision needs a message that was sent with `once`")

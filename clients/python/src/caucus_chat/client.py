@@ -23,6 +23,7 @@ from .files import FileCommands
 from .inbox import Inbox
 from .marks import Marks
 from .node_list import NodeList
+from .preconditions import Preconditions
 from .streams import StreamCommands
 from .transport import Access, bearer
 from .types import Event, Right
@@ -83,6 +84,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     """
 
     _reread_s = 5.0  # only for events that a lost connection has missed
+    _checks_ids = True
 
     def __init__(self, url: str | Iterable[str],
                  token: str | Callable[[], Awaitable[str] | str], *,
@@ -105,6 +107,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         self._session: dict[str, bool] = {}  # the fields of `session.set`
         self._begins_now = since is None
         self._inbox = Inbox(self._ask_for_ever, {} if since is None else since)
+        self._preconditions = Preconditions()
         self._typists = Typists(self._inbox.take)
         self._watched: set[str] = set()
         self._awaited: dict[asyncio.Event, tuple[str, int]] = {}  # `conv` and `seq`
@@ -159,6 +162,8 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         event = await self._inbox.next()
         if event["ev"] == "typing":
             self._typists.note(event)
+        elif event["ev"] == "message":
+            self._preconditions.note(event)
         return cast(Event, event)
 
     # -- commands --------------------------------------------------------------
@@ -239,11 +244,13 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     async def _ask(self, op: str, fields: dict[str, Any], repeat: bool,
                    patience: float | None) -> dict[str, Any]:
         problem: CaucusError | None = None
+        fields = self._preconditions.add(op, fields)
         with contextlib.suppress(TimeoutError):
             async with asyncio.timeout(patience):
                 for tries in itertools.count(1):
                     try:
-                        return await (await self._connection()).request(op, fields)
+                        connection = await self._connection()
+                        return await self._preconditions.request(connection, self.hello, op, fields)
                     except CaucusError as error:
                         if is_removed_already(op, error, tries):
                             return {}
@@ -330,6 +337,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         self._inbox.take(event)
 
     async def _greet(self, connection: Connection) -> None:
+        self._inbox.plan_rollback_check()
         hello = await connection.request("hello", {
             "token": await self._next_token(), "device": self._device,
             "agent": "caucus-python", **self._session})

@@ -23,6 +23,10 @@ _TOUCHED_MAX = 4
 checkpoint moves it, so that the next connection need not repeat them."""
 _CHECKPOINT_S = 30.0
 _SOON_S = 0.5
+_NEWEST_MAX = 10
+"""The rollback check gives up if the user has left this many conversations."""
+_CHECK_S = 5.0
+"""After this time, the rollback check is postponed, so that other shards need not wait."""
 _AFTER_ALL = "~"
 """Sorts after every `conv`."""
 
@@ -50,6 +54,10 @@ class Inbox:
         self._saved_cursor: str | None = saved.get("cursor")
         self._touched: set[str] = set()  # conversations with entries since the cursor
         self._newest_id = int(saved.get("id", 0))  # of all entries so far
+        # The `id` and `seq` of the newest entry in the most recently active conversations.
+        self._newest: dict[str, tuple[int, int]] = {
+            conv: (int(id_), seq) for conv, id_, seq in saved.get("newest", ())}
+        self._is_verified = True  # the server of this connection has these entries
         self._timer: asyncio.TimerHandle | None = None  # for the next `sync`
         # The bytes of each open message that were passed on, by `conv` and `seq`.
         self._lengths: dict[tuple[str, int], int] = {}
@@ -62,7 +70,9 @@ class Inbox:
     def position(self) -> str:
         """What a new inbox needs as `since`, to go on after the last `next`."""
         return json.dumps({"since": self.since, "cursor": self._cursor or self._saved_cursor,
-                           "id": str(self._newest_id)})
+                           "id": str(self._newest_id),
+                           "newest": [(conv, str(id_), seq)
+                                      for conv, (id_, seq) in self._newest.items()]})
 
     async def next(self) -> dict[str, Any]:
         """Returns the next event for the program, or raises what ended them."""
@@ -95,6 +105,10 @@ class Inbox:
         else:
             self._raw.put_nowait(event)
 
+    def plan_rollback_check(self) -> None:
+        """Call this before `hello`, because entries from the new connection prove nothing."""
+        self._is_verified = not (self._newest and (self._cursor or self._saved_cursor))
+
     def catch_up(self) -> None:
         """Loads everything that is new. What waits for its order is part of it."""
         while not self._raw.empty():
@@ -108,7 +122,7 @@ class Inbox:
             conv, head = row["conv"], row["head"]
             self.since.setdefault(conv, head)
             self._seen[conv] = max(head, self._seen.get(conv, 0))
-            self._newest_id = max(self._newest_id, int(row.get("last", {}).get("id", 0)))
+            self._note_newest(conv, row.get("last", {}))
 
     async def run(self) -> None:
         """Puts events into order until it is cancelled."""
@@ -185,9 +199,16 @@ class Inbox:
         conv, seq = entry["conv"], entry["seq"]
         if seq > self._seen[conv]:
             self._seen[conv] = seq
-            self._newest_id = max(self._newest_id, int(entry.get("id", 0)))
+            self._note_newest(conv, entry)
             entry.setdefault("ev", "message")  # pages leave it out
             await self._put(entry)
+
+    def _note_newest(self, conv: str, entry: dict[str, Any]) -> None:
+        if self._is_verified and "id" in entry:
+            self._newest_id = max(self._newest_id, int(entry["id"]))
+            self._newest[conv] = int(entry["id"]), entry["seq"]
+            if len(self._newest) > _NEWEST_MAX:
+                del self._newest[min(self._newest, key=self._newest.__getitem__)]
 
     async def _fill(self, conv: str, head: int) -> None:
         """Loads the entries up to `head` that are missing. Those before the
@@ -216,6 +237,8 @@ class Inbox:
             self._timer.cancel()
             self._timer = None
         try:
+            if not self._is_verified:
+                await self._verify()
             if self._saved_cursor:
                 await self._ask("sync", {"cursor": self._saved_cursor, "after": _AFTER_ALL})
             await self._read_changes()
@@ -228,6 +251,37 @@ class Inbox:
             await self._read_changes()
         self._saved_cursor = None
         self._touched.clear()
+
+    async def _verify(self) -> None:
+        """Raises `cursor_expired` if the server has lost our newest entry. See "Detecting a
+        rollback" in docs/reference/protocol/sync.md."""
+        for conv, (id_, seq) in sorted(self._newest.items(), key=lambda item: item[1], reverse=True):
+            try:
+                async with asyncio.timeout(_CHECK_S):
+                    exists = await self._has_entry(conv, seq, id_)
+            except TimeoutError:
+                self._plan_sync(_CHECKPOINT_S)
+                return
+            if exists is False:
+                raise CaucusError("cursor_expired", "the server's data was rolled back")
+            if exists:
+                break
+            del self._newest[conv]
+        self._is_verified = True
+
+    async def _has_entry(self, conv: str, seq: int, id_: int) -> bool | None:
+        """None: the entry has expired, or the user is not in the conversation."""
+        for linearizable in (False, True):  # this node may only be behind
+            page = await self._ask_as_member("msg.history", {
+                "conv": conv, "after": seq - 1, "limit": 1, "entries": True,
+                "linearizable": linearizable})
+            if not page:  # `gone` does not list a conversation whose creation was rolled back
+                await self._remove(conv)
+            if not page or page["first_seq"] > seq:
+                return None
+            if any(int(entry["id"]) == id_ for entry in page["messages"]):
+                return True
+        return False
 
     async def _read_changes(self) -> None:
         after = ""
@@ -266,6 +320,8 @@ class Inbox:
                     self.since.pop(conv, None)
         self.since.update(self._seen)
         self._lengths.clear()
+        self._newest.clear()
+        self._is_verified = True
 
     async def _last_old_seq(self, conv: str, seq: int) -> int | None:
         """None: the user is not in the conversation."""

@@ -1,0 +1,87 @@
+// Protects the client against a server whose data was rolled back, for example to a
+// VM snapshot. Such a server reuses seqs, but never ids. See "Detecting a rollback" in
+// docs/reference/protocol/sync.md.
+
+import { CaucusError } from "./errors.js";
+
+/** The check gives up if the user has left this many conversations in the meantime. */
+const CANDIDATES_MAX = 10;
+/** From this cluster version on, the server compares ids itself. */
+const PRECONDITIONS_VERSION = 4;
+const MESSAGE_OPS = ["msg.edit", "msg.delete", "msg.react", "msg.pin", "msg.act", "msg.close",
+                     "msg.report"];
+
+/** Returns [{conv, seq, id}], one entry per conversation, the newest first. */
+export function newestEntries(conversations) {
+  return [...conversations.values()].flatMap(({ conv, log, last }) => {
+    const { seq, id } = (last?.seq > log.newest?.seq ? last : log.newest ?? last) ?? {};
+    return id ? { conv, seq, id } : [];
+  }).sort((a, b) => b.id.length - a.id.length || (a.id < b.id ? 1 : -1)).slice(0, CANDIDATES_MAX);
+}
+
+/** Whether the server has lost the newest of `entries` that the user can still read.
+ * A rollback that has lost an older entry has lost that one too. Calls
+ * `onUnreadable(conv)` for the others. Throws if the check must be repeated later. */
+export async function isRolledBack(connection, entries, onUnreadable) {
+  for (const { conv, seq, id } of entries) {
+    const read = linearizable => connection.request(
+      "msg.history", { conv, after: seq - 1, limit: 1, entries: true, linearizable })
+      .catch(error => error.retry ? Promise.reject(error) : null);
+    let page = await read();
+    if (page?.first_seq <= seq && page.messages[0]?.id !== id)
+      page = await read(true); // this node may only be behind
+    if (!page)
+      onUnreadable(conv);
+    else if (page.first_seq <= seq)
+      return page.messages[0]?.id !== id;
+  }
+  return false;
+}
+
+/** The names of the fields with the seq and the id of the message that a command refers to. */
+function targetFieldsOf(op) {
+  return op === "msg.send" ? ["reply_to", "reply_to_id"] : MESSAGE_OPS.includes(op) ? ["seq", "id"] : [];
+}
+
+/** Ties commands to the message that the caller has seen, however long they are queued. */
+export class Preconditions {
+  #client;
+  #socket;
+  #isVerified;
+
+  /** `isVerified()`: whether the rollback check of this connection has finished. */
+  constructor(client, socket, isVerified) {
+    this.#client = client;
+    this.#socket = socket;
+    this.#isVerified = isVerified;
+  }
+
+  /** Adds the id of the loaded message, unless `fields` has an id. */
+  add(op, fields) {
+    const [seqField, idField] = targetFieldsOf(op);
+    const id = idField && (fields[idField] ?? this.#loadedId(fields.conv, fields[seqField]));
+    return id ? { ...fields, [idField]: id } : fields;
+  }
+
+  /** Sends a command once. For a server that does not accept the id, the client compares it. */
+  request(op, fields) {
+    const [seqField, idField] = targetFieldsOf(op);
+    if (!idField || !fields[idField] || this.#client.hello.cluster_version >= PRECONDITIONS_VERSION)
+      return this.#socket.request(op, fields);
+    const { [idField]: id, ...others } = fields;
+    const { conv, [seqField]: seq } = fields;
+    const send = () => this.#socket.request(op, others);
+    if ((this.#isVerified() && this.#loadedId(conv, seq) === id) || !this.#client.knows("msg.get"))
+      return send();
+    return this.#socket.request("msg.get", { conv, seqs: [seq] }).then(({ messages }) => {
+      if (messages.some(message => message.id !== id))
+        throw new CaucusError("message_not_found", "The message no longer exists.");
+      return send();
+    });
+  }
+
+  #loadedId(conv, seq) {
+    const one = this.#client.conversations.get(conv);
+    return (one?.last?.seq === seq ? one?.last : one?.log.at(seq))?.id;
+  }
+}

@@ -1,0 +1,52 @@
+"""Ties commands to the message that the program has seen. A server whose data was rolled
+back, for example to a VM snapshot, reuses seqs, but never ids."""
+
+from collections import OrderedDict
+from typing import Any
+
+from .connection import Connection
+from .errors import CaucusError
+
+_IDS_MAX = 10_000
+"""Beyond it the oldest id is forgotten, and only an explicit `id` protects its message."""
+_VERSION = 4
+"""From this cluster version on, the server compares ids itself."""
+_FIELDS = {"msg.send": ("reply_to", "reply_to_id")} | {
+    f"msg.{verb}": ("seq", "id")
+    for verb in ("edit", "delete", "react", "pin", "act", "close", "report")}
+
+
+class Preconditions:
+    """Remembers the ids of recent messages, and adds them to commands."""
+
+    def __init__(self) -> None:
+        self._ids: OrderedDict[tuple[Any, Any], str] = OrderedDict()
+
+    def note(self, message: dict[str, Any]) -> None:
+        """The program has received or sent this message."""
+        if "id" in message:
+            self._ids[message["conv"], message["seq"]] = message["id"]
+            if len(self._ids) > _IDS_MAX:
+                self._ids.popitem(last=False)
+
+    def add(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
+        """Adds the remembered id, unless `fields` has one."""
+        seq_field, id_field = _FIELDS.get(op, ("", ""))
+        id_ = seq_field in fields and self._ids.get((fields.get("conv"), fields[seq_field]))
+        return {id_field: id_, **fields} if id_ else fields
+
+    async def request(self, connection: Connection, hello: dict[str, Any], op: str,
+                      fields: dict[str, Any]) -> dict[str, Any]:
+        """Sends a command once. If the server does not accept the id, compares it first."""
+        seq_field, id_field = _FIELDS.get(op, ("", ""))
+        if fields.keys() >= {"conv", seq_field, id_field} and hello.get("cluster_version", 0) < _VERSION:
+            fields = dict(fields)
+            id_ = fields.pop(id_field)
+            page = await connection.request(
+                "msg.get", {"conv": fields["conv"], "seqs": [fields[seq_field]]})
+            if any(message["id"] != id_ for message in page["messages"]):
+                raise CaucusError("message_not_found", "the message no longer exists")
+        response = await connection.request(op, fields)
+        if op == "msg.send":
+            self.note(response)
+        return response

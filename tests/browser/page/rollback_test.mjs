@@ -1,0 +1,37 @@
+// The web client, with its offline cache, after a single node was rolled back to a snapshot.
+
+import { it } from "node:test";
+
+import { snapshot } from "../../process/lib/snapshot.mjs";
+import { withClub } from "../support/club.mjs";
+import { waitUntilStored } from "../support/storage.mjs";
+
+withClub("after a rollback", [], club => {
+  it("the page reloads, and a saved edit does not reach the message that has its seq", async () => {
+    const { node } = club;
+    const conv = await club.group("ben", "Team", ["ann"]);
+    const rollBack = await snapshot(node, node.folder, () => node.start());
+    const ben = await club.visit("ben", `#/c/${conv}`);
+    const { page } = ben;
+    await ben.write("lost!"); // as long as its successor, whose row must be drawn anew
+    await ben.seesExactly(["lost!"]);
+    await ben.act("lost!", "Edit");
+    await ben.begin(" and edited");
+    let isOffline = true;
+    await page.routeWebSocket(/\/ws$/, socket => isOffline ? socket.close() : socket.connectToServer());
+    await waitUntilStored(page, "lost!");
+    await page.reload();
+    await ben.seesExactly(["lost!"]);
+
+    await rollBack();
+    const texts = Array.from({ length: 20 }, (_, i) => `new ${i}`);
+    for (const text of texts)
+      await club.say(text === texts[0] ? "ben" : "ann", conv, text);
+    isOffline = false;
+    await page.reload();
+    await ben.seesExactly(texts);
+    await page.locator("#composer").press("Enter");
+    await page.locator(".toast", { hasText: /message/i }).waitFor();
+    await ben.seesExactly(texts);
+  });
+});

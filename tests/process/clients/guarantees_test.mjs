@@ -1,0 +1,129 @@
+// The SDKs keep the server's guarantees: the scope of a `cid`, and no command reaches
+// another message after a single node was rolled back.
+import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+import { after, before, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import WebSocket from "ws";
+import { CaucusClient, click, waitForDecision } from "../../../clients/javascript/caucus.js";
+import { CaucusServer } from "../../../clients/javascript/server.js";
+import { addKey, call } from "../lib/back_end.mjs";
+import { Node } from "../lib/node.mjs";
+import { snapshot } from "../lib/snapshot.mjs";
+import { until } from "../lib/wait.mjs";
+
+const inRepository = (path) => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
+const BUTTONS = { once: true, actions: [{ id: "yes", label: "Yes" }] };
+const NOT_FOUND = { code: "message_not_found" };
+let node, key, token, ann, bob;
+
+before(async () => {
+  node = await Node.start();
+  [, { token }] = await node.accounts("ann", "bob");
+  key = await addKey(node, "shop");
+  [ann, bob] = ["ann", "bob"].map((user) => new CaucusServer({ url: node.http, key, user }));
+});
+after(() => node.remove());
+
+const newGroup = async () => (await bob.create({ kind: "group", title: "G", members: ["ann"] })).conv;
+const textsOf = (messages) => messages.filter(({ body }) => body).map(({ body }) => body.text);
+const storedIn = async (conv) => textsOf((await bob.history(conv)).messages);
+
+async function connect(t, ...convs) {
+  const client = new CaucusClient({ url: node.ws, token, WebSocket });
+  t.after(() => client.close());
+  client.connect();
+  await until("the conversations", () =>
+    client.state === "online" && convs.every((conv) => client.conversations.has(conv)));
+  return client;
+}
+
+/// So many that the log passes every cursor, and the server cannot notice the rollback.
+async function annWrites(conv) {
+  const texts = Array.from({ length: 20 }, (_, i) => `ann ${i}`);
+  for (const text of texts) await ann.send(conv, { text });
+  return texts;
+}
+
+test("a cid has the same scope in the JavaScript client as in the server", async (t) => {
+  const [a, b] = [await newGroup(), await newGroup()];
+  const client = await connect(t, a, b);
+  const ask = (conv, text) => client.send(conv, { text }, undefined, { cid: "x", ...BUTTONS });
+  client.close();
+  const approved = await bob.send(a, { text: "40?" }, { cid: "x", ...BUTTONS });
+  await click(ann, approved, "yes");
+  client.connect();
+  const [first, retry] = await Promise.all([ask(b, "9000?"), ask(b, "9000?"),
+    assert.rejects(ask(b, "1?"), { code: "conflict" }),
+    assert.rejects(ask(a, "9000?"), { code: "conflict" })]);
+  assert.deepEqual(retry, first);
+  const [stored] = (await bob.getMessages(first.conv, [first.seq])).messages;
+  assert.deepEqual([stored.conv, stored.body.text, stored.decided], [b, "9000?", undefined]);
+  assert.equal((await ask(a, "40?")).id, approved.id);
+  await until("an empty outbox", () => client.outbox.conversations().size === 0);
+});
+
+test("after a rollback, the JavaScript client reloads, and its queued commands fail", async (t) => {
+  const conv = await newGroup();
+  const rollBack = await snapshot(node);
+  const client = await connect(t, conv);
+  const lost = await client.send(conv, { text: "lost" });
+  const lostGroup = await client.create({ kind: "group", title: "Lost" });
+  await client.send(lostGroup.conv, { text: "the newest entry" });
+  client.close();
+  await rollBack();
+  const texts = await annWrites(conv);
+  client.connect();
+  await Promise.all([client.deleteMessage(conv, lost.seq), client.react(conv, lost.seq, "👍"),
+    client.pin(conv, lost.seq), client.send(conv, { text: "re" }, [], { reply_to: lost.seq }),
+    waitForDecision(client, lost)].map((command) => assert.rejects(command, NOT_FOUND)));
+  await client.loadOlder(conv);
+  assert.deepEqual(textsOf(client.conversations.get(conv).log.lines), texts);
+  assert.deepEqual(await storedIn(conv), texts);
+  assert(!client.conversations.has(lostGroup.conv));
+});
+
+test("a lost reaction does not hide the message that reuses its seq", async (t) => {
+  const conv = await newGroup();
+  const kept = await ann.send(conv, { text: "kept" });
+  const rollBack = await snapshot(node);
+  const client = await connect(t, conv);
+  const { seq } = await client.react(conv, kept.seq, "👍");
+  await until("the reaction", () => client.conversations.get(conv).log.seen === seq);
+  client.close();
+  await rollBack();
+  const texts = await annWrites(conv);
+  client.connect();
+  await until("the connection", () => client.state === "online");
+  await client.loadOlder(conv);
+  assert.deepEqual(textsOf(client.conversations.get(conv).log.lines), ["kept", ...texts]);
+});
+
+test("after a rollback, the Python client misses nothing, and deletes nothing else", async (t) => {
+  const python = execFileSync(inRepository("scripts/deps/python.sh"), { encoding: "utf8" }).trim();
+  const conv = await newGroup();
+  const rollBack = await snapshot(node);
+  const program = spawn(python, [inRepository("clients/python/tests/rollback.py"), node.ws, token, conv],
+    { stdio: ["pipe", "pipe", "inherit"] });
+  t.after(() => program.kill("SIGKILL"));
+  const lines = createInterface(program.stdout)[Symbol.asyncIterator]();
+  assert.equal((await lines.next()).value, "sent");
+  await rollBack();
+  const texts = await annWrites(conv);
+  program.stdin.end("\n");
+  for (const expected of [NOT_FOUND.code, NOT_FOUND.code, texts[0], texts[0]])
+    assert.equal((await lines.next()).value, expected);
+  assert.deepEqual(await storedIn(conv), texts);
+});
+
+test("a feed cursor that is ahead of a rolled back node has expired", async () => {
+  const read = (cursor) => call(node, key, "GET", cursor ? `events?after=${cursor}` : "events");
+  const conv = await newGroup();
+  const valid = (await read()).body.next;
+  const rollBack = await snapshot(node);
+  await annWrites(conv);
+  const ahead = (await read()).body.next;
+  await rollBack();
+  assert.deepEqual([(await read(valid)).status, (await read(ahead)).status], [200, 410]);
+});

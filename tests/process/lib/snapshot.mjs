@@ -1,0 +1,16 @@
+// Rolls a single node back, as the restore of a VM snapshot does.
+import { cpSync, renameSync, rmSync } from "node:fs";
+
+/// Copies the node's data directory. Returns a function that puts the copy back. Both
+/// restart the node with `start()`.
+export async function snapshot(node, data = node.data, start = () => node.up()) {
+  await node.kill();
+  cpSync(data, `${data}.copy`, { recursive: true });
+  await start();
+  return async () => {
+    await node.kill();
+    rmSync(data, { recursive: true });
+    renameSync(`${data}.copy`, data);
+    await start();
+  };
+}
