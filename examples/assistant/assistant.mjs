@@ -5,13 +5,15 @@ import WebSocket from "ws";
 
 const { CAUCUS_URL = "http://127.0.0.1:8080", CAUCUS_KEY, OPENAI_BASE_URL, OPENAI_API_KEY, MODEL,
         RESUME = "replace" } = process.env;
-/** After a restart, older questions stay as they are. */
-const RECENT_MS = 60 * 60 * 1000;
+/** The server remembers a `cid` for 7 days, so an older question might get a second answer. */
+const RECENT_MS = 6 * 24 * 60 * 60 * 1000;
 const bot = new CaucusClient({ url: `${CAUCUS_URL.replace("http", "ws")}/ws`, token: CAUCUS_KEY, WebSocket });
+/** Unlike `bot.history`, this waits for a reconnect. */
+const history = (conv, range) => bot.persist("msg.history", { conv, ...range });
 
 /** `written`: the beginning of the answer, from before a restart. */
 async function* askModel(conv, seq, written) {
-  const page = await bot.history(conv, { before: seq + 1, limit: 20 });
+  const page = await history(conv, { before: seq + 1, limit: 20 });
   const messages = page.messages.filter(({ body }) => typeof body?.text === "string" && body.text)
     .map(({ from, body }) => ({ role: from === bot.me ? "assistant" : "user", content: body.text }));
   if (written) messages.push({ role: "assistant", content: written });
@@ -38,8 +40,8 @@ async function cleanUp(conv, { seq, from }) {
     cid: `approval-${seq}`, once: true, for: [from],
     actions: [{ id: "delete", label: "Delete them" }, { id: "keep", label: "Keep them" }] });
   if ((await waitForDecision(bot, approval)).action !== "delete") return;
-  for (const message of (await bot.history(conv, { before: seq })).messages)
-    if (message.from === bot.me && message.stream) await bot.deleteMessage(conv, message.seq);
+  for (const message of (await history(conv, { before: seq })).messages)
+    if (message.from === bot.me && message.stream) await bot.deleteMessage(conv, message.seq, { id: message.id });
 }
 
 // The `cid` names the question, so a second call never makes a second answer.
@@ -49,28 +51,31 @@ async function answer(conv, question) {
   await bot.stream(conv, written => askModel(conv, seq, written), { cid: `answer-${seq}`, resume: RESUME });
 }
 
-function answerQuestions(conv, messages) {
-  for (const message of messages) {
-    const { from, body, stream, actions, mentions } = message;
-    if (from === bot.me || !body || stream || actions) continue; // the last two: another assistant
-    if (conv.startsWith("d:") || mentions?.includes(bot.me)) answer(conv, message).catch(console.error);
+function isQuestion({ conv, from, ts, body, stream, actions, mentions }) {
+  if (from === bot.me || !body || stream || actions) return false; // the last two: another assistant
+  return ts > bot.nodeTime() - RECENT_MS && (conv.startsWith("d:") || mentions?.includes(bot.me));
+}
+
+/** Starts the answers to all new questions. The read receipt moves only past finished
+ * answers, so a restart continues at the first unfinished one. */
+async function startAnswers(conv, progress) {
+  const { read, log } = await bot.known(conv);
+  for (progress.started ??= read; progress.started < log.head;) {
+    const { messages, to_seq } = await history(conv, { after: progress.started, seen: log.head });
+    const answers = messages.filter(isQuestion).map(question => answer(conv, question).catch(console.error));
+    progress.started = to_seq;
+    progress.finished = Promise.all([progress.finished, ...answers]).then(() => bot.markRead(conv, to_seq));
   }
 }
 
-async function answerRecentQuestions() {
-  const since = bot.nodeTime() - RECENT_MS;
-  const recent = [...bot.conversations.values()].filter(({ activeAt }) => activeAt > since);
-  // Later messages come as events, so note the heads before the first wait.
-  for (const [conv, head] of recent.map(({ conv, log }) => [conv, log.head])) {
-    const { messages } = await bot.history(conv, { before: head + 1, limit: 20 });
-    answerQuestions(conv, messages.filter(({ ts }) => ts > since));
-  }
+const progressByLog = new WeakMap(); // after a restore, a conversation has a new log
+function serve({ conv, log }) {
+  const progress = progressByLog.get(log) ?? { reading: Promise.resolve() };
+  progressByLog.set(log, progress);
+  progress.reading = progress.reading.then(() => startAnswers(conv, progress)).catch(console.error);
 }
 
-bot.on("messages", ({ conversation, messages }) => answerQuestions(conversation.conv, messages));
-const stopListening = bot.on("ready", () => {
-  stopListening(); // after a reconnect, our answers are still running
-  answerRecentQuestions().catch(console.error);
-});
+bot.on("messages", ({ conversation }) => serve(conversation));
+bot.on("ready", () => bot.loadAllConversations().then(() => bot.conversations.forEach(serve), console.error));
 bot.on("state", ({ state, error }) => console.log(state, error?.message ?? ""));
 bot.connect();

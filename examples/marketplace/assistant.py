@@ -7,7 +7,7 @@ import os
 from collections.abc import AsyncIterator
 
 import httpx
-from caucus_chat import CaucusServer
+from caucus_chat import CaucusServer, CursorFile
 from caucus_chat.types import MessageEvent
 
 MODEL_URL = os.environ.get("OPENAI_BASE_URL")
@@ -39,16 +39,28 @@ async def recite() -> AsyncIterator[str]:
 
 
 async def answer(assistant: CaucusServer, question: MessageEvent) -> None:
-    try:
-        words = ask_model(question["body"]["text"]) if MODEL_URL else recite()
-        await assistant.stream(question["conv"], words, cid=f"answer-{question['seq']}")
+    def words(_: str) -> AsyncIterator[str]:
+        return ask_model(question["body"]["text"]) if MODEL_URL else recite()
+
+    try:  # after a crash, the cid finds the unfinished answer
+        await assistant.stream(question["conv"], words, cid=f"answer-{question['seq']}",
+                               resume="replace")
     except Exception:  # the other answers go on
         logging.exception("the assistant could not answer")
 
 
-async def answer_questions(caucus: CaucusServer, after: str) -> None:
-    async with asyncio.TaskGroup() as answers:
-        async for event in caucus.events(after=after, types=["message"]):
-            if (event["ev"] == "message"
+async def answer_questions(caucus: CaucusServer, cursor: CursorFile) -> None:
+    """Answers run concurrently. A cursor is saved only after all answers before it."""
+    steps: asyncio.Queue[asyncio.Task[None] | str] = asyncio.Queue(1000)
+
+    async def save_cursors() -> None:
+        while step := await steps.get():
+            await (asyncio.to_thread(cursor.save, step) if isinstance(step, str) else step)
+
+    async with asyncio.TaskGroup() as tasks:
+        tasks.create_task(save_cursors())
+        async for event in caucus.events(after=cursor.load() or "@0", types=["message"],
+                                         save=steps.put):
+            if (event["ev"] == "message" and "body" in event  # or it was deleted
                     and event["conv"] == f"a:help-{event['from']}"):
-                answers.create_task(answer(caucus.as_user("assistant"), event))
+                await steps.put(tasks.create_task(answer(caucus.as_user("assistant"), event)))

@@ -1,6 +1,6 @@
 """The back end of a marketplace: people, orders, rights, a check, and tokens.
 
-start.sh sets CAUCUS_URL, CAUCUS_KEY and PORT.
+start.sh sets CAUCUS_URL, CAUCUS_KEY, CURSOR_FILE and PORT.
 """
 
 import asyncio
@@ -8,10 +8,9 @@ import contextlib
 import os
 import pathlib
 import re
-import time
 
 from aiohttp import web
-from caucus_chat import CaucusError, CaucusServer, verify_webhook
+from caucus_chat import CaucusError, CaucusServer, CursorFile, verify_webhook
 
 from assistant import answer_questions
 
@@ -27,7 +26,7 @@ caucus = CaucusServer(os.environ["CAUCUS_URL"], os.environ["CAUCUS_KEY"])
 
 async def create_people() -> None:
     await caucus.put_user("shop", name="Marketplace")  # the user of our key
-    await caucus.put_user("assistant", name="Assistant", rights={"stream": True})
+    await caucus.put_user("assistant", name="Assistant", rights={"stream": True, "delete": True})
     for user, name in PEOPLE.items():
         await caucus.put_user(user, name=name)  # a new user may only send text
         await caucus.put_conversation(f"a:help-{user}", title="Help",
@@ -91,12 +90,11 @@ async def main() -> None:
         await create_people()
         for order in ORDERS:
             await open_order(*order)
-        opened = f"@{int(time.time() * 1000)}"  # a cursor of the event feed
         runner = web.AppRunner(app)
         await runner.setup()
         await web.TCPSite(runner, "127.0.0.1", PORT).start()
         print(f"The marketplace is at http://127.0.0.1:{PORT} (Ctrl-C stops it)", flush=True)
-        await answer_questions(caucus, after=opened)
+        await answer_questions(caucus, CursorFile(os.environ["CURSOR_FILE"]))
 
 
 with contextlib.suppress(KeyboardInterrupt):

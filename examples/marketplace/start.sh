@@ -25,5 +25,5 @@ until curl --silent --fail --noproxy '*' --output /dev/null "$CAUCUS_URL/readyz"
 done
 say "the node's log is $data/log"
 CAUCUS_KEY="$("$programs/caucus" admin key add shop --data "$data/node" --url "$CAUCUS_URL")"
-"$python" shop.py &
+CURSOR_FILE="$data/cursor.txt" "$python" shop.py &
 wait -n
