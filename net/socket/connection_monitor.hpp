@@ -88,6 +88,10 @@ public:
                      std::function<void()> request_sweep)
     : budget_(std::move(budget)), request_sweep_(std::move(request_sweep)) {}
 
+  [[nodiscard]] const buffer_budget& budget() const noexcept {
+    return *budget_;
+  }
+
   /// Returns the number of evicted connections.
   std::size_t sweep();
 

@@ -126,7 +126,12 @@ private:
     on_shutdown();
   }
 
-  bool has_buffer_room() const override { return charge().has_room(); }
+  /// Many clients, each within its quota, could fill the budget with large
+  /// pieces and be evicted. So large pieces get only half of it.
+  bool has_buffer_room() const override {
+    const auto& budget = context_.io.monitor().budget();
+    return charge().has_room() && budget.used() < budget.size() / 2;
+  }
 
   void reserve_piece(std::size_t bytes) override {
     piece_bytes_ = bytes;
@@ -222,10 +227,11 @@ private:
   /// Stops when there is a part of the next request: the client may send
   /// nothing more before it is answered, and `parse` waits for a pending read.
   void watch() {
+    // A client that has closed only its sending side still wants its responses,
+    // so only a long poll is cut short.
     if (buffer_.size() != 0)
-      return poll_for_close(true);
+      return poll_for_close(call_ && call_->wants_events());
     watching_ = true;
-    poll_for_close(false);
     stream_.async_read_some(buffer_.prepare(limits::http_header_bytes_max / 16),
                             bound(&http_session::on_watched));
   }
@@ -339,7 +345,6 @@ private:
 
   void route() {
     update_charge();
-    poll_for_close(true);
     auto request = make_request();
     request.is_body_cut = !parser_->is_done();
     if (is_upload_path(request.target) || is_download_path(request.target))
@@ -505,7 +510,6 @@ private:
   void read_piece(on_piece then) override {
     on_piece_ = std::move(then);
     piece_bytes_ = 0;
-    poll_for_close(false);
     piece_due_ = now() + limits::upload_piece_time;
     parser_->eager(true);
     buffer_.reserve(buffer_.max_size()); // or Beast reads 512 bytes at a time
@@ -526,7 +530,6 @@ private:
     }
     wake_after(limits::transfer_wait_max);
     piece_bytes_ = bytes.size();
-    poll_for_close(true);
     const auto keep_alive = transfer_;
     std::exchange(on_piece_, nullptr)(std::exchange(bytes, {}),
                                       parser_->is_done());
@@ -554,7 +557,9 @@ private:
     const auto body = is_head_ ? std::string_view{} : answer_.bytes();
     unsent_ = {asio::buffer(*head_), asio::buffer(body)};
     if (body.size() > limits::unmeasured_output_bytes_max)
-      stream_.limit_unsent(limits::transfer_unsent_bytes_max);
+      stream_.limit_unsent(has_buffer_room()
+                             ? limits::transfer_unsent_bytes_max
+                             : int{limits::unmeasured_output_bytes_max});
     piece_bytes_ = 0;
     poll_for_close(false);
     update_charge();
@@ -629,7 +634,6 @@ private:
     if (!on_piece_written_)
       return end_answer();
     wake_after(limits::transfer_wait_max);
-    poll_for_close(true);
     std::exchange(on_piece_written_, nullptr)();
   }
 

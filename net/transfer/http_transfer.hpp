@@ -23,7 +23,7 @@ public:
   /// A header of the request. Empty: there is none.
   [[nodiscard]] virtual std::string_view field(std::string_view name) const = 0;
 
-  /// False: the client's IP prefix has used up its quota of the buffer budget.
+  /// False: the buffer budget has room only for small pieces.
   [[nodiscard]] virtual bool has_buffer_room() const = 0;
 
   /// Charges the next piece of the response while the file store reads it.
