@@ -1,11 +1,12 @@
 // The Python package of clients/python as people install it, also while its
 // server is killed. tests/browser has the same for the JavaScript package.
 import assert from "node:assert/strict";
-import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { execFile, execFileSync, spawn, spawnSync } from "node:child_process";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { after, before, describe, test } from "node:test";
+import { promisify } from "node:util";
 import { fileURLToPath } from "node:url";
 import { addKey } from "../lib/back_end.mjs";
 import { adminAt } from "../lib/caucus.mjs";
@@ -53,7 +54,9 @@ describe("the Python package", () => {
     const [ann] = await node.accounts("ann");
     const key = await addKey(node, "shop");
     for (const program of ["tests/resume.py", "tests/buttons.py"])
-      assert.match(run(python, join(home, program), node.http, node.ws, key, ann.token), /all worked/);
+      // Not `run`: while this process blocks, nobody reads the node's log, and its pipe fills up.
+      assert.match((await promisify(execFile)(python, [join(home, program), node.http, node.ws, key, ann.token],
+        { encoding: "utf8", cwd: folder })).stdout, /all worked/);
   });
 
   test("loses and repeats nothing while its server is killed", async () => {
