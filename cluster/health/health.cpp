@@ -31,7 +31,7 @@ public:
     measure_margin();
     check_majorities();
     for (const auto& node : facts_.nodes)
-      check_critical_reports(node);
+      check_other_cluster(node);
     flush_findings();
     const bool is_critical = !report_.problems.empty();
     for (const auto& node : facts_.nodes)
@@ -139,7 +139,7 @@ private:
     });
   }
 
-  void check_critical_reports(const node_condition& node) {
+  void check_other_cluster(const node_condition& node) {
     const auto met
       = " met another cluster of this name at " + node.other_cluster;
     if (!node.other_cluster.empty())
@@ -147,9 +147,6 @@ private:
         node, {" has" + met, " have" + met},
         "stop the nodes of the wrong cluster, and let them join with empty "
         "folders; or give them another --cluster-name");
-    for (const auto& problem : node.problems)
-      if (problem.blocks_sends)
-        add_reported(node, problem);
   }
 
   // -- warnings ---------------------------------------------------------------
@@ -235,8 +232,7 @@ private:
         {node.backup_problem,
          "check the target of the backups, then try `caucus admin backup`"});
     for (const auto& problem : node.problems)
-      if (!problem.blocks_sends)
-        add_reported(node, problem);
+      add_reported(node, problem);
   }
 
   void check_placement() {

@@ -15,8 +15,7 @@ struct node_problem {
   /// What does not work, and why. If empty, the status only shows `advice`, and
   /// stays OK.
   std::string text{};
-  std::string advice{};      // what the operator should do
-  bool blocks_sends = false; // makes the status critical
+  std::string advice{}; // what the operator should do
 
   bool operator==(const node_problem&) const = default;
 };

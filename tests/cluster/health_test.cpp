@@ -130,12 +130,9 @@ TEST_CASE_FIXTURE(trio, "equal causes are one problem that names the hosts") {
   CHECK(judge().problems
         == phrases{"node 1 (a:1), node 3 (c:1): push fails: 403"});
   CHECK(judge().advice == phrases{"check the key", "use a key"});
-  nodes[1].problems = {{"the check fails", "", true}};
-  CHECK(judge().level == health_level::critical);
-  CHECK(judge().problems.at(0) == "node 2: the check fails");
   set_state(0, voter_state::down);
   set_state(2, voter_state::down);
-  CHECK(judge().problems.at(2) == "node 1 (a:1), node 3 (c:1) are down");
+  CHECK(judge().problems.at(1) == "node 1 (a:1), node 3 (c:1) are down");
 }
 
 TEST_CASE_FIXTURE(trio, "a leader that cannot store a send is critical") {
