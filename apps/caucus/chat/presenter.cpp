@@ -340,7 +340,7 @@ void presenter::dropped(const conversation& gone) {
 
 void presenter::rolled_back() {
   shows_stale_seqs_ = true;
-  problem("the server has gone back to a backup");
+  problem("reloading: the server was restored or upgraded");
 }
 
 void presenter::presence_changed(const std::string& user) {
