@@ -13,7 +13,7 @@ namespace caucus::auth {
 
 namespace {
 
-/// A plain cursor begins with a length above 64, so never with this.
+/// No plain cursor begins with "A": its first byte is a length above 64.
 constexpr std::string_view encrypted_cursor_prefix = "A";
 constexpr std::size_t cursor_checksum_bytes = 4;
 constexpr std::size_t cursor_nonce_bytes
@@ -63,7 +63,7 @@ std::string encrypt_cursor(const cursor_codec& codec, std::string fields) {
   return box;
 }
 
-/// Also tries keys that have ended, because a cursor never gets too old.
+/// Also tries expired signing keys, so that a key rotation expires no cursor.
 std::optional<std::string> decrypt_cursor(const cursor_codec& codec,
                                           std::string box) {
   auto user = codec.user.value();

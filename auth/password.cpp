@@ -58,7 +58,7 @@ int compare_cost(const std::string& hash) {
                                         crypto_pwhash_MEMLIMIT_INTERACTIVE);
 }
 
-/// Only the first guesses of an online attack. Rate limits slow down the rest.
+/// Covers only an online attacker's first guesses. Rate limits slow the rest.
 constexpr std::string_view common_password_words[]{
   "abc",      "abcd",     "admin",    "administrator", "asdf",   "baseball",
   "caucus",   "changeme", "computer", "contrasena",    "dragon", "football",

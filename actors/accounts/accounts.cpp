@@ -169,7 +169,7 @@ private:
       renewed = AWAIT(authenticate(who.token));
       if (renewed->user != row.user)
         co_return error_with(errc::bad_token);
-      // Only in the new token, so a stolen copy of the old one gains nothing.
+      // Only the new token counts as a recent login. The old one may be stolen.
       renewed->login_ms = services_->now();
     }
     const auto check = AWAIT(second_factor_check::of_code(

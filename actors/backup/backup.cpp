@@ -179,7 +179,7 @@ private:
   void tick() {
     if (!deps_.target || services_.status.stopping)
       return;
-    // Its stale backups would push good ones out.
+    // A quarantined node's stale backups would cause good ones to be pruned.
     if (services_.status.rollback.is_quarantined())
       return;
     if (!started_)

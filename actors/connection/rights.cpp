@@ -249,7 +249,7 @@ audit_step audit_of(user_role role, const frame::command& command) {
   const bool acts_for_user
     = (!command.as.value().empty() && declared.does != effect::reads)
       || !field_for_services(command.op).empty();
-  // These repeat while one message is written, and that has its own line.
+  // These repeat many times per message, whose `msg.send` is already audited.
   const bool is_repeated
     = std::holds_alternative<frame::msg_append>(command.op)
       || std::holds_alternative<frame::typing_set>(command.op);

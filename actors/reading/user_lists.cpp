@@ -395,7 +395,8 @@ task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
       co_return expired_cursor();
   }
   const bool is_confirmed = AWAIT(confirm_positions(owner, cursor));
-  // Once encrypted, a forged position could probe the log's length for ever.
+  // A plain cursor may be forged. Encrypting its unverified positions would let
+  // the client probe the log's length even after plain cursors have expired.
   if (!is_confirmed && !auth::cursor_codec::is_encrypted(request.cursor)
       && owner.services->settings.cluster_version() >= version_1_1)
     co_return error_with(errc::unavailable);

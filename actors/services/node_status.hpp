@@ -43,8 +43,8 @@ private:
   std::atomic<bool> is_empty_{true};
 };
 
-/// The current problems of this node, at most one per subject. Subjects are a
-/// fixed set of names, such as "push". Thread safe.
+/// The current problems of this node, at most one per subject. Callers must
+/// bound the number of their subjects. Thread safe.
 class node_problems {
 public:
   /// Returns whether the problem is new or has changed, so that the caller can

@@ -9,7 +9,7 @@
 
 namespace caucus::net {
 
-/// A server cannot tell a rewritten `Host` from a request of another site.
+/// A server cannot distinguish a rewritten `Host` from a cross-origin request.
 inline constexpr std::string_view origin_mismatch_text
   = "The Origin header does not match the Host header. A reverse proxy must "
     "forward the Host header with its port.";

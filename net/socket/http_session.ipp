@@ -138,7 +138,7 @@ private:
     update_charge();
   }
 
-  /// No user id contains a colon.
+  /// The account's name cannot collide with a user id, which has no colon.
   void charge_buffers_to(address_key address) {
     open_account("ip:" + std::to_string(site_of(address)));
   }

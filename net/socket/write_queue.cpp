@@ -33,8 +33,8 @@ write_queue::pushed write_queue::keep_head(const outgoing& outgoing) {
   auto& heads = late().heads;
   auto& head = heads[outgoing.conv];
   head = std::max(head, outgoing.seq);
-  // One page of `sync` can use up the credit of a fast reader. If that page is
-  // late about a membership, the protocol promises the event.
+  // One page of `sync` can use up the credit of a fast reader. That page may
+  // lack a recent membership change, so the event must still be sent.
   if (outgoing.topic == membership_topic) {
     late_->membership_bytes += outgoing.frame->size();
     if (late_->membership_bytes <= limits::write_queue_membership_bytes)

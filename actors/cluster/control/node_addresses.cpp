@@ -17,7 +17,7 @@ constexpr auto claim_time
 /// one. If all nodes have moved at once, only `addresses` can find them.
 /// A node that hears no controller asks all: they may have forgotten it.
 void node_addresses::introduce() {
-  // The cluster would admit this node again after it has replaced it.
+  // A quarantined node must not be readmitted after healing has replaced it.
   if (core_.services().status.rollback.is_quarantined())
     return;
   const auto self = core_.services().actors.node;

@@ -70,7 +70,8 @@ task<replica_survey> survey_replicas(caf::scheduled_actor* self,
     = [&survey](shard_id shard) { return !survey.is_pending(shard); };
   const auto deadline = mono_now(self) + in_ms(limits::replica_lag_max);
   auto pause = limits::replica_lag_poll / 4;
-  // The last round starts after the deadline, so a slow round blames nobody.
+  // The last round starts after the deadline, so every replica gets the full
+  // time to catch up, even if an earlier round was slow.
   for (bool is_last = false; !is_last;) {
     std::erase_if(shards, is_done);
     if (shards.empty())

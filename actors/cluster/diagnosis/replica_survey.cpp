@@ -99,7 +99,7 @@ replica_survey::find_group(shard_id shard,
       continue;
     const auto obstacle = obstacle_of(member.id);
     const auto state = find_state(shard, member.id, obstacle);
-    // The obstacle alone proves nothing: it outlasts a slow write by minutes.
+    // `slow_disk` can stay set for minutes after the disk has recovered.
     const bool waits_for_disk
       = obstacle == lead_obstacle::slow_disk
         && (state == voter_state::behind || group.is_stalled);

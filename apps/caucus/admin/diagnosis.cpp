@@ -50,7 +50,7 @@ std::string ask_status(const admin_options& options) {
     } catch (const unanswered_request&) {
       if (text.empty())
         throw;
-      return text; // critical too, and it has the cause
+      return text; // the previous response was critical, and names the cause
     }
     if (json::parse(text).at("health") != "critical"
         || steady_clock::now() >= until)
@@ -134,8 +134,8 @@ int check_upgrade(const admin_options& options) {
       std::cout << (options.json ? answer.dump() + '\n' : line);
       if (may_stop && !answer.contains("probed") && !options.json)
         std::cout << "note: this node's release cannot detect a stalled disk "
-                     "in an idle "
-                     "cluster; if a node is upgraded already, ask that one\n";
+                     "in an idle cluster; if a node is upgraded already, ask "
+                     "that one\n";
       return may_stop ? 0 : 1;
     }
     if (std::exchange(said, line) != line)

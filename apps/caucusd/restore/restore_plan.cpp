@@ -97,8 +97,8 @@ restore_plan::restore_plan(std::vector<source_store> sources)
   }
 }
 
-/// The longer log would win in each shard, and silently drop the other's
-/// commits.
+/// Merging diverged survivors would keep the longer log of each shard, and
+/// silently drop the other survivor's commits.
 void restore_plan::refuse_diverged_survivors() const {
   const auto is_contradicted = [](const source_store& source) {
     return source.disks.quarantine == cluster::quarantine_cause::contradicted;
