@@ -156,8 +156,11 @@ export async function login(user, password) {
 
 /** Returns a session that counts as a recent login. It continues the login of `token`. */
 export function confirmPassword({ user, token }, password) {
-  return askForToken(user, account.login, { user, password, token },
-                     { bad_credentials: t("This is not your password.") });
+  const logInWith = fields => askForToken(user, account.login, { user, password, ...fields },
+                                          { bad_credentials: t("This is not your password.") });
+  // During a rolling upgrade, a node of 1.0.0 rejects the field `token`.
+  return logInWith({ token }).catch(
+    error => error.code === "bad_request" ? logInWith({}) : Promise.reject(error));
 }
 
 /** Changes the password. Remembers and returns the new session. */
