@@ -1,5 +1,6 @@
 // The tab with the messages that people have reported.
 
+import { acceptsIds } from "../client/rollback.js";
 import { kindOf } from "../files/kinds.js";
 import { linkedImage } from "../files/linked.js";
 import { fileCard } from "../files/message_files.js";
@@ -17,8 +18,11 @@ function dropReports({ conv, seq }, list) {
     report => report.conv !== conv || report.seq !== seq));
 }
 
+/** After a rollback, the seq may belong to another reported message. */
+const preconditionOf = (report, client) => acceptsIds(client) ? { id: report.message.id } : {};
+
 async function closeReport(report, client, list) {
-  await client.closeReport(report.conv, report.seq);
+  await client.closeReport(report.conv, report.seq, preconditionOf(report, client));
   dropReports(report, list);
 }
 
@@ -26,7 +30,8 @@ async function deleteMessage(report, client, list) {
   if (!await ask({ title: t("Delete this message?"), button: t("Delete"),
                    text: t("It will be deleted for everyone. This cannot be undone.") }))
     return;
-  await client.closeReport(report.conv, report.seq, { delete_message: true });
+  await client.closeReport(report.conv, report.seq,
+                           { ...preconditionOf(report, client), delete_message: true });
   dropReports(report, list);
 }
 

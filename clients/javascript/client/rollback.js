@@ -11,6 +11,9 @@ const PRECONDITIONS_VERSION = 4;
 const MESSAGE_OPS = ["msg.edit", "msg.delete", "msg.react", "msg.pin", "msg.act", "msg.close",
                      "msg.report"];
 
+/** Whether the server accepts a message's id as a precondition. */
+export const acceptsIds = ({ hello }) => hello.cluster_version >= PRECONDITIONS_VERSION;
+
 /** Returns [{conv, seq, id}], one entry per conversation, the newest first. */
 export function newestEntries(conversations) {
   return [...conversations.values()].flatMap(({ conv, log, last }) => {
@@ -66,7 +69,7 @@ export class Preconditions {
   /** Sends a command once. For a server that does not accept the id, the client compares it. */
   request(op, fields) {
     const [seqField, idField] = targetFieldsOf(op);
-    if (!idField || !fields[idField] || this.#client.hello.cluster_version >= PRECONDITIONS_VERSION)
+    if (!idField || !fields[idField] || acceptsIds(this.#client))
       return this.#socket.request(op, fields);
     const { [idField]: id, ...others } = fields;
     const { conv, [seqField]: seq } = fields;
