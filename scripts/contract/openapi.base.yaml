@@ -215,7 +215,7 @@ paths:
       responses:
         "200": { $ref: "#/components/responses/Text" }
         "503":
-          description: "The node is starting, catching up, cut off, draining or stopping, or its disk is stalled."
+          description: "The node is starting, catching up, cut off, quarantined, draining or stopping, or its disk is stalled."
           headers: { Retry-After: { $ref: "#/components/headers/Retry-After" } }
           content:
             text/plain:
