@@ -5,6 +5,7 @@
 #include "model/settings/server_settings.hpp"
 #include "support/synchronized.hpp"
 
+#include <algorithm>
 #include <atomic>
 
 namespace caucus {
@@ -37,6 +38,10 @@ private:
 /// read them again for each decision. Thread safe.
 struct live_settings : synchronized<server_settings> {
   program_format program = this_program(); // constant
+  /// The data folder's cluster version, for the time before the first map. It
+  /// is lower than the program's after the restore of an older backup.
+  /// Constant.
+  version_number folder_version = UINT8_MAX;
   synchronized<welcome_settings> welcome;
   published_map map;
   /// The end of limits::map_lease. 0: the node has not heard the leading
@@ -47,7 +52,7 @@ struct live_settings : synchronized<server_settings> {
   /// version yet is only this node.
   [[nodiscard]] version_number cluster_version() const noexcept {
     const auto known = map.format().version;
-    return known != 0 ? known : program.highest;
+    return known != 0 ? known : std::min(folder_version, program.highest);
   }
 
   /// False: the node may have missed a change. Ask before `get()`.

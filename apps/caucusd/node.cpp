@@ -263,6 +263,8 @@ void node::load(found_on_disk& out) const {
 void node::start_all(found_on_disk found) {
   services_->actors.node = identity_.node.value();
   services_->now = now_ms;
+  services_->settings.folder_version
+    = storage::load_cluster_version(db_->node());
   services_->settings.set(settings_->get().values);
   services_->settings.welcome.set(settings_->get().values.welcome);
   if (options_.cluster.listen)

@@ -86,7 +86,8 @@ applied_entry offline_store::apply_next(shard_id shard, entry_kind kind,
 
 apply_result offline_store::commit(shard_id shard, const command& change) {
   const std::vector bytes{encode_command(change)};
-  return apply_next(shard, entry_kind::command, encode_batch(bytes))
+  return apply_next(shard, entry_kind::command,
+                    encode_batch(bytes, load_cluster_version(db_.node())))
     .results.at(0);
 }
 

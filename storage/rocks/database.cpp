@@ -268,6 +268,12 @@ io_status save_format(node_store& facts, const cluster_format& format) {
   return status.ok() ? save(setting_cluster_version, format.version) : status;
 }
 
+version_number load_cluster_version(node_store& facts) {
+  const auto text = facts.get(setting_cluster_version);
+  return text ? static_cast<version_number>(leading_number(*text))
+              : this_program().highest;
+}
+
 std::string find_version_problem(const std::filesystem::path& dir) {
   try {
     const auto rocks_dir = (dir / "db").string();

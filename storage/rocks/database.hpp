@@ -61,6 +61,9 @@ public:
 [[nodiscard]] io_status save_format(node_store& facts,
                                     const cluster_format& format);
 
+/// The cluster version of `save_format`. Without one, this program's highest.
+[[nodiscard]] version_number load_cluster_version(node_store& facts);
+
 /// Why this program must not use the data folder or backup copy `dir`, such as
 /// "was written by a newer Caucus ...". Empty: the versions fit, or the folder
 /// is new or too damaged to tell. Changes no file, and needs no lock.

@@ -80,10 +80,11 @@ std::string load_identity(storage::node_store& facts, identity& out) {
 
 std::string save_identity(storage::node_store& facts,
                           const identity& identity) {
-  // A new cluster has no map yet, and begins at this program's highest version.
-  if (const auto program = this_program(); identity.map.format.version == 0)
-    if (auto status
-        = storage::save_format(facts, {program.highest, program.shards});
+  // A new cluster has no map yet, and begins at this program's highest version,
+  // unless a restore has stored another one.
+  if (identity.map.format.version == 0)
+    if (auto status = storage::save_format(
+          facts, {storage::load_cluster_version(facts), this_program().shards});
         !status.ok())
       return status.error;
   if (identity.map.version != 0)

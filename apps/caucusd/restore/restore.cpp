@@ -154,6 +154,7 @@ public:
     else
       stop_if(auth::store_secret(token_key_file(dir), token_key_));
     const auto db = open(dir);
+    stop_if(storage::save_format(db->node(), control_.map.format).error);
     storage::offline_store store{*db};
     copy_shards(store);
     storage::reconcile_shards(store, now_ms());

@@ -65,6 +65,7 @@ source_store read_source(const std::filesystem::path& dir, bool is_survivor) {
   if (!horizon)
     stop_with(where + "the sequencer's mark is damaged");
   source.horizon_ms = *horizon;
+  source.cluster_version = storage::load_cluster_version(db->node());
   if (is_survivor)
     source.disks = load_disk_report(db->node());
   const storage::offline_store store{*db};

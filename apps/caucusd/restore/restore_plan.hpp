@@ -30,6 +30,7 @@ struct source_store {
   unix_ms newest_message_ms = 0;   // 0: it has none
   std::vector<replica> replicas{}; // by shard, with the control group
   cluster::disk_report disks{};
+  version_number cluster_version = 0;
 };
 
 /// Throws std::runtime_error if the store is damaged, or a node runs on it.

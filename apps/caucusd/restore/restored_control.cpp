@@ -41,6 +41,7 @@ restored_control read_control_tables(storage::state_store& tables) {
 
 std::vector<command> make_control_commands(const restored_control& control) {
   std::vector<command> commands;
+  commands.emplace_back(raise_version{control.map.format, 0});
   const auto set = [&commands](std::string_view name, std::string value) {
     if (!value.empty())
       commands.emplace_back(set_setting{std::string{name}, std::move(value)});
@@ -78,6 +79,13 @@ restored_control read_control(const restore_plan& plan) {
         || (source.is_survivor && map.version == control.map.version
             && map.version != 0))
       control.map = map;
+  // Only `upgrade finish` may end the way back to the previous release. A
+  // cluster leaves rc.1's version by itself.
+  auto version
+    = std::max<version_number>(control.map.format.version, rc1_version + 1);
+  for (const auto& source : plan.sources())
+    version = std::max(version, source.cluster_version);
+  control.map.format = {version, this_program().shards};
   return control;
 }
 
@@ -95,9 +103,10 @@ void write_control(restored_control control, storage::database& db) {
   log_write job{.shard = control_shard};
   for (const auto& command : make_control_commands(control)) {
     const std::vector bytes{encode_command(command)};
-    job.entries.push_back(
-      {log_index{job.entries.size() + 2}, log_term{1}, entry_kind::command,
-       std::make_shared<const std::string>(encode_batch(bytes))});
+    job.entries.push_back({log_index{job.entries.size() + 2}, log_term{1},
+                           entry_kind::command,
+                           std::make_shared<const std::string>(
+                             encode_batch(bytes, control.map.format.version))});
   }
   stop_if(db.log().write({&job, 1}).error);
   // These must hold before the node has applied that log.

@@ -75,7 +75,8 @@ for (const release of releases) {
     const startNode = () => start(t, session, "restored");
     await expectAnswers(
       await (version === rc1.version ? rc1.hideSecrets(path("restored"), session, startNode) : startNode()),
-      session);
+      session, [{ token: session.operator, method: "GET", path: "/api/v1/admin/cluster", status: 200,
+        answer: { cluster_version: 3 } }]); // a restore does not finish the upgrade
   });
 
   for (const name of crashes)
