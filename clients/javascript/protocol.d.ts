@@ -3876,6 +3876,7 @@ export interface Methods<B = Body> {
    *
    * Fails with `message_not_found`: There is no such message.
    * Fails with `too_large`: The message has too many reactions.
+   * Fails with `refused`: The conversation's check refuses it.
    * Fails with `conflict`: The `cid` was used for something else.
    * @param conv A conversation's id, opaque to clients.
    * @param seq An entry's position in its conversation's log.
@@ -4068,6 +4069,7 @@ export interface Methods<B = Body> {
    *
    * Fails with `message_not_found`: `avatar` is no upload of the caller.
    * Fails with `conflict`: `avatar` is unfinished or in use.
+   * Fails with `refused`: The conversation's check refuses it.
    * Fails with `not_member`: One of `members` is not in the group.
    * Fails with `conflict`: The group would have no owner.
    * @param conv A conversation's id, opaque to clients. */
@@ -4096,6 +4098,7 @@ export interface Methods<B = Body> {
    *
    * Fails with `message_not_found`: `avatar` is no upload of the caller.
    * Fails with `conflict`: `avatar` is unfinished or in use.
+   * Fails with `refused`: The conversation's check refuses it.
    * Fails with `not_member`: One of `members` is not in the group.
    * Fails with `conflict`: The group would have no owner.
    * @param conv A conversation's id, opaque to clients.

@@ -796,10 +796,12 @@ operations:
     description: |-
       - `message_not_found`: There is no such message.
       - `too_large`: The message has too many reactions.
+      - `refused`: The conversation's check refuses it.
       - `conflict`: The `cid` was used for something else.
     x-errors:
       - message_not_found
       - too_large
+      - refused
       - conflict
     messages:
       - $ref: "#/channels/client/messages/command.msg.react"
@@ -1100,11 +1102,13 @@ operations:
 
       - `message_not_found`: `avatar` is no upload of the caller.
       - `conflict`: `avatar` is unfinished or in use.
+      - `refused`: The conversation's check refuses it.
       - `not_member`: One of `members` is not in the group.
       - `conflict`: The group would have no owner.
     x-errors:
       - message_not_found
       - conflict
+      - refused
       - not_member
       - conflict
     messages:

@@ -366,7 +366,7 @@ paths:
         "200":
           $ref: "#/components/responses/Text"
         "503":
-          description: The node is starting, catching up, cut off, draining or stopping, or its disk is stalled.
+          description: The node is starting, catching up, cut off, quarantined, draining or stopping, or its disk is stalled.
           headers:
             Retry-After:
               $ref: "#/components/headers/Retry-After"

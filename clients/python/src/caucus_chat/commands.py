@@ -286,6 +286,7 @@ class Commands(Sender):
 
         Fails with `message_not_found`: There is no such message.
         Fails with `too_large`: The message has too many reactions.
+        Fails with `refused`: The conversation's check refuses it.
         Fails with `conflict`: The `cid` was used for something else.
 
         `conv`: A conversation's id, opaque to clients.
@@ -640,6 +641,7 @@ class Commands(Sender):
 
         Fails with `message_not_found`: `avatar` is no upload of the caller.
         Fails with `conflict`: `avatar` is unfinished or in use.
+        Fails with `refused`: The conversation's check refuses it.
         Fails with `not_member`: One of `members` is not in the group.
         Fails with `conflict`: The group would have no owner.
 
@@ -680,6 +682,7 @@ class Commands(Sender):
 
         Fails with `message_not_found`: `avatar` is no upload of the caller.
         Fails with `conflict`: `avatar` is unfinished or in use.
+        Fails with `refused`: The conversation's check refuses it.
         Fails with `not_member`: One of `members` is not in the group.
         Fails with `conflict`: The group would have no owner.
 
