@@ -70,8 +70,8 @@ for (const count of sizes) describe(`a cluster of ${count} nodes`, {
       await rest(Math.max(0, cutMs - (performance.now() - begin)));
       if (ms === aroundMs) assert(traffic.history.slowest(begin) < ms);
       // Also if all replicas are up to date, because a third node relays for them.
-      for (const check of await Promise.all(cluster.nodes.map((each) => adminAt(each, "upgrade", "check"))))
-        assert.match(check.text, /^no: /);
+      await Promise.all(cluster.nodes.map(async (each) =>
+        assert.match((await adminAt(each, "upgrade", "check", "--allow-remote")).text, /^no: /)));
       network.heal();
       const healed = performance.now();
       await cluster.settled();

@@ -68,20 +68,23 @@ async function noteFinished(user, convs) {
   for (const conv of convs) finished.push({ user, conv, hash: await hashHistory(user, conv) });
 }
 
-/// Stores a message of a new user in every shard. Returns { conv, seq } of each.
-async function markShards(user) {
+/// Creates two conversations in every shard. One gets a message and never changes
+/// again: `markers` has their { conv, seq }. The others are `spares`.
+async function markShards() {
   const [node] = cluster.nodes;
   const { shards } = await cluster.status();
-  await node.register(user);
-  const client = await Client.open(node, mint(node, user));
+  await node.register("marker");
+  const client = await Client.open(node, mint(node, "marker"));
   const markers = new Map();
-  while (markers.size < shards) {
+  const spares = new Map();
+  while (spares.size < shards) {
     const { conv } = await client.ask("conv.create", { kind: "group", title: "marker", members: [] });
-    if (!markers.has(shardOf(conv)))
-      markers.set(shardOf(conv), { conv, seq: (await client.send(conv, "first")).seq });
+    if (markers.has(shardOf(conv))) spares.set(shardOf(conv), conv);
+    else markers.set(shardOf(conv), { conv, seq: (await client.send(conv, "first")).seq });
   }
   client.terminate();
-  return [...markers.values()];
+  await noteFinished("marker", [...markers.values()].map(({ conv }) => conv));
+  return { markers: [...markers.values()], spares: [...spares.values()] };
 }
 
 /// Trusts neither the map nor the verdict of the status: compares each shard's real
@@ -141,9 +144,8 @@ try {
   if (problem) say(`no network faults, because ${problem}`);
   await cluster.found({ hasNetwork: !problem });
   say(`${cluster.nodes.length} nodes in ${zones.length} zones are ready`);
-  const markers = await markShards("marker");
-  await noteFinished("marker", markers.map(({ conv }) => conv));
-  health = new HealthChecks(cluster, "canary", (await markShards("canary")).map(({ conv }) => conv));
+  const { markers, spares } = await markShards();
+  health = new HealthChecks(cluster, "marker", spares);
   await until("upgrade check to allow a stop", () => health.stopIfAllowed(cluster.nodes[0], writableMs));
   await cluster.whole();
   visitors = await Visitors.begin(cluster, random.fork());

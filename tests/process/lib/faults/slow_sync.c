@@ -49,7 +49,10 @@ ssize_t write(int fd, const void* bytes, size_t size) {
   struct stat file;
   if (fstat(fd, &file) == 0 && S_ISREG(file.st_mode))
     wait_for_thaw();
-  return ((__typeof__(&write))dlsym(RTLD_NEXT, "write"))(fd, bytes, size);
+  static __thread __typeof__(&write) next; // a lookup per call is slow
+  if (next == NULL)
+    next = (__typeof__(&write))dlsym(RTLD_NEXT, "write");
+  return next(fd, bytes, size);
 }
 
 int statvfs(const char* path, struct statvfs* out) {
