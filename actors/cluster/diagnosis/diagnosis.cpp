@@ -56,16 +56,17 @@ void send_probe(caf::scheduled_actor* self, const actor_registry& actors,
     .detach();
 }
 
-} // namespace
-
-task<replica_survey> survey_replicas(caf::scheduled_actor* self,
-                                     const actor_registry& actors,
-                                     bool probes) {
+/// Asks about all shards, but waits only for the replicas of `awaited`, if set.
+task<replica_survey> run_survey(caf::scheduled_actor* self,
+                                const actor_registry& actors, bool probes,
+                                std::optional<shard_id> awaited) {
   replica_survey survey{probes};
   std::vector<shard_id> shards;
   for (std::uint16_t i = 0; i < actors.replicas.size(); ++i)
     shards.emplace_back(i);
   survey = AWAIT(survey_once(self, actors, shards, std::move(survey)));
+  if (awaited)
+    shards.assign(1, *awaited);
   const auto is_done
     = [&survey](shard_id shard) { return !survey.is_pending(shard); };
   const auto deadline = mono_now(self) + in_ms(limits::replica_lag_max);
@@ -85,6 +86,14 @@ task<replica_survey> survey_replicas(caf::scheduled_actor* self,
     survey = AWAIT(survey_once(self, actors, shards, std::move(survey)));
   }
   co_return survey;
+}
+
+} // namespace
+
+task<replica_survey> survey_replicas(caf::scheduled_actor* self,
+                                     const actor_registry& actors,
+                                     bool probes) {
+  return run_survey(self, actors, probes, std::nullopt);
 }
 
 task<expired_count> count_expired_everywhere(caf::scheduled_actor* self,
@@ -119,7 +128,8 @@ task<expired_count> count_expired_everywhere(caf::scheduled_actor* self,
 task<delivery_report> explain_delivery(caf::scheduled_actor* self,
                                        const actor_registry& actors,
                                        read_receipts query) {
-  const auto survey = AWAIT(survey_replicas(self, actors));
+  const auto survey
+    = AWAIT(run_survey(self, actors, /*probes=*/false, shard_of(query.conv)));
   delivery_report report;
   const auto* leader = survey.find_leader(shard_of(query.conv));
   if (leader == nullptr)

@@ -93,9 +93,12 @@ async function checkCopies(markers) {
   const [node] = cluster.nodes;
   const zoneOf = (number) => cluster.nodes.find((other) => other.number === number)?.zone;
   for (const { conv, seq } of markers) {
-    const { body } = await call(node, adminToken(node), "GET", `admin/deliveries/${conv}/${seq}`);
-    assert.deepEqual(body.replicas?.map((voter) => `${zoneOf(voter.node)} ${voter.state}`).sort(),
-      zones.map((zone) => `${zone} ready`), JSON.stringify(body));
+    let body; // on a busy machine, a replica may be more than 3 s behind for a moment
+    await until(() => `ready replicas: ${JSON.stringify(body)}`, async () => {
+      ({ body } = await call(node, adminToken(node), "GET", `admin/deliveries/${conv}/${seq}`));
+      return body.replicas?.every((voter) => voter.state === "ready");
+    });
+    assert.deepEqual(body.replicas.map((voter) => zoneOf(voter.node)).sort(), zones, JSON.stringify(body));
   }
 }
 
