@@ -374,8 +374,7 @@ private:
 
   void dial() {
     const auto direct = session_ && !via_;
-    if (direct || dialing_ || ended_ || deps_.services->status.stopping
-        || rollback_.forbids_handshake())
+    if (direct || dialing_ || ended_ || deps_.services->status.stopping)
       return;
     if (via_ && mono_now(self_) < distrust_until_)
       return dial_later();
@@ -434,7 +433,8 @@ private:
       report(why);
       return caf::make_error(errc::incompatible, std::move(why));
     }
-    if (rollback_.forbids_handshake())
+    // A peer of 1.0.0 would take any welcome for a link.
+    if (!hello.disks && deps_.services->status.rollback.is_quarantined())
       return caf::make_error(errc::forbidden, std::string{"it is quarantined"});
     down("the peer begins anew");
     // The peer needs the welcome in any case, to reach the same decision.

@@ -19,19 +19,11 @@ public:
   link_rollback_check(const link_rollback_check&) = delete;
   link_rollback_check& operator=(const link_rollback_check&) = delete;
 
-  /// For a handshake. Empty while the cluster may have nodes of 1.0.0.
+  /// For a handshake. A peer of 1.0.0 ignores it, and sends none.
   [[nodiscard]] std::optional<cluster::disk_report> make_report() const {
-    // A node that was rolled back may have lost the upgrade too. But only a
-    // peer with the new version can have told it of the rollback.
-    if (!is_enabled()
-        && detector_.quarantine() != cluster::quarantine_cause::rolled_back)
+    if (!detector_.has_started())
       return std::nullopt;
     return detector_.report();
-  }
-
-  /// Whether this node is quarantined, and cannot say so in a handshake.
-  [[nodiscard]] bool forbids_handshake() const {
-    return detector_.is_quarantined() && !make_report();
   }
 
   /// Takes the peer's handshake. Returns why there must be no link, or "".
@@ -59,7 +51,7 @@ public:
   /// Call it after the batch has all its items.
   void stamp(link_batch& batch) {
     const auto synced = detector_.synced();
-    if (synced == sent_ || !is_enabled())
+    if (synced == sent_)
       return;
     batch.synced = synced;
     if (std::exchange(sent_, synced) == 0)
@@ -81,11 +73,6 @@ public:
   static constexpr const char* quarantined = "this node is quarantined";
 
 private:
-  [[nodiscard]] bool is_enabled() const {
-    return detector_.has_started()
-           && services_.settings.map.format().version >= version_1_1;
-  }
-
   [[nodiscard]] std::string subject() const {
     return "link " + std::to_string(peer_.value());
   }

@@ -154,5 +154,5 @@ test("no command was rejected, and no message was lost", async () => {
   for (const user of sdkUsers) console.log(`upgrade: ${await user.end()} approvals in ${user.conv}`);
   console.log(`upgrade: ${await traffic.end(cluster)}`);
   assert.deepEqual(traffic.roamers.flatMap(({ refusals }) => refusals), []);
-  for (const node of nodes) assert.doesNotMatch(node.said, /link_item_unknown|malformed/);
+  for (const node of nodes) assert.doesNotMatch(node.said, /link_item_unknown|malformed|quarantined|link_refused/);
 });
