@@ -181,11 +181,15 @@ private:
 
   task<> fetch_provider() {
     auto found = AWAIT(discover());
-    report_discovery(found.error);
+    discovery_error_ = found.error;
     next_fetch_at_ = mono_now(self_) + in_ms(limits::oidc_fetch_pause);
     if (found.error.empty()) {
       provider_ = std::move(found.value);
       stale_at_ = mono_now(self_) + in_ms(limits::oidc_keys_age_max);
+      failures_.clear_all();
+    } else {
+      failures_.record({"", found.error, failure_evidence::certain},
+                       mono_now(self_));
     }
     for (const auto& login : std::exchange(waiting_, {})) {
       if (found.error.empty())
@@ -200,25 +204,16 @@ private:
   /// Finds a broken provider before the first login, and notices its recovery.
   task<> monitor_provider() {
     for (;;) {
-      if (failures_.has_warnings() || mono_now(self_) >= next_probe_at_)
+      if (failures_.has_warnings() || mono_now(self_) >= stale_at_)
         AWAIT(probe());
       AWAIT(delay(self_, limits::failure_recheck));
     }
   }
 
+  /// Returns the error of a new fetch, or "".
   task<std::string> probe() {
-    const auto found = AWAIT(discover());
-    report_discovery(found.error);
-    co_return printable_cause(found.error);
-  }
-
-  void report_discovery(const std::string& error) {
-    const auto now = mono_now(self_);
-    next_probe_at_ = now + in_ms(limits::oidc_keys_age_max);
-    if (error.empty())
-      failures_.clear_all();
-    else
-      failures_.record({"", error, failure_evidence::certain}, now);
+    const auto fetched = AWAIT_RESULT(wait_for_provider());
+    co_return fetched ? std::string{} : printable_cause(discovery_error_);
   }
 
   // -- HTTP -------------------------------------------------------------------
@@ -250,8 +245,8 @@ private:
                             {"oidc_unavailable", "single sign-on (SSO)",
                              "check the identity provider, and the issuer in "
                              "`caucus admin settings oidc`"}};
-  mono_ms next_probe_at_ = 0;
-  oidc::provider provider_; // without keys before the first fetch
+  std::string discovery_error_; // of the last fetch
+  oidc::provider provider_;     // without keys before the first fetch
   mono_ms stale_at_ = 0;
   mono_ms next_fetch_at_ = 0;
   std::vector<task_source<>> waiting_; // for a fetch that is due or under way

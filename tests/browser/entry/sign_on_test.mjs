@@ -171,13 +171,12 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
   });
 
   it("follows a rotation of the keys, with one fetch for many logins", async () => {
-    const fetchesBefore = provider.keyFetches;
-    assert(fetchesBefore <= 4, "each node fetches once for all logins, and at most once for its status");
+    assert.equal(provider.keyFetches, 2, "one for each node");
     provider.rotateKey();
     const sessions = await Promise.all(
       [1, 2, 3].map(() => signOn("6", { name: "Cleo" })));
     assert.deepEqual(sessions.map(({ user }) => user), ["cleo", "cleo", "cleo"]);
-    assert.equal(provider.keyFetches, fetchesBefore + 1);
+    assert.equal(provider.keyFetches, 3);
   });
 
   it("trusts a private CA only if SSL_CERT_FILE names it", async t => {
