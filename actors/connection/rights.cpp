@@ -232,6 +232,7 @@ bool needs_recent_login(const frame::op& op) {
     return put->policy && put->policy->check;
   return std::holds_alternative<frame::user_reset>(op)
          || std::holds_alternative<frame::user_remove>(op)
+         || std::holds_alternative<frame::conv_delete>(op)
          || std::holds_alternative<frame::hook_create>(op);
 }
 

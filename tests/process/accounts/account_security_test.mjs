@@ -84,6 +84,7 @@ test("a stolen token grants no access, even after a renewal or its owner's re-au
   await shop("PUT", "conversations/a:room", { members: ["root"] });
   for (const command of [{ op: "invite.create" }, { op: "invite.create", conv: "a:room" },
     { op: "hook.create", conv: "a:room", name: "x" }, { op: "conv.put", conv: "a:room", check: "" },
+    { op: "conv.delete", conv: "a:room" },
     { op: "user.reset", user: "bob" }, { op: "user.remove", user: "ann", messages: "keep" },
     ...[{ role: "admin" }, { operator: true }, { disabled: false }, { restricted: false }]
       .map((change) => ({ op: "user.put", user: "bob", ...change }))]) {
