@@ -175,6 +175,11 @@ bool is_single_emoji(std::string_view text) {
     if (i % 2 == 0 ? !uc_is_property_extended_pictographic(points[i])
                    : points[i] != zero_width_joiner)
       return false;
+  const auto is_enclosed_letter = [](char32_t x) {
+    return (x >= 0x1F100 && x <= 0x1F2FF) || x == 0x2139 || x == 0x24C2;
+  };
+  if (points.size() > 1 && std::ranges::any_of(points, is_enclosed_letter))
+    return false;                           // joined, they would spell a word
   constexpr std::size_t family_of_four = 7; // the longest, with its joiners
   return !points.empty() && points.size() <= family_of_four;
 }

@@ -83,8 +83,8 @@ TEST_CASE("a single emoji cannot spell anything") {
         "👨\u200D👩\u200D👧\u200D👦",
         "🏴\U000E0067\U000E0062\U000E0073\U000E0063\U000E0074\U000E007F"})
     CHECK(is_single_emoji(emoji));
-  for (const auto* text :
-       {"", "5", "call 555", "👍a", "🅰🅱", "🇨🇦🇱🇱", "5\u20E35\u20E3", "5\u200D5"})
+  for (const auto* text : {"", "5", "call 555", "👍a", "🅰🅱", "🅰\u200D🅱", "🇨🇦🇱🇱",
+                           "5\u20E35\u20E3", "5\u200D5"})
     CHECK_FALSE(is_single_emoji(text));
 }
 
