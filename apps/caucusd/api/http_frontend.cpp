@@ -87,6 +87,38 @@ std::string find_claimed_user(const api_context& at) {
     at.request->op);
 }
 
+/// Logs a failure that anybody can repeat, within the rate limit.
+void audit_failure(const api_context& at, const audit_event& event, errc code) {
+  const auto& services = at.services();
+  if (!services.audit.add_limited(
+        event, code, net::site_of(at.request->from.address),
+        std::chrono::steady_clock::now().time_since_epoch()))
+    services.events.add(log_level::warning, "audit_lines_dropped", {},
+                        "too many unauthenticated failures, the last from "
+                          + event.address);
+}
+
+/// Logs an admin request whose credential is invalid or lacks the permission.
+void audit_denial(api_context at, errc code) {
+  if (!at.request || at.request->declared.audit == http_ops::logged::no
+      || retryable(code))
+    return;
+  const auto& call = *at.request;
+  const auto& tokens = *at.parts->tokens;
+  const auto now = at.services().now();
+  // Verifying an invalid token again would count its rejection twice.
+  const bool is_known
+    = (tokens.is_login(call.token, now)
+       || (code == errc::forbidden && call.token.starts_with(auth::key_prefix)))
+      && tokens.verify(call.token, now, at.sender) == errc::none;
+  audit_failure(at,
+                {.by = at.sender.user.value(),
+                 .action = "op=" + std::string{call.declared.name},
+                 .credential = is_known ? name_credential(at.sender.token) : "",
+                 .address = net::address_text(call.from.address)},
+                code);
+}
+
 /// Logs a login, or a change that users make to their own account.
 void audit_account_request(api_context at, const net::account_answer& answer) {
   const auto& services = at.services();
@@ -108,12 +140,8 @@ void audit_account_request(api_context at, const net::account_answer& answer) {
                           .address = net::address_text(call.from.address)};
   if (is_authenticated)
     services.audit.add(event, answer.error);
-  else if (!services.audit.add_limited(
-             event, answer.error, net::site_of(call.from.address),
-             std::chrono::steady_clock::now().time_since_epoch()))
-    services.events.add(log_level::warning, "audit_lines_dropped", {},
-                        "too many unauthenticated failures, the last from "
-                          + event.address);
+  else
+    audit_failure(at, event, answer.error);
 }
 
 void audit_outcome(const api_context& at, const net::account_answer& answer) {
@@ -212,7 +240,7 @@ std::shared_ptr<const frontend_parts> http_frontend::parts() const {
 
 void http_frontend::authorize(std::string token, guarded_work work,
                               on_response done) {
-  api_context at{this, parts()};
+  api_context at{this, parts(), work.request};
   if (!at.parts)
     return done(net::http_error(errc::shutting_down, {}));
   const bool is_person
@@ -220,8 +248,10 @@ void http_frontend::authorize(std::string token, guarded_work work,
       && at.parts->tokens->is_login(token, at.services().now());
   if (is_privileged(work.needed) && !is_person)
     if (const auto code = check_privilege(at, token, work.needed);
-        code != errc::none)
+        code != errc::none) {
+      audit_denial(at, code);
       return done(refuse_token(code, work.needed));
+    }
   if (!is_person && !work.needs_actor)
     return work.start(at, done);
   done = answer_surely(std::move(done));
@@ -237,8 +267,10 @@ void http_frontend::authorize(std::string token, guarded_work work,
         return work.start(at, done);
       check_operator(at, token).then(
         [=](const caf::expected<auth::claims>& person) mutable {
-          if (!person)
+          if (!person) {
+            audit_denial(at, code_of(person));
             return done(refuse_token(code_of(person), work.needed));
+          }
           at.sender = *person;
           work.start(at, done);
         });
@@ -247,13 +279,10 @@ void http_frontend::authorize(std::string token, guarded_work work,
 
 void http_frontend::run(std::shared_ptr<const http_ops::call> request,
                         on_response done) {
-  const auto start = [request](api_context at, const on_response& respond) {
-    at.request = request;
-    serve_call(at, respond);
-  };
-  authorize(request->token,
-            {request->declared.sender, needs_actor(request->op), start},
-            std::move(done));
+  authorize(
+    request->token,
+    {request->declared.sender, needs_actor(request->op), serve_call, request},
+    std::move(done));
 }
 
 void http_frontend::read_metrics(std::string_view token, on_response done) {

@@ -84,6 +84,7 @@ private:
     http_ops::access needed;
     bool needs_actor;
     std::function<void(http_ops::api_context, const on_response&)> start;
+    std::shared_ptr<const http_ops::call> request{}; // null for /metrics
   };
 
   /// Starts `work` if the token gives what that needs. Else refuses.

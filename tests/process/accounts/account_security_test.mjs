@@ -34,6 +34,13 @@ test("a failed login is audited with the client's address, and cannot forge a fi
   await logged(/msg=audit op=account.login address=127.0.0.1 outcome=bad_credentials/);
 });
 
+test("a denied admin request is audited", async () => {
+  for (const token of [(await node.login("bob")).token, key, "wrong"]) await post("admin/keys", { name: "x" }, token);
+  await logged(/msg=audit by=bob op=key.add credential=login:\d+ address=127.0.0.1 outcome=forbidden/);
+  await logged(/msg=audit by=shop op=key.add credential=key address=127.0.0.1 outcome=forbidden/);
+  await logged(/msg=audit op=key.add address=127.0.0.1 outcome=bad_token/);
+});
+
 test("a flood of anonymous failures is rate-limited, and hides no wrong code or 2FA change", async () => {
   await until("dropped lines", async () => {
     await post("login", { user: "?", password });

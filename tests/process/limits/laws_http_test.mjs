@@ -139,7 +139,7 @@ async function audited(act) {
   const from = await mark();
   await act();
   const to = await mark();
-  return node.said.slice(from, to).match(/msg=audit .*/g).slice(0, -1);
+  return node.said.slice(from, to).match(/msg=audit (?!.* outcome=(forbidden|bad_token)).*/g).slice(0, -1); // without denials
 }
 
 async function restart(args) {

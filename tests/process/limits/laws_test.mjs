@@ -141,7 +141,7 @@ async function audited(act) {
   await act();
   const to = await mark();
   const log = node.said.slice(from, to);
-  const lines = log.match(/msg=audit .*/g).slice(0, -1);
+  const lines = log.match(/msg=audit (?!.* outcome=(forbidden|bad_token)).*/g).slice(0, -1); // without denials
   for (const line of lines)
     assert(line.includes(" address=127.") && log.includes(`${line.replace("audit", "audit_result")} outcome=`), line);
   return lines.map((line) => line.split(" credential=")[0]);
