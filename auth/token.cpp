@@ -103,6 +103,7 @@ struct token_authority::grants {
   unix_ms key_id = 0;
   std::uint64_t login_id = 0; // only with a `serial`
   std::uint64_t serial = 0;
+  std::string created_by{};
 };
 
 token_authority::token_authority(std::string secret_bytes,
@@ -139,7 +140,8 @@ std::string token_authority::issue(const claims& who, unix_ms now) const {
                .epoch = who.token.epoch,
                .login_ms = who.login_ms,
                .login_id = who.token.hash,
-               .serial = who.token.serial},
+               .serial = who.token.serial,
+               .created_by = who.created_by.value()},
               now);
 }
 
@@ -176,6 +178,7 @@ errc token_authority::verify(std::string_view token, unix_ms now,
                 found.epoch, found.issued_ms, 0, found.serial}};
   out.login_ms = found.login_ms;
   out.key_id = found.key_id;
+  out.created_by = user_id{found.created_by};
   return errc::none;
 }
 
@@ -357,6 +360,8 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
   }
   if (!grants.role.empty())
     jwt_add_grant(raw, "role", grants.role.c_str());
+  if (!grants.created_by.empty()) // RFC 8693, section 4.3; 1.0.0 ignores it
+    jwt_add_grant(raw, "client_id", grants.created_by.c_str());
   if (grants.login_ms != 0)
     jwt_add_grant_int(raw, "auth_time",
                       static_cast<long>(grants.login_ms / 1000));
@@ -416,7 +421,8 @@ errc token_authority::open(std::string_view token, unix_ms now,
          unix_ms{number("auth_time")} * 1000,
          signer->id,
          leading_number(text_in(found, "sid")),
-         static_cast<std::uint64_t>(number("serial"))};
+         static_cast<std::uint64_t>(number("serial")),
+         text_in(found, "client_id")};
   return out.expires_ms <= now ? errc::token_expired : errc::none;
 }
 

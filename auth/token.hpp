@@ -61,6 +61,8 @@ struct claims {
   unix_ms login_ms = 0;
   /// The key that has signed it. Empty: a service key, or another issuer.
   std::optional<unix_ms> key_id{};
+  /// The API key or service that created it with `user.token`, or empty.
+  user_id created_by{};
 };
 
 /// Whether the token's holder has authenticated within

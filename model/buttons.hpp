@@ -30,7 +30,7 @@ struct button {
 enum class credential_kind : std::uint8_t {
   login = 0, // a password or SSO login
   token = 1, // from a back end or an external issuer
-  key = 2,   // an API key
+  key = 2,   // an API key, or a service
   last = key,
 };
 
@@ -48,7 +48,7 @@ struct button_decision {
   std::string action{};
   unix_ms at_ms = 0;
   std::optional<credential_kind> credential{}; // empty before version 4
-  user_id key{}; // the API key or service that sent the click; empty: none
+  user_id key{};         // the API key or service behind the click; empty: none
   unix_ms edited_ms = 0; // the message's version at the click; 0: not edited
   /// The body at the click. Empty until an edit replaces it in the message.
   std::string body{};

@@ -76,6 +76,7 @@ struct client_context {
   token_facts token{};
   unix_ms login_ms = 0;            // as in auth::claims
   std::optional<unix_ms> key_id{}; // the same
+  user_id token_created_by{};      // the same
   /// The keys behind the rights of a service or an admin. Empty for members.
   key_list provenance{};
   rate_bucket bucket{};      // commands of this connection

@@ -75,6 +75,7 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   client_.token = claims.token;
   client_.login_ms = claims.login_ms;
   client_.key_id = claims.key_id;
+  client_.token_created_by = std::move(claims.created_by);
   client_.role = claims.role;
   client_.provenance = std::move(claims.keys);
   client_.is_operator = false; // a failed `hello` may have set these
@@ -372,8 +373,9 @@ void client_session::on_renew(command_ref ref,
     return renew_key(ref, std::move(claims));
   renewal_ = std::make_unique<token_facts>(claims.token);
   auto then = [this, ref, expires_ms = claims.expires_ms,
-               key_id = claims.key_id, login_ms = claims.login_ms](
-                const frame::reply* reply, const caf::error& why) {
+               key_id = claims.key_id, login_ms = claims.login_ms,
+               created_by = claims.created_by](const frame::reply* reply,
+                                               const caf::error& why) {
     const auto token = std::exchange(renewal_, nullptr);
     if (reply == nullptr)
       return commands_.fail(
@@ -384,6 +386,7 @@ void client_session::on_renew(command_ref ref,
       return;
     client_.token = *token;
     client_.login_ms = login_ms;
+    client_.token_created_by = created_by;
     // Another key may have made the new token.
     if (const auto* own = std::get_if<frame::user_reply>(reply);
         own != nullptr && client_.role != user_role::member)

@@ -548,11 +548,13 @@ private:
 
   void on(command_ref ref, const person& by, frame::msg_act& request) {
     if (client_.node().settings.cluster_version() >= version_1_1) {
-      request.credential = client_.has_key         ? credential_kind::key
+      request.credential = client_.is_program()    ? credential_kind::key
                            : client_.login_ms != 0 ? credential_kind::login
                                                    : credential_kind::token;
       if (client_.is_program())
         request.key = client_.user;
+      else if (request.credential == credential_kind::token)
+        request.key = client_.token_created_by;
     }
     calls_.call_conversation(ref, by, request.conv, request);
   }

@@ -23,9 +23,9 @@ void describe(auto& d, Row& row) {
 /// The fields that a decision shares with the event of its click.
 void describe_click_record(auto& d, auto& click) {
   d.optional("credential", click.credential, api::credential);
-  d.optional(
-    "key", click.key,
-    "The name of the API key or service that sent the deciding click.");
+  d.optional("key", click.key,
+             "The API key or service that sent the deciding click, or created "
+             "its token.");
   d.optional("edited", click.edited_ms, api::sent_time,
              "The message's `edited` at the deciding click.");
 }

@@ -25,9 +25,10 @@ function mayClick(message, { me, current }) {
 
 function decisionText({ actions, decided, edited }, { me, profiles }) {
   const { label } = actions.find(({ id }) => id === decided.action);
-  const { by, key = by } = decided;
+  const { by, key = by, credential } = decided;
   const name = profiles.nameOf(by);
-  const text = key !== by ? t("The API key {key} chose “{label}” on behalf of {name}.", { key, label, name })
+  const text = credential === "key" && key !== by
+    ? t("The API key {key} chose “{label}” on behalf of {name}.", { key, label, name })
     : by === me ? t("You chose “{label}”.", { label }) : t("{name} chose “{label}”.", { name, label });
   return edited > decided.ts ? `${text} ${t("The message was edited afterwards.")}` : text;
 }

@@ -161,7 +161,11 @@ reply_task run_in_connection(command_context context,
     expires = now + std::min(longest, unix_ms{request.ttl_s} * 1000);
   expires -= expires % 1000; // a token stores whole seconds
   const auto token = context.client.services->tokens->issue(
-    {request.user, expires, {0, epoch}}, now);
+    {.user = request.user,
+     .expires_ms = expires,
+     .token = {0, epoch},
+     .created_by = context.client.user},
+    now);
   if (token.empty())
     co_return error_with(errc::internal);
   co_return frame::token_made{request.user, token, expires};

@@ -62,8 +62,8 @@ test("a decision names its credential, and keeps its text through later edits", 
   const conv = await newGroup({ members: ["ann", "cat"] });
   const reader = await connect(t, "ann");
   const person = new CaucusServer({ url: node.http, key: account.token });
-  for (const [clicker, credential] of [[person, { by: "cat", credential: "login" }], [reader, { credential: "token" }],
-    [shop.asUser("ann"), { credential: "key", key: "shop" }]]) {
+  for (const [clicker, credential] of [[person, { by: "cat", credential: "login" }],
+    [reader, { credential: "token", key: "shop" }], [shop.asUser("ann"), { credential: "key", key: "shop" }]]) {
     const { seq } = await shop.send(conv, question, { actions, once: true });
     const body = { text: "Pay 40" };
     const { ts: edited } = await shop.edit(conv, seq, body);
@@ -74,7 +74,7 @@ test("a decision names its credential, and keeps its text through later edits", 
     const shown = () => reader.conversations.get(conv)?.log.at(seq);
     await until("the last edit", () => shown()?.body.text === "Paid");
     assert.deepEqual(shown().decided, expected);
-    if (credential.key)
+    if (credential.credential === "key")
       await until("the audit line", () => RegExp(`by=shop .*op=msg.act as=ann .*seq=${seq} edited=${edited}`).test(node.said));
   }
   assert(!node.said.includes("Pay 40"));
