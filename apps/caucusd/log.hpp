@@ -18,6 +18,10 @@ void write_event(const event_log::line& line);
 /// Logs a line of the audit log, whatever the log level is. Any thread.
 void write_audit(const std::string& line);
 
+/// Whether a write to stderr has blocked for limits::disk_stalled, for example
+/// on a pipe that nobody reads. Never blocks. Any thread.
+[[nodiscard]] bool is_log_stalled();
+
 /// Logs one critical line, flushes the log and aborts. For errors after which
 /// the state of the disk is unknown. If the store is `damaged`, also logs what
 /// the operator can do. Any thread.

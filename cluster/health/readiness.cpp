@@ -42,6 +42,8 @@ std::string find_readiness_obstacle(const readiness_facts& facts) {
 readiness judge_readiness(const readiness_facts& facts) {
   if (!facts.quarantine.empty())
     return {false, facts.quarantine};
+  if (facts.has_stalled_log)
+    return {false, "writes to the log are blocked: check what reads stderr"};
   auto text = find_readiness_obstacle(facts);
   // Overload can stall all disks at once, and must not empty the load balancer.
   const bool is_stalled_alone

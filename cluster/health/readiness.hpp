@@ -24,6 +24,7 @@ struct readiness_facts {
   bool has_stalled_disk = false; // see limits::disk_stalled
   /// Another active node is reachable, and reports no problem with its disk.
   bool has_healthy_peer = false;
+  bool has_stalled_log = false; // logins and audited commands wait for it
 };
 
 struct readiness {

@@ -4,6 +4,7 @@
 #include "actors/cluster/diagnosis/diagnosis.hpp"
 #include "actors/services/requests.hpp"
 #include "apps/caucusd/api/handlers.hpp"
+#include "apps/caucusd/log.hpp"
 #include "cluster/map_rules.hpp"
 #include "model/limits.hpp"
 
@@ -87,6 +88,7 @@ cluster::health_facts gather_health_facts(const node_services& services,
 
 cluster::readiness_facts read_readiness_facts(const node_services& services) {
   cluster::readiness_facts facts;
+  facts.has_stalled_log = is_log_stalled();
   if (const auto& rollback = services.status.rollback;
       rollback.is_quarantined()) {
     const auto problem = cluster::describe_quarantine(services.actors.node,
