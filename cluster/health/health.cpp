@@ -2,6 +2,7 @@
 #include "cluster/health/health.hpp"
 
 #include "cluster/node_label.hpp"
+#include "cluster/rollback/rollback_detector.hpp"
 #include "model/limits.hpp"
 #include "support/counted_noun.hpp"
 
@@ -173,7 +174,21 @@ private:
       }));
   }
 
+  /// A quarantined node has no links, so only its peers can report it.
+  [[nodiscard]] bool is_quarantined(node_id node) const {
+    for (const auto cause :
+         {quarantine_cause::rolled_back, quarantine_cause::contradicted}) {
+      const auto problem = describe_quarantine(node, cause);
+      for (const auto& peer : facts_.nodes)
+        if (std::ranges::count(peer.problems, problem) > 0)
+          return true;
+    }
+    return false;
+  }
+
   [[nodiscard]] std::string describe_healing(node_id node) const {
+    if (is_quarantined(node))
+      return {}; // the peer's report has the advice
     const auto name = node_label(node);
     if (!has_voter(node, voter_state::down))
       return "start " + name

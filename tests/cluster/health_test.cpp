@@ -2,6 +2,7 @@
 #include "cluster/health/health.hpp"
 #include "cluster/health/readiness.hpp"
 #include "cluster/health/stop_rules.hpp"
+#include "cluster/rollback/rollback_detector.hpp"
 #include "model/limits.hpp"
 
 #include <doctest/doctest.h>
@@ -74,6 +75,13 @@ TEST_CASE_FIXTURE(trio, "a zone may fail if the others have each majority") {
   CHECK(judge().advice == phrases{"start a node in a third zone"});
   nodes[1].zone = nodes[4].zone = "a";
   CHECK(judge().level == health_level::ok);
+}
+
+TEST_CASE_FIXTURE(trio, "nobody is told to start a quarantined node") {
+  set_state(0, voter_state::down);
+  const auto problem = describe_quarantine(one, quarantine_cause::rolled_back);
+  nodes[1].problems.push_back(problem);
+  CHECK(judge().advice == phrases{problem.advice});
 }
 
 TEST_CASE_FIXTURE(trio, "the advice for a dead node says whether it heals") {
