@@ -1,5 +1,6 @@
 // An encrypted cursor is a prefix, and then in base64url: a checksum, a random
-// nonce, and the padded fields with their authentication tag.
+// nonce, and the padded fields with their authentication tag. The fields are a
+// disk stamp, which may be empty, a dot, and the positions.
 #include "auth/cursor_codec.hpp"
 
 #include "support/bytes.hpp"
@@ -93,12 +94,13 @@ bool cursor_codec::is_encrypted(std::string_view text) {
 std::string cursor_codec::to_text(const sync_cursor& cursor) const {
   if (version < version_1_1 || cursor.empty())
     return cursor.to_text(user, cluster);
-  const auto box = encrypt_cursor(*this, cursor.encode());
+  const auto box = encrypt_cursor(*this, stamp + '.' + cursor.encode());
   return std::string{encrypted_cursor_prefix}
          + to_base64url(checksum_of_box(box, user) + box);
 }
 
-errc cursor_codec::parse(std::string_view text, sync_cursor& out) const {
+errc cursor_codec::parse(std::string_view text, sync_cursor& out,
+                         std::string* stamp_out) const {
   if (!is_encrypted(text)) {
     const auto error = out.parse(text, user, cluster);
     const bool has_expired = version >= version_1_1 && now >= plain_end_ms;
@@ -112,8 +114,13 @@ errc cursor_codec::parse(std::string_view text, sync_cursor& out) const {
   const auto box = bytes.substr(cursor_checksum_bytes);
   if (!bytes.starts_with(checksum_of_box(box, user)))
     return errc::bad_request;
-  const auto fields = decrypt_cursor(*this, box);
-  return fields && out.decode(*fields) ? errc::none : errc::cursor_expired;
+  const auto fields = decrypt_cursor(*this, box).value_or("");
+  const auto dot = fields.find('.');
+  if (dot == std::string::npos || !out.decode(fields.substr(dot + 1)))
+    return errc::cursor_expired;
+  if (stamp_out != nullptr)
+    *stamp_out = fields.substr(0, dot);
+  return errc::none;
 }
 
 } // namespace caucus::auth

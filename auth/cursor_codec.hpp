@@ -17,14 +17,16 @@ struct cursor_codec {
   version_number version = 0; // of the cluster
   unix_ms plain_end_ms = 0;   // see `setting_plain_cursors_end`
   unix_ms now = 0;
+  std::string stamp{}; // for `to_text`; see cluster/rollback/disk_stamp.hpp
 
   /// An encrypted text is different each time. Empty: the cursor is empty.
   [[nodiscard]] std::string to_text(const sync_cursor& cursor) const;
 
   /// errc::bad_request: the text is damaged, or is another user's.
   /// errc::cursor_expired: this cluster did not make it, or it is plain and
-  /// `plain_end_ms` has passed.
-  [[nodiscard]] errc parse(std::string_view text, sync_cursor& out) const;
+  /// `plain_end_ms` has passed. `stamp_out` gets an encrypted text's stamp.
+  [[nodiscard]] errc parse(std::string_view text, sync_cursor& out,
+                           std::string* stamp_out = nullptr) const;
 
   /// False: a client may have forged the text.
   [[nodiscard]] static bool is_encrypted(std::string_view text);

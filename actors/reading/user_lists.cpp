@@ -1,6 +1,7 @@
 // Reads a user's list of conversations, and what is new in them, from disk.
 #include "actors/reading/user_lists.hpp"
 
+#include "actors/services/cursor_stamp.hpp"
 #include "actors/services/requests.hpp"
 #include "auth/cursor_codec.hpp"
 #include "model/limits.hpp"
@@ -43,7 +44,8 @@ auth::cursor_codec cursor_codec_of(const list_owner& owner) {
           cluster_of(owner),
           version,
           map ? map->plain_cursors_end_ms : 0,
-          services.now()};
+          services.now(),
+          cursor_stamp(services)};
 }
 
 /// Call it before the list is read. While apply writes no stamps, there is no
@@ -388,7 +390,10 @@ task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
   if (!request.cursor.empty()) {
     if (cluster_of(owner) == cluster_id{})
       co_return error_with(errc::unavailable);
-    const auto why = cursor_codec_of(owner).parse(request.cursor, cursor);
+    std::string stamp;
+    auto why = cursor_codec_of(owner).parse(request.cursor, cursor, &stamp);
+    if (why == errc::none)
+      why = cluster::check_stamp(owner.services->status.rollback, stamp);
     if (why == errc::bad_request)
       co_return error_with(why, "`cursor` is damaged, or is another user's");
     if (why != errc::none)

@@ -13,8 +13,6 @@
 namespace caucus::node {
 
 void node::start_rollback_detector() {
-  if (!options_.cluster.listen)
-    return;
   auto stored = load_disk_report(db_->node());
   stored.own.node = identity_.node.value();
   stored.own.folder = join_attempt(db_->node());
@@ -24,6 +22,8 @@ void node::start_rollback_detector() {
                  [log = &db_->log()] { return log->synced_sequence(); });
   stop_if(save_disk_report(db_->node(), detector.report(), true),
           data_folder());
+  if (!options_.cluster.listen)
+    return; // there are no peers whose progress needs saving
   disk_report_writer_
     = std::jthread{std::bind_front(&node::write_disk_reports, this)};
 }

@@ -2,7 +2,10 @@
 #include "cluster/rollback/rollback_detector.hpp"
 
 #include "cluster/node_label.hpp"
+#include "cluster/rollback/disk_stamp.hpp"
 #include "model/limits.hpp"
+#include "support/bytes.hpp"
+#include "support/encoding/base64.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -39,7 +42,49 @@ bool are_forked(const disk_history& first, const disk_history& second) {
   return one != 0 && other != 0 && one != other;
 }
 
+/// A run's first synced write is its own report.
+std::uint64_t last_synced(const rollback_detector& detector,
+                          const disk_history& own) {
+  return std::max(own.runs.back().begin + 1, detector.synced());
+}
+
+/// Half of a random id is enough for a stamp, and keeps cursors short.
+std::uint32_t shorten_for_stamp(std::uint64_t id) {
+  return static_cast<std::uint32_t>(id);
+}
+
 } // namespace
+
+std::string make_stamp(const rollback_detector& detector) {
+  if (!detector.has_started())
+    return {};
+  const auto own = detector.report().own;
+  std::string bytes;
+  byte_writer to{bytes};
+  to.u32(shorten_for_stamp(own.folder));
+  to.u32(shorten_for_stamp(own.runs.back().id));
+  to.u64(last_synced(detector, own));
+  return to_base64url(bytes);
+}
+
+errc check_stamp(const rollback_detector& detector, std::string_view stamp) {
+  if (stamp.empty())
+    return errc::none;
+  const auto bytes = from_base64url(stamp).value_or("");
+  byte_reader from{bytes};
+  const auto folder = from.u32();
+  const auto run = from.u32();
+  const auto sequence = from.u64();
+  if (!from.done())
+    return errc::bad_request;
+  const auto own = detector.report().own;
+  if (!detector.has_started() || folder != shorten_for_stamp(own.folder))
+    return errc::none;
+  const auto writer = find_writing_run(own, sequence);
+  const bool is_lost = sequence > last_synced(detector, own)
+                       || (writer != 0 && shorten_for_stamp(writer) != run);
+  return is_lost ? errc::cursor_expired : errc::none;
+}
 
 std::optional<node_id> find_fork(const disk_report& first,
                                  const disk_report& second) {

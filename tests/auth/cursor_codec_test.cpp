@@ -39,6 +39,16 @@ TEST_CASE_FIXTURE(node, "a cursor does not show whether a log has grown") {
     CHECK(codec.to_text(cursor_at(index)).size() == text.size());
 }
 
+TEST_CASE_FIXTURE(node, "a cursor carries a disk stamp without growing") {
+  codec.stamp = std::string(22, 's');
+  const auto stamped = codec.to_text(cursor_at(2'000'000));
+  CHECK(stamped.size() == text.size());
+  sync_cursor found;
+  std::string stamp;
+  CHECK(codec.parse(stamped, found, &stamp) == errc::none);
+  CHECK(stamp == codec.stamp);
+}
+
 TEST_CASE_FIXTURE(node, "a cursor is bound to its user and its cluster") {
   codec.cluster = cluster_id{8};
   CHECK(parse(text) == errc::cursor_expired);

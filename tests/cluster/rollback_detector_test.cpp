@@ -1,5 +1,7 @@
 // Tests that rollbacks are detected, and that nothing else looks like one.
+#include "cluster/rollback/disk_stamp.hpp"
 #include "cluster/rollback/rollback_detector.hpp"
+#include "model/limits.hpp"
 
 #include <doctest/doctest.h>
 
@@ -157,6 +159,39 @@ TEST_CASE("crashes, power cuts, new disks and late messages are no rollback") {
       }
     }
   }
+}
+
+TEST_CASE("a stamp expires if its writes are lost, however many follow") {
+  machine single{0};
+  single.write();
+  const auto kept = make_stamp(*single.detector);
+  const auto snapshot = single.cached;
+  single.write();
+  const auto lost = make_stamp(*single.detector);
+  single.start(snapshot);
+  for (int i = 0; i < 3; ++i) {
+    CHECK(check_stamp(*single.detector, kept) == errc::none);
+    CHECK(check_stamp(*single.detector, lost) == errc::cursor_expired);
+    single.write();
+  }
+  CHECK(check_stamp(*single.detector, "") == errc::none);
+  CHECK(check_stamp(*single.detector, kept.substr(4)) == errc::bad_request);
+  single.wipe();
+  CHECK(check_stamp(*single.detector, lost) == errc::none);
+}
+
+TEST_CASE("a stamp survives any number of power cuts") {
+  machine single{0};
+  std::vector<std::string> stamps;
+  for (std::size_t i = 0; i < limits::disk_runs_max + 3; ++i) {
+    if (i % 2 == 0)
+      single.write();
+    single.save(); // is not synced
+    stamps.push_back(make_stamp(*single.detector));
+    single.start(single.durable);
+  }
+  for (const auto& stamp : stamps)
+    CHECK(check_stamp(*single.detector, stamp) == errc::none);
 }
 
 } // namespace rollback_detector_test

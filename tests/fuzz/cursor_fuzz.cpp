@@ -1,6 +1,7 @@
 // Treats any bytes as a cursor of `sync`, and as the fields of one whose
-// checksum is right: a client can compute that.
+// checksum is right: a client can compute that. Also parses them as a stamp.
 #include "auth/cursor_codec.hpp"
+#include "cluster/rollback/disk_stamp.hpp"
 #include "model/sync_cursor.hpp"
 #include "support/bytes.hpp"
 #include "support/codec.hpp"
@@ -16,6 +17,7 @@ using namespace caucus;
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   const std::string bytes{reinterpret_cast<const char*>(data), size};
+  (void)cluster::check_stamp(cluster::rollback_detector{}, bytes);
   const user_id user{"ann"};
   const cluster_id cluster{7};
   const std::pair sealed{

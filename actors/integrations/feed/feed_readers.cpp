@@ -3,6 +3,7 @@
 
 #include "actors/integrations/feed/feed_pager.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/services/cursor_stamp.hpp"
 #include "actors/services/requests.hpp"
 #include "cluster/pubsub/channel.hpp"
 #include "model/limits/feed.hpp"
@@ -11,6 +12,32 @@
 #include <map>
 
 namespace caucus {
+
+namespace {
+
+/// A client's cursor is the pager's cursor, optionally followed by a dot and a
+/// disk stamp.
+struct stamped_cursor {
+  explicit stamped_cursor(std::string_view text)
+    : positions(text.substr(0, text.find('.'))),
+      stamp(text.substr(std::min(positions.size() + 1, text.size()))) {}
+
+  std::string_view positions;
+  std::string_view stamp;
+};
+
+void stamp_cursors(frame::event_page& page, const stamped_cursor& after,
+                   std::string stamp) {
+  if (stamp.empty())
+    return;
+  if (page.next == after.positions && !after.stamp.empty())
+    stamp = after.stamp; // an idle feed keeps its cursor
+  page.next += '.' + stamp;
+  for (auto& event : page.events)
+    event.cursor += '.' + stamp;
+}
+
+} // namespace
 
 /// A page of events that is being read, or waits for its first event.
 struct feed_readers::feed_job {
@@ -38,8 +65,11 @@ caf::result<frame::reply> feed_readers::read(const list_events& query) {
   if (cluster == cluster_id{}) // the node has just started
     return caf::make_error(errc::unavailable);
   std::vector<feed_start> from;
-  if (const auto why = read_cursor(query.request.after, cluster, from);
-      why != errc::none)
+  const stamped_cursor after{query.request.after};
+  auto why = read_cursor(after.positions, cluster, from);
+  if (why == errc::none)
+    why = cluster::check_stamp(services_.status.rollback, after.stamp);
+  if (why != errc::none)
     return caf::make_error(why, std::string{why == errc::bad_request
                                               ? "`after` is not a cursor"
                                               : describe(why)});
@@ -63,6 +93,7 @@ caf::result<frame::reply> feed_readers::read(const list_events& query) {
 /// Rejects a cursor that is ahead of a single node's log: the data directory
 /// was rolled back, and the cursor would skip new events. A cluster omits this
 /// check, because one shard without a leader would delay all others.
+/// It covers cursors without a stamp, and snapshots that resume the same run.
 task<> feed_readers::verify_and_read(feed_job_ptr job) {
   job->is_reading = true;
   const auto starts = job->pager.from();
@@ -206,6 +237,10 @@ void feed_readers::answer_reader(feed_job_ptr job) {
     return job->to.deliver(caf::make_error(error));
   for (auto& json : job->live)
     page.events.push_back({std::move(json), page.next});
+  // A webhook needs no stamp: its progress is rolled back with the feed.
+  if (!job->query.user.value().empty())
+    stamp_cursors(page, stamped_cursor{job->query.request.after},
+                  cursor_stamp(services_));
   job->to.deliver(frame::reply{std::move(page)});
 }
 

@@ -9,6 +9,7 @@ import WebSocket from "ws";
 import { CaucusClient, click, waitForDecision } from "../../../clients/javascript/caucus.js";
 import { CaucusServer } from "../../../clients/javascript/server.js";
 import { addKey, call } from "../lib/back_end.mjs";
+import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
 import { snapshot } from "../lib/snapshot.mjs";
 import { until } from "../lib/wait.mjs";
@@ -39,7 +40,7 @@ async function connect(t, ...convs) {
   return client;
 }
 
-/// So many that the log passes every cursor, and the server cannot notice the rollback.
+/// So many that the log passes every cursor.
 async function annWrites(conv) {
   const texts = Array.from({ length: 20 }, (_, i) => `ann ${i}`);
   for (const text of texts) await ann.send(conv, { text });
@@ -117,13 +118,25 @@ test("after a rollback, the Python client misses nothing, and deletes nothing el
   assert.deepEqual(await storedIn(conv), texts);
 });
 
-test("a feed cursor that is ahead of a rolled back node has expired", async () => {
+test("cursors from after a snapshot stay expired when the log has grown past them", async () => {
   const read = (cursor) => call(node, key, "GET", cursor ? `events?after=${cursor}` : "events");
+  const sync = async (cursor) => {
+    const client = await Client.open(node, { user: "bob", token });
+    return client.ask("sync", { cursor }).finally(() => client.terminate());
+  };
+  const takeCursors = async () => ({ feed: (await read()).body.next, sync: (await sync()).cursor });
   const conv = await newGroup();
-  const valid = (await read()).body.next;
+  const valid = await takeCursors();
   const rollBack = await snapshot(node);
-  await annWrites(conv);
-  const ahead = (await read()).body.next;
+  await ann.send(conv, { text: "lost" });
+  const stale = await takeCursors();
   await rollBack();
-  assert.deepEqual([(await read(valid)).status, (await read(ahead)).status], [200, 410]);
+  assert.equal((await read(stale.feed)).status, 410);
+  const texts = await annWrites(conv);
+  assert.equal((await read(stale.feed)).status, 410);
+  await assert.rejects(sync(stale.sync), { code: "cursor_expired" });
+  await sync(valid.sync);
+  const [unstamped] = valid.feed.split(".");
+  for (const cursor of [valid.feed, unstamped])
+    assert.deepEqual(textsOf((await read(cursor)).body.events), texts);
 });
