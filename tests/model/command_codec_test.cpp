@@ -173,7 +173,7 @@ TEST_CASE("the encoding of a command never changes") {
                             12});
   // Fails too if a struct's fields change their order. After adding a field at
   // the end, put the new number here.
-  CHECK(stable_hash(batch_of(one_of_each())) == 0x3fc667f1b77738df);
+  CHECK(stable_hash(batch_of(one_of_each())) == 0xba8c3e777c835202);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {

@@ -154,7 +154,8 @@ TEST_CASE_FIXTURE(old_node, "restored data is available in a new cluster") {
   CHECK(self.cluster != cluster_id{77});
   CHECK(self.map.version == 0);
   CHECK(db->node().get(fact_sequencer_horizon) == "1800000000000");
-  CHECK(said.back() == "64 of 64 shards");
+  CHECK(said.at(said.size() - 2) == "64 of 64 shards");
+  CHECK(said.back().starts_with("warning: access that was revoked"));
   CHECK_FALSE(std::filesystem::exists(fresh.string() + ".part"));
 }
 

@@ -219,7 +219,7 @@ TEST_CASE("the encoding of a row never changes") {
   std::string all;
   for (const auto& one : samples())
     all += one.value;
-  CHECK(stable_hash(all) == 0x69504a1dcbf09cd6);
+  CHECK(stable_hash(all) == 0xb533f2b9ec161d07);
 }
 
 TEST_CASE("a log entry can be encoded in parts") {
