@@ -62,7 +62,7 @@ export interface Decision<B = Body> {
   /** How the deciding click was authenticated: a password or SSO `login`, a `token` from a back
    * end or an external issuer, or an API `key`. */
   credential?: CredentialKind;
-  /** The name of the API key or service that sent the deciding click. */
+  /** The API key or service that sent the deciding click, or created its token. */
   key?: string;
   /** The message's `edited` at the deciding click. */
   edited?: number;
@@ -365,7 +365,7 @@ export interface MessageActedEvent {
   /** How the deciding click was authenticated: a password or SSO `login`, a `token` from a back
    * end or an external issuer, or an API `key`. */
   credential?: CredentialKind;
-  /** The name of the API key or service that sent the deciding click. */
+  /** The API key or service that sent the deciding click, or created its token. */
   key?: string;
   /** The message's `edited` at the deciding click. */
   edited?: number;

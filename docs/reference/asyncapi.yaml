@@ -4640,7 +4640,7 @@ components:
           $ref: "#/components/schemas/CredentialKind"
         key:
           $ref: "#/components/schemas/UserId"
-          description: The name of the API key or service that sent the deciding click.
+          description: The API key or service that sent the deciding click, or created its token.
         edited:
           $ref: "#/components/schemas/SentTime"
           description: The message's `edited` at the deciding click.
@@ -6869,7 +6869,7 @@ components:
           $ref: "#/components/schemas/CredentialKind"
         key:
           $ref: "#/components/schemas/UserId"
-          description: The name of the API key or service that sent the deciding click.
+          description: The API key or service that sent the deciding click, or created its token.
         edited:
           $ref: "#/components/schemas/SentTime"
           description: The message's `edited` at the deciding click.

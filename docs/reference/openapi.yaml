@@ -5624,7 +5624,7 @@ components:
           $ref: "#/components/schemas/CredentialKind"
         key:
           $ref: "#/components/schemas/UserId"
-          description: The name of the API key or service that sent the deciding click.
+          description: The API key or service that sent the deciding click, or created its token.
         edited:
           $ref: "#/components/schemas/SentTime"
           description: The message's `edited` at the deciding click.
@@ -5958,7 +5958,7 @@ components:
           $ref: "#/components/schemas/CredentialKind"
         key:
           $ref: "#/components/schemas/UserId"
-          description: The name of the API key or service that sent the deciding click.
+          description: The API key or service that sent the deciding click, or created its token.
       required:
         - conv
         - seq
@@ -7408,7 +7408,7 @@ components:
           $ref: "#/components/schemas/CredentialKind"
         key:
           $ref: "#/components/schemas/UserId"
-          description: The name of the API key or service that sent the deciding click.
+          description: The API key or service that sent the deciding click, or created its token.
         edited:
           $ref: "#/components/schemas/SentTime"
           description: The message's `edited` at the deciding click.

@@ -74,7 +74,7 @@ Decision = TypedDict("Decision", {
 `ts`: Milliseconds since 1970-01-01 UTC. An imported message keeps its old time.
 `credential`: How the deciding click was authenticated: a password or SSO `login`, a
 `token` from a back end or an external issuer, or an API `key`.
-`key`: The name of the API key or service that sent the deciding click.
+`key`: The API key or service that sent the deciding click, or created its token.
 `edited`: The message's `edited` at the deciding click.
 `body`: The body that was decided on, if the message was edited afterwards."""
 
@@ -403,7 +403,7 @@ do not.
 `once`: This click has decided.
 `credential`: How the deciding click was authenticated: a password or SSO `login`, a
 `token` from a back end or an external issuer, or an API `key`.
-`key`: The name of the API key or service that sent the deciding click.
+`key`: The API key or service that sent the deciding click, or created its token.
 `edited`: The message's `edited` at the deciding click.
 `counts`: The counts that the poll has now. Absent if it is gone."""
 
