@@ -42,13 +42,13 @@ function card(node, cluster, groups) {
 
 const levels = () => ({ ok: t("OK"), warning: t("Warning"), critical: t("Critical") });
 
-/** What the cluster survives, then why, then what to do. */
+/** Like `caucus admin status`: the problems, then the fault tolerance, then what to do. */
 function verdict({ health, summary, problems, advice }) {
   const items = texts => texts.map(text => h("li", { lang: "en", dir: "ltr" }, ...text.split("`").map(
     (part, i) => i % 2 ? h("code", {}, part) : part)));
   return h("section", { class: `cluster-health ${health}` },
-           h("h2", {}, `${levels()[health]}: ${isolate(summary)}`),
-           problems.length > 0 && h("ul", {}, ...items(problems)),
+           h("h2", {}, problems.length > 0 ? levels()[health] : `${levels()[health]}: ${isolate(summary)}`),
+           problems.length > 0 && h("ul", {}, ...items([...problems, `the cluster ${summary}`])),
            advice.length > 0 && h("h3", {}, t("To do")),
            advice.length > 0 && h("ol", {}, ...items(advice)));
 }
