@@ -149,8 +149,10 @@ public:
     write_files(dir);
     if (token_key_.empty())
       request_.progress(
-        "if you add a copy of token.key, take the newest one: an "
-        "older one makes ended keys valid again");
+        "warning: token.key is not restored, so all users are logged out and "
+        "2FA accepts only recovery codes. To avoid that, copy your newest "
+        "token.key into the new folder before you start the node. An older "
+        "copy makes revoked signing keys valid again");
     else
       stop_if(auth::store_secret(token_key_file(dir), token_key_));
     const auto db = open(dir);

@@ -516,8 +516,8 @@ std::chrono::seconds parse_time(const std::string& text,
     if (const std::chrono::seconds time(count.value_or(0) * size);
         text.ends_with(name) && time >= min && time <= max)
       return time;
-  throw bad_setting{text + " is no time from " + time_text(min) + " to "
-                    + time_text(max)};
+  throw bad_setting{text + " is not a duration from " + time_text(min) + " to "
+                    + time_text(max) + "; the units are s, m, h and d"};
 }
 
 } // namespace caucus::node

@@ -169,7 +169,7 @@ test("a slow reader is told that appends were left out", async () => {
 test("--stream-silence must leave time for the packages' empty appends", async () => {
   const { code, stderr } = await run(["--stream-silence=2s"]);
   assert.equal(code, 2);
-  assert.match(stderr, /is no time from 5s to 1h/);
+  assert.match(stderr, /is not a duration from 5s to 1h/);
 });
 
 test("the message of a silent writer fails and keeps its text, also after a crash", async () => {

@@ -169,7 +169,7 @@ test("--purge-interval needs a unit, and a time that can be kept", async () => {
   for (const time of ["10", "1s", "d", "-1d", "366d"]) {
     const { code, stderr } = await run([`--purge-interval=${time}`]);
     assert.equal(code, 2, time);
-    assert.match(stderr, /is no time from 10s to 365d/);
+    assert.match(stderr, /is not a duration from 10s to 365d/);
   }
 });
 
