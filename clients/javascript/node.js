@@ -28,7 +28,7 @@ export class CursorFile {
     const cursor = await readFile(this.#path, "utf8").then(
       text => text.trim(), error => error.code === "ENOENT" ? null : Promise.reject(error));
     if (cursor === "")
-      throw new Error(`${this.#path} is empty. Delete it to start without a cursor.`);
+      throw new Error(`${this.#path} is empty. Delete it to start without a cursor, which may skip events.`);
     return cursor ?? "";
   }
 
