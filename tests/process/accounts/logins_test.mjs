@@ -95,7 +95,7 @@ test("a back end's tokens are no logins", async () => {
 
 test("an ended login, and an expired one, leave the node's files with a purge", async (t) => {
   const clocks = new WrongClocks();
-  const node = await Node.start({ wrap: clocks.wrap("node", -8 * 86_400_000) });
+  const node = await Node.start({ wrap: clocks.wrap("node", -31 * 86_400_000) });
   t.after(async () => {
     await node.remove();
     clocks.remove();

@@ -61,7 +61,7 @@ test("laws 3 and 7: members remove only themselves, and a privilege leaves a lin
           client.ask(op, { ...fields({ user }), as: isOwnSession ? undefined : who }));
         const isPrivilege = sender !== "everybody";
         assert.equal(error, isPrivilege && role === "member" ? "forbidden" : undefined);
-        if (!error && (isPrivilege || !isOwnSession))
+        if (!isOwnSession || (isPrivilege && !error)) // with `as`, a denial is audited too
           expected.push(`${isOwnSession ? who : "shop"} ${op}`);
       }
   const mark = await newUser();
