@@ -48,7 +48,7 @@ function verdict({ health, summary, problems, advice }) {
     (part, i) => i % 2 ? h("code", {}, part) : part)));
   return h("section", { class: `cluster-health ${health}` },
            h("h2", {}, problems.length > 0 ? levels()[health] : `${levels()[health]}: ${isolate(summary)}`),
-           problems.length > 0 && h("ul", {}, ...items([...problems, `the cluster ${summary}`])),
+           problems.length > 0 && h("ul", {}, ...items([...problems, summary])),
            advice.length > 0 && h("h3", {}, t("To do")),
            advice.length > 0 && h("ol", {}, ...items(advice)));
 }
