@@ -2,12 +2,13 @@
 // as stand in the file $SLOW_SYNC, while that exists. For LD_PRELOAD.
 // While the file $FROZEN_DISK exists, syncs, writes to files and statvfs block.
 #define _GNU_SOURCE
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+
 #include <dlfcn.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <time.h>
 #include <unistd.h>
 
