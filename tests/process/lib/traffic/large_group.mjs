@@ -135,8 +135,13 @@ class Run {
     });
     await this.expectAll(crowd);
     // Those who have come back must have subscribed again.
+    // A listener that got all messages before the kill may still be reconnecting.
+    await Promise.all(crowd.map((listener) => listener.ask("conv.info", { conv: LARGE })));
     const seq = await this.send(crowd[0], LARGE);
-    await until("an event for everybody", () => crowd.every(({ liveSeq }) => liveSeq === seq));
+    const missing = () => crowd.filter(({ liveSeq }) => liveSeq !== seq);
+    await until(() => `an event for ${missing().length} more listeners, of whom ${
+      missing().filter(({ cids }) => cids.includes(this.#sent[seq])).length} have fetched the message`,
+    () => missing().length === 0);
   }
 
   async deleteGroup(crowd) {
