@@ -3,7 +3,7 @@
 #pragma once
 
 #include "auth/key_ring.hpp"
-#include "model/sync_cursor.hpp"
+#include "model/conversations/sync_cursor.hpp"
 #include "model/version.hpp"
 
 namespace caucus::auth {

@@ -1,9 +1,9 @@
 // The cluster's service keys on this node: finds a key by its text.
 #pragma once
 
-#include "model/cluster.hpp"
+#include "model/accounts/token_rule.hpp"
+#include "model/cluster/cluster.hpp"
 #include "model/error.hpp"
-#include "model/token_rule.hpp"
 
 #include <map>
 #include <mutex>

@@ -4,8 +4,8 @@
 #pragma once
 
 #include "auth/token.hpp"
-#include "model/link_preview.hpp"
-#include "model/password_reset.hpp"
+#include "model/accounts/password_reset.hpp"
+#include "model/conversations/link_preview.hpp"
 
 namespace caucus::auth {
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "auth/token.hpp"
-#include "model/hooks/hook.hpp"
-#include "model/invite.hpp"
+#include "model/accounts/invite.hpp"
+#include "model/integrations/hook.hpp"
 
 namespace caucus::auth {
 

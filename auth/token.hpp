@@ -3,11 +3,11 @@
 
 #include "auth/key_ring.hpp"
 #include "auth/token_refusals.hpp"
+#include "model/accounts/token_rule.hpp"
+#include "model/conversations/message.hpp"
 #include "model/error.hpp"
 #include "model/ids.hpp"
-#include "model/message.hpp"
 #include "model/time.hpp"
-#include "model/token_rule.hpp"
 
 #include <filesystem>
 #include <functional>
@@ -103,9 +103,10 @@ public:
   [[nodiscard]] std::string issue(const claims& who, unix_ms now) const;
 
   /// Checks form, algorithm, signature, user and expiry, but not whether the
-  /// token was revoked: only the user's shard knows (model/token_rule.hpp).
-  /// Returns errc::none and fills `out`, or returns bad_token or
-  /// token_expired. Also accepts service keys, which no shard needs to confirm.
+  /// token was revoked: only the user's shard knows
+  /// (model/accounts/token_rule.hpp). Returns errc::none and fills `out`, or
+  /// returns bad_token or token_expired. Also accepts service keys, which no
+  /// shard needs to confirm.
   [[nodiscard]] errc verify(std::string_view token, unix_ms now,
                             claims& out) const;
 

@@ -1,7 +1,7 @@
 // Looks up nodes and groups in the cluster map.
 #pragma once
 
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 
 #include <span>
 #include <vector>

@@ -1,7 +1,7 @@
 // Finds the next step from a group's members to those that the map wants.
 #pragma once
 
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 
 #include <cstdint>
 #include <functional>

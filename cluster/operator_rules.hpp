@@ -1,7 +1,7 @@
 // Decides whether an operator's command for a node is safe now.
 #pragma once
 
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 #include "model/error.hpp"
 
 #include <cstdint>

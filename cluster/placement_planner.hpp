@@ -1,7 +1,7 @@
 // Plans which nodes hold each group, and which one leads it.
 #pragma once
 
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 
 #include <map>
 #include <set>

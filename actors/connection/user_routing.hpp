@@ -1,7 +1,7 @@
 // Chooses the node for a user's clients.
 #pragma once
 
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 
 namespace caucus {
 

@@ -8,7 +8,7 @@
 #include "actors/conversation/message_checks.hpp"
 #include "actors/conversation/missing_rights.hpp"
 #include "actors/conversation/stream_appends.hpp"
-#include "model/conv_rules.hpp"
+#include "model/conversations/conv_rules.hpp"
 #include "support/invariant.hpp"
 
 namespace caucus {

@@ -2,11 +2,11 @@
 // how far each member has read.
 #pragma once
 
+#include "model/conversations/large_groups.hpp"
+#include "model/conversations/message.hpp"
 #include "model/ids.hpp"
-#include "model/large_groups.hpp"
 #include "model/limits.hpp"
 #include "model/log/apply_result.hpp"
-#include "model/message.hpp"
 
 #include <algorithm>
 #include <map>

@@ -2,7 +2,7 @@
 #include "actors/conversation/conversation_context.hpp"
 
 #include "actors/services/event_frames.hpp"
-#include "model/conv_rules.hpp"
+#include "model/conversations/conv_rules.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/invariant.hpp"
 

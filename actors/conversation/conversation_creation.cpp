@@ -1,7 +1,7 @@
 // Creates a conversation, and tells its first members.
 #include "actors/conversation/conversation_creation.hpp"
 
-#include "model/conv_rules.hpp"
+#include "model/conversations/conv_rules.hpp"
 
 namespace caucus {
 

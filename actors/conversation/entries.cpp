@@ -3,7 +3,7 @@
 // the rows exactly as the earlier entries left them.
 #include "actors/conversation/entries.hpp"
 
-#include "model/mentions.hpp"
+#include "model/conversations/mentions.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
 #include "model/version.hpp"

@@ -4,7 +4,7 @@
 #include "actors/conversation/entries.hpp"
 #include "actors/conversation/missing_rights.hpp"
 #include "actors/services/event_frames.hpp"
-#include "model/conv_rules.hpp"
+#include "model/conversations/conv_rules.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "storage/format/content_hash.hpp"
 #include "support/invariant.hpp"

@@ -1,8 +1,8 @@
 // Decides how long marks gather, and whom they concern (decision 0098).
 #pragma once
 
+#include "model/conversations/message.hpp"
 #include "model/limits/conversations.hpp"
-#include "model/message.hpp"
 #include "model/time.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 #include "actors/conversation/member_marks.hpp"
 
 #include "actors/conversation/mark_rules.hpp"
-#include "model/conv_rules.hpp"
+#include "model/conversations/conv_rules.hpp"
 #include "net/protocol/frame_codec.hpp"
 
 #include <set>

@@ -3,7 +3,7 @@
 
 #include "actors/conversation/missing_rights.hpp"
 #include "actors/services/blocks.hpp"
-#include "model/mentions.hpp"
+#include "model/conversations/mentions.hpp"
 #include "model/rights/moderation.hpp"
 #include "net/protocol/frame_codec.hpp"
 

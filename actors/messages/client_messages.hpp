@@ -5,12 +5,12 @@
 #pragma once
 
 #include "auth/oidc/account_choice.hpp"
+#include "model/accounts/token_rule.hpp"
+#include "model/conversations/large_groups.hpp"
 #include "model/frames/frame.hpp"
-#include "model/large_groups.hpp"
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
 #include "model/rights/user_rights.hpp"
-#include "model/token_rule.hpp"
 #include "net/http/account_requests.hpp"
 #include "net/outbound/sender.hpp"
 #include "net/session/frame_sink.hpp"

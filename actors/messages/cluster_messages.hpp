@@ -12,7 +12,7 @@
 #include "cluster/pubsub/pubsub_mail.hpp"
 #include "cluster/raft/raft_peer.hpp"
 #include "cluster/rollback/disk_history.hpp"
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 #include "storage/rocks/frozen_store.hpp"
 #include "storage/rocks/purge_store.hpp"
 

@@ -2,7 +2,7 @@
 // These messages go to other nodes, so the rule of support/codec.hpp holds.
 #pragma once
 
-#include "model/attention.hpp"
+#include "model/notifications/attention.hpp"
 
 #include <optional>
 #include <vector>

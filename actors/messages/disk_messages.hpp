@@ -4,8 +4,8 @@
 #pragma once
 
 #include "actors/messages/list_messages.hpp"
-#include "model/feed.hpp"
 #include "model/frames/frame.hpp"
+#include "model/integrations/feed.hpp"
 #include "model/limits.hpp"
 #include "model/log/log.hpp"
 #include "storage/rocks/state_store.hpp"

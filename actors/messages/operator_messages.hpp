@@ -4,8 +4,8 @@
 
 #include "cluster/health/node_problem.hpp"
 #include "cluster/operator_rules.hpp"
-#include "model/cluster.hpp"
-#include "model/webhook.hpp"
+#include "model/cluster/cluster.hpp"
+#include "model/integrations/webhook.hpp"
 
 namespace caucus {
 

@@ -5,14 +5,14 @@
 #include "actors/reading/page_budget.hpp"
 #include "actors/reading/partial_answers.hpp"
 #include "actors/services/alert_finder.hpp"
+#include "model/conversations/large_groups.hpp"
+#include "model/conversations/mentions.hpp"
+#include "model/conversations/sync_cursor.hpp"
 #include "model/ids.hpp"
-#include "model/large_groups.hpp"
 #include "model/limits.hpp"
 #include "model/limits/directory.hpp"
-#include "model/mentions.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
-#include "model/sync_cursor.hpp"
 #include "net/protocol/frame_codec.hpp"
 
 #include <algorithm>

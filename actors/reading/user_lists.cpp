@@ -4,8 +4,8 @@
 #include "actors/services/cursor_stamp.hpp"
 #include "actors/services/requests.hpp"
 #include "auth/cursor_codec.hpp"
+#include "model/conversations/sync_cursor.hpp"
 #include "model/limits.hpp"
-#include "model/sync_cursor.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>

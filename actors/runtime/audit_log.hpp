@@ -2,9 +2,9 @@
 // docs/reference/rights.md describes the lines.
 #pragma once
 
+#include "model/accounts/token_rule.hpp"
 #include "model/error.hpp"
-#include "model/rate_bucket.hpp"
-#include "model/token_rule.hpp"
+#include "model/quotas/rate_bucket.hpp"
 
 #include <array>
 #include <atomic>

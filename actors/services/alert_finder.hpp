@@ -1,7 +1,7 @@
 // Finds the newest unread message of a conversation that is worth a push.
 #pragma once
 
-#include "model/attention.hpp"
+#include "model/notifications/attention.hpp"
 #include "storage/rocks/state_store.hpp"
 
 #include <map>

@@ -6,7 +6,7 @@
 #include "actors/services/read_floor.hpp"
 #include "cluster/disk_judge.hpp"
 #include "cluster/rollback/rollback_detector.hpp"
-#include "model/backup_status.hpp"
+#include "model/cluster/backup_status.hpp"
 #include "support/synchronized.hpp"
 
 #include <atomic>

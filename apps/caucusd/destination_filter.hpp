@@ -2,7 +2,7 @@
 // net/outbound/ already rejects private ones.
 #pragma once
 
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 #include "model/time.hpp"
 #include "net/admission/client_address.hpp"
 

@@ -2,7 +2,7 @@
 // it refuses, because a second, empty account would be theirs for good.
 #pragma once
 
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 
 #include <string>
 #include <vector>

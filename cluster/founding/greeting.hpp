@@ -1,7 +1,7 @@
 // What nodes without a link tell each other: who they are, and how they vote.
 #pragma once
 
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 
 #include <compare>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // Decides which nodes have been away for too long.
 #pragma once
 
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 #include "model/time.hpp"
 
 #include <map>

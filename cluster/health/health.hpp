@@ -3,7 +3,7 @@
 
 #include "cluster/health/node_problem.hpp"
 #include "cluster/health/voters.hpp"
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 
 #include <chrono>
 #include <cstdint>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cluster/health/voters.hpp"
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 #include "model/time.hpp"
 
 #include <optional>

@@ -2,7 +2,7 @@
 #include "cluster/health/stop_rules.hpp"
 
 #include "cluster/node_label.hpp"
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 
 #include <set>
 

@@ -1,8 +1,8 @@
 // The voters of a Raft group, and how many of them it can spare.
 #pragma once
 
+#include "model/conversations/message.hpp"
 #include "model/ids.hpp"
-#include "model/message.hpp"
 
 #include <algorithm>
 #include <vector>

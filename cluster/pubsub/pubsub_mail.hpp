@@ -3,7 +3,7 @@
 #pragma once
 
 #include "cluster/pubsub/channel.hpp"
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 
 #include <cstdint>
 #include <optional>

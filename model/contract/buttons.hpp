@@ -1,8 +1,8 @@
 // How the buttons of a message look in commands and in entries.
 #pragma once
 
-#include "model/buttons.hpp"
 #include "model/contract/schemas.hpp"
+#include "model/conversations/buttons.hpp"
 
 #include <concepts>
 

@@ -4,7 +4,7 @@
 
 #include "model/contract/buttons.hpp"
 #include "model/contract/schemas.hpp"
-#include "model/entry.hpp"
+#include "model/conversations/entry.hpp"
 #include "model/limits/link_previews.hpp"
 
 namespace caucus {

@@ -2,13 +2,13 @@
 #pragma once
 
 #include "model/contract/schema.hpp"
+#include "model/conversations/stream.hpp"
 #include "model/limits.hpp"
 #include "model/limits/buttons.hpp"
 #include "model/limits/directory.hpp"
 #include "model/limits/files.hpp"
 #include "model/limits/retention.hpp"
 #include "model/snowflake.hpp"
-#include "model/streams/stream.hpp"
 
 namespace caucus::api {
 

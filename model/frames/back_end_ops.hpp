@@ -1,13 +1,13 @@
 // The commands of back ends. Only services and admins may send them.
 #pragma once
 
-#include "model/entry.hpp"
+#include "model/accounts/token_rule.hpp"
+#include "model/conversations/entry.hpp"
+#include "model/conversations/message.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 #include "model/ids.hpp"
 #include "model/limits/feed.hpp"
-#include "model/message.hpp"
-#include "model/token_rule.hpp"
 
 #include <variant>
 

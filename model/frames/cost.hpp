@@ -1,10 +1,10 @@
 // The price of work, in the units that a user's quotas count.
 #pragma once
 
-#include "model/buttons.hpp"
+#include "model/conversations/buttons.hpp"
+#include "model/conversations/message.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
-#include "model/message.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "model/contract/schemas.hpp"
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 
 #include <cstddef>
 #include <cstdint>

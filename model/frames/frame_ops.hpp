@@ -5,7 +5,8 @@
 // it costs (model/frames/cost.hpp). Without both it does not compile.
 #pragma once
 
-#include "model/entry.hpp"
+#include "model/conversations/entry.hpp"
+#include "model/conversations/message.hpp"
 #include "model/error.hpp"
 #include "model/frames/back_end_ops.hpp"
 #include "model/frames/button_ops.hpp"
@@ -27,7 +28,6 @@
 #include "model/frames/session_ops.hpp"
 #include "model/frames/stream_ops.hpp"
 #include "model/ids.hpp"
-#include "model/message.hpp"
 #include "support/large_variant.hpp"
 
 #include <span>

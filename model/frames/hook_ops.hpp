@@ -3,7 +3,7 @@
 
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-#include "model/hooks/hook.hpp"
+#include "model/integrations/hook.hpp"
 
 #include <variant>
 

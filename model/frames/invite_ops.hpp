@@ -1,9 +1,9 @@
 // The commands about invite links, and their replies.
 #pragma once
 
+#include "model/accounts/invite.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-#include "model/invite.hpp"
 #include "model/limits/invites.hpp"
 
 #include <variant>

@@ -1,10 +1,10 @@
 // The command that fetches the card of a link, and its reply.
 #pragma once
 
+#include "model/conversations/link_preview.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/file_ops.hpp"
 #include "model/limits/link_previews.hpp"
-#include "model/link_preview.hpp"
 
 #include <variant>
 

@@ -2,10 +2,10 @@
 #pragma once
 
 #include "model/contract/buttons.hpp"
+#include "model/conversations/link_preview.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 #include "model/limits/link_previews.hpp"
-#include "model/link_preview.hpp"
 #include "support/encoding/utf8.hpp"
 
 #include <variant>

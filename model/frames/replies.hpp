@@ -1,10 +1,10 @@
 // The answers to commands, `{"re":rid,"ok":{...}}`, as structs.
 #pragma once
 
-#include "model/attention.hpp"
-#include "model/directory_mode.hpp"
+#include "model/accounts/directory_mode.hpp"
 #include "model/frames/frame_ops.hpp"
 #include "model/limits.hpp"
+#include "model/notifications/attention.hpp"
 #include "support/large_variant.hpp"
 
 namespace caucus::frame {

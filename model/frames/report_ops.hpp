@@ -1,7 +1,7 @@
 // The commands about reported messages, and their replies.
 #pragma once
 
-#include "model/entry.hpp"
+#include "model/conversations/entry.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 #include "model/limits/reports.hpp"

@@ -1,7 +1,7 @@
 // The commands `msg.search` and `mention.list`, and their answers.
 #pragma once
 
-#include "model/entry.hpp"
+#include "model/conversations/entry.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 #include "model/limits/search.hpp"

@@ -1,9 +1,9 @@
 // The commands that begin and resume a session, and those about pushes.
 #pragma once
 
+#include "model/accounts/token_rule.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-#include "model/token_rule.hpp"
 
 #include <variant>
 

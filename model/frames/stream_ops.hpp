@@ -1,9 +1,9 @@
 // The commands about streamed messages, with their reply and their event.
 #pragma once
 
+#include "model/conversations/stream.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-#include "model/streams/stream.hpp"
 
 #include <variant>
 

@@ -2,7 +2,7 @@
 // command.hpp names its result, if it has one.
 #pragma once
 
-#include "model/entry.hpp"
+#include "model/conversations/entry.hpp"
 #include "model/error.hpp"
 #include "model/ids.hpp"
 #include "support/large_variant.hpp"

@@ -2,7 +2,7 @@
 // rules at the top of command.hpp hold here too.
 #pragma once
 
-#include "model/buttons.hpp"
+#include "model/conversations/buttons.hpp"
 
 #include <variant>
 

@@ -7,11 +7,12 @@
 // (support/codec.hpp).
 #pragma once
 
-#include "model/check.hpp"
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
+#include "model/conversations/message.hpp"
 #include "model/error.hpp"
-#include "model/feed.hpp"
 #include "model/ids.hpp"
+#include "model/integrations/check.hpp"
+#include "model/integrations/feed.hpp"
 #include "model/log/apply_result.hpp"
 #include "model/log/button_commands.hpp"
 #include "model/log/file_commands.hpp"
@@ -24,7 +25,6 @@
 #include "model/log/report_commands.hpp"
 #include "model/log/second_factor_commands.hpp"
 #include "model/log/stream_commands.hpp"
-#include "model/message.hpp"
 #include "model/rights/user_rights.hpp"
 #include "support/large_variant.hpp"
 

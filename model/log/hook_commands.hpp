@@ -2,7 +2,7 @@
 // rules at the top of command.hpp hold here too.
 #pragma once
 
-#include "model/hooks/hook.hpp"
+#include "model/integrations/hook.hpp"
 #include "model/rights/user_rights.hpp"
 
 #include <variant>

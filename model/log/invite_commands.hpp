@@ -2,7 +2,7 @@
 // command.hpp hold here too.
 #pragma once
 
-#include "model/invite.hpp"
+#include "model/accounts/invite.hpp"
 #include "model/rights/user_rights.hpp"
 
 #include <variant>

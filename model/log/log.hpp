@@ -1,8 +1,8 @@
 // A shard's Raft log: the types that replication and storage share.
 #pragma once
 
+#include "model/conversations/message.hpp"
 #include "model/ids.hpp"
-#include "model/message.hpp"
 
 namespace caucus {
 

@@ -2,9 +2,9 @@
 // answers `user_not_found` if there is no such user.
 #pragma once
 
+#include "model/accounts/logins.hpp"
+#include "model/accounts/token_rule.hpp"
 #include "model/ids.hpp"
-#include "model/logins.hpp"
-#include "model/token_rule.hpp"
 
 #include <optional>
 #include <variant>

@@ -2,7 +2,7 @@
 // command.hpp hold.
 #pragma once
 
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 
 namespace caucus {
 

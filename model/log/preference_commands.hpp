@@ -2,8 +2,8 @@
 // rules at the top of command.hpp hold.
 #pragma once
 
-#include "model/notification_settings.hpp"
-#include "model/preferences.hpp"
+#include "model/notifications/notification_settings.hpp"
+#include "model/notifications/preferences.hpp"
 
 #include <variant>
 

@@ -2,7 +2,7 @@
 // the top of command.hpp hold here too.
 #pragma once
 
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 
 #include <variant>
 

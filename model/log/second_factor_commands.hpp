@@ -2,8 +2,8 @@
 // command.hpp hold. All fail with `user_not_found`.
 #pragma once
 
+#include "model/accounts/second_factor.hpp"
 #include "model/ids.hpp"
-#include "model/second_factor.hpp"
 
 namespace caucus {
 

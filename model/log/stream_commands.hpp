@@ -1,7 +1,7 @@
 // The commands of the log for streamed messages. `append_message` begins one.
 #pragma once
 
-#include "model/streams/stream.hpp"
+#include "model/conversations/stream.hpp"
 
 #include <variant>
 

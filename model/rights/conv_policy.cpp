@@ -1,7 +1,7 @@
 // The names of a policy's settings, and how a policy changes.
 #include "model/rights/conv_policy.hpp"
 
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 
 namespace caucus {
 

@@ -2,7 +2,7 @@
 // (docs/internals/decisions/0069-moderation.md).
 #pragma once
 
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 
 #include <algorithm>
 

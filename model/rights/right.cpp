@@ -1,7 +1,7 @@
 // The names of rights, and how overrides change.
 #include "model/rights/right.hpp"
 
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 
 namespace caucus {
 

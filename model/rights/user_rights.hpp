@@ -2,7 +2,7 @@
 // conversation wins, then a `true` of either, then the default.
 #pragma once
 
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 
 namespace caucus {
 

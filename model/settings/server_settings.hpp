@@ -1,14 +1,14 @@
 // The rules of the whole server that actors obey, with their defaults.
 #pragma once
 
-#include "model/directory_mode.hpp"
-#include "model/invite.hpp"
+#include "model/accounts/directory_mode.hpp"
+#include "model/accounts/invite.hpp"
+#include "model/accounts/second_factor.hpp"
+#include "model/conversations/link_preview.hpp"
 #include "model/limits.hpp"
 #include "model/limits/feed.hpp"
 #include "model/limits/files.hpp"
 #include "model/limits/jobs.hpp"
-#include "model/link_preview.hpp"
-#include "model/second_factor.hpp"
 
 #include <chrono>
 

@@ -2,8 +2,8 @@
 // clock: time is an argument.
 #pragma once
 
-#include "model/byte_count.hpp"
-#include "model/rate_bucket.hpp"
+#include "model/quotas/byte_count.hpp"
+#include "model/quotas/rate_bucket.hpp"
 #include "model/time.hpp"
 #include "support/synchronized.hpp"
 

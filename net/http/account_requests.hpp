@@ -1,9 +1,9 @@
 // Requests from HTTP that the accounts and the hooks take, and their answer.
 #pragma once
 
+#include "model/accounts/invite.hpp"
+#include "model/accounts/logins.hpp"
 #include "model/error.hpp"
-#include "model/invite.hpp"
-#include "model/logins.hpp"
 #include "net/admission/client_address.hpp"
 
 #include <optional>

@@ -1,7 +1,7 @@
 // Reads what programs post to the incoming hooks of Slack and Mattermost.
 #include "net/http/hook_payload.hpp"
 
-#include "model/display_name.hpp"
+#include "model/accounts/display_name.hpp"
 #include "model/limits/back_ends.hpp"
 #include "net/http/http_message.hpp"
 #include "net/slack/slack_text.hpp"

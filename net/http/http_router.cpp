@@ -2,7 +2,7 @@
 // page.
 #include "net/http/http_router.hpp"
 
-#include "model/hooks/hook.hpp"
+#include "model/integrations/hook.hpp"
 #include "model/limits.hpp"
 #include "net/http/operations/operation.hpp"
 #include "net/http/other_nodes.hpp"

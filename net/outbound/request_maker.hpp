@@ -2,7 +2,7 @@
 // kind of device.
 #pragma once
 
-#include "model/attention.hpp"
+#include "model/notifications/attention.hpp"
 #include "model/time.hpp"
 #include "net/outbound/fcm.hpp"
 #include "net/outbound/keys.hpp"

@@ -1,8 +1,8 @@
 // The JSON that a check gets and answers: docs/reference/protocol/feed.md.
 #pragma once
 
-#include "model/check.hpp"
 #include "model/frames/frame.hpp"
+#include "model/integrations/check.hpp"
 #include "model/log/command.hpp"
 
 namespace caucus::net {

@@ -1,8 +1,8 @@
 // The interface through which actors send frames.
 #pragma once
 
+#include "model/conversations/message.hpp"
 #include "model/ids.hpp"
-#include "model/message.hpp"
 #include "net/protocol/close_code.hpp"
 
 #include <chrono>

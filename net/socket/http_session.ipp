@@ -3,7 +3,7 @@
 #pragma once
 
 #include "model/frames/cost.hpp"
-#include "model/hooks/hook.hpp"
+#include "model/integrations/hook.hpp"
 #include "model/limits.hpp"
 #include "net/http/http_call.hpp"
 #include "net/http/http_message.hpp"

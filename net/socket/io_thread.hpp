@@ -1,8 +1,8 @@
 // Everything that the sockets of one I/O thread share.
 #pragma once
 
+#include "model/conversations/message.hpp"
 #include "model/limits.hpp"
-#include "model/message.hpp"
 #include "net/socket/connection_monitor.hpp"
 #include "net/socket/server_counters.hpp"
 #include "net/socket/timer_wheel.hpp"

@@ -1,8 +1,8 @@
 // The frames that wait for one socket, and the message that carries them.
 #pragma once
 
+#include "model/conversations/message.hpp"
 #include "model/ids.hpp"
-#include "model/message.hpp"
 #include "net/session/frame_sink.hpp"
 
 #include <cstddef>

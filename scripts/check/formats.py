@@ -19,7 +19,7 @@ from clang.cindex import AccessSpecifier, CursorKind, Diagnostic, TranslationUni
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PINNED = ROOT / "tests/formats.txt"
-HEADERS = ["model/limits/*.hpp", "model/webhook.hpp", "model/files/upload_part.hpp",
+HEADERS = ["model/limits/*.hpp", "model/integrations/webhook.hpp", "model/files/upload_part.hpp",
            "cluster/raft/message.hpp", "storage/format/*s.hpp", "storage/backup/format.hpp",
            "actors/messages/*_messages.hpp", "actors/cluster/link/link_item_kind.hpp"]
 # Besides those with a line CAUCUS_ROW or CAUCUS_WIRE_ID.
@@ -29,8 +29,8 @@ STORED = ["command", "cluster_map", "webhook", "webhook_progress", "stored_setti
           "backups::manifest", "backups::shard_index", "backups::log_segment", "backups::claim"]
 SENT = ["replication::message", "link_item_kind"]
 # These decide what apply writes. apply_view has only the sizes of its caches.
-APPLY = ["storage/apply/*.?pp", "storage/format/*.?pp", "model/key_grant.?pp",
-         "model/conv_rules.hpp", "model/token_rule.hpp"]
+APPLY = ["storage/apply/*.?pp", "storage/format/*.?pp", "model/accounts/key_grant.?pp",
+         "model/conversations/conv_rules.hpp", "model/accounts/token_rule.hpp"]
 TYPES = {CursorKind.STRUCT_DECL: "struct", CursorKind.CLASS_DECL: "struct",
          CursorKind.CLASS_TEMPLATE: "struct", CursorKind.ENUM_DECL: "enum",
          CursorKind.TYPE_ALIAS_DECL: "alias"}

@@ -1,9 +1,9 @@
 // Applies the commands that open an account or close it: who claims it, its
 // password, role, tokens and push devices. Each records the keys behind it.
-#include "model/hooks/hook.hpp"
-#include "model/key_grant.hpp"
+#include "model/accounts/key_grant.hpp"
+#include "model/accounts/token_rule.hpp"
+#include "model/integrations/hook.hpp"
 #include "model/limits.hpp"
-#include "model/token_rule.hpp"
 #include "storage/apply/access_rules.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/first_epoch.hpp"

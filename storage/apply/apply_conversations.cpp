@@ -1,9 +1,9 @@
 // Applies the commands that create conversations, or change their members,
 // roles and titles. Outbox rows update the conversation lists of the users.
 // Also deletes finished rows of the outbox, and old rows of the event feed.
-#include "model/conv_rules.hpp"
+#include "model/conversations/conv_rules.hpp"
+#include "model/conversations/large_groups.hpp"
 #include "model/ids.hpp"
-#include "model/large_groups.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"

@@ -1,6 +1,6 @@
 // Applies the life of a file, from the start of its upload until the collector
 // has removed it, and keeps the users' quotas.
-#include "model/conv_rules.hpp"
+#include "model/conversations/conv_rules.hpp"
 #include "model/limits/files.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "support/invariant.hpp"

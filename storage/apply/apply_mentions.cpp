@@ -1,9 +1,9 @@
 // Keeps the unread mentions in `mentioned_by`, and all of them in the table
 // `mention`. A mention of all members writes no member's row (decision 0113).
+#include "model/conversations/mentions.hpp"
 #include "model/frames/cost.hpp"
 #include "model/limits/commands.hpp"
 #include "model/limits/mentions.hpp"
-#include "model/mentions.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/mention_position.hpp"
 #include "support/encoding/json_view.hpp"

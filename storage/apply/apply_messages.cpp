@@ -3,11 +3,11 @@
 // the conversation's log, so clients that were away see it later. It also
 // changes the row of the message, so history pages show the current state.
 // Sending a message passes here, so this code must be fast.
-#include "model/conv_rules.hpp"
+#include "model/conversations/conv_rules.hpp"
+#include "model/conversations/mentions.hpp"
 #include "model/frames/cost.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
-#include "model/mentions.hpp"
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/content_hash.hpp"

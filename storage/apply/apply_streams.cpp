@@ -1,8 +1,8 @@
 // Applies the commands that add to a streamed message, and that close it. Until
 // the close, the message's own row has an empty text.
+#include "model/conversations/mentions.hpp"
 #include "model/frames/cost.hpp"
 #include "model/limits.hpp"
-#include "model/mentions.hpp"
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "support/encoding/json_escape.hpp"

@@ -2,7 +2,7 @@
 // these functions share.
 #include "storage/apply/state_machine.hpp"
 
-#include "model/conv_rules.hpp"
+#include "model/conversations/conv_rules.hpp"
 #include "model/limits.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"

@@ -1,7 +1,7 @@
 // Makes the terms of the directory. They are on disk, so they never change.
 #include "storage/format/directory_terms.hpp"
 
-#include "model/conv_rules.hpp"
+#include "model/conversations/conv_rules.hpp"
 #include "model/limits/directory.hpp"
 #include "support/folding.hpp"
 #include "support/scripts.hpp"

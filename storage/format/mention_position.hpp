@@ -1,7 +1,7 @@
 // The parts of a key in the table `mention`.
 #pragma once
 
-#include "model/entry.hpp"
+#include "model/conversations/entry.hpp"
 
 namespace caucus::storage {
 

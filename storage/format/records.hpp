@@ -4,14 +4,14 @@
 // reordered or given another meaning.
 #pragma once
 
-#include "model/cluster.hpp"
-#include "model/feed.hpp"
+#include "model/accounts/second_factor.hpp"
+#include "model/accounts/token_rule.hpp"
+#include "model/cluster/cluster.hpp"
+#include "model/conversations/message.hpp"
+#include "model/integrations/feed.hpp"
 #include "model/log/command.hpp"
 #include "model/log/job.hpp"
 #include "model/log/log.hpp"
-#include "model/message.hpp"
-#include "model/second_factor.hpp"
-#include "model/token_rule.hpp"
 #include "storage/format/stream_text.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // The rows with the text of an open message, and how they make its body.
 #pragma once
 
-#include "model/entry.hpp"
+#include "model/conversations/entry.hpp"
 #include "model/limits/conversations.hpp"
 
 #include <functional>

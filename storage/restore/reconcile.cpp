@@ -1,7 +1,7 @@
 // Makes shards of different ages agree.
 #include "storage/restore/reconcile.hpp"
 
-#include "model/conv_rules.hpp"
+#include "model/conversations/conv_rules.hpp"
 #include "model/limits.hpp"
 #include "storage/format/first_epoch.hpp"
 

@@ -1,15 +1,15 @@
 // Reads the tables that result from the committed log.
 #pragma once
 
-#include "model/cluster.hpp"
-#include "model/feed.hpp"
+#include "model/accounts/token_rule.hpp"
+#include "model/cluster/cluster.hpp"
+#include "model/conversations/message.hpp"
 #include "model/frames/frame.hpp"
+#include "model/integrations/feed.hpp"
 #include "model/log/command.hpp"
 #include "model/log/job.hpp"
 #include "model/log/log.hpp"
-#include "model/message.hpp"
 #include "model/time.hpp"
-#include "model/token_rule.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/rocks/log_store.hpp"
 

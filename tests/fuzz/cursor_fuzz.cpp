@@ -2,7 +2,7 @@
 // checksum is right: a client can compute that. Also parses them as a stamp.
 #include "auth/cursor_codec.hpp"
 #include "cluster/rollback/disk_stamp.hpp"
-#include "model/sync_cursor.hpp"
+#include "model/conversations/sync_cursor.hpp"
 #include "support/bytes.hpp"
 #include "support/codec.hpp"
 #include "support/encoding/base64.hpp"

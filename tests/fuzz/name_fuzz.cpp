@@ -1,6 +1,6 @@
 // Treats any bytes as a person's name. The display name must keep the rule, and
 // the directory must find it. Also treats them as a file's name and type.
-#include "model/display_name.hpp"
+#include "model/accounts/display_name.hpp"
 #include "model/limits.hpp"
 #include "model/limits/files.hpp"
 #include "net/protocol/file_fields.hpp"

@@ -3,7 +3,7 @@
 // Input that can be decoded must survive a round trip.
 #include "cluster/raft/message.hpp"
 #include "cluster/raft/raft_peer.hpp"
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 #include "net/discovery/discovery_text.hpp"
 #include "support/codec.hpp"
 

@@ -1,6 +1,6 @@
 // Treats any bytes as a message in Slack's format, and as a post to a hook. The
 // text must be UTF-8.
-#include "model/mentions.hpp"
+#include "model/conversations/mentions.hpp"
 #include "net/http/hook_payload.hpp"
 #include "net/slack/slack_text.hpp"
 #include "support/encoding/utf8.hpp"

@@ -1,5 +1,5 @@
 // Tests the count of the bytes that a user has written.
-#include "model/byte_count.hpp"
+#include "model/quotas/byte_count.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Tests which texts may have the card of a link.
-#include "model/link_preview.hpp"
+#include "model/conversations/link_preview.hpp"
 
 #include <doctest/doctest.h>
 

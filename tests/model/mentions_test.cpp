@@ -1,7 +1,7 @@
 // The names after an @ in a text.
+#include "model/conversations/mentions.hpp"
 #include "model/limits/commands.hpp"
 #include "model/limits/mentions.hpp"
-#include "model/mentions.hpp"
 #include "model/version.hpp"
 
 #include <doctest/doctest.h>

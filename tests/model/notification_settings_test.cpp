@@ -1,4 +1,4 @@
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 #include "support/time_zone.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // Tests the token bucket that limits rates.
-#include "model/rate_bucket.hpp"
+#include "model/quotas/rate_bucket.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Tests how the cursor of `sync` moves, and which texts it refuses.
-#include "model/sync_cursor.hpp"
+#include "model/conversations/sync_cursor.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Tests which of a user's tokens are valid.
-#include "model/token_rule.hpp"
+#include "model/accounts/token_rule.hpp"
 
 #include <doctest/doctest.h>
 

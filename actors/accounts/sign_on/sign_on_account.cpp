@@ -5,7 +5,7 @@
 
 #include "actors/accounts/invite_link.hpp"
 #include "auth/jwt.hpp"
-#include "model/display_name.hpp"
+#include "model/accounts/display_name.hpp"
 #include "model/limits/sign_on.hpp"
 #include "support/encoding/utf8.hpp"
 

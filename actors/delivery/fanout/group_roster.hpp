@@ -1,7 +1,7 @@
 // Knows which users of one I/O thread are members of a large group.
 #pragma once
 
-#include "model/large_groups.hpp"
+#include "model/conversations/large_groups.hpp"
 
 #include <algorithm>
 #include <optional>

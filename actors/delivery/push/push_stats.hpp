@@ -1,8 +1,8 @@
 // Counts pushes and lists those that were given up, for operators.
 #pragma once
 
+#include "model/conversations/message.hpp"
 #include "model/limits.hpp"
-#include "model/message.hpp"
 #include "model/time.hpp"
 
 #include <atomic>

@@ -1,7 +1,7 @@
 // Merges the event feeds of several shards into one. Pure logic.
 #pragma once
 
-#include "model/feed.hpp"
+#include "model/integrations/feed.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/messages/interfaces/push.hpp"
-#include "model/check.hpp"
+#include "model/integrations/check.hpp"
 
 namespace caucus {
 

@@ -7,7 +7,7 @@
 #include "actors/messages/disk_messages.hpp"
 #include "actors/messages/retention_messages.hpp"
 #include "model/files/upload_part.hpp"
-#include "model/webhook.hpp"
+#include "model/integrations/webhook.hpp"
 
 #include <caf/all.hpp>
 

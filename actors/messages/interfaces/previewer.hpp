@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/messages/interfaces/push.hpp"
-#include "model/link_preview.hpp"
+#include "model/conversations/link_preview.hpp"
 
 namespace caucus {
 

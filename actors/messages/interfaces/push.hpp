@@ -5,7 +5,7 @@
 #include "actors/messages/cluster_messages.hpp"
 #include "actors/messages/delivery_messages.hpp"
 #include "actors/messages/disk_messages.hpp"
-#include "model/webhook.hpp"
+#include "model/integrations/webhook.hpp"
 
 #include <caf/all.hpp>
 

@@ -4,7 +4,7 @@
 #include "actors/messages/client_messages.hpp"
 #include "actors/messages/cluster_messages.hpp"
 #include "actors/messages/disk_messages.hpp"
-#include "model/webhook.hpp"
+#include "model/integrations/webhook.hpp"
 
 #include <caf/all.hpp>
 

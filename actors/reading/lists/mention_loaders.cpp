@@ -1,7 +1,7 @@
 // The list of a user's mentions: two ranges of each conversation, merged by
 // time.
 #include "actors/reading/lists/loaders.hpp"
-#include "model/mentions.hpp"
+#include "model/conversations/mentions.hpp"
 #include "storage/format/mention_position.hpp"
 
 namespace caucus {

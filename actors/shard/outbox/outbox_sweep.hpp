@@ -1,8 +1,8 @@
 // Decides the order of work on one outbox.
 #pragma once
 
+#include "model/conversations/message.hpp"
 #include "model/limits.hpp"
-#include "model/message.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -7,7 +7,7 @@
 #include "apps/caucus/import/message_batch.hpp"
 #include "apps/caucus/import/message_bodies.hpp"
 #include "apps/caucus/import/room_plan.hpp"
-#include "model/display_name.hpp"
+#include "model/accounts/display_name.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/limits/files.hpp"

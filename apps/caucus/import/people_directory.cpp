@@ -1,8 +1,8 @@
 // Gives each person of an export an id of their own.
 #include "apps/caucus/import/people_directory.hpp"
 
-#include "model/hooks/hook.hpp"
 #include "model/ids.hpp"
+#include "model/integrations/hook.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 
 #include "cluster/founding/greeting.hpp"
 #include "cluster/rollback/disk_history.hpp"
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 #include "storage/rocks/database.hpp"
 
 #include <filesystem>

@@ -3,10 +3,10 @@
 
 #include "apps/caucusd/config/config_checks.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
+#include "model/integrations/webhook.hpp"
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
 #include "model/settings/setting_row.hpp"
-#include "model/webhook.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/format/ownership.hpp"
 #include "storage/rocks/folder_lock.hpp"

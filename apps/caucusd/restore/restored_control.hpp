@@ -3,8 +3,8 @@
 #pragma once
 
 #include "apps/caucusd/restore/restore_plan.hpp"
-#include "model/cluster.hpp"
-#include "model/webhook.hpp"
+#include "model/cluster/cluster.hpp"
+#include "model/integrations/webhook.hpp"
 #include "storage/rocks/database.hpp"
 
 #include <map>

@@ -3,7 +3,7 @@
 
 #include "apps/caucusd/settings/setting_rules.hpp"
 #include "auth/token.hpp"
-#include "model/cluster.hpp"
+#include "model/cluster/cluster.hpp"
 
 #include <memory>
 #include <mutex>

@@ -1,7 +1,7 @@
 // The settings of the whole server, and the types of their values.
 #include "apps/caucusd/settings/setting_table.hpp"
 
-#include "model/display_name.hpp"
+#include "model/accounts/display_name.hpp"
 #include "model/limits/retention.hpp"
 #include "support/text.hpp"
 

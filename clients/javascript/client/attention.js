@@ -1,4 +1,4 @@
-// Applies the node's rule (model/attention.hpp) to live messages, whose events are
+// Applies the node's rule (model/notifications/attention.hpp) to live messages, whose events are
 // the same for everybody. A model test keeps both in step.
 
 import { mentionsUser } from "./mentions.js";

@@ -1,4 +1,4 @@
-// Whom a message mentions. The node has the same rule in model/mentions.hpp.
+// Whom a message mentions. The node has the same rule in model/conversations/mentions.hpp.
 
 /** The seq of the message that an entry, a mention or an unread reply is about. */
 export function messageSeqOf({ seq, target }) {

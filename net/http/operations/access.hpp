@@ -2,9 +2,9 @@
 // Their answers are in apps/caucusd/api/.
 #pragma once
 
+#include "model/integrations/webhook.hpp"
 #include "model/limits/checks.hpp"
 #include "model/limits/feed.hpp"
-#include "model/webhook.hpp"
 #include "net/http/operations/declaration.hpp"
 #include "support/host_port.hpp"
 

@@ -1,9 +1,9 @@
 // What people do before they have a session, and with their tokens.
 #pragma once
 
+#include "model/accounts/registration.hpp"
 #include "model/limits/second_factor.hpp"
 #include "model/limits/sign_on.hpp"
-#include "model/registration.hpp"
 #include "net/http/account_requests.hpp"
 #include "net/http/operations/declaration.hpp"
 

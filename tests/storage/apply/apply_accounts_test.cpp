@@ -1,7 +1,7 @@
 // Tests who may claim an account, its origin, and how it records and revokes
 // what service keys have made.
+#include "model/accounts/token_rule.hpp"
 #include "model/limits.hpp"
-#include "model/token_rule.hpp"
 #include "tests/fixtures/map_rows.hpp"
 #include "tests/fixtures/results.hpp"
 

@@ -1,4 +1,4 @@
-#include "model/large_groups.hpp"
+#include "model/conversations/large_groups.hpp"
 #include "model/limits/jobs.hpp"
 #include "tests/fixtures/map_rows.hpp"
 

@@ -1,5 +1,5 @@
 // Tests users that a back end creates and changes.
-#include "model/token_rule.hpp"
+#include "model/accounts/token_rule.hpp"
 #include "tests/fixtures/map_rows.hpp"
 
 #include <doctest/doctest.h>

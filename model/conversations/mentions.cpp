@@ -1,5 +1,5 @@
 // Whom a message mentions, and the names after an @ in a text.
-#include "model/mentions.hpp"
+#include "model/conversations/mentions.hpp"
 
 #include "model/limits/commands.hpp"
 #include "support/text.hpp"

@@ -1,5 +1,5 @@
 // Moves the cursor of `sync`, and converts it to text and back.
-#include "model/sync_cursor.hpp"
+#include "model/conversations/sync_cursor.hpp"
 
 #include "support/codec.hpp"
 #include "support/encoding/base64.hpp"

@@ -2,9 +2,9 @@
 // messages.
 #pragma once
 
-#include "model/check.hpp"
+#include "model/accounts/key_grant.hpp"
 #include "model/ids.hpp"
-#include "model/key_grant.hpp"
+#include "model/integrations/check.hpp"
 #include "model/time.hpp"
 #include "support/version_marks.hpp"
 

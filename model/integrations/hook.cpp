@@ -1,5 +1,5 @@
 // Decides whether an incoming hook works, and reads its ids.
-#include "model/hooks/hook.hpp"
+#include "model/integrations/hook.hpp"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // Keeps the lists of threads.hpp within their limits.
-#include "model/threads.hpp"
+#include "model/conversations/threads.hpp"
 
 #include <algorithm>
 

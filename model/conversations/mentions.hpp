@@ -1,7 +1,7 @@
 // Whom a message mentions (docs/internals/decisions/0113-mentions.md).
 #pragma once
 
-#include "model/entry.hpp"
+#include "model/conversations/entry.hpp"
 
 namespace caucus {
 

@@ -1,10 +1,10 @@
 // What an account stores about resets of its password.
 #pragma once
 
+#include "model/accounts/key_grant.hpp"
+#include "model/accounts/token_rule.hpp"
 #include "model/ids.hpp"
-#include "model/key_grant.hpp"
 #include "model/time.hpp"
-#include "model/token_rule.hpp"
 
 namespace caucus {
 

@@ -3,8 +3,8 @@
 // events, and a model test keeps both in step.
 #pragma once
 
-#include "model/entry.hpp"
-#include "model/mentions.hpp"
+#include "model/conversations/entry.hpp"
+#include "model/conversations/mentions.hpp"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // The pause after wrong codes.
-#include "model/second_factor.hpp"
+#include "model/accounts/second_factor.hpp"
 
 #include "model/limits/second_factor.hpp"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "model/limits.hpp"
-#include "model/rate_bucket.hpp"
+#include "model/quotas/rate_bucket.hpp"
 
 namespace caucus {
 

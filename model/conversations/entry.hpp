@@ -5,10 +5,10 @@
 // struct and has a default (support/codec.hpp).
 #pragma once
 
-#include "model/buttons.hpp"
-#include "model/link_preview.hpp"
-#include "model/message.hpp"
-#include "model/streams/stream.hpp"
+#include "model/conversations/buttons.hpp"
+#include "model/conversations/link_preview.hpp"
+#include "model/conversations/message.hpp"
+#include "model/conversations/stream.hpp"
 #include "support/large_variant.hpp"
 #include "support/version_marks.hpp"
 

@@ -2,8 +2,8 @@
 // (docs/internals/decisions/0101-large-groups.md).
 #pragma once
 
+#include "model/conversations/message.hpp"
 #include "model/limits/commands.hpp"
-#include "model/message.hpp"
 
 #include <optional>
 

@@ -1,8 +1,8 @@
 // Records what service keys have made in an account, and reads these records.
-#include "model/key_grant.hpp"
+#include "model/accounts/key_grant.hpp"
 
+#include "model/conversations/message.hpp"
 #include "model/limits.hpp"
-#include "model/message.hpp"
 
 #include <algorithm>
 

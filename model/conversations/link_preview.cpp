@@ -1,5 +1,5 @@
 // Decides whether a card belongs to a text.
-#include "model/link_preview.hpp"
+#include "model/conversations/link_preview.hpp"
 
 #include "support/encoding/json_view.hpp"
 

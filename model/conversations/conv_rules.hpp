@@ -2,7 +2,7 @@
 // a commit. All other rules are in apply alone (decision 0042).
 #pragma once
 
-#include "model/entry.hpp"
+#include "model/conversations/entry.hpp"
 #include "model/ids.hpp"
 #include "model/snowflake.hpp"
 

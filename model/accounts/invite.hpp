@@ -2,9 +2,9 @@
 // (docs/internals/decisions/0055-invite-links-and-reports.md).
 #pragma once
 
-#include "model/message.hpp"
-#include "model/registration.hpp"
-#include "model/stored_secret.hpp"
+#include "model/accounts/registration.hpp"
+#include "model/accounts/stored_secret.hpp"
+#include "model/conversations/message.hpp"
 
 namespace caucus {
 

@@ -3,7 +3,7 @@
 // are stored (support/codec.hpp).
 #pragma once
 
-#include "model/preferences.hpp"
+#include "model/notifications/preferences.hpp"
 
 namespace caucus {
 

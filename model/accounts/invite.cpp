@@ -1,5 +1,5 @@
 // Decides whether an invite link works.
-#include "model/invite.hpp"
+#include "model/accounts/invite.hpp"
 
 #include "model/rights/moderation.hpp"
 #include "model/rights/user_rights.hpp"

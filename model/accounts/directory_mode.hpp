@@ -1,7 +1,7 @@
 // Whom members can find in the directory. Admins and services find everybody.
 #pragma once
 
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 
 namespace caucus {
 

@@ -1,7 +1,7 @@
 // Decides whether a person's notifications wait.
-#include "model/notification_settings.hpp"
+#include "model/notifications/notification_settings.hpp"
 
-#include "model/message.hpp"
+#include "model/conversations/message.hpp"
 #include "support/time_zone.hpp"
 
 namespace caucus {

@@ -2,8 +2,8 @@
 // (docs/internals/decisions/0072-incoming-hooks.md).
 #pragma once
 
-#include "model/message.hpp"
-#include "model/stored_secret.hpp"
+#include "model/accounts/stored_secret.hpp"
+#include "model/conversations/message.hpp"
 #include "support/version_marks.hpp"
 
 namespace caucus {

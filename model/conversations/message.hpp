@@ -3,15 +3,15 @@
 // given another meaning (support/codec.hpp).
 #pragma once
 
+#include "model/accounts/key_grant.hpp"
+#include "model/accounts/password_reset.hpp"
+#include "model/accounts/removal.hpp"
+#include "model/conversations/threads.hpp"
 #include "model/files/file.hpp"
 #include "model/ids.hpp"
-#include "model/key_grant.hpp"
-#include "model/notification_settings.hpp"
-#include "model/password_reset.hpp"
-#include "model/preferences.hpp"
-#include "model/removal.hpp"
+#include "model/notifications/notification_settings.hpp"
+#include "model/notifications/preferences.hpp"
 #include "model/rights/conv_policy.hpp"
-#include "model/threads.hpp"
 #include "model/time.hpp"
 #include "support/bytes.hpp"
 #include "support/version_marks.hpp"

@@ -1,9 +1,9 @@
 // The nodes of a cluster, and which nodes have which shard.
 #pragma once
 
+#include "model/conversations/message.hpp"
 #include "model/files/store_layout.hpp"
 #include "model/ids.hpp"
-#include "model/message.hpp"
 #include "model/settings/setting_row.hpp"
 #include "model/time.hpp"
 #include "model/version.hpp"

@@ -2,8 +2,8 @@
 // (docs/internals/decisions/0071-streamed-messages.md).
 #pragma once
 
+#include "model/conversations/message.hpp"
 #include "model/error.hpp"
-#include "model/message.hpp"
 
 namespace caucus {
 
