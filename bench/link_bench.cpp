@@ -50,7 +50,7 @@ public:
                return made;
              }) {
     lock_down(system_);
-    keeper_ = spawn_link_keeper(
+    keeper_ = spawn_link_manager(
       system_, parts_.deps([this] { return spawn_dialer(system_); }));
     gate_ = spawn_gate(
       system_, [parts = gate_parts{keeper_, parts_.join}] { return parts; });
@@ -116,7 +116,7 @@ private:
   config config_;
   caf::actor_system system_;
   test::link_node parts_;
-  link_keeper_actor keeper_;
+  link_manager_actor keeper_;
   gate_actor gate_;
   std::uint16_t port_ = 0;
 };

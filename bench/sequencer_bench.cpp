@@ -16,10 +16,10 @@ void lease_ids_by_actor(benchmark::State& state) {
   event_log events;
   test::deterministic services;
   // Answers at once, because this benchmark does not measure the disk.
-  const auto keeper
-    = services.system().spawn([]() -> horizon_keeper_actor::behavior_type {
-        return {[](std::int64_t horizon_ms) { return horizon_ms; }};
-      });
+  const auto keeper = services.system().spawn(
+    []() -> high_water_mark_writer_actor::behavior_type {
+      return {[](std::int64_t horizon_ms) { return horizon_ms; }};
+    });
   const auto sequencer = services.keep(spawn_sequencer(
     services.system(), {node_id{1}, [] { return now; }, 0, keeper, &events}));
   message_id floor;

@@ -18,7 +18,7 @@ bool may_leave_rc1(const cluster_map& map, const duty_facts& facts) {
     = [&facts](node_id node) { return facts.plan.reachable.contains(node); };
   return map.format.version == rc1_version
          && highest_version(facts.programs) > rc1_version
-         && judge_upgrade(map, facts.programs, is_up).code == errc::none;
+         && validate_upgrade(map, facts.programs, is_up).code == errc::none;
 }
 
 /// The placement alone is no proof: during a move the data is still at the old

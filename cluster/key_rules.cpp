@@ -25,8 +25,8 @@ std::string encode_key(const service_key& key) {
   return to_bytes(fields); // a struct is its length and its fields
 }
 
-refusal judge_rotation(const service_key& stored, const service_key& given,
-                       version_number version) {
+refusal validate_rotation(const service_key& stored, const service_key& given,
+                          version_number version) {
   if (version < old_secret::added_in)
     return {errc::upgrade_pending, "upgrade all nodes first"};
   if (stored.old_secrets.size() >= limits::old_secrets_max)
@@ -63,11 +63,12 @@ set_setting change_key(admin_op op, const service_key& given,
   return {setting_of(key.name), encode_key(key), encode_key(stored)};
 }
 
-refusal judge_key(admin_op op, const service_key& key, const cluster_map& map) {
+refusal validate_key_change(admin_op op, const service_key& key,
+                            const cluster_map& map) {
   const auto stored = std::ranges::find(map.keys, key.name, &service_key::name);
   const bool exists = stored != map.keys.end();
   if (exists && op == admin_op::rotate_key)
-    return judge_rotation(*stored, key, map.format.version);
+    return validate_rotation(*stored, key, map.format.version);
   if (op != admin_op::add_key)
     return exists ? refusal{}
                   : refusal{errc::user_not_found, "there is no such key"};

@@ -16,14 +16,14 @@ namespace caucus::cluster {
 
 [[nodiscard]] set_setting remove_key(const std::string& name);
 
-/// Does `rotate_key` or `retire_key`, which `judge_key` has allowed. A rotation
-/// takes the hash of `given`, and its expiry unless that is 0.
+/// Does `rotate_key` or `retire_key`, which `validate_key_change` has allowed.
+/// A rotation takes the hash of `given`, and its expiry unless that is 0.
 [[nodiscard]] set_setting change_key(admin_op op, const service_key& given,
                                      const cluster_map& map);
 
 /// Whether this operation on a key is allowed at `key.created_ms`.
-[[nodiscard]] refusal judge_key(admin_op op, const service_key& key,
-                                const cluster_map& map);
+[[nodiscard]] refusal validate_key_change(admin_op op, const service_key& key,
+                                          const cluster_map& map);
 
 /// Writes down the last use of the first key that was used on a later day than
 /// the map says. `used`: keys as nodes report them. Changes nothing if the key

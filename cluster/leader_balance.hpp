@@ -26,9 +26,9 @@ public:
   }
 
   /// `to` must be reachable.
-  [[nodiscard]] bool may_hand_over(shard_id group, node_id to,
-                                   std::uint64_t map_version,
-                                   mono_ms now) const {
+  [[nodiscard]] bool may_transfer(shard_id group, node_id to,
+                                  std::uint64_t map_version,
+                                  mono_ms now) const {
     const auto link = steady_at_.find(to);
     const auto last = tries_.find(group);
     return link != steady_at_.end() && now >= link->second
@@ -36,7 +36,7 @@ public:
                || now - last->second.at >= in_ms(limits::leader_settle));
   }
 
-  void note_hand_over(shard_id group, std::uint64_t map_version, mono_ms now) {
+  void note_transfer(shard_id group, std::uint64_t map_version, mono_ms now) {
     tries_[group] = {map_version, now};
   }
 

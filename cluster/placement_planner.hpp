@@ -20,7 +20,7 @@ struct plan_facts {
   std::set<node_id> reachable{}; // nodes that answer now
   /// Draining nodes without clients. Their replicas may move away.
   std::set<node_id> emptied{};
-  std::set<node_id> overdue{};         // see healing/absence_watch.hpp
+  std::set<node_id> overdue{};         // see healing/absence_tracker.hpp
   std::set<node_id> low_disks{};       // they refuse new replicas
   std::map<shard_id, led_group> led{}; // only the groups that have a leader
 };

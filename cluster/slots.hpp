@@ -84,16 +84,17 @@ private:
   std::vector<waiter> waiting_; // in the order of their first requests
 };
 
-/// Allows limits::hand_overs_at_a_time hand-overs at once. Clients of a group
-/// wait while its leader changes, and many changes at once slow each other
-/// down. After limits::hand_over_time a hand-over no longer blocks others.
-class hand_over_slots {
+/// Allows limits::leadership_transfers_max hand-overs at once. Clients of a
+/// group wait while its leader changes, and many changes at once slow each
+/// other down. After limits::leadership_transfer_timeout a hand-over no longer
+/// blocks others.
+class leadership_transfer_slots {
 public:
   /// Takes a slot. Returns false if none is free or the group already has one.
   [[nodiscard]] bool enter(shard_id group, mono_ms now) {
     std::erase_if(begun_,
                   [now](const auto& one) { return too_late(one.second, now); });
-    return begun_.size() < limits::hand_overs_at_a_time
+    return begun_.size() < limits::leadership_transfers_max
            && begun_.emplace(group, now).second;
   }
 
@@ -107,7 +108,7 @@ public:
 
 private:
   static bool too_late(mono_ms begun, mono_ms now) {
-    return now - begun >= in_ms(limits::hand_over_time);
+    return now - begun >= in_ms(limits::leadership_transfer_timeout);
   }
 
   std::map<shard_id, mono_ms> begun_;

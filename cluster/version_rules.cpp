@@ -37,8 +37,8 @@ version_number highest_version(const node_programs& programs) {
   return highest;
 }
 
-refusal judge_upgrade(const cluster_map& map, const node_programs& programs,
-                      const std::function<bool(node_id)>& is_up) {
+refusal validate_upgrade(const cluster_map& map, const node_programs& programs,
+                         const std::function<bool(node_id)>& is_up) {
   const auto wanted = highest_version(programs);
   for (const auto& row : map.nodes) {
     if (row.state == node_state::removed)

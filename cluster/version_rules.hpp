@@ -28,8 +28,8 @@ using node_programs = std::map<node_id, program_format>;
 
 /// Whether the cluster may rise to `highest_version`. Every node must answer
 /// and know it: a node that is down may return with an older program.
-[[nodiscard]] refusal judge_upgrade(const cluster_map& map,
-                                    const node_programs& programs,
-                                    const std::function<bool(node_id)>& is_up);
+[[nodiscard]] refusal
+validate_upgrade(const cluster_map& map, const node_programs& programs,
+                 const std::function<bool(node_id)>& is_up);
 
 } // namespace caucus::cluster

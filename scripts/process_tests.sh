@@ -16,7 +16,7 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 # longest, so they start early and no core is idle at the end.
 first=(process/protocol/contract browser/page/{chat,groups,changes} process/'*'/{partition,healing,grow,copy}
   process/'*'/{failover,hand_over,backup,purge,stuck_readers,feed_cluster,presence}
-  process/'*'/{bystander,reconnect,ways_in,settings}
+  process/'*'/{bystander,reconnect,entry_points,settings}
   browser/page/{page_written,own_account,page,friends})
 
 # Prints the chosen test files, in the order in which they start.

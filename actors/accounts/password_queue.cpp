@@ -48,9 +48,9 @@ task<password_queue::turn> password_queue::wait_for_turn(const requester& who,
                                                          bool is_guess) {
   const job own{
     who, mono_now(self_) + in_ms(limits::password_turn_time), is_guess, {}};
-  const auto dropped = who.has_token
-                         ? users_.push(stable_hash(who.user), own)
-                         : strangers_.push(net::site_of(who.from.address), own);
+  const auto dropped
+    = who.has_token ? users_.push(stable_hash(who.user), own)
+                    : strangers_.push(net::ip_prefix_of(who.from.address), own);
   if (dropped)
     dropped->start.fail(error_with(errc::unavailable));
   take_turns();

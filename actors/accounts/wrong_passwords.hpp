@@ -72,7 +72,7 @@ private:
 
   static std::string key_of(std::string_view user, net::address_key from) {
     std::string both;
-    byte_writer{both}.u64(net::site_of(from));
+    byte_writer{both}.u64(net::ip_prefix_of(from));
     both.append(user);
     return both;
   }

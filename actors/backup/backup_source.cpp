@@ -57,7 +57,7 @@ private:
           applied != log_index{})
         copy.groups.push_back(
           {shard_id{i}, applied, statuses[i].term, statuses[i].serves});
-    copy.horizon_ms = load_horizon(db_.node()).value_or(0);
+    copy.horizon_ms = load_high_water_mark(db_.node()).value_or(0);
     co_return copy;
   }
 

@@ -88,7 +88,7 @@ void client_commands::pass_error(command_ref ref, const caf::error& why) {
 
 void client_commands::pay(std::size_t units) {
   if (const auto wait = client_.charge(units); wait != 0)
-    in_debt_until_ = mono_now(client_.self) + wait;
+    throttled_until_ = mono_now(client_.self) + wait;
 }
 
 void client_commands::end_command(command_ref ref, errc code,

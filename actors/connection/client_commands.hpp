@@ -67,8 +67,8 @@ public:
   void pay(std::size_t units);
 
   /// The time until which no command may start.
-  [[nodiscard]] mono_ms in_debt_until() const noexcept {
-    return in_debt_until_;
+  [[nodiscard]] mono_ms throttled_until() const noexcept {
+    return throttled_until_;
   }
 
 private:
@@ -79,7 +79,7 @@ private:
   command_order<waiting_command> order_;
   /// By ticket. A list costs an idle connection only one pointer.
   std::forward_list<std::pair<std::uint64_t, audited_request>> audited_;
-  mono_ms in_debt_until_ = 0;
+  mono_ms throttled_until_ = 0;
   std::uint16_t in_flight_ = 0; // `order_` without the look-ups
   std::uint16_t pages_ = 0;     // among them
 };

@@ -84,7 +84,7 @@ private:
     advance(); // commands that a `hello` has just released come first
     auto items = net::decode_frame(input.text);
     if (items.empty())
-      charge_site(input.text.size());
+      charge_ip_prefix(input.text.size());
     for (auto& item : items) {
       if (client_.closing)
         return; // an earlier command has closed the connection
@@ -97,7 +97,7 @@ private:
       const auto bytes = input.text.size() / items.size();
       if (bad != nullptr
           || !run(std::move(std::get<frame::command>(item)), bytes))
-        charge_site(bytes);
+        charge_ip_prefix(bytes);
       advance();
     }
     ++frames_handled_;
@@ -120,9 +120,9 @@ private:
   }
 
   /// A refusal does not stop a client from sending more. A site's debt does.
-  void charge_site(std::size_t refused_bytes) {
+  void charge_ip_prefix(std::size_t refused_bytes) {
     if (client_.out)
-      client_.out->charge_site(refused_bytes + limits::input_item_bytes);
+      client_.out->charge_ip_prefix(refused_bytes + limits::input_item_bytes);
   }
 
   void on_delivery(const delivery& delivery) {
@@ -373,11 +373,11 @@ private:
   /// so it is never that of a conversation.
   template <class Request>
   static std::string subject_of(const Request& request, const user_id& user) {
-    if constexpr (site_of<Request> == runs_at::conversation)
+    if constexpr (runs_at_of<Request> == runs_at::conversation)
       return request.conv.value();
-    else if constexpr (site_of<Request> == runs_at::named_user)
+    else if constexpr (runs_at_of<Request> == runs_at::named_user)
       return request.user.value();
-    else if constexpr (site_of<Request> == runs_at::own_user)
+    else if constexpr (runs_at_of<Request> == runs_at::own_user)
       return user.value();
     else
       return {};
@@ -483,10 +483,10 @@ private:
       return waiting.refusal;
     if (client_.now() - waiting.since > limits::command_retry_time)
       return {errc::unavailable, "earlier commands took too long"};
-    if (now < commands_.in_debt_until())
+    if (now < commands_.throttled_until())
       return {errc::rate_limited,
               {},
-              static_cast<std::uint32_t>(commands_.in_debt_until() - now)};
+              static_cast<std::uint32_t>(commands_.throttled_until() - now)};
     if (auto why = refusal_by_rights(waiting.by, waiting.command.op);
         why.code != errc::none)
       return why;
@@ -500,19 +500,19 @@ private:
   /// reference, or the compiler prefers this template.
   template <class Request>
   void on(command_ref ref, const person& by, Request& request) {
-    constexpr auto site = site_of<Request>;
+    constexpr auto where = runs_at_of<Request>;
     if constexpr (has_connection_handler<Request>) {
       const command_context context{client_, commands_, calls_, ref, by};
       context.respond(run_in_connection(context, std::move(request)));
-    } else if constexpr (site == runs_at::conversation
+    } else if constexpr (where == runs_at::conversation
                          && !compound_command<Request>) {
       auto conv = request.conv;
       calls_.call_conversation(ref, by, std::move(conv), std::move(request));
-    } else if constexpr (site == runs_at::named_user) {
+    } else if constexpr (where == runs_at::named_user) {
       const auto user = request.user;
       calls_.call_user(ref, user, std::move(request));
     } else {
-      static_assert(site == runs_at::own_user,
+      static_assert(where == runs_at::own_user,
                     "this command needs a handler in the connection");
       calls_.call_own_user(ref, by, std::move(request));
     }

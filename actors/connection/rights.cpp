@@ -172,7 +172,7 @@ frame::failure refusal_of_as(user_role role, const frame::command& command) {
     return {errc::none, {}};
   if (role != user_role::service)
     return {errc::forbidden, "only a service may act for other users"};
-  if (frame::declaration_of(command.op).site == runs_at::session)
+  if (frame::declaration_of(command.op).where == runs_at::session)
     return {errc::bad_request, "`as` does not fit this command"};
   if (const auto* author = find_named_author(command.op);
       author != nullptr && !author->value().empty())
@@ -244,8 +244,8 @@ audit_step audit_of(user_role role, const frame::command& command) {
     return declared.sender == user_role::member ? audit_step::none
                                                 : audit_step::log;
   const bool is_own = command.as.value().empty()
-                      && (declared.site == runs_at::own_user
-                          || declared.site == runs_at::session);
+                      && (declared.where == runs_at::own_user
+                          || declared.where == runs_at::session);
   // A service can read everything anyway, so `as` adds nothing to a read.
   const bool acts_for_user
     = (!command.as.value().empty() && declared.does != effect::reads)

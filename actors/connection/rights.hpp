@@ -1,5 +1,6 @@
 // Decides from a command's declaration whether a role may send it, and what the
-// audit log says about it. docs/reference/rights.md has the result as a table.
+// audit log says about it. docs/reference/permissions.md has the result as a
+// table.
 #pragma once
 
 #include "model/frames/frame.hpp"

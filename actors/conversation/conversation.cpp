@@ -195,7 +195,8 @@ private:
       creation_.on(call, request, promise);
     } else {
       static_assert(
-        site_of<Request> != runs_at::conversation || compound_command<Request>,
+        runs_at_of<Request> != runs_at::conversation
+          || compound_command<Request>,
         "this command needs a `make_command`, or an overload of `on`");
       context_.refuse(promise, errc::bad_request);
     }

@@ -1,12 +1,12 @@
 // Threads for one kind of blocking work on files.
 #pragma once
 
-#include "actors/files/turn_pool.hpp"
+#include "actors/files/fair_pool.hpp"
 #include "actors/messages/interfaces/transfers.hpp"
 
 namespace caucus {
 
-/// The answer to a job for which a `turn_pool` has no room.
+/// The answer to a job for which a `fair_pool` has no room.
 [[nodiscard]] net::file_answer too_many_transfers();
 
 /// A part of the actor `self`. A worker starts when it is first needed.
@@ -24,7 +24,7 @@ public:
 
 private:
   transfers_actor::pointer self_;
-  turn_pool turns_;
+  fair_pool turns_;
   std::vector<file_worker_actor> workers_; // by slot
 };
 

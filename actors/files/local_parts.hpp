@@ -58,7 +58,7 @@ private:
   std::multiset<mono_ms> checks_; // `checked_at` of each part
   file_workers writers_;
   file_workers putters_;
-  turn_pool finish_turns_;
+  fair_pool finish_turns_;
   tick_timer timer_;
 };
 

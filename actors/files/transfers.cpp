@@ -49,7 +49,7 @@ public:
       [this](const upload_step& step) { on_upload(step); },
       [this](const download_step& step) {
         readers_.run(
-          std::to_string(net::site_of(step.request.from.address)),
+          std::to_string(net::ip_prefix_of(step.request.from.address)),
           [services = services_, request = step.request] {
             return read_from_store(*services, request);
           },
@@ -109,7 +109,7 @@ private:
   services_ptr services_;
   local_parts parts_;
   file_workers readers_;
-  std::map<node_id, turn_pool> link_turns_;
+  std::map<node_id, fair_pool> link_turns_;
 };
 
 class transfers_frontend final : public net::file_service {

@@ -1,8 +1,8 @@
 // Gives the tasks their turns, and reports what is left to do on this node.
 #include "actors/maintenance/maintenance.hpp"
 
-#include "actors/maintenance/retention/clock_keeper.hpp"
 #include "actors/maintenance/retention/expired_count.hpp"
+#include "actors/maintenance/retention/persistent_clock.hpp"
 #include "actors/maintenance/shard_task.hpp"
 #include "actors/runtime/blocking.hpp"
 
@@ -58,7 +58,7 @@ private:
     if (now >= publish_at_) {
       publish_at_ = now + in_ms(limits::job_poll);
       self_->send(services_.actors.controller, read_progress());
-      clock_keeper_.tick(now);
+      persistent_clock_.tick(now);
     }
     while (const auto turn = schedule_.begin_turn(now))
       take_step(*turn).detach();
@@ -134,7 +134,7 @@ private:
   storage::state_store& store_ = *context_.state;
   maintenance_schedule& schedule_ = context_.schedule;
   std::vector<std::unique_ptr<shard_task>> tasks_; // as in `task_kinds`
-  clock_keeper clock_keeper_{context_};
+  persistent_clock persistent_clock_{context_};
   tick_timer timer_;
   mono_ms publish_at_ = 0;
   std::string purge_problem_;

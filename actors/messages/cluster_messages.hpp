@@ -6,8 +6,8 @@
 #include "actors/messages/operator_messages.hpp"
 #include "cluster/activity/activity_sample.hpp"
 #include "cluster/best_copies.hpp"
-#include "cluster/disk_judge.hpp"
-#include "cluster/founding/greeting.hpp"
+#include "cluster/bootstrap/greeting.hpp"
+#include "cluster/disk_health.hpp"
 #include "cluster/membership_step.hpp"
 #include "cluster/pubsub/pubsub_mail.hpp"
 #include "cluster/raft/raft_peer.hpp"
@@ -381,7 +381,7 @@ struct node_report {
   /// The settings that it was given as options. Empty before version 3.
   std::optional<setting_rows> options{};
   std::string zone{};
-  std::vector<node_id> overdue{}; // see cluster/healing/absence_watch.hpp
+  std::vector<node_id> overdue{}; // see cluster/healing/absence_tracker.hpp
   std::optional<node_notices> notices{};
 
   static constexpr std::tuple added_fields{

@@ -67,7 +67,7 @@
 #include "actors/messages/interfaces/maintenance.hpp"
 
 // These declare their messages in their own headers:
-// - STORE KEEPER checks and moves the file store (files/store_keeper.hpp).
+// - STORE KEEPER checks and moves the file store (files/store_monitor.hpp).
 // - INDEXER adds messages to the search index (search/indexer.hpp).
 // - SUPERVISOR (supervisor.hpp), EVENT WRITER (event_writer.hpp) and HORIZON
 //   KEEPER (sequencer/sequencer.hpp).

@@ -166,8 +166,8 @@ frame::reply make_token_reply(storage::state_store& store,
   return frame::reply{std::move(reply)};
 }
 
-caf::result<frame::reply> judge_token(storage::state_store& store,
-                                      const check_token& request) {
+caf::result<frame::reply> validate_token(storage::state_store& store,
+                                         const check_token& request) {
   if (request.is_key)
     return make_token_reply(store, request, {});
   const auto row = store.credentials(request.user);
@@ -240,7 +240,7 @@ public:
       [this](const check_token& request) -> caf::result<frame::reply> {
         if (is_outdated(request))
           return caf::make_error(errc::unavailable);
-        return judge_token(*state_, request);
+        return validate_token(*state_, request);
       },
       [this](const read_members& query) {
         return load_members(*state_, query);

@@ -4,7 +4,7 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
-#include "cluster/disk_judge.hpp"
+#include "cluster/disk_health.hpp"
 #include "cluster/raft/invariant.hpp"
 #include "model/limits.hpp"
 
@@ -199,7 +199,7 @@ private:
   const disk_guard_deps deps_;
   std::atomic<std::uint64_t> free_{unknown};
   std::mutex mutex_; // guards the members below
-  cluster::disk_judge judge_;
+  cluster::disk_health judge_;
   lead_obstacle told_ = lead_obstacle::none;
 };
 

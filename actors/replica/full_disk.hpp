@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/messages/type_ids.hpp"
-#include "cluster/disk_judge.hpp"
+#include "cluster/disk_health.hpp"
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
 #include "model/time.hpp"
@@ -34,7 +34,8 @@ public:
     if (!refuses_since_)
       refuses_since_ = now;
     const bool is_final
-      = alone || now - *refuses_since_ >= in_ms(limits::hand_over_time);
+      = alone
+        || now - *refuses_since_ >= in_ms(limits::leadership_transfer_timeout);
     return caf::make_error(
       is_final ? errc::overloaded : errc::unavailable,
       std::string{"The server's disk is nearly full: nothing was written."});

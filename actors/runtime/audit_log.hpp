@@ -1,5 +1,5 @@
 // Records security events: who did what, from where, and with which outcome.
-// docs/reference/rights.md describes the lines.
+// docs/reference/permissions.md describes the lines.
 #pragma once
 
 #include "model/accounts/token_rule.hpp"

@@ -12,17 +12,17 @@ namespace caucus {
 
 namespace {
 
-class horizon_keeper_state {
+class high_water_mark_writer_state {
 public:
   static inline const char* name = "horizon_keeper";
 
-  horizon_keeper_state(horizon_keeper_actor::pointer self,
-                       storage::node_store* store, fatal_handler fatal,
-                       std::shared_ptr<disk_stats> stats)
+  high_water_mark_writer_state(high_water_mark_writer_actor::pointer self,
+                               storage::node_store* store, fatal_handler fatal,
+                               std::shared_ptr<disk_stats> stats)
     : self_(self), store_(store), fatal_(std::move(fatal)),
       stats_(std::move(stats)) {}
 
-  horizon_keeper_actor::behavior_type make_behavior() {
+  high_water_mark_writer_actor::behavior_type make_behavior() {
     return {[this](std::int64_t horizon_ms) -> caf::result<std::int64_t> {
       const disk_batch pending{*stats_, self_};
       const auto status
@@ -36,7 +36,7 @@ public:
   }
 
 private:
-  horizon_keeper_actor::pointer self_;
+  high_water_mark_writer_actor::pointer self_;
   storage::node_store* store_;
   fatal_handler fatal_;
   std::shared_ptr<disk_stats> stats_;
@@ -54,7 +54,7 @@ public:
       logic_(deps_.node, deps_.horizon_ms) {}
 
   sequencer_actor::behavior_type make_behavior() {
-    extend_horizon(); // before the first lease asks for it
+    raise_high_water_mark(); // before the first lease asks for it
     return {[this](const lease_ids& request) { return lease(request); },
             [this](caf::tick_atom) {
               timer_armed_ = false;
@@ -70,7 +70,7 @@ private:
 
   caf::result<id_lease> lease(const lease_ids& request) {
     const auto got = logic_.lease(deps_.now(), request.count, request.floor);
-    extend_horizon();
+    raise_high_water_mark();
     if (got) {
       check_clock(got->first);
       return *got;
@@ -92,7 +92,7 @@ private:
     }
     if (waiting_.empty())
       return;
-    extend_horizon();
+    raise_high_water_mark();
     arm_timer();
   }
 
@@ -124,10 +124,10 @@ private:
                         caf::tick_atom_v);
   }
 
-  void extend_horizon() {
+  void raise_high_water_mark() {
     if (extending_)
       return;
-    const auto due = logic_.horizon_due(deps_.now());
+    const auto due = logic_.high_water_mark_due(deps_.now());
     if (!due)
       return;
     extending_ = true;
@@ -137,7 +137,7 @@ private:
           check_invariant(extending_,
                           "one write of the high-water mark is in flight");
           extending_ = false;
-          logic_.horizon_persisted(horizon_ms);
+          logic_.high_water_mark_persisted(horizon_ms);
           // If the clock has passed it during a slow sync, it would pass the
           // next horizon too. So those who have waited get slightly older ids.
           retry(std::min(deps_.now(), horizon_ms - 1));
@@ -161,12 +161,12 @@ private:
 
 } // namespace
 
-horizon_keeper_actor spawn_horizon_keeper(caf::actor_system& system,
-                                          storage::node_store* store,
-                                          fatal_handler fatal,
-                                          std::shared_ptr<disk_stats> stats) {
+high_water_mark_writer_actor
+spawn_high_water_mark_writer(caf::actor_system& system,
+                             storage::node_store* store, fatal_handler fatal,
+                             std::shared_ptr<disk_stats> stats) {
   return spawn_blocking<
-    horizon_keeper_actor::stateful_impl<horizon_keeper_state>>(
+    high_water_mark_writer_actor::stateful_impl<high_water_mark_writer_state>>(
     system, store, std::move(fatal), std::move(stats));
 }
 
@@ -176,7 +176,7 @@ sequencer_actor spawn_sequencer(caf::actor_system& system,
     std::move(deps));
 }
 
-std::optional<unix_ms> load_horizon(storage::node_store& store) {
+std::optional<unix_ms> load_high_water_mark(storage::node_store& store) {
   const auto text = store.get(fact_sequencer_horizon);
   if (!text)
     return 0;

@@ -31,7 +31,8 @@ public:
   /// Leases ids of one millisecond, above `floor` and all earlier ones. `count`
   /// is cut to [1, limits::lease_ids_max]. If the result is empty and `hold` is
   /// not 0, ask again after that time. If `hold` is 0, the durable mark is too
-  /// low: persist `horizon_due`, call `horizon_persisted`, and ask again.
+  /// low: persist `high_water_mark_due`, call `high_water_mark_persisted`, and
+  /// ask again.
   [[nodiscard]] std::optional<id_lease>
   lease(unix_ms now_ms, std::uint32_t count, message_id floor) noexcept {
     now_ms = believable(now_ms);
@@ -77,7 +78,7 @@ public:
   /// The mark to persist now, if one is due. It is due early enough that a
   /// steady stream of leases never waits for it.
   [[nodiscard]] std::optional<unix_ms>
-  horizon_due(unix_ms now_ms) const noexcept {
+  high_water_mark_due(unix_ms now_ms) const noexcept {
     now_ms = believable(now_ms);
     // While leases are held back, only the clock counts. Otherwise several
     // quick restarts would push the mark further and further ahead.
@@ -90,7 +91,7 @@ public:
   }
 
   /// Call this when `horizon_ms` is durable.
-  void horizon_persisted(unix_ms horizon_ms) noexcept {
+  void high_water_mark_persisted(unix_ms horizon_ms) noexcept {
     horizon_ms_ = std::max(horizon_ms_, horizon_ms);
   }
 

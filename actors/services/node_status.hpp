@@ -4,7 +4,7 @@
 #include "actors/messages/operator_messages.hpp"
 #include "actors/services/overload_signal.hpp"
 #include "actors/services/read_floor.hpp"
-#include "cluster/disk_judge.hpp"
+#include "cluster/disk_health.hpp"
 #include "cluster/rollback/rollback_detector.hpp"
 #include "model/cluster/backup_status.hpp"
 #include "support/synchronized.hpp"

@@ -25,12 +25,12 @@ caf::result<frame::reply> user_commands::handle(const user_call& call) {
       if constexpr (requires { this->on(from, request); }) {
         return on(from, request);
       } else {
-        constexpr auto site = site_of<Request>;
+        constexpr auto where = runs_at_of<Request>;
         constexpr bool is_compound = compound_command<Request>;
-        static_assert((site != runs_at::own_user && site != runs_at::named_user)
-                        || is_compound
-                        || std::is_same_v<Request, frame::presence_set>,
-                      "this command needs an overload of `on`");
+        static_assert(
+          (where != runs_at::own_user && where != runs_at::named_user)
+            || is_compound || std::is_same_v<Request, frame::presence_set>,
+          "this command needs an overload of `on`");
         return failed_task<frame::reply>(error_with(errc::bad_request));
       }
     },
@@ -270,8 +270,8 @@ task<frame::reply> user_commands::on(caller call, frame::user_search request) {
 }
 
 task<frame::reply> user_commands::on(caller call, frame::profile_get request) {
-  return read_fellow_profiles(self_, services_->actors, call.user, call.by,
-                              std::move(request));
+  return read_co_member_profiles(self_, services_->actors, call.user, call.by,
+                                 std::move(request));
 }
 
 task<frame::reply> user_commands::on(caller call, frame::msg_search request) {

@@ -40,7 +40,7 @@ public:
     if (call->declared.sender == http_ops::access::user)
       return respond(use_token(*call));
     if (std::holds_alternative<http_ops::registration_info>(op))
-      return done(net::http_json(net::encode_object(http_ops::ways_in{})));
+      return done(net::http_json(net::encode_object(http_ops::entry_points{})));
     if (std::holds_alternative<http_ops::node_fallbacks>(op))
       return done(net::http_json(net::encode_object(http_ops::node_urls{})));
     if (std::holds_alternative<http_ops::push_key>(op))

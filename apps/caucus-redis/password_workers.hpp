@@ -32,7 +32,7 @@ public:
   void push(const net::caller& from, work run) {
     std::unique_lock lock{mutex_};
     const auto dropped = jobs_.push(
-      net::site_of(from.address),
+      net::ip_prefix_of(from.address),
       {std::move(run), from.client, clock::now() + limits::password_turn_time});
     lock.unlock();
     has_job_.notify_one();

@@ -64,7 +64,7 @@ public:
   /// Charges the user, whether or not a client still waits for the answer.
   void finish(const job& ended, answer got, time now) {
     quotas_.enter(ended.asked.user, now)
-      .held.owe(now, price_of(ended.asked, got));
+      .held.owe(now, rate_cost_of(ended.asked, got));
     ended.done(std::move(got));
   }
 
@@ -73,7 +73,7 @@ public:
 private:
   /// The units beyond the one that `take_batch` has taken. No command has a
   /// price of its own, so none can have a wrong one.
-  static std::uint32_t price_of(const query& asked, const answer& got) {
+  static std::uint32_t rate_cost_of(const query& asked, const answer& got) {
     auto bytes = bytes_of(got);
     for (std::size_t i = 2; i < asked.words.size(); ++i) // not the script
       bytes += asked.words[i].size();

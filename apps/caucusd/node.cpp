@@ -11,7 +11,7 @@
 #include "actors/backup/backup_source.hpp"
 #include "actors/cluster/control/controller.hpp"
 #include "actors/cluster/control/rebalancer.hpp"
-#include "actors/cluster/link/link_keeper.hpp"
+#include "actors/cluster/link/link_manager.hpp"
 #include "actors/connection/connection.hpp"
 #include "actors/delivery/broker.hpp"
 #include "actors/delivery/fanout/relay.hpp"
@@ -235,7 +235,7 @@ std::string node::start(const wait_hooks& hooks) {
   for (const auto& replica : services_->actors.replicas)
     caf::anon_send(replica, caf::tick_atom_v); // `services` is complete
   caf::anon_send(services_->actors.controller, caf::tick_atom_v);
-  caf::anon_send(store_keeper_, caf::tick_atom_v);
+  caf::anon_send(store_monitor_, caf::tick_atom_v);
   caf::anon_send(services_->actors.backup, caf::tick_atom_v);
   caf::anon_send(services_->actors.maintenance, caf::tick_atom_v);
   caf::anon_send(services_->actors.purger, caf::tick_atom_v);
@@ -245,7 +245,7 @@ std::string node::start(const wait_hooks& hooks) {
 }
 
 void node::load(found_on_disk& out) const {
-  const auto horizon = load_horizon(db_->node());
+  const auto horizon = load_high_water_mark(db_->node());
   if (!horizon)
     stop_with(data_folder() + "the sequencer's mark is damaged");
   out.horizon_ms = *horizon;
@@ -284,7 +284,7 @@ void node::start_all(found_on_disk found) {
     = keep(spawn_transfers(*system_, services_, options_.data / "uploads"));
   start_sockets();
   start_cluster();
-  start_store_keeper();
+  start_store_monitor();
   start_disk_guard();
   start_accounts();
   start_health_monitor(is_empty);
@@ -307,8 +307,8 @@ void node::start_disk(unix_ms horizon_ms) {
   for (std::size_t i = 0; i < options_.sizes.reader_threads; ++i)
     services_->actors.readers.push_back(new_reader());
   services_->actors.background_reader = new_reader();
-  auto keeper
-    = keep(spawn_horizon_keeper(*system_, &db.node(), die, horizon_stats_));
+  auto keeper = keep(
+    spawn_high_water_mark_writer(*system_, &db.node(), die, horizon_stats_));
   services_->actors.applier
     = keep(spawn_applier(*system_, &db.writer(), apply_stats_, die));
   services_->actors.log_writer
@@ -463,7 +463,7 @@ void node::start_accounts() {
   frontend_.open({services_, accounts_, tokens_,
                   [this] { return metrics_text(); }, push_stats_,
                   outbound::request_maker{{first_key, {}, {}, {}}}.public_key(),
-                  settings_, page_url(), store_keeper_,
+                  settings_, page_url(), store_monitor_,
                   make_file_service(services_, tokens_),
                   make_hook_poster(std::move(clients))});
 }
@@ -566,15 +566,15 @@ void node::start_cluster() {
     const boot_id boot{random_number()};
     services_->actors.broker
       = keep(spawn_broker(*system_, services_->actors, boot));
-    keeper_ = keep(spawn_link_keeper(
+    keeper_ = keep(spawn_link_manager(
       *system_,
-      link_keeper_deps{.self = services_->actors.node,
-                       .cluster = identity_.cluster,
-                       .boot = boot,
-                       .services = services_,
-                       .new_dialer = [this] { return spawn_dialer(*system_); },
-                       .on_report = link_log{},
-                       .on_removed = [this] { leave(); }}));
+      link_manager_deps{.self = services_->actors.node,
+                        .cluster = identity_.cluster,
+                        .boot = boot,
+                        .services = services_,
+                        .new_dialer = [this] { return spawn_dialer(*system_); },
+                        .on_report = link_log{},
+                        .on_removed = [this] { leave(); }}));
     deps.keeper = keeper_;
     deps.dialer = keep(spawn_dialer(*system_));
     deps.addresses = [this] {
@@ -620,10 +620,10 @@ void node::connect_metrics(controller_deps& deps) {
   };
 }
 
-void node::start_store_keeper() {
+void node::start_store_monitor() {
   const auto decrypt
     = [tokens = tokens_](std::string_view box) { return tokens->decrypt(box); };
-  store_keeper_ = keep(spawn_store_keeper(
+  store_monitor_ = keep(spawn_store_monitor(
     *system_, services_,
     {services_->actors.node, identity_.cluster,
      (options_.data / files::local_folder).string(),
@@ -715,7 +715,7 @@ void node::end_actors() {
   core_.clear();
   accounts_ = nullptr;
   keeper_ = nullptr;
-  store_keeper_ = nullptr;
+  store_monitor_ = nullptr;
   neighbour_watch_ = {}; // waits for its last round
   system_->await_all_actors_done();
   disk_report_writer_ = {}; // saves what the links have received last

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/cluster/control/controller.hpp"
-#include "actors/cluster/link/link_keeper.hpp"
+#include "actors/cluster/link/link_manager.hpp"
 #include "actors/cluster/link/remoting.hpp"
 #include "actors/connection/connection.hpp"
 #include "actors/delivery/push/push_stats.hpp"
@@ -12,10 +12,10 @@
 #include "actors/services/disk_stats.hpp"
 #include "actors/services/services.hpp"
 #include "apps/caucusd/api/http_frontend.hpp"
+#include "apps/caucusd/bootstrap/neighbours.hpp"
 #include "apps/caucusd/config/config.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
 #include "apps/caucusd/file_limit.hpp"
-#include "apps/caucusd/founding/neighbours.hpp"
 #include "apps/caucusd/metrics/metrics.hpp"
 #include "apps/caucusd/metrics/refreshed_text.hpp"
 #include "apps/caucusd/settings/node_settings.hpp"
@@ -135,7 +135,7 @@ private:
   void start_sockets();
   void start_cluster();
   void connect_metrics(controller_deps& deps);
-  void start_store_keeper();
+  void start_store_monitor();
   void start_disk_guard();
   void start_accounts();
   void start_health_monitor(bool is_empty);
@@ -211,8 +211,8 @@ private:
   std::optional<neighbours> neighbours_;      // likewise
   std::jthread neighbour_watch_;
   std::jthread disk_report_writer_;
-  link_keeper_actor keeper_;
-  store_keeper_actor store_keeper_;
+  link_manager_actor keeper_;
+  store_monitor_actor store_monitor_;
   gate_actor gate_;
   synchronized<gate_parts> gate_parts_;
   std::uint16_t gate_port_ = 0; // 0: the gate is not open

@@ -2,12 +2,12 @@
 #include "actors/cluster/link/remoting.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "apps/caucusd/bootstrap/cluster_search.hpp"
+#include "apps/caucusd/bootstrap/startup_server.hpp"
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/config/config_checks.hpp"
 #include "apps/caucusd/data_folder/address_file.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
-#include "apps/caucusd/founding/cluster_search.hpp"
-#include "apps/caucusd/founding/startup_server.hpp"
 #include "apps/caucusd/log.hpp"
 #include "apps/caucusd/node.hpp"
 #include "auth/signed_codes.hpp"
@@ -167,7 +167,7 @@ void node::join(const wait_hooks& hooks) {
   const bool is_alone = given.bootstrap_expect == 1 && !given.has_discovery();
   const auto joined = search_cluster(
     {*system_, *neighbours_,
-     cluster::founding{
+     cluster::bootstrap{
        steady_ms() + (is_alone ? 0 : in_ms(limits::discovery_listen_time)),
        std::bind_front(&node::complete_proposal, this)},
      options_.data, hooks.stopped,

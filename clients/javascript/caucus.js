@@ -57,7 +57,7 @@ import { Choice, Status } from "./client/status.js";
 import { writeStream } from "./client/streams/stream_writer.js";
 import { randomId, realTimers } from "./client/timers.js";
 import { ALL_THREADS, raiseThreadMark } from "./client/threads.js";
-import { TokenKeeper } from "./client/token_keeper.js";
+import { TokenManager } from "./client/token_manager.js";
 import { Typists } from "./client/typists.js";
 import { Upload } from "./client/upload.js";
 
@@ -118,7 +118,7 @@ export class CaucusClient extends Commands {
     this.#rights = new Rights({ ...shared, client: this, random: this.#options.random });
     this.#typists = new Typists({ ...shared, emit: event => this.emit("typing", event) });
     this.on("state", ({ state }) => state !== "online" && this.#typists.endAll());
-    this.#keeper = new TokenKeeper(options.token, {
+    this.#keeper = new TokenManager(options.token, {
       ...shared, random: this.#options.random, renewToken: options.renewToken,
       onToken: answer => this.emit("token", answer) });
     this.on("state", () => this.#keeper.stop()); // until the next `hello`

@@ -266,7 +266,7 @@ export interface ConvMemberRemovedEvent {
 /** What a member may do in a group. */
 export type MemberRole = "owner" | "admin" | "member";
 
-/** A named right. See rights.md. */
+/** A named right. See permissions.md. */
 export type Right = "start" | "find" | "profile" | "account" | "send" | "invite" | "leave" | "edit" | "delete" | "react" | "pin" | "upload" | "custom" | "stream" | "cancel" | "mention_all" | "link_preview";
 
 /** The rights that a back end has given or taken. */

@@ -24,9 +24,9 @@ struct node_finding {
   bool operator==(const node_finding&) const = default;
 };
 
-class health_judge {
+class health_evaluator {
 public:
-  explicit health_judge(const health_facts& facts) : facts_(facts) {}
+  explicit health_evaluator(const health_facts& facts) : facts_(facts) {}
 
   health_report judge() && {
     measure_margin();
@@ -365,8 +365,8 @@ private:
 
 } // namespace
 
-health_report judge_health(const health_facts& facts) {
-  return health_judge{facts}.judge();
+health_report evaluate_health(const health_facts& facts) {
+  return health_evaluator{facts}.judge();
 }
 
 } // namespace caucus::cluster

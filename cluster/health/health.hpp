@@ -67,6 +67,6 @@ struct health_report {
   std::vector<std::string> advice{};   // what to do, in the same order
 };
 
-[[nodiscard]] health_report judge_health(const health_facts& facts);
+[[nodiscard]] health_report evaluate_health(const health_facts& facts);
 
 } // namespace caucus::cluster

@@ -39,7 +39,7 @@ std::string find_readiness_obstacle(const readiness_facts& facts) {
 
 } // namespace
 
-readiness judge_readiness(const readiness_facts& facts) {
+readiness evaluate_readiness(const readiness_facts& facts) {
   if (!facts.quarantine.empty())
     return {false, facts.quarantine};
   if (facts.has_stalled_log)

@@ -34,7 +34,7 @@ struct readiness {
 };
 
 /// A shard without a leader is only a limitation: no other node could serve it.
-[[nodiscard]] readiness judge_readiness(const readiness_facts& facts);
+[[nodiscard]] readiness evaluate_readiness(const readiness_facts& facts);
 
 /// Follows a node from its start until its groups can count on it, so that a
 /// rolling update may stop the next node.

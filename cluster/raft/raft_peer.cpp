@@ -37,7 +37,7 @@ snapshot_meta snapshot_in(const message& message) {
 
 /// Whether `append` begins with a change that follows our entry `index`.
 bool appends_change_after(log_index index, const message& append,
-                          const term_trail& log) {
+                          const term_index& log) {
   return !append.entries.empty()
          && append.entries.front().kind == entry_kind::change
          && index != log_index{} && index <= append.index

@@ -6,7 +6,7 @@
 
 #include "cluster/raft/configuration.hpp"
 #include "cluster/raft/engine.hpp"
-#include "cluster/raft/term_trail.hpp"
+#include "cluster/raft/term_index.hpp"
 #include "model/log/log.hpp"
 #include "model/time.hpp"
 
@@ -221,7 +221,7 @@ private:
   log_reader reader_;
   snapshot_source source_;
 
-  term_trail trail_;
+  term_index trail_;
   configuration_history configurations_;
   hard_state state_;       // as last reported to the caller
   log_index durable_;      // own log, as last reported by the caller

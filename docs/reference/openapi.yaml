@@ -9303,7 +9303,7 @@ components:
         - cancel
         - mention_all
         - link_preview
-      description: A named right. See rights.md.
+      description: A named right. See permissions.md.
     RightsChangedEvent:
       type: object
       description: The user's rights have changed.

@@ -31,7 +31,7 @@ struct user_put {
   bool by_service = false; // INTERNAL: the connection sets it
 
   static constexpr declaration declared{.name = "user.put",
-                                        .site = runs_at::named_user,
+                                        .where = runs_at::named_user,
                                         .sender = user_role::admin,
                                         .rank = needs::nothing,
                                         .does = effect::stores,
@@ -88,7 +88,7 @@ struct user_info {
   user_id user;
 
   static constexpr declaration declared{.name = "user.info",
-                                        .site = runs_at::named_user,
+                                        .where = runs_at::named_user,
                                         .sender = user_role::admin,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -116,7 +116,7 @@ struct user_list {
   std::string text{}; // as in `user_search`; empty: all users, by id
 
   static constexpr declaration declared{.name = "user.list",
-                                        .site = runs_at::all_shards,
+                                        .where = runs_at::all_shards,
                                         .sender = user_role::admin,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -144,7 +144,7 @@ struct user_token {
   std::uint32_t ttl_s = 0; // 0: limits::token_lifetime
 
   static constexpr declaration declared{.name = "user.token",
-                                        .site = runs_at::named_user,
+                                        .where = runs_at::named_user,
                                         .sender = user_role::service,
                                         .rank = needs::nothing,
                                         .does = effect::signals,
@@ -181,7 +181,7 @@ struct user_reset {
   token_facts by_token{};
 
   static constexpr declaration declared{.name = "user.reset",
-                                        .site = runs_at::named_user,
+                                        .where = runs_at::named_user,
                                         .sender = user_role::admin,
                                         .rank = needs::nothing,
                                         .does = effect::signals,
@@ -208,7 +208,7 @@ struct user_logout {
   bool by_operator = false; // INTERNAL: the connection sets it
 
   static constexpr declaration declared{.name = "user.logout",
-                                        .site = runs_at::named_user,
+                                        .where = runs_at::named_user,
                                         .sender = user_role::admin,
                                         .rank = needs::nothing,
                                         .does = effect::takes_away,
@@ -242,7 +242,7 @@ struct conv_put {
   std::optional<std::string> topic{};
 
   static constexpr declaration declared{.name = "conv.put",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::admin,
                                         .rank = needs::nothing,
                                         .does = effect::stores,
@@ -306,7 +306,7 @@ struct conv_delete {
   conv_id conv;
 
   static constexpr declaration declared{.name = "conv.delete",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::admin,
                                         .rank = needs::nothing,
                                         .does = effect::takes_away,
@@ -334,7 +334,7 @@ struct event_list {
   std::uint32_t wait_s = 0;         // how long to wait for an event
 
   static constexpr declaration declared{.name = "event.list",
-                                        .site = runs_at::all_shards,
+                                        .where = runs_at::all_shards,
                                         .sender = user_role::service,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -373,7 +373,7 @@ struct msg_import {
   std::vector<imported_message> messages{};
 
   static constexpr declaration declared{.name = "msg.import",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::service,
                                         .rank = needs::nothing,
                                         .does = effect::stores,

@@ -27,7 +27,7 @@ struct msg_act {
                                            added_field{&msg_act::key, 4}};
 
   static constexpr declaration declared{.name = "msg.act",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::stores,

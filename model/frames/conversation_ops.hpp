@@ -24,7 +24,7 @@ struct conv_create {
   std::string topic{};
 
   static constexpr declaration declared{.name = "conv.create",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::stores,
@@ -76,7 +76,7 @@ struct conv_add {
   std::vector<user_id> members;
 
   static constexpr declaration declared{.name = "conv.add",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::admin_unless_open,
                                         .does = effect::stores,
@@ -116,7 +116,7 @@ struct conv_remove {
   std::vector<user_id> members;
 
   static constexpr declaration declared{.name = "conv.remove",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::admin,
                                         .does = effect::takes_away,
@@ -155,7 +155,7 @@ struct conv_join {
   bool is_automatic = false; // INTERNAL: as in `add_people`
 
   static constexpr declaration declared{.name = "conv.join",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::open_group,
                                         .does = effect::stores,
@@ -185,7 +185,7 @@ struct conv_leave {
   conv_id conv;
 
   static constexpr declaration declared{.name = "conv.leave",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::takes_away,
@@ -221,7 +221,7 @@ struct conv_update {
   std::optional<std::string> topic{};
 
   static constexpr declaration declared{.name = "conv.update",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::admin,
                                         .does = effect::stores,
@@ -285,7 +285,7 @@ struct conv_roles {
   member_role role = member_role::member;
 
   static constexpr declaration declared{.name = "conv.update",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::owner,
                                         .does = effect::stores,
@@ -323,7 +323,7 @@ struct conv_info {
   conv_id conv;
 
   static constexpr declaration declared{.name = "conv.info",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::reads,
@@ -356,7 +356,7 @@ struct conv_list {
     added_field{&conv_list::only_important, 3}};
 
   static constexpr declaration declared{.name = "conv.list",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -396,7 +396,7 @@ struct conv_members {
   std::vector<user_id> users{};
 
   static constexpr declaration declared{.name = "conv.members",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::reads,

@@ -1,6 +1,6 @@
 // What each command of a client declares about itself. The node takes a
 // command's route, rights, order and audit line from here, and
-// docs/reference/rights.md is made from the same values.
+// docs/reference/permissions.md is made from the same values.
 #pragma once
 
 #include "model/contract/schemas.hpp"
@@ -77,7 +77,7 @@ enum class audited : std::uint8_t {
 /// No field has a default, so the compiler warns if a command leaves one out.
 struct declaration {
   std::string_view name; // the `op` on the wire
-  runs_at site;
+  runs_at where;
   user_role sender; // the lowest role on the server that may send it
   needs rank;
   effect does;
@@ -93,12 +93,12 @@ struct declaration {
 /// has `named_rights` (model/rights/needed_rights.cpp).
 template <class Command>
 concept declared_command = requires(const Command& command) {
-  Command::declared.site;
+  Command::declared.where;
   command.cost().units;
 };
 
 template <declared_command Command>
-inline constexpr runs_at site_of = Command::declared.site;
+inline constexpr runs_at runs_at_of = Command::declared.where;
 
 /// The connection runs the command as a chain of others, so no other actor gets
 /// its struct.

@@ -16,7 +16,7 @@ struct profile_set {
   std::optional<file_id> avatar{}; // an empty id removes it
 
   static constexpr declaration declared{.name = "profile.set",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::stores,
@@ -58,7 +58,7 @@ struct profile_get {
   std::vector<conv_id> recent{};
 
   static constexpr declaration declared{.name = "profile.get",
-                                        .site = runs_at::all_shards,
+                                        .where = runs_at::all_shards,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -87,7 +87,7 @@ struct user_search {
   bool with_disabled = false;
 
   static constexpr declaration declared{.name = "user.search",
-                                        .site = runs_at::all_shards,
+                                        .where = runs_at::all_shards,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -127,7 +127,7 @@ struct group_list {
   }
 
   static constexpr declaration declared{.name = "group.list",
-                                        .site = runs_at::all_shards,
+                                        .where = runs_at::all_shards,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,

@@ -21,7 +21,7 @@ struct file_begin {
   std::string cid{}; // empty: a repeat begins another upload
 
   static constexpr declaration declared{.name = "file.begin",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::stores,
@@ -65,7 +65,7 @@ struct file_info {
   file_id id{};
 
   static constexpr declaration declared{.name = "file.info",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -93,7 +93,7 @@ struct file_cancel {
   file_id id{};
 
   static constexpr declaration declared{.name = "file.cancel",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::takes_away,
@@ -123,7 +123,7 @@ struct file_list {
   std::uint32_t limit = 0;
 
   static constexpr declaration declared{.name = "file.list",
-                                        .site = runs_at::all_shards,
+                                        .where = runs_at::all_shards,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -152,7 +152,7 @@ struct file_link {
   conv_id conv{};             // INTERNAL: for the audit log
 
   static constexpr declaration declared{.name = "file.link",
-                                        .site = runs_at::all_shards,
+                                        .where = runs_at::all_shards,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,

@@ -16,7 +16,7 @@ struct hook_create {
   std::string name{};
 
   static constexpr declaration declared{.name = "hook.create",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::admin,
                                         .does = effect::stores,
@@ -53,7 +53,7 @@ struct hook_list {
   conv_id conv{};
 
   static constexpr declaration declared{.name = "hook.list",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::admin,
                                         .does = effect::reads,
@@ -80,7 +80,7 @@ struct hook_revoke {
   std::string id{};
 
   static constexpr declaration declared{.name = "hook.revoke",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::admin,
                                         .does = effect::takes_away,

@@ -20,7 +20,7 @@ struct invite_create {
   std::string cid{};
 
   static constexpr declaration declared{.name = "invite.create",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::admin_unless_open,
                                         .does = effect::stores,
@@ -59,7 +59,7 @@ struct invite_list {
   std::uint32_t limit = 0;
 
   static constexpr declaration declared{.name = "invite.list",
-                                        .site = runs_at::all_shards,
+                                        .where = runs_at::all_shards,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -92,7 +92,7 @@ struct invite_revoke {
   user_id user{};
 
   static constexpr declaration declared{.name = "invite.revoke",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::takes_away,
@@ -122,7 +122,7 @@ struct invite_accept {
   std::string code{};
 
   static constexpr declaration declared{.name = "invite.accept",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::stores,

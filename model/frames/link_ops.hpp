@@ -21,7 +21,7 @@ struct link_preview {
   /// Declared as a read outside the conversation, so that no send waits for it.
   /// Its picture is an upload, which a full disk refuses.
   static constexpr declaration declared{.name = "link.preview",
-                                        .site = runs_at::all_shards,
+                                        .where = runs_at::all_shards,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,

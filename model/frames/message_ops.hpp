@@ -50,7 +50,7 @@ struct msg_send {
     added_field{&msg_send::reply_to_id, 4}};
 
   static constexpr declaration declared{.name = "msg.send",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::stores,
@@ -159,7 +159,7 @@ struct msg_edit {
     added_field{&msg_edit::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.edit",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::author,
                                         .does = effect::stores,
@@ -215,7 +215,7 @@ struct msg_delete {
     added_field{&msg_delete::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.delete",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::author_or_admin,
                                         .does = effect::takes_away,
@@ -254,7 +254,7 @@ struct msg_react {
     added_field{&msg_react::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.react",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::stores,
@@ -303,7 +303,7 @@ struct msg_pin {
   static constexpr std::tuple added_fields{added_field{&msg_pin::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.pin",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::admin_unless_open,
                                         .does = effect::stores,
@@ -346,7 +346,7 @@ struct msg_history {
   std::optional<message_seq> thread{};
 
   static constexpr declaration declared{.name = "msg.history",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::reads,
@@ -391,7 +391,7 @@ struct msg_get {
   std::optional<message_seq> seen{}; // as in msg_history
 
   static constexpr declaration declared{.name = "msg.get",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::reads,
@@ -422,7 +422,7 @@ struct conv_pins {
   std::optional<message_seq> seen{}; // as in msg_history
 
   static constexpr declaration declared{.name = "conv.pins",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::reads,
@@ -452,7 +452,7 @@ struct mark_delivered {
   message_seq seq;
 
   static constexpr declaration declared{.name = "mark.delivered",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::signals,
@@ -482,7 +482,7 @@ struct mark_read {
   message_seq seq;
 
   static constexpr declaration declared{.name = "mark.read",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::signals,
@@ -512,7 +512,7 @@ struct typing_set {
   bool on = false;
 
   static constexpr declaration declared{.name = "typing",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::signals,

@@ -18,7 +18,7 @@ struct conv_mute {
   unix_ms until_ms = 0; // 0 ends the mute
 
   static constexpr declaration declared{.name = "conv.mute",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::admin,
                                         .does = effect::takes_away,
@@ -54,7 +54,7 @@ struct conv_bans {
   std::uint32_t limit = 0;
 
   static constexpr declaration declared{.name = "conv.bans",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::admin,
                                         .does = effect::reads,

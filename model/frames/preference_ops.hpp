@@ -15,7 +15,7 @@ struct block_add {
   user_id user;
 
   static constexpr declaration declared{.name = "block.add",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::takes_away,
@@ -43,7 +43,7 @@ struct block_remove {
   user_id user;
 
   static constexpr declaration declared{.name = "block.remove",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::stores,
@@ -71,7 +71,7 @@ struct block_list {
   std::uint32_t limit = 0;
 
   static constexpr declaration declared{.name = "block.list",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -100,7 +100,7 @@ struct conv_notify {
   unix_ms until_ms = 0; // 0: no end
 
   static constexpr declaration declared{.name = "conv.notify",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::signals,
@@ -131,7 +131,7 @@ struct conv_move {
   conv_folder folder = conv_folder::main;
 
   static constexpr declaration declared{.name = "conv.move",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::signals,
@@ -161,7 +161,7 @@ struct conv_draft {
   std::string draft;
 
   static constexpr declaration declared{.name = "conv.draft",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::stores,
@@ -192,7 +192,7 @@ struct mark_unread {
   message_seq seq;
 
   static constexpr declaration declared{.name = "mark.unread",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::signals,
@@ -223,7 +223,7 @@ struct mark_thread {
   message_seq thread{}; // 0: all
 
   static constexpr declaration declared{.name = "mark.thread",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::signals,

@@ -15,7 +15,7 @@ struct presence_set {
   presence_status status = presence_status::online;
 
   static constexpr declaration declared{.name = "presence.set",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::signals,
@@ -44,7 +44,7 @@ struct presence_get {
   std::optional<presence_status> unless{};
 
   static constexpr declaration declared{.name = "presence.get",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -78,7 +78,7 @@ struct presence_watch {
   conv_id conv{};
 
   static constexpr declaration declared{.name = "presence.watch",
-                                        .site = runs_at::session,
+                                        .where = runs_at::session,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::reads,
@@ -119,7 +119,7 @@ struct presence_unwatch {
   conv_id conv{};
 
   static constexpr declaration declared{.name = "presence.unwatch",
-                                        .site = runs_at::session,
+                                        .where = runs_at::session,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::signals,
@@ -149,7 +149,7 @@ struct contact_add {
   user_id user;
 
   static constexpr declaration declared{.name = "contact.add",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::stores,
@@ -179,7 +179,7 @@ struct contact_remove {
   user_id user;
 
   static constexpr declaration declared{.name = "contact.remove",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::takes_away,
@@ -206,7 +206,7 @@ struct contact_list {
   std::uint32_t limit = 0;
 
   static constexpr declaration declared{.name = "contact.list",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,

@@ -19,7 +19,7 @@ struct user_remove {
   removal_mode mode = removal_mode::keep;
 
   static constexpr declaration declared{.name = "user.remove",
-                                        .site = runs_at::named_user,
+                                        .where = runs_at::named_user,
                                         .sender = user_role::admin,
                                         .rank = needs::nothing,
                                         .does = effect::takes_away,
@@ -48,7 +48,7 @@ struct account_remove {
   removal_mode mode = removal_mode::keep;
 
   static constexpr declaration declared{.name = "account.remove",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::takes_away,

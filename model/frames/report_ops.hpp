@@ -23,7 +23,7 @@ struct msg_report {
     added_field{&msg_report::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.report",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::stores,
@@ -58,7 +58,7 @@ struct report_list {
   std::uint32_t limit = 0;
 
   static constexpr declaration declared{.name = "report.list",
-                                        .site = runs_at::all_shards,
+                                        .where = runs_at::all_shards,
                                         .sender = user_role::admin,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -82,7 +82,7 @@ struct report_count {
   static constexpr version_number added_in = 3;
 
   static constexpr declaration declared{.name = "report.count",
-                                        .site = runs_at::all_shards,
+                                        .where = runs_at::all_shards,
                                         .sender = user_role::admin,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -112,7 +112,7 @@ struct report_close {
     added_field{&report_close::target_id, 4}};
 
   static constexpr declaration declared{.name = "report.close",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::admin,
                                         .rank = needs::nothing,
                                         .does = effect::takes_away,

@@ -30,7 +30,7 @@ struct msg_search {
   std::uint32_t limit = 0;
 
   static constexpr declaration declared{.name = "msg.search",
-                                        .site = runs_at::all_shards,
+                                        .where = runs_at::all_shards,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -69,7 +69,7 @@ struct mention_list {
   std::uint32_t limit = 0;
 
   static constexpr declaration declared{.name = "mention.list",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,

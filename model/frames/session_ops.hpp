@@ -23,7 +23,7 @@ struct hello {
   std::optional<bool> is_active{};
 
   static constexpr declaration declared{.name = "hello",
-                                        .site = runs_at::session,
+                                        .where = runs_at::session,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::signals,
@@ -61,7 +61,7 @@ struct session_set {
   bool is_active = false;
 
   static constexpr declaration declared{.name = "session.set",
-                                        .site = runs_at::session,
+                                        .where = runs_at::session,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::signals,
@@ -89,7 +89,7 @@ struct token_renew {
   std::string token;
 
   static constexpr declaration declared{.name = "token.renew",
-                                        .site = runs_at::session,
+                                        .where = runs_at::session,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::signals,
@@ -121,7 +121,7 @@ struct sync {
   std::string cursor{};
 
   static constexpr declaration declared{.name = "sync",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -159,7 +159,7 @@ struct notifications_get {
   static constexpr version_number added_in = 3;
 
   static constexpr declaration declared{.name = "notifications.get",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::reads,
@@ -185,7 +185,7 @@ struct notifications_set {
   notification_settings settings{};
 
   static constexpr declaration declared{.name = "notifications.set",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::signals,
@@ -218,7 +218,7 @@ struct push_register {
     added_field{&push_register::by_token, 3}};
 
   static constexpr declaration declared{.name = "push.register",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::stores,
@@ -282,7 +282,7 @@ struct push_unregister {
   std::string device;
 
   static constexpr declaration declared{.name = "push.unregister",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::takes_away,
@@ -309,7 +309,7 @@ struct push_test {
   std::string device;
 
   static constexpr declaration declared{.name = "push.test",
-                                        .site = runs_at::own_user,
+                                        .where = runs_at::own_user,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::signals,

@@ -23,7 +23,7 @@ struct msg_append {
     added_field{&msg_append::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.append",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::author,
                                         .does = effect::stores,
@@ -80,7 +80,7 @@ struct msg_close {
     added_field{&msg_close::length, 3}, added_field{&msg_close::target_id, 4}};
 
   static constexpr declaration declared{.name = "msg.close",
-                                        .site = runs_at::conversation,
+                                        .where = runs_at::conversation,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::takes_away,

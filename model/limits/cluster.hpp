@@ -56,10 +56,10 @@ inline constexpr auto move_retry_max = 5s;
 /// whether a standby that it waits for still exists.
 inline constexpr auto orphan_interval = 10s;
 /// Groups that one node hands over at a time. It leads the others until then.
-inline constexpr std::size_t hand_overs_at_a_time = 4;
+inline constexpr std::size_t leadership_transfers_max = 4;
 /// Time for the successor to be elected, and how often the node checks it.
-inline constexpr auto hand_over_time = 2s;
-inline constexpr auto hand_over_look = 20ms;
+inline constexpr auto leadership_transfer_timeout = 2s;
+inline constexpr auto leadership_transfer_poll = 20ms;
 /// The wait before a node that has returned gets leaders, and before a second
 /// try to hand over. Above `link_retry_max`, so that the node has all its
 /// links.
@@ -113,12 +113,12 @@ inline constexpr std::size_t discovery_problems_shown = 3;
 // -- founding -----------------------------------------------------------------
 
 /// The highest `--bootstrap-expect`. Further nodes simply join.
-inline constexpr std::uint16_t founding_expected_max = 32;
+inline constexpr std::uint16_t bootstrap_expected_max = 32;
 /// Mean pause between two rounds of greetings.
-inline constexpr auto founding_round_pause = 200ms;
+inline constexpr auto bootstrap_round_pause = 200ms;
 /// How long a node that has fallen silent holds up a founding: an empty one,
 /// and one that may be a member of a cluster.
-inline constexpr auto founding_voter_patience = 5s;
-inline constexpr auto founding_member_patience = 60s;
+inline constexpr auto bootstrap_voter_timeout = 5s;
+inline constexpr auto bootstrap_member_timeout = 60s;
 
 } // namespace caucus::limits

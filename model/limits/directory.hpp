@@ -43,7 +43,7 @@ inline constexpr std::size_t member_search_pages_max = 10;
 /// `shared_conversations_max`. Beyond: people in further ones have no profile
 /// until one of those is used.
 inline constexpr std::size_t recent_conversations_max = 16;
-inline constexpr std::size_t fellow_pages_max = 5;
+inline constexpr std::size_t co_member_pages_max = 5;
 
 /// Keys that one node looks at for a page of a list. Beyond: the page ends,
 /// even if it is empty.

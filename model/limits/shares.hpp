@@ -1,5 +1,5 @@
 // How much of a shared pool one caller gets, and what happens beyond it.
-// docs/internals/ways_in.md lists all pools.
+// docs/internals/entry_points.md lists all pools.
 #pragma once
 
 #include "model/limits/conversations.hpp"
@@ -50,6 +50,6 @@ inline constexpr fair_share large_body_share{1024, 4};
 /// Single sign-ons under way. Beyond: 429.
 inline constexpr fair_share sign_on_share{sign_ons_max, 4};
 /// What a site may hold of a pool with a reserve, even beyond its share.
-inline constexpr std::size_t reserved_slots_per_site = 2;
+inline constexpr std::size_t reserved_slots_per_ip_prefix = 2;
 
 } // namespace caucus::limits

@@ -1,5 +1,5 @@
 // Named rights, with which a product narrows what roles allow
-// (docs/reference/rights.md).
+// (docs/reference/permissions.md).
 #pragma once
 
 #include <cstdint>

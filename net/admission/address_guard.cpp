@@ -50,7 +50,7 @@ address_guard::begin_request(std::string_view peer, std::string_view forwarded,
   const auto who = rules_.key_of(peer, forwarded);
   if (who == 0)
     return {};
-  if (const auto wait = requests_.use(site_of(who), now, 0); wait != 0)
+  if (const auto wait = requests_.use(ip_prefix_of(who), now, 0); wait != 0)
     return {wait};
   auto request = rules_.is_proxy(peer)
                    ? count_connection(who, now, needs.is_upgrade)
@@ -76,7 +76,7 @@ void address_guard::charge(const admission& request, std::size_t bytes,
 
 address_guard::admission
 address_guard::count_connection(address_key who, time now, bool is_new) {
-  site_slots::slot slot;
+  ip_prefix_slots::slot slot;
   if (has_shares_ && !(slot = connections_.acquire(who)))
     return {crowded_wait_ms};
   auto entered = table_.enter(who, now, is_new);

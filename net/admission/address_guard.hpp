@@ -1,10 +1,10 @@
-// Limits for each client address (docs/internals/ways_in.md).
+// Limits for each client address (docs/internals/entry_points.md).
 #pragma once
 
 #include "model/limits/transfers.hpp"
 #include "net/admission/client_address.hpp"
+#include "net/admission/ip_prefix_slots.hpp"
 #include "net/admission/quota_table.hpp"
-#include "net/admission/site_slots.hpp"
 
 #include <string_view>
 
@@ -29,9 +29,11 @@ public:
   /// Counts one connection until it is destroyed. Empty: it is not counted.
   struct pass {
     table::pass of_address{};
-    site_slots::slot of_site{};
+    ip_prefix_slots::slot of_ip_prefix{};
 
-    explicit operator bool() const noexcept { return of_address || of_site; }
+    explicit operator bool() const noexcept {
+      return of_address || of_ip_prefix;
+    }
   };
 
   struct admission {
@@ -39,8 +41,8 @@ public:
     std::uint32_t wait_ms = 0;
     pass held{};
     // Only for a request.
-    site_slots::slot body{};
-    site_slots::slot sign_on{};
+    ip_prefix_slots::slot body{};
+    ip_prefix_slots::slot sign_on{};
     address_key payer = 0;
   };
 
@@ -67,11 +69,11 @@ public:
   /// Takes request units. False: the site has none, and nothing is taken.
   [[nodiscard]] bool try_charge(address_key payer, std::uint32_t units,
                                 time now) {
-    return requests_.use(site_of(payer), now, units) == 0;
+    return requests_.use(ip_prefix_of(payer), now, units) == 0;
   }
 
   void owe(address_key payer, std::uint32_t units, time now) {
-    requests_.owe(site_of(payer), now, units);
+    requests_.owe(ip_prefix_of(payer), now, units);
   }
 
   /// The address behind a request, also if no limit applies to it.
@@ -89,7 +91,7 @@ public:
 
   [[nodiscard]] const address_rules& rules() const noexcept { return rules_; }
 
-  [[nodiscard]] site_slots& transfers() noexcept { return transfers_; }
+  [[nodiscard]] ip_prefix_slots& transfers() noexcept { return transfers_; }
 
 private:
   admission count_connection(address_key who, time now, bool is_new);
@@ -98,10 +100,11 @@ private:
   std::atomic<bool> has_shares_{true};
   table table_{quota{}};
   table requests_{quota{}}; // by site
-  site_slots connections_;
-  site_slots large_bodies_{limits::large_body_share};
-  site_slots sign_ons_{limits::sign_on_share};
-  site_slots transfers_{limits::transfer_share, limits::reserved_transfers};
+  ip_prefix_slots connections_;
+  ip_prefix_slots large_bodies_{limits::large_body_share};
+  ip_prefix_slots sign_ons_{limits::sign_on_share};
+  ip_prefix_slots transfers_{limits::transfer_share,
+                             limits::reserved_transfers};
 };
 
 } // namespace caucus::net

@@ -43,7 +43,7 @@ using address_key = std::uint64_t;
 
 /// Turns and shares are for each site: an IPv4 address, or an IPv6 /48. One
 /// customer may have a /48 (RFC 6177), and so 65,536 keys.
-[[nodiscard]] constexpr address_key site_of(address_key key) noexcept {
+[[nodiscard]] constexpr address_key ip_prefix_of(address_key key) noexcept {
   return is_ipv4(key) ? key : key & ~address_key{0xffff};
 }
 

@@ -235,7 +235,7 @@ void command_batch::add(json_value command, std::string_view as) {
     json_fields{item.answer}("re", raw_json{rid.raw});
   }
   const auto* declared = frame::find_declaration(op);
-  if (declared != nullptr && declared->site == runs_at::session)
+  if (declared != nullptr && declared->where == runs_at::session)
     return refuse("`" + op + "` needs a WebSocket");
   if (contradicts(command, as))
     return refuse(two_users);

@@ -57,7 +57,7 @@ void answer_metrics(http_service& service, const http_request& request,
 
 } // namespace
 
-http_ops::price declared_price(const http_request& request) noexcept {
+http_ops::price declared_cost(const http_request& request) noexcept {
   const auto path = path_of(request.target);
   for (const auto& route : http_ops::all_routes())
     if (route.method == request.method && fits_path(route.path, path))
@@ -68,7 +68,7 @@ http_ops::price declared_price(const http_request& request) noexcept {
 bool may_have_large_body(const http_request& head) noexcept {
   return head.target.starts_with(hooks_prefix)
          || (!bearer_token(head.authorization).empty()
-             && declared_price(head) == http_ops::price::request);
+             && declared_cost(head) == http_ops::price::request);
 }
 
 http_router::http_router(http_service& service, static_files files,

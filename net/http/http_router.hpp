@@ -17,7 +17,7 @@ inline constexpr std::string_view admin_prefix = "/api/v1/admin/";
 
 /// The price of the request's operation. Any other path has `price::request`.
 [[nodiscard]] http_ops::price
-declared_price(const http_request& request) noexcept;
+declared_cost(const http_request& request) noexcept;
 
 /// Whether a request with this head may exceed limits::small_body_bytes_max.
 [[nodiscard]] bool may_have_large_body(const http_request& head) noexcept;

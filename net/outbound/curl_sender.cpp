@@ -220,9 +220,9 @@ public:
     stopped_ = true;
     curl_multi_wakeup(multi_);
     thread_.join();
-    for (const auto& [handle, call] : under_way_)
+    for (const auto& [handle, call] : in_flight_)
       curl_multi_remove_handle(multi_, handle);
-    under_way_.clear();
+    in_flight_.clear();
     curl_multi_cleanup(multi_);
   }
 
@@ -276,7 +276,7 @@ private:
       const auto code = curl_multi_add_handle(multi_, call->handle.get());
       if (code == CURLM_OK) {
         auto* handle = call->handle.get();
-        under_way_.emplace(handle, std::move(call));
+        in_flight_.emplace(handle, std::move(call));
         return;
       }
       fault = curl_multi_strerror(code);
@@ -292,9 +292,9 @@ private:
       if (message->msg != CURLMSG_DONE)
         continue;
       const auto code = message->data.result;
-      const auto i = under_way_.find(message->easy_handle);
+      const auto i = in_flight_.find(message->easy_handle);
       const auto call = std::move(i->second);
-      under_way_.erase(i);
+      in_flight_.erase(i);
       read_result(*call, code);
       curl_multi_remove_handle(multi_, call->handle.get());
       call->done(std::move(call->result));
@@ -306,7 +306,7 @@ private:
   std::atomic<bool> stopped_{false};
   std::mutex mutex_;
   std::deque<std::unique_ptr<transfer>> fresh_;
-  std::map<CURL*, std::unique_ptr<transfer>> under_way_;
+  std::map<CURL*, std::unique_ptr<transfer>> in_flight_;
   std::thread thread_;
 };
 

@@ -17,7 +17,7 @@ namespace {
 using nlohmann::json;
 
 /// Replaces broken characters instead of throwing.
-std::string dump_mended(const json& value) {
+std::string dump_sanitized(const json& value) {
   return value.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
@@ -27,7 +27,7 @@ std::string to_json(const notice& notice, bool is_encrypted = false) {
   if (notice.type != notice_type::test)
     out["conv"] = notice.conv.value();
   if (notice.type != notice_type::message)
-    return dump_mended(out);
+    return dump_sanitized(out);
   out.update({{"kind", to_string(notice.kind)},
               {"seq", notice.seq.value()},
               {"from", notice.from.value()},
@@ -43,7 +43,7 @@ std::string to_json(const notice& notice, bool is_encrypted = false) {
     out["title"] = notice.title;
   if (!notice.from_name.empty())
     out["from_name"] = notice.from_name;
-  return dump_mended(out);
+  return dump_sanitized(out);
 }
 
 /// May be empty, as for a test. Phones then show only the app's name.
@@ -107,7 +107,7 @@ request to_fcm(const fcm_account& account, const push_device& device,
   }
   const json body{{"message", message}};
   return {
-    account.send_url, {"Content-Type: application/json"}, dump_mended(body)};
+    account.send_url, {"Content-Type: application/json"}, dump_sanitized(body)};
 }
 
 std::string apns_maker::token(unix_ms now) {
@@ -140,7 +140,7 @@ request apns_maker::make(const push_device& device, const notice& notice,
      is_silent ? "apns-push-type: background" : "apns-push-type: alert",
      "apns-collapse-id: " + topic_of(notice.conv),
      "apns-expiration: " + std::to_string(now / 1000 + day_s)},
-    dump_mended(body)};
+    dump_sanitized(body)};
   if (is_silent)
     out.headers.emplace_back("apns-priority: 5");
   out.http2 = true;

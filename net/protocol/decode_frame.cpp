@@ -88,7 +88,7 @@ element read_command(json_value command) {
     auto op = entry->read(in);
     // A newer client's field must not be dropped from what this node confirms.
     if (const auto& declared = frame::declaration_of(op);
-        declared.does != effect::reads && declared.site != runs_at::session)
+        declared.does != effect::reads && declared.where != runs_at::session)
       in.refuse_unknown();
     if (in.ok())
       return frame::command{rid, std::move(op), std::move(as)};

@@ -140,7 +140,7 @@ std::string field_reader::opaque(std::string_view name, std::size_t bytes_max,
     return {};
   auto result = json_whole(found->raw)
                   ? json_string(*found)
-                  : json_string({found->kind, json_mended(found->raw)});
+                  : json_string({found->kind, json_sanitized(found->raw)});
   if (!result)
     wrong(name, "must be a string");
   else if (result->size() > bytes_max)
@@ -316,7 +316,7 @@ std::string field_reader::object(std::string_view name, std::size_t bytes_max) {
     wrong(name, "must be an object");
     return {};
   }
-  auto result = json_mended(found->raw);
+  auto result = json_sanitized(found->raw);
   if (result.size() > bytes_max) {
     // The web page shows this text to the author of the message.
     fail(errc::too_large, "This is too long: `" + std::string{name}

@@ -84,7 +84,7 @@ public:
   }
 
   /// Makes the client's site pay for input that its user has not paid for.
-  virtual void charge_site(std::size_t /*bytes*/) {}
+  virtual void charge_ip_prefix(std::size_t /*bytes*/) {}
 
   /// Stops reading once `session_events::on_message` was called `messages`
   /// times in all. A read that has begun goes on. At first there is no limit.

@@ -38,7 +38,7 @@ std::string quote_lines(output_limit& limit, std::string_view text) {
 std::string value_as_text(json_view value) {
   return value.is_null() || value.is(json_kind::string)
            ? value.text()
-           : json_mended(value.raw());
+           : json_sanitized(value.raw());
 }
 
 /// Whether the field `name` of a message or attachment is plain text.

@@ -140,7 +140,7 @@ private:
 
   /// The account's name cannot collide with a user id, which has no colon.
   void charge_buffers_to(address_key address) {
-    open_account("ip:" + std::to_string(site_of(address)));
+    open_account("ip:" + std::to_string(ip_prefix_of(address)));
   }
 
   void read() {
@@ -183,7 +183,7 @@ private:
       address, forwarded,
       {.is_upgrade = boost::beast::websocket::is_upgrade(parser_->get()),
        .has_large_body = !is_small && bytes > limits::small_body_bytes_max,
-       .is_sign_on = declared_price(head) == http_ops::price::sign_on},
+       .is_sign_on = declared_cost(head) == http_ops::price::sign_on},
       now());
     set_payer(admitted_.payer);
     if (admitted_.wait_ms == 0
@@ -366,7 +366,7 @@ private:
     if (request.method == http_method::options
         && origins().may_read(request.origin, request.target))
       return done({});
-    if (declared_price(request) != http_ops::price::request)
+    if (declared_cost(request) != http_ops::price::request)
       return change_account(request, std::move(done));
     auto asked = read_http_command(request);
     if (asked.refusal)

@@ -1,4 +1,4 @@
-// The price of input that no user pays for (docs/internals/ways_in.md).
+// The price of input that no user pays for (docs/internals/entry_points.md).
 #pragma once
 
 #include "net/admission/address_guard.hpp"

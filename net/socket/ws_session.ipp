@@ -116,7 +116,7 @@ public:
     return open_account(user.value());
   }
 
-  void charge_site(std::size_t bytes) override {
+  void charge_ip_prefix(std::size_t bytes) override {
     if (phase_ != phase::closed)
       meter().add(bytes);
   }
@@ -202,7 +202,7 @@ private:
   void on_control_frame(std::size_t payload) {
     timer_.heard(io_.now());
     if (io_.now() < free_ping_at_)
-      return charge_site(limits::input_item_bytes);
+      return charge_ip_prefix(limits::input_item_bytes);
     free_ping_at_ = io_.now() + in_ms(limits::free_ping_interval);
     meter().exempt(header_bytes(payload) + payload);
   }
@@ -234,7 +234,7 @@ private:
       close(close_code::unsupported_data);
       return read();
     }
-    if (timer_.is_identified()) // the user pays, or `charge_site` follows
+    if (timer_.is_identified()) // the user pays, or `charge_ip_prefix` follows
       meter().exempt(size
                      + (ws_.is_message_done() ? header_bytes(filled_) : 0));
     if (!ws_.is_message_done()) {

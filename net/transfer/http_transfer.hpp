@@ -2,7 +2,7 @@
 #pragma once
 
 #include "model/limits/transfers.hpp"
-#include "net/admission/site_slots.hpp"
+#include "net/admission/ip_prefix_slots.hpp"
 #include "net/http/http_call.hpp"
 #include "net/transfer/file_service.hpp"
 
@@ -51,7 +51,7 @@ struct transfer_context {
   http_stream& stream;
   http_request request;
   std::shared_ptr<file_service> files;
-  site_slots& slots;
+  ip_prefix_slots& slots;
   http_call::defer post; // any thread may call it
 };
 
@@ -94,7 +94,7 @@ protected:
   transfer_context context_;
 
 private:
-  site_slots::slot slot_;
+  ip_prefix_slots::slot slot_;
 };
 
 /// For a request that `is_upload_path`: tus 1.0.0.

@@ -96,12 +96,12 @@ json effect_json(effect does) {
 json declaration_json(const declaration& declared) {
   json result = "{}";
   add(result, "transport",
-      quote(declared.site == runs_at::session ? "websocket" : "any"));
+      quote(declared.where == runs_at::session ? "websocket" : "any"));
   add(result, "name", quote(declared.name));
   add(result, "sender", quote(to_string(declared.sender)));
   add(result, "paged", to_json(declared.is_paged));
   add(result, "runs_at",
-      name_of(declared.site,
+      name_of(declared.where,
               "session conversation own_user named_user all_shards"));
   add(result, "needs",
       name_of(declared.rank, "nothing open_group member author author_or_admin "

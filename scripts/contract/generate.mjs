@@ -25,7 +25,7 @@ const files = {
   "docs/reference/asyncapi.yaml": yamlOf(asyncapi, "asyncapi.base.yaml"),
   "docs/reference/openapi.yaml": yamlOf(openapi, "openapi.base.yaml"),
   "docs/reference/operations.md": `<!-- ${NOTICE} -->\n${operationsPage(contract)}`,
-  "docs/reference/rights.md": rightsPage(contract, read("docs/reference/rights.md")),
+  "docs/reference/permissions.md": rightsPage(contract, read("docs/reference/permissions.md")),
   "clients/javascript/client/commands.js": `// ${NOTICE}\n${javascriptMethods(contract)}`,
   "clients/javascript/protocol.d.ts": `// ${NOTICE}\n${typescriptTypes(contract)}`,
   "clients/python/src/caucus_chat/commands.py": `# ${NOTICE}\n${pythonMethods(contract)}`,

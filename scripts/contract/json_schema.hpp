@@ -213,7 +213,7 @@ json schema_of(const schema& shape) {
 
 inline json right_schema() {
   return schema_of<right>(
-    by_type.named("Right", "A named right. See rights.md."));
+    by_type.named("Right", "A named right. See permissions.md."));
 }
 
 template <>

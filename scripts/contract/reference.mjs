@@ -1,4 +1,4 @@
-// Writes docs/reference/operations.md, and the tables of docs/reference/rights.md.
+// Writes docs/reference/operations.md, and the tables of docs/reference/permissions.md.
 import { joinGiven, nameOf, quote, ref, usedSchemas } from "./contract.mjs";
 
 const CALLERS = { anybody: "anybody", visitor: "anybody", user: "a user, with their token",
@@ -63,7 +63,7 @@ export function operationsPage(contract) {
     .filter((name) => !events.some(({ schema }) => schema === name)).sort();
   return `${paragraphs("# Operations, events and types",
     "[The protocol](protocol.md) explains how they work together, and has the errors that any operation\n"
-      + "can get. [Rights](rights.md) says who may send what. A field with `?` is optional.",
+      + "can get. [Rights](permissions.md) says who may send what. A field with `?` is optional.",
     sections("## Commands", "any"),
     sections("## Only over a WebSocket", "websocket"),
     sections("## Only over HTTP", "http"),
@@ -72,7 +72,7 @@ export function operationsPage(contract) {
     "## Types", types.map((name) => typeSection(contract, name)))}\n`;
 }
 
-// -- rights.md -----------------------------------------------------------------
+// -- permissions.md -----------------------------------------------------------------
 
 const SENDERS = { member: "everybody", admin: "admins, services", service: "services" };
 const PRIVILEGED = { operators: "operators", admin_keys: "operators, admins' keys",

@@ -38,8 +38,8 @@ bool has_seen(const store_report& report, const std::string& id) {
 }
 
 /// Why the cluster cannot go to a store with this marker. Empty: it can.
-std::string judge_move(const move_files& request, const store_layout& layout,
-                       const marker& found, const std::string& owner) {
+std::string validate_move(const move_files& request, const store_layout& layout,
+                          const marker& found, const std::string& owner) {
   const auto& url = request.to.url;
   const auto known = std::ranges::find(layout, found.id, &store_row::id);
   const bool is_last = !layout.empty() && known == layout.end() - 1;
@@ -288,7 +288,8 @@ result store_manager::prepare_move(const move_files& request,
         return failure(row.access.url + " has lost its file " + marker_name);
     found = {random_hex(), view_.owner};
   }
-  if (auto why = judge_move(request, layout, found, view_.owner); !why.empty())
+  if (auto why = validate_move(request, layout, found, view_.owner);
+      !why.empty())
     return failure(std::move(why));
   if (auto written = write_marker(*target, {found.id, view_.owner});
       !written.ok())

@@ -181,8 +181,8 @@ public:
     replay_rocks_logs(fresh, logged, filter_.first, report);
     mend_schema(fresh);
     rebuild(fresh, report);
-    mend_logs(fresh, report);
-    mend_tables(fresh, report);
+    repair_logs(fresh, report);
+    repair_tables(fresh, report);
     stop_if(
       status_of(fresh.db->Flush({}, {fresh.raft, fresh.data, fresh.node})));
   }

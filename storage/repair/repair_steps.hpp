@@ -42,10 +42,10 @@ bool build_tables(const rocks_handles& handles, shard_id shard);
 
 /// Makes each Raft log begin after the entries that its tables contain, and
 /// fills gaps in the rest with barriers.
-void mend_logs(const rocks_handles& handles, repair_report& report);
+void repair_logs(const rocks_handles& handles, repair_report& report);
 
 /// Deletes damaged rows, and fills gaps in conversations with deleted messages.
-void mend_tables(const rocks_handles& handles, repair_report& report);
+void repair_tables(const rocks_handles& handles, repair_report& report);
 
 /// The newest generation of a shard's tables that has rows.
 std::optional<data_generation> newest_generation(const rocks_handles& handles,

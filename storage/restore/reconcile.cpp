@@ -42,7 +42,7 @@ public:
 
   /// A new kind of work in the outbox needs a `mend` of its own.
   template <class... Kinds>
-  void mend_each_kind(const std::variant<Kinds...>&) {
+  void repair_each_kind(const std::variant<Kinds...>&) {
     (mend(Kinds{}), ...);
   }
 
@@ -59,7 +59,7 @@ public:
     store_.scan<data_table::member>([this](const names& key, const auto&) {
       // The members of a deleted conversation go a little later.
       if (const auto conv = state_.conversation(conv_id{key.first}))
-        mend_member(*conv, user_id{key.second});
+        repair_member(*conv, user_id{key.second});
     });
   }
 
@@ -88,10 +88,10 @@ public:
 
   void mend(const watcher_row&) {
     store_.scan<data_table::contact>([this](const names& key, const auto&) {
-      mend_watcher(user_id{key.second}, user_id{key.first});
+      repair_watcher(user_id{key.second}, user_id{key.first});
     });
     store_.scan<data_table::watcher>([this](const names& key, const auto&) {
-      mend_watcher(user_id{key.first}, user_id{key.second});
+      repair_watcher(user_id{key.first}, user_id{key.second});
     });
   }
 
@@ -182,7 +182,7 @@ public:
     }
   }
 
-  void mend_sign_on_links() {
+  void repair_sign_on_links() {
     store_.scan<data_table::credentials>(
       [this](const names& key, const credentials_row& login) {
         if (!login.identity.empty()) // an existing link stays
@@ -267,7 +267,7 @@ private:
     store_.erase(keys_of(user).left_conversation(user, row.conv));
   }
 
-  void mend_member(const conversation_row& conv, const user_id& user) {
+  void repair_member(const conversation_row& conv, const user_id& user) {
     if (!state_.membership(user, conv.conv)) {
       auto row = first_membership(conv, user, conv.created_ms, {});
       row.version = conv.head;
@@ -275,7 +275,7 @@ private:
     }
   }
 
-  void mend_watcher(const user_id& user, const user_id& watcher) {
+  void repair_watcher(const user_id& user, const user_id& watcher) {
     const bool is_gone = !store_.find(keys_of(watcher).contact(watcher, user));
     const auto copy = store_.find(keys_of(user).watcher(user, watcher));
     if ((!copy || copy->gone) != is_gone)
@@ -298,8 +298,8 @@ void reconcile_shards(offline_store& store, unix_ms now_ms) {
   work.erase_orphaned_credentials(now_ms);
   work.delete_lost_conversations(now_ms);
   work.revoke_fenced_keys(now_ms);
-  work.mend_each_kind(outbox_row{}.work);
-  work.mend_sign_on_links();
+  work.repair_each_kind(outbox_row{}.work);
+  work.repair_sign_on_links();
 }
 
 std::vector<remove_user> find_removals(offline_store& store, unix_ms now_ms) {

@@ -336,7 +336,7 @@ bool json_whole(std::string_view json) noexcept {
   return true;
 }
 
-std::string json_mended(std::string_view json) {
+std::string json_sanitized(std::string_view json) {
   if (json_whole(json))
     return std::string{json};
   std::string result;

@@ -74,7 +74,7 @@ private:
 [[nodiscard]] bool json_whole(std::string_view json) noexcept;
 
 /// Returns `json` with U+FFFD in place of each broken character.
-[[nodiscard]] std::string json_mended(std::string_view json);
+[[nodiscard]] std::string json_sanitized(std::string_view json);
 
 /// Whether an object anywhere in `value` has a key twice, however it is
 /// escaped. Calls itself for each level, so the depth must have been checked.

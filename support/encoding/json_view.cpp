@@ -24,7 +24,7 @@ json_view json_view::operator[](std::string_view name) const {
 std::string json_view::text() const {
   if (!is(json_kind::string))
     return {};
-  return json_unescape(json_mended(raw().substr(1, raw().size() - 2)));
+  return json_unescape(json_sanitized(raw().substr(1, raw().size() - 2)));
 }
 
 std::string json_view::text_or_number() const {

@@ -31,7 +31,7 @@ struct trio : health_facts {
       group.voters[index].state = state;
   }
 
-  [[nodiscard]] health_report judge() const { return judge_health(*this); }
+  [[nodiscard]] health_report judge() const { return evaluate_health(*this); }
 
   readiness_facts here{3, 3, limits::shard_count};
   cluster_map map;
@@ -181,23 +181,23 @@ TEST_CASE("a group with no leader or fewer than three voters forbids a stop") {
 constexpr auto patience = in_ms(limits::start_patience);
 
 TEST_CASE("lost shards leave a node ready, unless it is on the small side") {
-  CHECK(judge_readiness({6, 4, 53}).is_ready);
-  CHECK(judge_readiness({6, 4, 53}).limitation
+  CHECK(evaluate_readiness({6, 4, 53}).is_ready);
+  CHECK(evaluate_readiness({6, 4, 53}).limitation
         == "no leader for 11 of 64 shards");
-  CHECK(judge_readiness({3, 2, 0}).is_ready); // during elections
-  CHECK(judge_readiness({6, 3, 30}).is_ready);
-  CHECK(judge_readiness({7, 3, 64}).is_ready); // the others had no replicas
-  CHECK_FALSE(judge_readiness({6, 2, 11}).is_ready);
-  CHECK_FALSE(judge_readiness({2, 1, 0}).is_ready);
+  CHECK(evaluate_readiness({3, 2, 0}).is_ready); // during elections
+  CHECK(evaluate_readiness({6, 3, 30}).is_ready);
+  CHECK(evaluate_readiness({7, 3, 64}).is_ready); // the others had no replicas
+  CHECK_FALSE(evaluate_readiness({6, 2, 11}).is_ready);
+  CHECK_FALSE(evaluate_readiness({2, 1, 0}).is_ready);
 }
 
 TEST_CASE_FIXTURE(trio,
                   "stalled disks never make all nodes of a cluster unready") {
   here.has_stalled_disk = true;
-  CHECK(judge_readiness(here).is_ready);
-  CHECK(judge_readiness(here).limitation == "the disk is stalled");
+  CHECK(evaluate_readiness(here).is_ready);
+  CHECK(evaluate_readiness(here).limitation == "the disk is stalled");
   here.has_healthy_peer = true;
-  CHECK_FALSE(judge_readiness(here).is_ready);
+  CHECK_FALSE(evaluate_readiness(here).is_ready);
 }
 
 TEST_CASE_FIXTURE(trio, "a node that drains or catches up is not ready") {
@@ -207,7 +207,7 @@ TEST_CASE_FIXTURE(trio, "a node that drains or catches up is not ready") {
   SUBCASE("catches up") {
     here.has_caught_up = false;
   }
-  CHECK_FALSE(judge_readiness(here).is_ready);
+  CHECK_FALSE(evaluate_readiness(here).is_ready);
 }
 
 TEST_CASE_FIXTURE(trio,

@@ -1,16 +1,16 @@
 // Tests which answers to join requests are remembered.
-#include "cluster/join_memory.hpp"
+#include "cluster/join_cache.hpp"
 
 #include <doctest/doctest.h>
 
 namespace join_memory_test {
 
 using namespace caucus;
-using caucus::cluster::join_memory;
+using caucus::cluster::join_cache;
 
 TEST_CASE(
   "an attempt that was admitted is recognised, whatever number it asks for") {
-  join_memory memory;
+  join_cache memory;
   CHECK_FALSE(memory.find(11, {}));
   memory.keep(11, {}, {.fresh = true, .content = admission_result{node_id{3}}});
   for (const auto wanted : {std::optional<node_id>{}, std::optional{node_id{3}},
@@ -25,7 +25,7 @@ TEST_CASE(
 }
 
 TEST_CASE("a refusal is remembered for the requested number") {
-  join_memory memory;
+  join_cache memory;
   memory.keep(11, node_id{3}, {.error = errc::node_taken});
   REQUIRE(memory.find(11, node_id{3}));
   CHECK(memory.find(11, node_id{3})->error == errc::node_taken);
@@ -36,7 +36,7 @@ TEST_CASE("a refusal is remembered for the requested number") {
 }
 
 TEST_CASE("temporary refusals are not remembered") {
-  join_memory memory;
+  join_cache memory;
   for (const auto why : {errc::unavailable, errc::timeout, errc::bad_request}) {
     memory.keep(11, node_id{3}, {.error = why});
     CHECK_FALSE(memory.find(11, node_id{3}));
@@ -48,7 +48,7 @@ TEST_CASE("temporary refusals are not remembered") {
 }
 
 TEST_CASE("any number of refusals uses limited memory") {
-  join_memory memory;
+  join_cache memory;
   memory.keep(1, {}, {.fresh = true, .content = admission_result{node_id{1}}});
   for (std::uint64_t i = 2; i < 10 * limits::node_count_max; ++i)
     memory.keep(i, node_id{1}, {.error = errc::node_taken});

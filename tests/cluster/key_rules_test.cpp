@@ -27,7 +27,7 @@ cluster_map map_with(std::vector<service_key> keys) {
 }
 
 errc code_for(admin_op op, const std::string& name, const cluster_map& map) {
-  const auto no = judge_key(op, key_of(name), map);
+  const auto no = validate_key_change(op, key_of(name), map);
   CHECK(no.text.empty() == (no.code == errc::none));
   return no.code;
 }

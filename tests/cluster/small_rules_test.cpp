@@ -112,11 +112,11 @@ TEST_CASE(
   const node_id peer{2};
   leader_balance balance;
   balance.link_changed(peer, true, 0);
-  CHECK(balance.may_hand_over(shard_id{1}, peer, 7, 0));
+  CHECK(balance.may_transfer(shard_id{1}, peer, 7, 0));
   balance.link_changed(peer, false, 1);
   balance.link_changed(peer, true, 2);
-  CHECK_FALSE(balance.may_hand_over(shard_id{1}, peer, 7, calm + 1));
-  CHECK(balance.may_hand_over(shard_id{1}, peer, 7, calm + 2));
+  CHECK_FALSE(balance.may_transfer(shard_id{1}, peer, 7, calm + 1));
+  CHECK(balance.may_transfer(shard_id{1}, peer, 7, calm + 2));
 }
 
 TEST_CASE("a group that comes back waits, unless the map is new") {
@@ -124,11 +124,11 @@ TEST_CASE("a group that comes back waits, unless the map is new") {
   const node_id peer{2};
   leader_balance balance;
   balance.link_changed(peer, true, 0);
-  balance.note_hand_over(shard_id{1}, 7, 0);
-  CHECK_FALSE(balance.may_hand_over(shard_id{1}, peer, 7, calm - 1));
-  CHECK(balance.may_hand_over(shard_id{1}, peer, 7, calm));
-  CHECK(balance.may_hand_over(shard_id{1}, peer, 8, 1));
-  CHECK(balance.may_hand_over(shard_id{2}, peer, 7, 1));
+  balance.note_transfer(shard_id{1}, 7, 0);
+  CHECK_FALSE(balance.may_transfer(shard_id{1}, peer, 7, calm - 1));
+  CHECK(balance.may_transfer(shard_id{1}, peer, 7, calm));
+  CHECK(balance.may_transfer(shard_id{1}, peer, 8, 1));
+  CHECK(balance.may_transfer(shard_id{2}, peer, 7, 1));
 }
 
 TEST_CASE("leadership moves in several steps if there is no direct one") {

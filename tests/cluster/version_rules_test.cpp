@@ -30,8 +30,8 @@ struct three_nodes {
   }
 
   [[nodiscard]] refusal verdict() const {
-    return judge_upgrade(map, programs,
-                         [this](node_id node) { return !down.contains(node); });
+    return validate_upgrade(
+      map, programs, [this](node_id node) { return !down.contains(node); });
   }
 
   cluster_map map;

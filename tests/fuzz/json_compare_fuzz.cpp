@@ -41,7 +41,7 @@ void compare(std::string_view text) {
     return require(!theirs.is_accepted, "both refuse what is not JSON", text);
   if (!json_whole(text)) {
     require(!theirs.is_accepted, "they refuse a broken character", text);
-    const auto mended = json_mended(text);
+    const auto mended = json_sanitized(text);
     require(json_fault(mended, depth_max, flaws).empty() && json_whole(mended),
             "a mended text is JSON without broken characters", text);
     return compare(mended);

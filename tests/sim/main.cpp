@@ -1,7 +1,7 @@
 // Runs the simulator many times on all cores: ./dev check sim. The seed also
 // chooses the scenario, so the seed alone is enough to repeat a run.
 #include "tests/fixtures/bad_seed.hpp"
-#include "tests/fixtures/simulator/sim_founding.hpp"
+#include "tests/fixtures/simulator/sim_bootstrap.hpp"
 #include "tests/fixtures/simulator/sim_pubsub.hpp"
 #include "tests/fixtures/simulator/sim_scenarios.hpp"
 
@@ -34,7 +34,7 @@ bool fails(std::uint64_t seed) {
   if (failure.empty())
     failure = sim_pubsub{seed, pubsub_mutant::none}.run();
   if (failure.empty())
-    failure = sim_founding{seed, founding_mutant::none}.run();
+    failure = sim_bootstrap{seed, bootstrap_mutant::none}.run();
   if (failure.empty())
     return false;
   std::fprintf(stderr, "%s\n", failure.c_str());

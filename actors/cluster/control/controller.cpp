@@ -4,12 +4,12 @@
 #include "actors/cluster/control/node_addresses.hpp"
 #include "actors/cluster/control/node_admission.hpp"
 #include "actors/cluster/control/operator_commands.hpp"
-#include "actors/cluster/control/token_key_keeper.hpp"
+#include "actors/cluster/control/signing_key_manager.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "cluster/activity/activity_meter.hpp"
 #include "cluster/client_drain.hpp"
-#include "cluster/healing/absence_watch.hpp"
+#include "cluster/healing/absence_tracker.hpp"
 #include "cluster/map_rules.hpp"
 
 #include <algorithm>
@@ -496,10 +496,10 @@ private:
 
   node_addresses addresses_{*this};
   node_admission admission_{*this};
-  token_key_keeper token_keys_{*this};
+  signing_key_manager token_keys_{*this};
   operator_commands operators_{*this, token_keys_};
   node_jobs work_; // of this node
-  cluster::absence_watch absences_;
+  cluster::absence_tracker absences_;
   cluster::activity_meter meter_;
   cluster::client_drain client_drain_;
   mono_ms report_at_ = 0;

@@ -29,8 +29,8 @@ struct controller_deps {
   /// Gets each report of this node, with the map at that time. Null: nobody
   /// listens.
   std::function<void(const node_report&, const cluster_map&)> on_report;
-  link_keeper_actor keeper; // null: this node has no links
-  dialer_actor dialer;      // null: this node has no links
+  link_manager_actor keeper; // null: this node has no links
+  dialer_actor dialer;       // null: this node has no links
   /// Finds further addresses, for nodes that have moved. Null: finds none.
   std::function<std::vector<std::string>()> addresses;
   /// Called when the disk failed, or holds another cluster's control group.

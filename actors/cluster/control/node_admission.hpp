@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/cluster/control/controller_core.hpp"
-#include "cluster/join_memory.hpp"
+#include "cluster/join_cache.hpp"
 
 namespace caucus {
 
@@ -27,7 +27,7 @@ private:
   task<errc> update_address(node_id node, join_request request);
 
   controller_core& core_;
-  cluster::join_memory joins_; // still true under another leader
+  cluster::join_cache joins_; // still true under another leader
 };
 
 } // namespace caucus

@@ -64,7 +64,8 @@ task<admin_answer> operator_commands::change_node(admin_call call) {
 /// Changes of keys and of nodes do not wait for each other: the shard of the
 /// key's user may have no leader until an operator removes a node.
 task<admin_answer> operator_commands::change_key(admin_call call) {
-  if (const auto no = cluster::judge_key(call.op, call.key, core_.map());
+  if (const auto no
+      = cluster::validate_key_change(call.op, call.key, core_.map());
       no.code != errc::none)
     co_return error_with(no.code, no.text);
   if (call.op == admin_op::remove_key)
@@ -121,7 +122,7 @@ task<admin_answer> operator_commands::finish_upgrade() {
   if (raises_version_)
     co_return error_with(errc::unavailable, "the cluster version is rising");
   const auto programs = core_.reported_programs();
-  const auto no = cluster::judge_upgrade(
+  const auto no = cluster::validate_upgrade(
     core_.map(), programs, [this](node_id node) { return core_.is_up(node); });
   if (no.code != errc::none)
     co_return error_with(no.code, no.text);

@@ -2,14 +2,14 @@
 #pragma once
 
 #include "actors/cluster/control/controller_core.hpp"
-#include "actors/cluster/control/token_key_keeper.hpp"
+#include "actors/cluster/control/signing_key_manager.hpp"
 
 namespace caucus {
 
 /// A part of the leading controller.
 class operator_commands : actor_scoped {
 public:
-  operator_commands(controller_core& core, token_key_keeper& token_keys)
+  operator_commands(controller_core& core, signing_key_manager& token_keys)
     : core_(core), token_keys_(token_keys) {}
 
   /// Answers with the state of the cluster afterwards.
@@ -27,7 +27,7 @@ private:
   task<admin_answer> answer(errc outcome) const;
 
   controller_core& core_;
-  token_key_keeper& token_keys_;
+  signing_key_manager& token_keys_;
   bool changes_node_ = false;
   bool raises_version_ = false;
 };

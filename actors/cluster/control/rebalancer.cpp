@@ -144,10 +144,11 @@ private:
   void ask_soon(group& work) {
     if (std::exchange(work.asks_soon, true))
       return;
-    self_->run_delayed(limits::hand_over_look, [this, shard = work.seen.shard] {
-      at(shard).asks_soon = false;
-      ask_status(shard);
-    });
+    self_->run_delayed(limits::leadership_transfer_poll,
+                       [this, shard = work.seen.shard] {
+                         at(shard).asks_soon = false;
+                         ask_status(shard);
+                       });
   }
 
   /// The replica's answer: takes the next step.
@@ -165,7 +166,7 @@ private:
     if (!status.leads()) {
       slots_.leave(status.shard);
       work.settled = false;
-      end_hand_over(status.shard);
+      end_transfer(status.shard);
     } else if (leaving_.has(status.shard, work.seen_at)) {
       ask_soon(work);
     } else if (work.seen_at < work.not_before) {
@@ -221,8 +222,8 @@ private:
     const auto preferred = known.wanted.front();
     if (preferred == services_->actors.node || !known.reachable(preferred)
         || !may_lead(preferred)
-        || !balance_.may_hand_over(work.seen.shard, preferred, map_.version,
-                                   mono_now(self_)))
+        || !balance_.may_transfer(work.seen.shard, preferred, map_.version,
+                                  mono_now(self_)))
       return false;
     if (const auto to = cluster::successor(view(work), known);
         to != replica_id{} && node_of(to) == preferred)
@@ -435,10 +436,11 @@ private:
                 caf::infinite, transfer_leader{where.shard, to})
       .then(
         [this, where, node, version = map_.version] {
-          balance_.note_hand_over(where.shard, version, mono_now(self_));
+          balance_.note_transfer(where.shard, version, mono_now(self_));
           step_done(where, node);
           if (auto* here = find(where))
-            here->not_before = mono_now(self_) + in_ms(limits::hand_over_time);
+            here->not_before
+              = mono_now(self_) + in_ms(limits::leadership_transfer_timeout);
         },
         [this, where, node](const caf::error&) {
           leaving_.leave(where.shard);
@@ -447,7 +449,7 @@ private:
   }
 
   /// This node no longer leads the group.
-  void end_hand_over(shard_id shard) {
+  void end_transfer(shard_id shard) {
     if (!leaving_.leave(shard))
       return;
     const auto now = mono_now(self_);
@@ -534,7 +536,7 @@ private:
   std::vector<group> groups_; // by shard
   cluster::move_slots slots_;
   cluster::leader_balance balance_;
-  cluster::hand_over_slots leaving_;
+  cluster::leadership_transfer_slots leaving_;
   /// Nodes that should not lead now, and why; this one too.
   lead_obstacles unfit_;
   std::size_t ticks_ = 0;

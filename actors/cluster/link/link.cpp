@@ -743,7 +743,7 @@ public:
 
 } // namespace
 
-link_core_actor spawn_link(link_keeper_actor::pointer parent, link_deps deps,
+link_core_actor spawn_link(link_manager_actor::pointer parent, link_deps deps,
                            node_row peer) {
   return parent->spawn<link_impl>(std::move(deps), std::move(peer));
 }

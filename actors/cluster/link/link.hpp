@@ -10,7 +10,7 @@ struct link_deps {
   cluster_id cluster;
   boot_id boot;
   services_ptr services;
-  link_keeper_actor keeper;
+  link_manager_actor keeper;
   /// Belongs to this link and ends with it. Null on the node with the lower
   /// number, which never dials.
   dialer_actor dialer;
@@ -22,7 +22,7 @@ struct link_deps {
 /// errc::unavailable if they were not sent, and both ends start again.
 ///
 /// Lives as long as the other node is in the cluster map. Runs in the pool.
-[[nodiscard]] link_core_actor spawn_link(link_keeper_actor::pointer parent,
+[[nodiscard]] link_core_actor spawn_link(link_manager_actor::pointer parent,
                                          link_deps deps, node_row peer);
 
 } // namespace caucus

@@ -19,9 +19,9 @@ entry_state state_of_entry(const conv_entry& entry) {
                                              : entry_state::stored;
 }
 
-member_attention judge_member(const conversation_row& conv,
-                              const conv_entry& entry, const member_row& member,
-                              unix_ms now) {
+member_attention validate_member(const conversation_row& conv,
+                                 const conv_entry& entry,
+                                 const member_row& member, unix_ms now) {
   const auto level = push_level(
     member, entry.seq, snowflake::display_time(entry.id, entry.ts), now);
   const auto reason = attention_of(entry, member.user, level);
@@ -97,7 +97,7 @@ errc load_receipts(storage::state_store& store, const read_receipts& query,
     page.members.push_back(*member);
   if (entry)
     for (const auto& member : page.members)
-      page.attentions.push_back(judge_member(*conv, *entry, member, now));
+      page.attentions.push_back(validate_member(*conv, *entry, member, now));
   if (page.members.size() == limits::list_page_max)
     page.next = page.members.back().user;
   return errc::none;

@@ -93,10 +93,10 @@ private:
 
   struct user_requests {
     std::list<std::uint64_t> waiting; // the oldest first
-    std::size_t under_way = 0;
+    std::size_t in_flight = 0;
 
     [[nodiscard]] std::size_t size() const {
-      return waiting.size() + under_way;
+      return waiting.size() + in_flight;
     }
   };
 
@@ -546,7 +546,7 @@ private:
   void send_waiting() {
     for (auto user = waiting_users_.begin();
          user != waiting_users_.end()
-         && under_way_ < limits::push_requests_max;) {
+         && in_flight_ < limits::push_requests_max;) {
       auto& own = by_user_.at(*user);
       send_share(own);
       const bool has_more = !own.waiting.empty();
@@ -557,13 +557,13 @@ private:
 
   void send_share(user_requests& own) {
     while (!own.waiting.empty()
-           && limits::push_request_share.allows(own.under_way, under_way_)) {
+           && limits::push_request_share.allows(own.in_flight, in_flight_)) {
       const auto number = own.waiting.front();
       own.waiting.pop_front();
       if (const auto& row = requests_.at(number);
           !row.job || is_current(row.key, row.job)) {
-        ++own.under_way;
-        ++under_way_;
+        ++own.in_flight;
+        ++in_flight_;
         send_one(number, row);
       } else {
         requests_.erase(number); // the shard's new leader will ask
@@ -606,8 +606,8 @@ private:
     if (row.empty())
       return;
     const auto& [key, job, device, notice, test] = row.mapped();
-    --under_way_;
-    --by_user_.at(key.user).under_way;
+    --in_flight_;
+    --by_user_.at(key.user).in_flight;
     forget_if_idle(key.user);
     const auto outcome = judge(done.answer);
     report_outcome(row.mapped(), outcome, done.answer);
@@ -779,7 +779,7 @@ private:
   std::uint64_t last_request_ = 0;
   std::map<user_id, user_requests> by_user_; // none is empty
   std::list<user_id> waiting_users_;         // in the order of arrival
-  std::size_t under_way_ = 0;
+  std::size_t in_flight_ = 0;
 };
 
 } // namespace

@@ -86,7 +86,8 @@ private:
       .query = hooks_query{.token = request_.token},
       .limit = 1,
       .shards = {shard_of_hook(request_.token)},
-      .user = hook_author(std::to_string(net::site_of(request_.address)))}));
+      .user
+      = hook_author(std::to_string(net::ip_prefix_of(request_.address)))}));
     const auto& found = std::get<frame::hook_page>(reply).hooks;
     if (found.empty())
       co_return error_with(errc::conv_not_found, unknown_hook_text);

@@ -1,5 +1,5 @@
 // The tasks that run long jobs, and close messages whose writers are silent.
-#include "actors/maintenance/jobs/silence_watch.hpp"
+#include "actors/maintenance/jobs/stream_timeouts.hpp"
 #include "actors/maintenance/shard_task.hpp"
 #include "storage/format/directory_terms.hpp"
 
@@ -93,7 +93,7 @@ private:
     ++services_.metrics.frames.silent_streams;
   }
 
-  std::array<silence_watch, limits::shard_count> watches_{};
+  std::array<stream_timeouts, limits::shard_count> watches_{};
 };
 
 } // namespace

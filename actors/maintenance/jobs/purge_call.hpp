@@ -63,7 +63,7 @@ public:
     if (purging_.empty() && !purged_at_)
       purged_at_ = now;
     if (is_text_gone && !has_files)
-      nodes_[node] = judge_parts(node, answer.parts_unchecked_ms, now);
+      nodes_[node] = evaluate_parts(node, answer.parts_unchecked_ms, now);
     else if (problem.empty())
       nodes_[node] = {node, purge_outcome::working};
     else
@@ -90,8 +90,8 @@ public:
 private:
   /// A part's row may be on any node, and a job may release it late. So only a
   /// check after the purge of all nodes counts.
-  [[nodiscard]] node_purge judge_parts(node_id node, mono_ms unchecked_ms,
-                                       mono_ms now) const {
+  [[nodiscard]] node_purge evaluate_parts(node_id node, mono_ms unchecked_ms,
+                                          mono_ms now) const {
     if (unchecked_ms == 0 || (purged_at_ && now - unchecked_ms > *purged_at_))
       return {node, purge_outcome::done};
     if (unchecked_ms < in_ms(limits::purge_parts_wait))

@@ -125,7 +125,7 @@ using dialer_actor = caf::typed_actor<
   caf::result<gate_actor>(std::string)>;
 
 /// LINK KEEPER: one per node. Has a link to each other node of the map.
-using link_keeper_actor = caf::typed_actor<
+using link_manager_actor = caf::typed_actor<
   // Starts and ends links as the map says. Ignores a map that is older.
   caf::result<void>(cluster_map),
   // From the gate: to the link of that node.

@@ -9,7 +9,7 @@ namespace caucus {
 namespace {
 
 /// Collects the people who share a conversation with a user.
-struct fellow_search {
+struct co_member_search {
   user_id user;
   std::vector<conv_id> convs{}; // whose members are read next
   std::size_t pages_left = 0;   // of the user's conversations
@@ -23,7 +23,7 @@ struct fellow_search {
     return missing && missing->empty();
   }
 
-  void note_fellow(const user_id& person) {
+  void note_co_member(const user_id& person) {
     if (!missing || std::erase(*missing, person) > 0)
       fellows.push_back(person);
   }
@@ -35,7 +35,7 @@ struct fellow_search {
     work.members += std::min(count * (missing ? *missing : members).size(),
                              limits::shared_members_max);
     for (const auto& member : members)
-      note_fellow(member);
+      note_co_member(member);
   }
 
   void add_page(const std::vector<membership_row>& page) {
@@ -47,14 +47,14 @@ struct fellow_search {
       if (membership.kind == conv_kind::group)
         convs.push_back(membership.conv);
       else
-        note_fellow(peer_in(membership.conv, user));
+        note_co_member(peer_in(membership.conv, user));
     }
   }
 };
 
-task<fellow_search> collect_fellows(caf::scheduled_actor* self,
-                                    const actor_registry& actors,
-                                    fellow_search search) {
+task<co_member_search> collect_co_members(caf::scheduled_actor* self,
+                                          const actor_registry& actors,
+                                          co_member_search search) {
   while (!search.has_found_all()) {
     if (!search.convs.empty()) {
       const auto members = AWAIT(
@@ -77,10 +77,10 @@ task<fellow_search> collect_fellows(caf::scheduled_actor* self,
 
 /// For a group whose members are too many to read: asks the directory who
 /// matches, and then the group about those.
-task<fellow_search> add_matching_members(caf::scheduled_actor* self,
-                                         const actor_registry& actors,
-                                         fellow_search search, conv_id conv,
-                                         read_list list) {
+task<co_member_search> add_matching_members(caf::scheduled_actor* self,
+                                            const actor_registry& actors,
+                                            co_member_search search,
+                                            conv_id conv, read_list list) {
   std::vector<user_id> matches;
   for (std::size_t i = 0; i < limits::member_search_pages_max; ++i) {
     const auto reply = AWAIT(ask(self, actors.router, list));
@@ -106,20 +106,20 @@ task<frame::reply> search_known_people(caf::scheduled_actor* self,
                                        const actor_registry& actors,
                                        user_id user, cancel_token by,
                                        frame::user_search request) {
-  fellow_search search{user};
+  co_member_search search{user};
   const bool has_conv = !request.conv.value().empty();
   if (!has_conv) {
     search.pages_left = 1;
-    search.note_fellow(user);
+    search.note_co_member(user);
   } else {
     search.convs.push_back(request.conv);
   }
-  search = AWAIT(collect_fellows(self, actors, std::move(search)));
+  search = AWAIT(collect_co_members(self, actors, std::move(search)));
   if (search.fellows.empty()) // not even the user
     co_return error_with(errc::conv_not_found);
   // Before the first message, the other person is not yet a member.
   for (const auto& person : people_in(request.conv))
-    search.note_fellow(person);
+    search.note_co_member(person);
   const bool with_disabled = has_conv && request.with_disabled;
   read_list list{.user = user, .by = by};
   if (has_conv && !request.text.empty()
@@ -138,14 +138,14 @@ task<frame::reply> search_known_people(caf::scheduled_actor* self,
   co_return frame::with_units(std::move(page), search.work.units());
 }
 
-task<frame::reply> read_fellow_profiles(caf::scheduled_actor* self,
-                                        const actor_registry& actors,
-                                        user_id user, cancel_token by,
-                                        frame::profile_get request) {
-  fellow_search search{user, request.recent, limits::fellow_pages_max,
-                       sorted_unique(request.users)};
-  search.note_fellow(user);
-  search = AWAIT(collect_fellows(self, actors, std::move(search)));
+task<frame::reply> read_co_member_profiles(caf::scheduled_actor* self,
+                                           const actor_registry& actors,
+                                           user_id user, cancel_token by,
+                                           frame::profile_get request) {
+  co_member_search search{user, request.recent, limits::co_member_pages_max,
+                          sorted_unique(request.users)};
+  search.note_co_member(user);
+  search = AWAIT(collect_co_members(self, actors, std::move(search)));
   const read_list list{.query = profiles_query{sorted_unique(search.fellows)},
                        .user = user,
                        .by = by};

@@ -16,9 +16,9 @@ task<frame::reply> search_known_people(caf::scheduled_actor* self,
 /// Answers a frame::profile_page with only those who share a conversation with
 /// the user. Reads no row of the others, so that neither the time nor the price
 /// tells whether they exist. The shard's actor `self` waits for the readers.
-task<frame::reply> read_fellow_profiles(caf::scheduled_actor* self,
-                                        const actor_registry& actors,
-                                        user_id user, cancel_token by,
-                                        frame::profile_get request);
+task<frame::reply> read_co_member_profiles(caf::scheduled_actor* self,
+                                           const actor_registry& actors,
+                                           user_id user, cancel_token by,
+                                           frame::profile_get request);
 
 } // namespace caucus

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "apps/caucus/chat/message_log.hpp"
-#include "apps/caucus/chat/name_book.hpp"
+#include "apps/caucus/chat/name_cache.hpp"
 #include "apps/caucus/chat/packet.hpp"
 
 #include <algorithm>
@@ -100,7 +100,7 @@ public:
   /// Like `name()`, but with the other user's display name. Safe to print.
   [[nodiscard]] std::string label(const conversation& conversation) const;
 
-  name_book names;
+  name_cache names;
   /// The status of each user. Empty while there is no connection.
   std::map<std::string, std::string> people;
 

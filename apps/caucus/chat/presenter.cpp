@@ -73,7 +73,7 @@ bool presenter::takes(std::string_view line) const {
   const auto action = read_line(typed_text(line)).action;
   if (action == verb::quit || action == verb::help)
     return true;
-  if (under_way_ > 0 || client_.unsent().size() >= unsent_pause)
+  if (in_flight_ > 0 || client_.unsent().size() >= unsent_pause)
     return false;
   // The send queue keeps a message until there is a connection.
   if (action == verb::send && !current_.empty())
@@ -82,7 +82,7 @@ bool presenter::takes(std::string_view line) const {
 }
 
 bool presenter::idle() const {
-  return under_way_ == 0 && client_.unsent().empty() && details_.idle();
+  return in_flight_ == 0 && client_.unsent().empty() && details_.idle();
 }
 
 void presenter::take_line(std::string_view line) {
@@ -169,9 +169,9 @@ void presenter::run_here(const line_command& line, conversation& conversation) {
 
 void presenter::ask(const json& command,
                     std::function<void(const packet&)> next) {
-  ++under_way_;
+  ++in_flight_;
   client_.ask(command, [this, next = std::move(next)](const packet& answer) {
-    --under_way_;
+    --in_flight_;
     if (!answer.refused)
       return next(answer);
     problem(answer.refused->text + " (" + answer.refused->code + ')');
@@ -206,9 +206,9 @@ void presenter::open(conversation& conversation) {
 void presenter::open_new(const std::string& conv) {
   ask({{"op", "conv.info"}, {"conv", conv}}, [this](const packet& answer) {
     client_.take_row(answer.info);
-    ++under_way_;
+    ++in_flight_;
     details_.load_names({answer.info.peer}, [this, conv = answer.info.conv] {
-      --under_way_;
+      --in_flight_;
       if (auto* conversation = client_.registry().at(conv))
         open(*conversation);
     });
@@ -289,10 +289,10 @@ void presenter::load_details() {
 }
 
 void presenter::load_page(std::function<void()> next) {
-  ++under_way_;
+  ++in_flight_;
   client_.load_older(current_,
                      [this, next = std::move(next)](const failure* why) {
-                       --under_way_;
+                       --in_flight_;
                        load_details();
                        next();
                        if (why != nullptr)

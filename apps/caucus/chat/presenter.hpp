@@ -76,7 +76,7 @@ private:
   /// Fetches the names and quotes for all lines of the open conversation,
   /// because the screen draws them straight from the log.
   void load_details();
-  [[nodiscard]] const name_book& book() { return client_.registry().names; }
+  [[nodiscard]] const name_cache& book() { return client_.registry().names; }
   /// Sends a command. Shows an error, or passes the answer to `next`.
   void ask(
     const json& command,
@@ -88,7 +88,7 @@ private:
   std::string current_;                     // `conv` of the open one
   std::uint64_t shown_from_ = 0;            // older lines were not shown yet
   std::map<std::string, std::string> told_; // the last status by user
-  std::size_t under_way_ = 0;
+  std::size_t in_flight_ = 0;
   std::size_t refused_messages_ = 0;
   bool shows_stale_seqs_ = false; // after a rollback, until the next `/open`
   bool types_ = false;

@@ -16,7 +16,7 @@ struct draft {
   std::string conv{};
   std::string text{};
   std::uint64_t reply_to = 0;
-  bool under_way = false; // sent, but not answered yet
+  bool in_flight = false; // sent, but not answered yet
   int faults = 0;         // how often the node answered `internal`
 };
 
@@ -41,9 +41,9 @@ public:
     std::vector<draft> turn;
     std::set<std::string> passed; // only the first of each may go
     for (auto& one : drafts_) {
-      if (!passed.insert(one.conv).second || one.under_way)
+      if (!passed.insert(one.conv).second || one.in_flight)
         continue;
-      one.under_way = true;
+      one.in_flight = true;
       turn.push_back(one);
     }
     return turn;
@@ -72,13 +72,13 @@ public:
   void put_back(const std::string& cid) {
     for (auto& one : drafts_)
       if (one.cid == cid)
-        one.under_way = false;
+        one.in_flight = false;
   }
 
   /// After a lost connection: `take_turn` returns all messages again.
   void put_all_back() {
     for (auto& one : drafts_)
-      one.under_way = false;
+      one.in_flight = false;
   }
 
   /// The user has left this conversation. Removes and returns its messages.

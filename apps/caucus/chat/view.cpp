@@ -19,7 +19,7 @@ constexpr std::size_t names_max = 8;
 constexpr std::size_t quote_characters_max = 60;
 
 std::string names(const std::vector<std::string>& users,
-                  const name_book& book) {
+                  const name_cache& book) {
   std::string text;
   for (std::size_t i = 0; i < users.size() && i < names_max; ++i)
     text += (i == 0 ? "" : ", ") + book.label(users[i]);
@@ -37,12 +37,12 @@ std::string text_with_files(const entry& message) {
   return text;
 }
 
-std::string author_label(const entry& message, const name_book& book) {
+std::string author_label(const entry& message, const name_cache& book) {
   return message.hook.empty() ? book.label(message.from)
                               : "(program) " + safe_text(message.hook);
 }
 
-std::string decision_text(const entry& message, const name_book& book) {
+std::string decision_text(const entry& message, const name_cache& book) {
   const auto& decided = message.decided;
   return book.label(decided.by)
          + (decided.key.empty() ? ""
@@ -51,7 +51,7 @@ std::string decision_text(const entry& message, const name_book& book) {
 }
 
 /// ` <Tea: 2> <Coffee: 0>` for a poll, and ` <Yes: Ann> <No>` after a decision.
-std::string buttons_text(const entry& message, const name_book& book) {
+std::string buttons_text(const entry& message, const name_cache& book) {
   std::string text;
   for (std::size_t i = 0; i < message.actions.size(); ++i) {
     text += " <" + safe_text(message.actions[i].label);
@@ -64,7 +64,7 @@ std::string buttons_text(const entry& message, const name_book& book) {
   return text;
 }
 
-std::string message_text(const entry& one, const name_book& book) {
+std::string message_text(const entry& one, const name_cache& book) {
   if (one.removed != 0)
     return book.label(one.from) + ": (deleted)";
   auto text = author_label(one, book) + ": " + safe_text(text_with_files(one));
@@ -81,7 +81,7 @@ std::string message_text(const entry& one, const name_book& book) {
 }
 
 /// What `one.from` did to a message or the group, such as ` deleted #12`.
-std::string event_text(const entry& one, const name_book& book) {
+std::string event_text(const entry& one, const name_cache& book) {
   const auto target = '#' + std::to_string(one.target);
   const auto reaction = safe_text(one.reaction);
   const auto self = one.members == std::vector{one.from};
@@ -120,7 +120,7 @@ std::string event_text(const entry& one, const name_book& book) {
   }
 }
 
-std::string quote_text(const entry& original, const name_book& book) {
+std::string quote_text(const entry& original, const name_cache& book) {
   auto points = code_points(original.removed != 0 ? "(deleted)"
                                                   : text_with_files(original));
   if (points.size() > quote_characters_max)
@@ -145,7 +145,7 @@ std::string time_text(std::int64_t ts) {
 
 } // namespace
 
-std::string line_of(const entry& one, const name_book& book) {
+std::string line_of(const entry& one, const name_cache& book) {
   const auto begin
     = '#' + std::to_string(one.seq) + ' ' + time_text(one.ts) + ' ';
   if (one.kind == entry_kind::message)
@@ -154,7 +154,7 @@ std::string line_of(const entry& one, const name_book& book) {
 }
 
 std::vector<std::string> lines_of(const entry& one, const message_log& log,
-                                  const name_book& book) {
+                                  const name_cache& book) {
   if (one.reply_to == 0 || one.removed != 0)
     return {line_of(one, book)};
   auto quote = "> #" + std::to_string(one.reply_to);
@@ -186,7 +186,7 @@ std::string list_line(const conversation& one,
   return text + ") " + one.conv();
 }
 
-std::string member_line(const member& one, const name_book& book) {
+std::string member_line(const member& one, const name_cache& book) {
   auto text = book.label(one.user);
   if (const auto id = " (" + safe_text(one.user) + ')';
       text != one.user && !text.ends_with(id))
@@ -234,7 +234,7 @@ void plain_view::problem(const std::string& text) {
 
 void plain_view::entries(const conversation& conversation,
                          const std::vector<entry>& entries,
-                         const name_book& book, bool) {
+                         const name_cache& book, bool) {
   for (const auto& one : entries)
     for (const auto& line : lines_of(one, conversation.log, book))
       out_ << '[' << safe_text(conversation.name()) << "] " << line << '\n';

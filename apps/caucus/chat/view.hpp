@@ -15,18 +15,19 @@ namespace caucus::cli::chat {
 // The text of other users goes through `safe_text`, so it is safe to print.
 
 /// `#12 21:04 ann: hello (edited) [+1 bob]`, or a change of the group.
-[[nodiscard]] std::string line_of(const entry& one, const name_book& book);
+[[nodiscard]] std::string line_of(const entry& one, const name_cache& book);
 
 /// The same, but a reply has the line `> #3 Bob: its beginning` before it.
 [[nodiscard]] std::vector<std::string>
-lines_of(const entry& one, const message_log& log, const name_book& book);
+lines_of(const entry& one, const message_log& log, const name_cache& book);
 
 /// `2 club (group, 3 members, 4 unread) g:...`. The id comes last.
 [[nodiscard]] std::string list_line(const conversation& one,
                                     const conversation_registry& known);
 
 /// `Ann (ann), owner, online`. Commands need the id.
-[[nodiscard]] std::string member_line(const member& one, const name_book& book);
+[[nodiscard]] std::string member_line(const member& one,
+                                      const name_cache& book);
 
 /// A user's status, such as `online`. Empty if it is unknown.
 [[nodiscard]] std::string presence_of(const std::string& user,
@@ -48,8 +49,8 @@ public:
   /// New entries, or older lines that the user asked for, in the order of
   /// `seq`.
   virtual void entries(const conversation& conversation,
-                       const std::vector<entry>& entries, const name_book& book,
-                       bool are_new)
+                       const std::vector<entry>& entries,
+                       const name_cache& book, bool are_new)
     = 0;
 };
 
@@ -63,7 +64,7 @@ public:
   void notice(const std::string& text) override;
   void problem(const std::string& text) override;
   void entries(const conversation& conversation,
-               const std::vector<entry>& entries, const name_book& book,
+               const std::vector<entry>& entries, const name_cache& book,
                bool are_new) override;
 
 private:

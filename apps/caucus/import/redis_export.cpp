@@ -255,7 +255,7 @@ private:
                   .text = message[layout_.text_field].text_or_number()};
     if (const auto body = message["body"];
         is_ours && body.is(json_kind::object)) // as it was written
-      post.body = json_mended(body.raw());
+      post.body = json_sanitized(body.raw());
     if (post.author.empty())
       return left_out{"messages without the field " + layout_.user_field};
     if (post.text.empty() && post.body.empty())

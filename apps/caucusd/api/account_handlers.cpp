@@ -15,7 +15,7 @@ auto with_sender(const api_context& at, auto op) {
 
 } // namespace
 
-ways_in serve(const api_context& at, const registration_info&) {
+entry_points serve(const api_context& at, const registration_info&) {
   return {at.services().settings.get().invites.mode,
           at.frontend->awaits_setup(),
           {at.frontend->sign_on().label},

@@ -102,7 +102,7 @@ task<cluster_state> serve(api_context at, files_move op) {
   if (auto& secret = request.to.secret; !secret.empty())
     secret = at.parts->tokens->encrypt(secret);
   AWAIT(
-    ask(at.self, at.parts->store_keeper, request, limits::store_answer_time));
+    ask(at.self, at.parts->store_monitor, request, limits::store_answer_time));
   co_return AWAIT(show_cluster(at, {}));
 }
 

@@ -43,7 +43,7 @@ struct api_context {
 // even when the actors are stuck. It must be cheap, and use no actor's handle.
 
 // account_handlers.cpp
-ways_in serve(const api_context&, const registration_info&);
+entry_points serve(const api_context&, const registration_info&);
 task<net::account_answer> serve(const api_context&, const account_register&);
 task<net::account_answer> serve(const api_context&, const account_login&);
 task<net::account_answer> serve(const api_context&, const token_refresh&);

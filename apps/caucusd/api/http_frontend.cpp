@@ -91,7 +91,7 @@ std::string find_claimed_user(const api_context& at) {
 void audit_failure(const api_context& at, const audit_event& event, errc code) {
   const auto& services = at.services();
   if (!services.audit.add_limited(
-        event, code, net::site_of(at.request->from.address),
+        event, code, net::ip_prefix_of(at.request->from.address),
         std::chrono::steady_clock::now().time_since_epoch()))
     services.events.add(log_level::warning, "audit_lines_dropped", {},
                         "too many unauthenticated failures, the last from "
@@ -320,7 +320,7 @@ bool http_frontend::awaits_setup() const {
 bool http_frontend::ready() const noexcept {
   const auto now = parts();
   return now
-         && cluster::judge_readiness(read_readiness_facts(*now->services))
+         && cluster::evaluate_readiness(read_readiness_facts(*now->services))
               .is_ready;
 }
 
@@ -328,7 +328,7 @@ std::string http_frontend::limitation() const {
   const auto now = parts();
   if (!now)
     return {};
-  return cluster::judge_readiness(read_readiness_facts(*now->services))
+  return cluster::evaluate_readiness(read_readiness_facts(*now->services))
     .limitation;
 }
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/delivery/push/push_stats.hpp"
-#include "actors/files/store_keeper.hpp"
+#include "actors/files/store_monitor.hpp"
 #include "actors/integrations/hooks/hook_poster.hpp"
 #include "actors/services/services.hpp"
 #include "apps/caucusd/metrics/activity_board.hpp"
@@ -35,7 +35,7 @@ struct frontend_parts {
   std::string push_key{};
   std::shared_ptr<const node_settings> settings{};
   std::string page_url{}; // for links; no slash at its end
-  store_keeper_actor store_keeper{};
+  store_monitor_actor store_monitor{};
   std::shared_ptr<net::file_service> transfers{};
   hook_poster post_to_hook{};
 };

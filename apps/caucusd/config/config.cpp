@@ -317,7 +317,7 @@ void describe_cluster(CLI::App& app, cluster_config& c) {
       "found a cluster when this many empty nodes have met and see no existing "
       "one; default: only join one")
     ->default_str("")
-    ->check(CLI::Range(1, int{limits::founding_expected_max}));
+    ->check(CLI::Range(1, int{limits::bootstrap_expected_max}));
   const auto refuse_bootstrap = [] {
     refuse_option("bootstrap",
                   "no longer exists: give every node --bootstrap-expect with "

@@ -1,7 +1,7 @@
 // What a data folder says about its node and its cluster.
 #pragma once
 
-#include "cluster/founding/greeting.hpp"
+#include "cluster/bootstrap/greeting.hpp"
 #include "cluster/rollback/disk_history.hpp"
 #include "model/cluster/cluster.hpp"
 #include "storage/rocks/database.hpp"

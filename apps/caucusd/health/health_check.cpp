@@ -146,7 +146,7 @@ check_health(caf::scheduled_actor* self, services_ptr services,
   auto facts = gather_health_facts(*services, checked, survey);
   facts.settings_problems
     = http_ops::find_settings_problems(settings->get(), checked.answer);
-  checked.health = cluster::judge_health(facts);
+  checked.health = cluster::evaluate_health(facts);
   co_return checked;
 }
 

@@ -61,7 +61,7 @@ source_store read_source(const std::filesystem::path& dir, bool is_survivor) {
   stop_if(load_identity(db->node(), source.owner), where);
   if (!source.owner.node)
     stop_with(where + "it belongs to a node that never started");
-  const auto horizon = load_horizon(db->node());
+  const auto horizon = load_high_water_mark(db->node());
   if (!horizon)
     stop_with(where + "the sequencer's mark is damaged");
   source.horizon_ms = *horizon;

@@ -358,7 +358,7 @@ const std::vector<setting> setting_table = {
                strictest::last)},
   {"deny",
    "rights that members lack by default, such as edit,delete; see "
-   "docs/reference/rights.md",
+   "docs/reference/permissions.md",
    {.read = read_denied, .form = setting_form::list, .stricter = unite_lists}},
   {"oidc",
    "issuer=URL,client_id=ID: single sign-on with this provider; see "

@@ -68,7 +68,7 @@ struct sign_on_provider {
   }
 };
 
-struct ways_in {
+struct entry_points {
   registration mode = registration::open;
   bool awaits_setup = false;
   sign_on_provider oidc{};
@@ -127,7 +127,7 @@ struct registration_info {
   static constexpr declaration declared{"registration.info", access::anybody,
                                         effect::reads, price::request,
                                         logged::no};
-  using answer = ways_in;
+  using answer = entry_points;
 
   void describe(auto& d) {
     d.about("Says who may register.");

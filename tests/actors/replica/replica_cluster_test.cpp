@@ -402,7 +402,7 @@ TEST_CASE("if no node has free space, clients are refused without retries") {
   for (std::size_t i = 0; i < 3; ++i)
     cluster.node(i).services->status.room = disk_room::low;
   CHECK(refused(0) == errc::unavailable); // a successor may have room
-  cluster.advance(limits::hand_over_time);
+  cluster.advance(limits::leadership_transfer_timeout);
   CHECK(refused(1) == errc::overloaded);
   CHECK(cluster.ask<apply_result>(cluster.replica(*leader), read_barrier{}));
   // With some space left, users can still end tokens and become invisible.

@@ -17,7 +17,7 @@ constexpr node_id node{5};
 /// A sequencer with a horizon in the far future.
 sequencer_logic ready() {
   sequencer_logic logic{node, 0};
-  logic.horizon_persisted(now + 1'000'000'000);
+  logic.high_water_mark_persisted(now + 1'000'000'000);
   return logic;
 }
 
@@ -82,29 +82,29 @@ TEST_CASE("the number of ids is limited, and 0 means 1") {
 TEST_CASE("nothing is leased before a horizon is durable") {
   sequencer_logic logic{node, 0};
   CHECK_FALSE(logic.lease(now, 1, {}));
-  const auto due = logic.horizon_due(now);
+  const auto due = logic.high_water_mark_due(now);
   REQUIRE(due);
   CHECK(*due == now + 1'000);
-  logic.horizon_persisted(*due);
+  logic.high_water_mark_persisted(*due);
   CHECK(logic.lease(now, 1, {}));
-  CHECK_FALSE(logic.horizon_due(now));
+  CHECK_FALSE(logic.high_water_mark_due(now));
 }
 
 TEST_CASE("the next horizon is due when half of the current one is used") {
   sequencer_logic logic{node, 0};
-  logic.horizon_persisted(now + 1'000);
-  CHECK_FALSE(logic.horizon_due(now + 499));
-  CHECK(logic.horizon_due(now + 500) == now + 1'500);
+  logic.high_water_mark_persisted(now + 1'000);
+  CHECK_FALSE(logic.high_water_mark_due(now + 499));
+  CHECK(logic.high_water_mark_due(now + 500) == now + 1'500);
 }
 
 TEST_CASE("a floor above the horizon waits for a higher horizon") {
   sequencer_logic logic{node, 0};
-  logic.horizon_persisted(now + 1'000);
+  logic.high_water_mark_persisted(now + 1'000);
   const auto floor = snowflake::make(now + 60'000, node_id{9}, 3);
   CHECK_FALSE(logic.lease(now, 1, floor));
-  const auto due = logic.horizon_due(now);
+  const auto due = logic.high_water_mark_due(now);
   REQUIRE(due);
-  logic.horizon_persisted(*due);
+  logic.high_water_mark_persisted(*due);
   const auto lease = logic.lease(now, 1, floor);
   REQUIRE(lease);
   CHECK(lease->first > floor);
@@ -119,9 +119,9 @@ TEST_CASE("after a restart, ids are above all earlier ones") {
     unix_ms clock = now + static_cast<unix_ms>(rng() % 100);
     for (int i = 0; i < 100; ++i) {
       clock += static_cast<unix_ms>(rng() % 300) - 100;
-      if (const auto due = logic.horizon_due(clock); due && rng() % 2) {
+      if (const auto due = logic.high_water_mark_due(clock); due && rng() % 2) {
         stored = *due;
-        logic.horizon_persisted(stored);
+        logic.high_water_mark_persisted(stored);
       }
       if (const auto lease = logic.lease(clock, 64, {})) {
         CHECK(lease->first > last);
@@ -137,8 +137,8 @@ TEST_CASE("repeated restarts do not move ids far ahead of the clock") {
   for (int run = 0; run < 1000; ++run) {
     sequencer_logic logic{node, stored};
     clock += 10;
-    if (const auto due = logic.horizon_due(clock))
-      logic.horizon_persisted(stored = *due);
+    if (const auto due = logic.high_water_mark_due(clock))
+      logic.high_water_mark_persisted(stored = *due);
     CHECK(stored <= clock + 1'000);
     CHECK(logic.hold(clock) <= 1'000);
   }
@@ -152,7 +152,7 @@ TEST_CASE(
   CHECK(logic.hold(now + 999) == 1);
   CHECK_FALSE(logic.lease(now + 999, 1, {}));
   CHECK(logic.hold(now + 1'000) == 0);
-  logic.horizon_persisted(now + 2'000);
+  logic.high_water_mark_persisted(now + 2'000);
   const auto lease = logic.lease(now + 1'000, 1, {});
   REQUIRE(lease);
   CHECK(lease->first == snowflake::make(now + 1'000, node, 0));
@@ -161,7 +161,7 @@ TEST_CASE(
 TEST_CASE("after a restart far below the horizon, ids run ahead of the clock") {
   sequencer_logic logic{node, now + 1'001};
   CHECK(logic.hold(now) == 0);
-  logic.horizon_persisted(*logic.horizon_due(now));
+  logic.high_water_mark_persisted(*logic.high_water_mark_due(now));
   auto lease = logic.lease(now, 1, {});
   REQUIRE(lease);
   CHECK(snowflake::time_of(lease->first) == now + 1'001);
@@ -175,7 +175,7 @@ TEST_CASE("after a restart far below the horizon, ids run ahead of the clock") {
 TEST_CASE("there are enough ids even if the clock is centuries ahead") {
   constexpr auto far = snowflake::epoch_ms + (unix_ms{1} << 42) + 5;
   sequencer_logic logic{node, 0};
-  logic.horizon_persisted(logic.horizon_due(far).value());
+  logic.high_water_mark_persisted(logic.high_water_mark_due(far).value());
   const auto lease = logic.lease(far, 64, {});
   REQUIRE(lease);
   CHECK(snowflake::time_of(lease->first) < far - (unix_ms{1} << 40));

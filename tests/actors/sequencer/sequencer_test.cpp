@@ -63,10 +63,11 @@ using lessee = outbox_worker_actor::stateful_impl<lessee_state>;
 
 struct fixture : caucus::test::deterministic {
   sequencer_actor start() {
-    auto keeper = keep(spawn_horizon_keeper(system(), &store, fatal.handler()));
+    auto keeper
+      = keep(spawn_high_water_mark_writer(system(), &store, fatal.handler()));
     return keep(spawn_sequencer(system(), {node_id{3}, [this] { return now; },
-                                           load_horizon(store).value(), keeper,
-                                           &events}));
+                                           load_high_water_mark(store).value(),
+                                           keeper, &events}));
   }
 
   small_store store;
@@ -179,7 +180,7 @@ TEST_CASE_FIXTURE(fixture,
   const auto lease = ask<id_lease>(sequencer, lease_ids{1, floor});
   REQUIRE(lease);
   CHECK(lease->first > floor);
-  CHECK(load_horizon(store).value() > snowflake::time_of(lease->first));
+  CHECK(load_high_water_mark(store).value() > snowflake::time_of(lease->first));
 }
 
 TEST_CASE_FIXTURE(fixture, "a horizon that cannot be written ends the node") {
@@ -191,9 +192,9 @@ TEST_CASE_FIXTURE(fixture, "a horizon that cannot be written ends the node") {
 }
 
 TEST_CASE_FIXTURE(fixture, "a damaged horizon is an error, not a missing one") {
-  CHECK(load_horizon(store) == unix_ms{0});
+  CHECK(load_high_water_mark(store) == unix_ms{0});
   store.rows["sequencer_horizon_ms"] = "12x";
-  CHECK_FALSE(load_horizon(store));
+  CHECK_FALSE(load_high_water_mark(store));
 }
 
 TEST_CASE_FIXTURE(fixture,

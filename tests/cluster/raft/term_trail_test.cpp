@@ -1,5 +1,5 @@
 // Compares the terms of entries with a plain map.
-#include "cluster/raft/term_trail.hpp"
+#include "cluster/raft/term_index.hpp"
 
 #include <doctest/doctest.h>
 
@@ -13,14 +13,14 @@ using namespace caucus::replication;
 
 namespace {
 
-std::uint64_t term_at(const term_trail& trail, std::uint64_t index) {
+std::uint64_t term_at(const term_index& trail, std::uint64_t index) {
   return trail.term_at(log_index{index}).value();
 }
 
 } // namespace
 
 TEST_CASE("the trail has the term of every entry in the log") {
-  term_trail trail;
+  term_index trail;
   CHECK(trail.last() == log_index{0});
   for (auto term : {1, 1, 3, 3, 7})
     trail.append(log_term{static_cast<std::uint64_t>(term)});
@@ -38,7 +38,7 @@ TEST_CASE("the trail has the term of every entry in the log") {
 }
 
 TEST_CASE("after a snapshot, the trail still has the snapshot's term") {
-  term_trail trail;
+  term_index trail;
   for (int i = 0; i < 10; ++i)
     trail.append(log_term{2});
   CHECK(trail.compact(log_index{8}, 3) == log_index{6});
@@ -59,7 +59,7 @@ TEST_CASE("after a snapshot, the trail still has the snapshot's term") {
 TEST_CASE("after any operations, the trail agrees with a map") {
   std::mt19937_64 random{1};
   for (int round = 0; round < 100; ++round) {
-    term_trail trail;
+    term_index trail;
     std::map<std::uint64_t, std::uint64_t> model;
     std::uint64_t last = 0;
     std::uint64_t term = 1;

@@ -136,7 +136,7 @@ TEST_CASE("a dozen addresses leave slots for each kind of request") {
 
 TEST_CASE("it takes hundreds of addresses to hold all slots for transfers") {
   address_guard guard{rules, {}};
-  std::vector<site_slots::slot> held;
+  std::vector<ip_prefix_slots::slot> held;
   for (address_key site = 1; site < 300; ++site) {
     const auto before = held.size();
     while (auto slot = guard.transfers().acquire(site << 20))

@@ -139,13 +139,13 @@ test("a retry has no text that was deleted or replaced, and the operator sees "
   assert((await adminAt(node, "webhook", "list")).text.includes(place));
   await ann.ask("msg.delete", { conv, seq: deleted.seq });
   await ann.ask("msg.edit", { conv, seq: edited.seq, body: { text: "public" } });
-  const underWay = receiver.requests.length; // it may have been read before
-  receiver.answer = () => (receiver.requests.length > underWay ? 204 : 500);
+  const inFlight = receiver.requests.length; // it may have been read before
+  receiver.answer = () => (receiver.requests.length > inFlight ? 204 : 500);
   await until("all events", () => receiver.events.length >= 5);
   assert.deepEqual(receiver.events.map(({ ev, body }) => [ev, body?.text]), [
     ["message", undefined], ["message", "public"], ["message.edited", "public"],
     ["message.deleted", undefined], ["message.edited", "public"]]);
-  assert.notEqual(receiver.requests[underWay + 1].id, receiver.requests[0].id);
+  assert.notEqual(receiver.requests[inFlight + 1].id, receiver.requests[0].id);
   assert.deepEqual(receiver.faults, []);
   await ask("DELETE", "/late");
 });

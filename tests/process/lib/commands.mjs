@@ -1,5 +1,5 @@
 // The list of all commands that the tests of the laws walk. It comes from
-// docs/reference/rights.md, which is generated from the declarations.
+// docs/reference/permissions.md, which is generated from the declarations.
 // A command without a case here makes all these tests fail.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
@@ -42,7 +42,7 @@ export const poll = { actions: Array.from({ length: 10 }, (_, i) =>
 /// - `undo`: the case that lets the command change something again
 /// - `needsStream`: the message `seq` must be open
 /// - `cannotRepeat`: why the protocol does not promise that a repeat is harmless
-/// - `removes`: it removes a person, so laws_removal_test.mjs tests it
+/// - `removes`: it removes a person, so invariants_removal_test.mjs tests it
 const cases = {
   "hello": { fields: ({ token }) => ({ token }),
     cannotRepeat: "the second one is already_hello" },
@@ -157,7 +157,7 @@ const cases = {
   "event.list": { fields: () => ({ after: "@0", limit: 500 }) },
 };
 
-const rows = [...readText("docs/reference/rights.md")
+const rows = [...readText("docs/reference/permissions.md")
   .matchAll(/^\| `([a-z.]+)` \|(.*)\|$/gm)].map(([, op, rest]) => {
   const [site, sender, rank, effect, paged, , audit] =
     rest.split("|").map((cell) => cell.trim());

@@ -1,4 +1,4 @@
-// An attack for each row of docs/internals/ways_in.md. It gets a dozen attackers
+// An attack for each row of docs/internals/entry_points.md. It gets a dozen attackers
 // and a bystander, who are all in the group `conv`. It returns
 // - `probe`: the bystander takes the same way in, and must succeed at the first try;
 // - `flood`, unless it only holds slots: what each attacker does in the meantime;
@@ -88,7 +88,7 @@ export const attacks = {
     probe: () => bystander.connect(),
   }),
 
-  // input_price_test.mjs shows the price of each kind.
+  // input_cost_test.mjs shows the price of each kind.
   "frames without a command": ({ bystander }) => ({
     flood: (who) => each([0x89, 0x8a, 0x00], async (kind) => {
       const socket = await who.upgrade();

@@ -330,7 +330,7 @@ TEST_CASE_FIXTURE(damaged_node,
                   encode(shard_counters{}))
             .ok());
   repair_report report;
-  mend_logs(handles, report);
+  repair_logs(handles, report);
   std::string value;
   shard_state state;
   REQUIRE(
@@ -350,7 +350,7 @@ TEST_CASE_FIXTURE(damaged_node,
       ->DeleteRange({}, handles.raft, shard_begin(shard), shard_end(shard))
       .ok());
   repair_report report;
-  mend_logs(handles, report);
+  repair_logs(handles, report);
   shard_log log;
   REQUIRE(db->log().load(shard, log).ok());
   REQUIRE(log.snapshot);

@@ -285,9 +285,9 @@ TEST_CASE_FIXTURE(rig, "a search pays for each word that it compares") {
   say(text);
   run_round();
   REQUIRE(find("a") == seqs{1});
-  const auto price_of_one = last.work.units();
+  const auto rate_cost_of_one = last.work.units();
   REQUIRE(find(text.substr(0, limits::search_text_bytes_max)) == seqs{1});
-  CHECK(last.work.units() > 10 * price_of_one);
+  CHECK(last.work.units() > 10 * rate_cost_of_one);
 }
 
 TEST_CASE_FIXTURE(rig,

@@ -101,13 +101,13 @@ TEST_CASE("invalid characters are found and replaced by U+FFFD") {
     CAPTURE(std::string{json});
     CHECK(is_json(json));
     CHECK_FALSE(json_whole(json));
-    CHECK(json_mended(json) == mended);
-    CHECK(json_string(json_root(json_mended(json))).has_value());
+    CHECK(json_sanitized(json) == mended);
+    CHECK(json_string(json_root(json_sanitized(json))).has_value());
   }
   for (const std::string_view json :
        {R"("\ud83d\ude00 \\ud83d \ufffd")", "\"\xF0\x9F\x98\x80\""}) {
     CHECK(json_whole(json));
-    CHECK(json_mended(json) == json);
+    CHECK(json_sanitized(json) == json);
   }
 }
 
@@ -182,8 +182,8 @@ TEST_CASE("damaged text is accepted or refused like in the reference library") {
                       == nlohmann::json::accept(text),
                     text);
     if (is_json(text)) {
-      CHECK(is_json(json_mended(text)));
-      CHECK(json_whole(json_mended(text)));
+      CHECK(is_json(json_sanitized(text)));
+      CHECK(json_whole(json_sanitized(text)));
       std::size_t walked = 0;
       for (json_walk walk{json_root(text)}; walk.next(); ++walked)
         CHECK(is_json(walk.value().raw));

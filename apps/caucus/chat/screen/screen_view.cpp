@@ -150,7 +150,7 @@ void screen_view::resize() {
 
 pane_rows rows_of(const conversation* conversation,
                   const std::deque<remark>& remarks, const send_queue& unsent,
-                  pane_size size, std::size_t scroll, const name_book& book) {
+                  pane_size size, std::size_t scroll, const name_cache& book) {
   std::vector<std::string> rows; // from bottom to top
   const auto add = [&rows, &size](const std::string& line) {
     const auto wrapped = wrap(line, size.columns, indent);
@@ -244,7 +244,7 @@ void screen_view::remember(const std::string& text) {
 
 void screen_view::entries(const conversation& conversation,
                           const std::vector<entry>& entries,
-                          const name_book& book, bool are_new) {
+                          const name_cache& book, bool are_new) {
   // `draw` takes them from the log.
   if (!are_new || scroll_ == 0 || conversation.conv() != shown_conv_)
     return;

@@ -36,7 +36,8 @@ struct pane_rows {
 [[nodiscard]] pane_rows rows_of(const conversation* conversation,
                                 const std::deque<remark>& remarks,
                                 const send_queue& unsent, pane_size size,
-                                std::size_t scroll, const name_book& book = {});
+                                std::size_t scroll,
+                                const name_cache& book = {});
 
 /// Draws the state of the presenter. Call `attach` before anything else. Create
 /// only one at a time.
@@ -62,7 +63,7 @@ public:
   void notice(const std::string& text) override { remember(text); }
   void problem(const std::string& text) override { remember("! " + text); }
   void entries(const conversation& conversation,
-               const std::vector<entry>& entries, const name_book& book,
+               const std::vector<entry>& entries, const name_cache& book,
                bool are_new) override;
 
 private:

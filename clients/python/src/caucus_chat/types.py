@@ -292,7 +292,7 @@ MemberRole = Literal["owner", "admin", "member"]
 """What a member may do in a group."""
 
 Right = Literal["start", "find", "profile", "account", "send", "invite", "leave", "edit", "delete", "react", "pin", "upload", "custom", "stream", "cancel", "mention_all", "link_preview"]
-"""A named right. See rights.md."""
+"""A named right. See permissions.md."""
 
 RightsOverrides = dict[Right, bool]
 """The rights that a back end has given or taken."""

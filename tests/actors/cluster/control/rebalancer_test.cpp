@@ -138,7 +138,8 @@ TEST_CASE_FIXTURE(rebalancer_node,
   REQUIRE(led.members.size() == 2);
   REQUIRE_FALSE(led.members[1].voter);
   led.members[1].match = led.last;
-  advance(limits::hand_over_look); // much less than limits::rebalancer_tick
+  advance(
+    limits::leadership_transfer_poll); // much less than limits::rebalancer_tick
   CHECK(led.members[1].voter);
 }
 

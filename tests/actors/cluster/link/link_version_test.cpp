@@ -20,7 +20,7 @@ caf::message answer_done(const caf::message&) {
   return caf::make_message(frame::reply{frame::done{}});
 }
 
-std::string problem_at(two_nodes& nodes, const link_keeper_actor& keeper) {
+std::string problem_at(two_nodes& nodes, const link_manager_actor& keeper) {
   const auto all
     = nodes.ask<std::vector<link_report>>(keeper, read_links_status{});
   REQUIRE(all);

@@ -19,7 +19,7 @@ class three_nodes : public deterministic {
 public:
   three_nodes() {
     for (std::uint16_t i = 0; i < count; ++i)
-      keepers[i] = keep(spawn_link_keeper(system(), nodes[i].deps([this, i] {
+      keepers[i] = keep(spawn_link_manager(system(), nodes[i].deps([this, i] {
         return system().spawn<name_dialer>(known[i]);
       })));
     for (std::uint16_t i = 0; i < count; ++i) {
@@ -90,7 +90,7 @@ public:
   std::array<std::shared_ptr<gates>, count> known{std::make_shared<gates>(),
                                                   std::make_shared<gates>(),
                                                   std::make_shared<gates>()};
-  std::array<link_keeper_actor, count> keepers;
+  std::array<link_manager_actor, count> keepers;
   std::array<gate_actor, count> gate;
 };
 

@@ -2,7 +2,7 @@
 // cluster that send wrong messages.
 #include "model/limits.hpp"
 #include "tests/fixtures/cluster/gate_node.hpp"
-#include "tests/fixtures/cluster/stranger.hpp"
+#include "tests/fixtures/cluster/untrusted_peer.hpp"
 
 #include <caf/io/all.hpp>
 #include <caf/io/basp/header.hpp>
@@ -139,7 +139,7 @@ TEST_CASE_FIXTURE(member, "if a member ends the gate, no node can join") {
 
 TEST_CASE_FIXTURE(member, "the size of a member's message is limited") {
   const auto bytes = allocated_bytes();
-  tls_stranger who{node.port, files.node("n2")};
+  untrusted_tls_peer who{node.port, files.node("n2")};
   REQUIRE_FALSE(who.heard(32).empty());
   SUBCASE("too large: closed") {
     who.send(basp_header{2, 1, 1'200'000'000, 0, 0, 1}.bytes());

@@ -2,7 +2,7 @@
 // certificate of the cluster. Uses real sockets and CAF's own threads.
 #include "actors/runtime/transport/middleman.hpp"
 #include "tests/fixtures/cluster/gate_node.hpp"
-#include "tests/fixtures/cluster/stranger.hpp"
+#include "tests/fixtures/cluster/untrusted_peer.hpp"
 
 #include <caf/io/middleman.hpp>
 #include <doctest/doctest.h>
@@ -63,17 +63,17 @@ TEST_CASE("the TLS handshake fails without a certificate of the cluster") {
   cluster_files others;
   const auto hello = basp_header{1, 0, 1}.bytes() + '\0';
   SUBCASE("no certificate") {
-    tls_stranger who{two.node.port};
+    untrusted_tls_peer who{two.node.port};
     who.send(hello);
     CHECK(who.heard() == "");
   }
   SUBCASE("a certificate of another cluster") {
-    tls_stranger who{two.node.port, others.node("n1")};
+    untrusted_tls_peer who{two.node.port, others.node("n1")};
     who.send(hello);
     CHECK(who.heard() == "");
   }
   SUBCASE("a certificate of the cluster: the handshake succeeds") {
-    tls_stranger who{two.node.port, two.files.node("n2")};
+    untrusted_tls_peer who{two.node.port, two.files.node("n2")};
     CHECK(who.heard(32).front() == '\0'); // the greeting of a BASP server
   }
   CHECK(two.peer.is_let_in(two.node.address()));

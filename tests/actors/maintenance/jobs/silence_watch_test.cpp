@@ -1,5 +1,5 @@
 // Tests when the writer of an open message counts as silent.
-#include "actors/maintenance/jobs/silence_watch.hpp"
+#include "actors/maintenance/jobs/stream_timeouts.hpp"
 #include "tests/fixtures/state_filler.hpp"
 
 #include <doctest/doctest.h>
@@ -21,7 +21,7 @@ TEST_CASE("a writer is silent a whole time after the last append") {
                                  .cid = "c",
                                  .body = R"({"text":""})",
                                  .stream = stream_start{9}});
-  silence_watch watch;
+  stream_timeouts watch;
   const auto silent_at
     = [&](mono_ms now) { return watch.find_silent(store, shard, 100, now); };
   CHECK(silent_at(5000).empty());

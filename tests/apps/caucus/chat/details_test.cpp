@@ -1,5 +1,5 @@
 // Display names and quotes: apps/caucus/chat/detail_loader.hpp and
-// name_book.hpp.
+// name_cache.hpp.
 #include "tests/fixtures/cli/chat_rig.hpp"
 
 #include <doctest/doctest.h>
@@ -106,7 +106,7 @@ TEST_CASE("a server without profiles is never asked for one") {
 }
 
 TEST_CASE("a name that could be somebody else's has the id beside it") {
-  name_book book;
+  name_cache book;
   book.put("ann", "Ann");
   book.put("eve", "ÁNN");
   CHECK(book.label("ann") == "Ann (ann)");

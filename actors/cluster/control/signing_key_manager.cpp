@@ -1,0 +1,87 @@
+// Makes new keys of tokens, stores them, and gives them to the other nodes.
+#include "actors/cluster/control/signing_key_manager.hpp"
+
+#include "model/limits/accounts.hpp"
+
+#include <utility>
+
+namespace caucus {
+
+signing_key_manager::signing_key_manager(controller_core& core)
+  : core_(core), ring_(*core.services().token_keys), stored_(ring_.encode()),
+    announced_(stored_) {}
+
+task<std::vector<node_id>> signing_key_manager::rotate(bool ends_older) {
+  const auto& actors = core_.services().actors;
+  // The older keys must outlast every token that they have signed.
+  const auto overlap = std::max<std::chrono::seconds>(
+    core_.services().settings.session_lifetime(), limits::token_lifetime);
+  const auto file = ring_.with_new_key(
+    core_.services().now(), ends_older ? std::chrono::seconds{0} : overlap);
+  if (!file)
+    co_return error_with(errc::too_large, "there are too many keys of tokens "
+                                          "(docs/guides/secrets.md)");
+  // The disk comes first: a crash must not lose a key that has encrypted a row.
+  if (auto why = store(*file))
+    co_return why;
+  if (auto why = take(*file))
+    co_return why;
+  std::vector<std::pair<node_id, task<>>> requests;
+  for (const auto& row : core_.map().nodes)
+    if (const auto link = actors.links.find(row.node))
+      requests.emplace_back(row.node,
+                            ask(core_.self(), link, store_token_keys{*file},
+                                limits::token_key_spread_time));
+  std::vector<node_id> holders(1, actors.node);
+  for (auto& request : requests) {
+    const auto result = AWAIT_RESULT(std::move(request.second));
+    if (result)
+      holders.push_back(request.first);
+  }
+  co_return holders;
+}
+
+caf::error signing_key_manager::take(const std::string& file) {
+  if (!ring_.merge(file))
+    return report_failure(errc::conflict,
+                          "another node has a different token.key");
+  const auto merged = ring_.encode();
+  if (const auto before = std::exchange(announced_, merged); before != merged) {
+    const auto& actors = core_.services().actors;
+    // The sender may have died before it reached all nodes.
+    actors.links.each([&](node_id, const link_actor& link) {
+      core_.self()->send(link, store_token_keys{merged});
+    });
+    // At time 0, only those keys have ended that an operator has ended at once.
+    if (auth::key_ring{before}.oldest_valid_id(0) != ring_.oldest_valid_id(0))
+      for (const auto& relay : actors.relays)
+        core_.self()->send(relay, resync_clients{}); // sessions check their key
+  }
+  return store(merged);
+}
+
+void signing_key_manager::on_link_up(node_id peer) {
+  const auto file = ring_.encode_if_rotated();
+  if (file.empty())
+    return;
+  (void)take(file); // logs a failure
+  if (const auto link = core_.services().actors.links.find(peer))
+    core_.self()->send(link, store_token_keys{file});
+}
+
+caf::error signing_key_manager::store(const std::string& file) {
+  if (file == stored_)
+    return {};
+  if (const auto why = core_.deps().keep_token_keys(file); !why.empty())
+    return report_failure(errc::internal, why);
+  stored_ = file;
+  return {};
+}
+
+caf::error signing_key_manager::report_failure(errc code,
+                                               const std::string& why) {
+  core_.services().events.add(log_level::error, "token_key_not_kept", {}, why);
+  return error_with(code, why);
+}
+
+} // namespace caucus

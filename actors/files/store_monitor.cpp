@@ -1,0 +1,167 @@
+// Keeps this node's file store in step with the cluster.
+#include "actors/files/store_monitor.hpp"
+
+#include "actors/messages/type_ids.hpp"
+#include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/blocking.hpp"
+#include "model/limits.hpp"
+#include "model/limits/file_store.hpp"
+#include "storage/files/store_url.hpp"
+
+namespace caucus {
+
+namespace {
+
+admin_call layout_change(const store_layout& before,
+                         const store_layout& after) {
+  admin_call call;
+  call.op = admin_op::change_files;
+  call.setting_before = encode_layout(before);
+  call.setting_after = encode_layout(after);
+  return call;
+}
+
+class store_monitor_state {
+public:
+  static inline const char* name = "store_keeper";
+
+  store_monitor_state(store_monitor_actor::pointer self, services_ptr services,
+                      files::manager_options options,
+                      std::shared_ptr<files::guarded_store> store)
+    : self_(self), services_(std::move(services)), store_(std::move(store)),
+      option_url_(options.option_url),
+      manager_(std::move(options), store_, services_->status.stopping) {}
+
+  store_monitor_actor::behavior_type make_behavior() {
+    return {[this](const move_files& request) { return begin_move(request); },
+            [this](caf::tick_atom) { tick(); }};
+  }
+
+private:
+  void tick() {
+    self_->delayed_send(self_, limits::control_tick, caf::tick_atom_v);
+    const auto map = services_->settings.map.get();
+    if (!map || map->format.version == 0 || is_asking_
+        || services_->status.stopping
+        || (map->version == map_version_ && mono_now(self_) < check_at_))
+      return;
+    if (map_version_ == 0) // downloads need no leader of the control group
+      return run_step(nullptr);
+    ask_controller({}, [this](const admin_answer* nodes) { run_step(nodes); });
+  }
+
+  /// `then` gets null after an error. The next check tries again.
+  void ask_controller(const admin_call& call,
+                      std::function<void(const admin_answer*)> then) {
+    is_asking_ = true;
+    const auto finish = [this, then](const admin_answer* answer) {
+      is_asking_ = false;
+      then(answer);
+    };
+    self_->request(services_->actors.controller, limits::admin_timeout, call)
+      .then([finish](const admin_answer& answer) { finish(&answer); },
+            [finish](const caf::error&) { finish(nullptr); });
+  }
+
+  files::cluster_facts facts_of(const cluster_map& map,
+                                const admin_answer* nodes) const {
+    files::cluster_facts facts{map.files};
+    for (const auto& row : map.nodes)
+      if (row.node != services_->actors.node
+          && row.state != node_state::removed)
+        facts.others.insert(row.node);
+    if (nodes == nullptr || nodes->version != map.version)
+      return facts;
+    facts.leads = nodes->controller == services_->actors.node;
+    facts.reports.emplace();
+    for (const auto& node : nodes->nodes)
+      if (node.up && facts.others.contains(node.row.node))
+        (*facts.reports)[node.row.node] = node.files.value_or(store_report{});
+    return facts;
+  }
+
+  void run_step(const admin_answer* nodes) {
+    const auto map = services_->settings.map.get();
+    const auto before = store_->view();
+    const auto begun = mono_now(self_);
+    const auto wanted = manager_.step(facts_of(*map, nodes));
+    if (std::exchange(map_version_, map->version) != 0)
+      check_at_ = begun
+                  + (manager_.is_settled() ? in_ms(limits::store_check_interval)
+                                           : in_ms(limits::store_check_retry));
+    if (services_->status.stopping) // which made the step fail
+      return;
+    log_changes(*before, *store_->view());
+    if (wanted != map->files)
+      ask_controller(layout_change(map->files, wanted),
+                     [](const admin_answer*) {});
+  }
+
+  static std::string url_in_use(const files::store_view& view) {
+    return view.stores.empty() || !view.stores.back().objects
+             ? std::string{}
+             : view.stores.back().objects->url();
+  }
+
+  void log_changes(const files::store_view& before,
+                   const files::store_view& now) {
+    auto& events = services_->events;
+    const auto& problem = now.report.problem;
+    if (problem != before.report.problem)
+      events.add(problem.empty() ? log_level::info : log_level::warning,
+                 problem.empty() ? "file_store_works" : "file_store_problem",
+                 {}, problem);
+    if (now.why_off != before.why_off)
+      events.add(log_level::info,
+                 now.why_off.empty() ? "uploads_on" : "uploads_off", {},
+                 now.why_off);
+    const auto url = url_in_use(now);
+    if (before.stores.size() > 1 && now.stores.size() == 1)
+      events.add(log_level::info, "files_moved", {}, "all are in " + url);
+    if (!url.empty() && url != url_in_use(before) && !option_url_.empty()
+        && url != option_url_ && !now.stores.back().row.is_local())
+      events.add(log_level::info, "files_option_ignored", {},
+                 "the cluster keeps its files in " + url
+                   + ", and only `caucus admin files move` changes that");
+  }
+
+  caf::result<admin_answer> begin_move(move_files request) {
+    const auto map = services_->settings.map.get();
+    if (!map)
+      return caf::make_error(errc::unavailable);
+    const auto url = files::complete_url(request.to.url);
+    if (!url || !(files::is_bucket(*url) || request.to.url.starts_with('/')))
+      return caf::make_error(
+        errc::bad_request,
+        std::string{"`to` must be an absolute path or s3://BUCKET"});
+    request.to.url = *url;
+    auto layout = map->files;
+    if (auto prepared = manager_.prepare_move(request, layout); !prepared.ok())
+      return caf::make_error(errc::conflict, std::move(prepared.problem));
+    check_at_ = 0; // a take-over may leave the layout as it is
+    return self_->delegate(services_->actors.controller,
+                           layout_change(map->files, layout));
+  }
+
+  store_monitor_actor::pointer self_;
+  services_ptr services_;
+  std::shared_ptr<files::guarded_store> store_;
+  std::string option_url_;
+  files::store_manager manager_;
+  std::uint64_t map_version_ = 0; // at the last step
+  mono_ms check_at_ = 0;
+  bool is_asking_ = false;
+};
+
+} // namespace
+
+store_monitor_actor
+spawn_store_monitor(caf::actor_system& system, services_ptr services,
+                    files::manager_options options,
+                    std::shared_ptr<files::guarded_store> store) {
+  return spawn_blocking<
+    store_monitor_actor::stateful_impl<store_monitor_state>>(
+    system, std::move(services), std::move(options), std::move(store));
+}
+
+} // namespace caucus

@@ -1,0 +1,85 @@
+// Carries the `retention_clock` across restarts of the node.
+#pragma once
+
+#include "actors/maintenance/shard_task.hpp"
+#include "model/limits.hpp"
+#include "storage/rocks/database.hpp"
+
+#include <sstream>
+
+namespace caucus {
+
+/// A part of the maintenance actor.
+class persistent_clock {
+public:
+  explicit persistent_clock(task_context& context)
+    : context_(context), has_past_(context.trusts_clock) {
+    const auto steady = mono_now(context_.self);
+    store_at_ = steady + in_ms(limits::clock_store_interval);
+    std::istringstream text{context_.facts->get(fact).value_or("")};
+    retention_clock::state stored;
+    if (!has_past_ && text >> stored.now >> stored.jump >> stored.waited) {
+      context_.clock.resume(stored, steady);
+      has_past_ = true;
+    }
+  }
+
+  /// A follower needs this too: it must notice a jump before it leads.
+  void tick(mono_ms steady) {
+    if (!has_past_)
+      follow_shards(steady);
+    const auto behind = context_.services->now() - context_.trusted_now();
+    if (has_past_ && behind > in_ms(limits::clock_jump_wait)
+        && steady >= warn_at_) {
+      warn_at_ = steady + in_ms(limits::clock_warning_interval);
+      context_.services->events.add(
+        log_level::warning, "clock_jumped", {},
+        "the date is " + std::to_string(behind / 3'600'000)
+          + " h later than this node last knew. If it is wrong, correct it "
+            "now: within a day of running, retention will follow it");
+    }
+    if (steady >= store_at_) {
+      store_at_ = steady + in_ms(limits::clock_store_interval);
+      has_past_ = true;
+      store();
+    }
+  }
+
+private:
+  static constexpr std::string_view fact = "retention_clock";
+
+  /// A new member, a restored folder and one of rc.1 have only their entries.
+  /// Shards arrive one by one. Once this node leads one, new entries there have
+  /// its own date, and prove nothing.
+  void follow_shards(mono_ms steady) {
+    unix_ms newest = 0;
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
+      newest = std::max(newest, context_.state->last_entry_ms(shard_id{i}));
+      has_past_ = has_past_ || context_.schedule.leads(shard_id{i});
+    }
+    const bool is_first = newest_entry_ == 0;
+    if (newest > newest_entry_ && (is_first || !has_past_)) {
+      newest_entry_ = newest;
+      context_.clock.resume({newest}, steady);
+    }
+    if (newest_entry_ > 0 && (is_first || has_past_))
+      store();
+  }
+
+  /// A failure is harmless: an older time only delays retention.
+  void store() {
+    const auto& state = context_.clock.current();
+    if (context_.services->status.room != disk_room::exhausted)
+      (void)context_.facts->put(fact, std::to_string(state.now) + ' '
+                                        + std::to_string(state.jump) + ' '
+                                        + std::to_string(state.waited));
+  }
+
+  task_context& context_;
+  bool has_past_; // the clock needs nothing from the shards
+  unix_ms newest_entry_ = 0;
+  mono_ms store_at_ = 0;
+  mono_ms warn_at_ = 0;
+};
+
+} // namespace caucus

@@ -1,0 +1,188 @@
+// Decides whether an empty node waits, joins a cluster, or founds one.
+#include "cluster/bootstrap/bootstrap.hpp"
+
+#include "model/limits/cluster.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+namespace caucus::cluster {
+
+namespace {
+
+bootstrap_step wait_for(std::string awaited) {
+  return {.awaited = std::move(awaited)};
+}
+
+/// If the options differ, the highest number holds.
+std::size_t count_expected(const std::map<std::uint64_t, greeting>& voters) {
+  std::uint16_t expected = 0;
+  for (const auto& [folder, voter] : voters)
+    expected = std::max(expected, voter.expected);
+  return expected;
+}
+
+/// Empty: no answer comes from a member of a cluster.
+std::optional<bootstrap_step>
+follow_members(founding_vote& own, const std::vector<greeting>& answers) {
+  const greeting* member = nullptr;
+  for (const auto& answer : answers) {
+    if (answer.cluster == cluster_id{})
+      continue;
+    if (member != nullptr && member->cluster != answer.cluster)
+      return wait_for("an operator to stop one of two clusters of this name");
+    if (member == nullptr || answer.vote.proposal.map.cluster == answer.cluster)
+      member = &answer;
+  }
+  if (member == nullptr)
+    return std::nullopt;
+  if (member->vote.proposal.map.cluster == member->cluster) {
+    own.proposal = member->vote.proposal;
+    own.accepted = member->vote.accepted;
+    own.promised = std::max(own.promised, own.accepted);
+    if (find_initial_member(own.proposal, own.folder) != nullptr)
+      return bootstrap_step{bootstrap_step::kind::found_cluster};
+  }
+  return bootstrap_step{bootstrap_step::kind::join,
+                        "the cluster to admit this node"};
+}
+
+/// Grants each wanted number once, and gives out the lowest free ones.
+void assign_numbers(std::vector<greeting>& nodes) {
+  std::set<node_id> taken;
+  for (auto& node : nodes)
+    if (node.wanted && !taken.insert(*node.wanted).second)
+      node.wanted.reset();
+  std::uint16_t next = 0;
+  for (auto& node : nodes) {
+    while (taken.contains(node_id{next}))
+      ++next;
+    node.row.node = node.wanted ? *node.wanted : node_id{next++};
+  }
+}
+
+} // namespace
+
+const node_row* find_initial_member(const initial_cluster& initial,
+                                    std::uint64_t folder) {
+  for (std::size_t i = 0; i < initial.folders.size(); ++i)
+    if (initial.folders[i] == folder)
+      return &initial.map.nodes.at(i);
+  return nullptr;
+}
+
+bootstrap::bootstrap(mono_ms listen_until, proposal_completer complete)
+  : listen_until_(listen_until), complete_(std::move(complete)) {}
+
+bootstrap_step bootstrap::end_round(greeting& self,
+                                    const std::vector<greeting>& answers,
+                                    bool has_silent_node, mono_ms now) {
+  const auto missing = find_missing(answers, now);
+  if (auto step = follow_members(self.vote, answers))
+    return *step;
+  if (self.expected == 0)
+    return wait_for("a cluster: without --bootstrap-expect it founds none");
+  voter_map voters{{self.vote.folder, self}};
+  for (const auto& answer : answers)
+    if (answer.expected != 0)
+      voters.emplace(answer.vote.folder, answer);
+  if (const auto expected = count_expected(voters); voters.size() < expected) {
+    majority_lost_since_.reset();
+    return wait_for("a cluster, or " + std::to_string(expected - voters.size())
+                    + " more of " + std::to_string(expected) + " empty nodes");
+  }
+  if (!missing.empty())
+    return wait_for(missing + " to answer again");
+  if (has_silent_node || now < listen_until_)
+    return wait_for("an existing cluster to answer");
+  return cast_vote(self.vote, voters, now);
+}
+
+/// A lost answer must not shrink the quorum, nor a restart hide a cluster.
+/// Returns the address of a node that has only just fallen silent, if any.
+std::string bootstrap::find_missing(const std::vector<greeting>& answers,
+                                    mono_ms now) {
+  std::erase_if(seen_, [now](const auto& item) {
+    return now >= item.second.remembered_until;
+  });
+  auto missing = seen_;
+  for (const auto& answer : answers) {
+    missing.erase(answer.vote.folder);
+    seen_[answer.vote.folder]
+      = {answer.row.cluster_address,
+         now
+           + in_ms(answer.cluster == cluster_id{}
+                     ? limits::bootstrap_voter_timeout
+                     : limits::bootstrap_member_timeout)};
+  }
+  return missing.empty() ? "" : missing.begin()->second.address;
+}
+
+bootstrap_step bootstrap::cast_vote(founding_vote& own, const voter_map& voters,
+                                    mono_ms now) {
+  const auto all_have = [&](ballot founding_vote::*field) {
+    return std::ranges::all_of(voters, [&](const auto& item) {
+      return item.second.vote.*field == own.promised;
+    });
+  };
+  auto newest = own;
+  for (const auto& [folder, voter] : voters) {
+    own.promised = std::max(own.promised, voter.vote.promised);
+    if (voter.vote.accepted > newest.accepted)
+      newest = voter.vote;
+  }
+  if (newest.accepted == own.promised)
+    own = {own.folder, own.promised, own.promised, newest.proposal};
+
+  const auto& folders = newest.proposal.folders;
+  const auto present = std::ranges::count_if(
+    folders, [&](std::uint64_t folder) { return voters.contains(folder); });
+  const bool can_elect = 2 * present > std::ssize(folders);
+  if (can_elect && all_have(&founding_vote::accepted)
+      && find_initial_member(own.proposal, own.folder) != nullptr)
+    return {bootstrap_step::kind::found_cluster};
+  if (can_elect || folders.empty())
+    majority_lost_since_.reset();
+  else if (!majority_lost_since_)
+    majority_lost_since_ = now;
+  // The missing initial members may be a cluster by now, or be lost for ever.
+  if (majority_lost_since_
+      && now < *majority_lost_since_ + in_ms(limits::bootstrap_member_timeout))
+    return wait_for("the nodes with which this founding began");
+
+  if (voters.begin()->first == own.folder) { // the lowest id is the founder
+    const bool has_proposed = own.accepted == own.promised;
+    if (own.promised.founder != own.folder || (has_proposed && !can_elect))
+      own.promised = {own.promised.number + 1, own.folder};
+    else if (!has_proposed && all_have(&founding_vote::promised))
+      own = {own.folder, own.promised, own.promised,
+             can_elect ? newest.proposal : draft_proposal(voters)};
+  }
+  return wait_for("all nodes to reach each other and to agree");
+}
+
+initial_cluster bootstrap::draft_proposal(const voter_map& voters) const {
+  std::vector<greeting> nodes;
+  for (const auto& [folder, voter] : voters)
+    nodes.push_back(voter);
+  const auto oldest = std::ranges::min(
+    nodes, {}, [](const greeting& node) { return node.program.highest; });
+  std::ranges::sort(
+    nodes, {}, [](const greeting& node) { return node.row.cluster_address; });
+  assign_numbers(nodes);
+  std::ranges::sort(nodes, {},
+                    [](const greeting& node) { return node.row.node; });
+  nodes.resize(std::min(count_expected(voters), limits::replicas_wanted));
+  initial_cluster draft;
+  draft.map.version = 1; // older than any map from the control group's log
+  draft.map.format = {oldest.program.highest, oldest.program.shards};
+  for (const auto& node : nodes) {
+    draft.map.nodes.push_back(node.row);
+    draft.folders.push_back(node.vote.folder);
+  }
+  complete_(draft);
+  return draft;
+}
+
+} // namespace caucus::cluster

@@ -1,0 +1,80 @@
+// Decides whether a node's disk is fit to lead and to take writes.
+#pragma once
+
+#include "model/ids.hpp"
+#include "model/time.hpp"
+#include "support/version_marks.hpp"
+
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <limits>
+#include <map>
+
+namespace caucus {
+
+/// Why a node should not lead now. Nodes send these numbers: never renumber.
+enum class lead_obstacle : std::uint8_t {
+  none = 0,
+  slow_disk = 1, // a write has taken limits::disk_slow or longer
+  low_disk = 2,  // less than --min-free is free on the disk
+  stopping = 3,
+  last = stopping,
+};
+
+constexpr auto added_values(lead_obstacle) {
+  return std::array{added_value{lead_obstacle::stopping, 3}};
+}
+
+/// Has only the nodes that should not lead.
+using lead_obstacles = std::map<node_id, lead_obstacle>;
+
+/// How much room is left on a node's disk.
+enum class disk_room : std::uint8_t {
+  enough,
+  low, // less than --min-free is free: leaders refuse commands that add data
+  exhausted, // see limits::free_bytes_min: the node writes nothing
+};
+
+/// The name for log lines, for example `slow_disk`.
+[[nodiscard]] const char* name_of(lead_obstacle obstacle) noexcept;
+
+} // namespace caucus
+
+namespace caucus::cluster {
+
+/// One measurement of the disk.
+struct disk_facts {
+  /// Age of the oldest write that has not finished.
+  std::chrono::milliseconds oldest_write{};
+  std::uint64_t free = 0; // bytes that the node may still write
+};
+
+/// Measures unfinished writes, because a write on a stuck disk never finishes.
+/// A slow disk counts as healthy after limits::disk_recovery_min without a slow
+/// write. Each relapse doubles that time, so that leadership does not go back
+/// and forth. A full disk counts as healthy when the free space exceeds the
+/// minimum by a quarter.
+class disk_health {
+public:
+  /// `min_free` is in bytes. 0 turns the check of free space off.
+  explicit disk_health(std::uint64_t min_free) noexcept : min_free_(min_free) {}
+
+  void look(const disk_facts& seen, mono_ms now) noexcept;
+
+  [[nodiscard]] lead_obstacle obstacle() const noexcept;
+  [[nodiscard]] disk_room room() const noexcept { return room_; }
+
+private:
+  void check_latency(const disk_facts& seen, mono_ms now) noexcept;
+  void check_free_space(std::uint64_t free) noexcept;
+
+  std::uint64_t min_free_;
+  bool slow_ = false;
+  mono_ms slow_at_ = 0; // when the last slow write was seen
+  mono_ms well_at_ = std::numeric_limits<mono_ms>::min() / 2;
+  mono_ms recovery_ = 0; // how long a slow disk must be well
+  disk_room room_ = disk_room::enough;
+};
+
+} // namespace caucus::cluster

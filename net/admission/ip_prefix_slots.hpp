@@ -1,0 +1,58 @@
+// A pool of slots, of which each site gets a share.
+#pragma once
+
+#include "model/limits/shares.hpp"
+#include "net/admission/client_address.hpp"
+
+#include <memory>
+#include <mutex>
+#include <unordered_map>
+
+namespace caucus::net {
+
+/// Thread safe. Must outlive its slots.
+class ip_prefix_slots {
+  struct releaser {
+    address_key prefix;
+    void operator()(ip_prefix_slots* pool) const { pool->release(prefix); }
+  };
+
+public:
+  /// Is held until it is destroyed.
+  using slot = std::unique_ptr<ip_prefix_slots, releaser>;
+
+  /// `reserve`: further slots, only for the first few of each site.
+  explicit ip_prefix_slots(fair_share share, std::size_t reserve = 0)
+    : share_(share), reserve_(reserve) {}
+
+  /// Null: the site of this address has its share already.
+  [[nodiscard]] slot acquire(address_key address) {
+    const auto prefix = ip_prefix_of(address);
+    std::lock_guard lock{mutex_};
+    const auto found = held_.find(prefix);
+    const auto held = found == held_.end() ? 0 : found->second;
+    const bool is_reserved = held < limits::reserved_slots_per_ip_prefix
+                             && used_ < share_.size + reserve_;
+    if (!is_reserved && !share_.allows(held, used_))
+      return {};
+    ++held_[prefix];
+    ++used_;
+    return {this, {prefix}};
+  }
+
+private:
+  void release(address_key prefix) {
+    std::lock_guard lock{mutex_};
+    --used_;
+    if (--held_[prefix] == 0)
+      held_.erase(prefix);
+  }
+
+  const fair_share share_;
+  const std::size_t reserve_;
+  std::mutex mutex_;
+  std::unordered_map<address_key, std::size_t> held_; // guarded by mutex_
+  std::size_t used_ = 0;                              // guarded by mutex_
+};
+
+} // namespace caucus::net

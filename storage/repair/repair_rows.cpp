@@ -1,0 +1,360 @@
+// Repair: fills gaps in the Raft logs and in conversations.
+#include "model/limits.hpp"
+#include "model/snowflake.hpp"
+#include "storage/format/checksum.hpp"
+#include "storage/format/keys.hpp"
+#include "storage/format/records.hpp"
+#include "storage/repair/repair_steps.hpp"
+#include "storage/rocks/stop_if.hpp"
+
+#include <rocksdb/db.h>
+#include <rocksdb/write_batch.h>
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <vector>
+
+namespace caucus::storage {
+
+namespace {
+
+std::string in_shard(shard_id shard, const std::string& problem) {
+  return "shard " + std::to_string(shard.value()) + ": " + problem;
+}
+
+/// For example "3" or "3 to 5".
+std::string span_text(std::uint64_t first, std::uint64_t last) {
+  return std::to_string(first)
+         + (last > first ? " to " + std::to_string(last) : std::string{});
+}
+
+/// Empty if the row is missing or damaged.
+template <class Row>
+std::optional<Row> find(const rocks_handles& handles,
+                        rocksdb::ColumnFamilyHandle* family,
+                        const std::string& key) {
+  std::optional<Row> row;
+  return read_row(handles, family, key, row).ok() ? row : std::nullopt;
+}
+
+std::optional<shard_state> find_state(const rocks_handles& handles,
+                                      shard_id shard) {
+  return find<shard_state>(handles, handles.data, shard_state_key(shard));
+}
+
+/// Calls `visit(key, value)` for all rows in [begin, end).
+template <class Visit>
+void visit_all(const rocks_handles& handles,
+               rocksdb::ColumnFamilyHandle* family, const std::string& begin,
+               const std::string& end, Visit visit) {
+  stop_if(visit_rows(handles, family, begin, end,
+                     [&](std::string_view key, std::string_view value) {
+                       visit(key, value);
+                       return true;
+                     }));
+}
+
+/// Writes the lost state row of existing tables: they contain the whole log.
+/// Without tables and snapshot, the next start applies the log from entry 1.
+void restore_state(const rocks_handles& handles, shard_id shard,
+                   repair_report& report) {
+  const raft_keys keys{shard};
+  const auto generation = newest_generation(handles, shard);
+  const auto snapshot = find_snapshot(handles, shard);
+  if (!generation && !snapshot)
+    return;
+  auto now = shard_state::at(snapshot.value_or(snapshot_meta{}),
+                             generation.value_or(first_generation));
+  visit_all(handles, handles.raft, keys.entry(now.applied), keys.entries_end(),
+            [&now](std::string_view key, std::string_view value) {
+              entry_view entry;
+              if (!decode(value, entry))
+                return;
+              now.applied
+                = std::max(now.applied, log_index{last_number_of(key)});
+              now.term = std::max(now.term, entry.term);
+              if (entry.kind == entry_kind::change) {
+                now.configuration = entry.payload;
+                now.configuration_index = now.applied;
+              }
+            });
+  if (now.applied == log_index{})
+    return;
+  if (generation)
+    report.mended.push_back(in_shard(shard, "its applied index"));
+  else
+    report.gone.push_back(
+      in_shard(shard, "all rows of its tables, if it had any"));
+  stop_if(status_of(
+    handles.db->Put({}, handles.data, shard_state_key(shard), encode(now))));
+}
+
+/// The value of an entry that does nothing.
+std::string barrier(log_term term) {
+  const auto frame = frame_of(make_barrier({}, term));
+  return frame.head + frame.tail;
+}
+
+/// The value of entry 1, for tables that have applied nothing else.
+std::string first_entry_of(const shard_state& state) {
+  const auto frame = frame_of(
+    log_entry{state.applied, state.term, entry_kind::change,
+              std::make_shared<const std::string>(state.configuration)});
+  return frame.head + state.configuration + frame.tail;
+}
+
+void repair_log(const rocks_handles& handles, shard_id shard,
+                repair_report& report) {
+  const raft_keys keys{shard};
+  const auto state = find_state(handles, shard);
+  const auto now = state.value_or(shard_state{});
+  rocksdb::WriteBatch changes;
+  auto term = now.term;
+  auto next = now.applied.value() + 1;
+  const auto take = [&](std::string_view key, std::string_view value) {
+    const auto index = last_number_of(key);
+    entry_view entry;
+    if (!decode(value, entry))
+      return; // treat it as missing
+    if (next < index)
+      report_entries(report, shard, next, index - 1);
+    for (; next < index; ++next)
+      changes.Put(handles.raft, keys.entry(log_index{next}), barrier(term));
+    next = index + 1;
+    term = std::max(term, entry.term);
+  };
+  visit_all(handles, handles.raft, keys.entry(log_index{next}),
+            keys.entries_end(), take);
+  if (now.configuration_index == log_index{1} && now.applied == log_index{1}) {
+    // C-Raft would never send a snapshot at index 1 to a new replica.
+    changes.Put(handles.raft, keys.entry(now.applied), first_entry_of(now));
+  } else if (state) { // no older entry is needed, so none can be missing
+    changes.Put(handles.raft, keys.snapshot(), encode(now.as_snapshot()));
+    changes.DeleteRange(handles.raft, keys.entry(log_index{0}),
+                        keys.entry(log_index{now.applied.value() + 1}));
+  }
+  const auto hard = find<hard_state>(handles, handles.raft, keys.hard_state());
+  if (term > hard.value_or(hard_state{}).term)
+    changes.Put(handles.raft, keys.hard_state(),
+                encode(hard_state{.term = term}));
+  stop_if(status_of(handles.db->Write({}, &changes)));
+}
+
+/// Repairs the tables of one shard.
+class table_repairer {
+public:
+  table_repairer(const rocks_handles& handles, shard_id shard,
+                 data_generation generation, repair_report& report)
+    : handles_(handles), shard_(shard), keys_(shard, generation),
+      report_(report) {}
+
+  void run() {
+    visit_all(
+      handles_, handles_.data, keys_.begin(), keys_.end(),
+      [&](std::string_view key, std::string_view value) { check(key, value); });
+    write();
+    std::vector<conversation_row> convs;
+    visit_all(handles_, handles_.data, keys_.begin_of(data_table::conversation),
+              keys_.end_of_table(data_table::conversation),
+              [&](std::string_view key, std::string_view value) {
+                if (decode(value, convs.emplace_back()))
+                  convs.back().conv = conv_id{std::string{name_in(key)}};
+                else
+                  convs.pop_back();
+              });
+    for (const auto& conv : convs)
+      fill(conv);
+    write();
+  }
+
+private:
+  void write() {
+    stop_if(status_of(handles_.db->Write({}, &changes_)));
+    changes_.Clear();
+  }
+
+  /// What follows the head of a key, up to a zero byte.
+  [[nodiscard]] std::string_view name_in(std::string_view key) const {
+    const auto names = rest_of(key, keys_.begin_of(data_table::conversation));
+    return names.substr(0, names.find('\0'));
+  }
+
+  /// Removes a damaged row, and finds messages without a conversation.
+  void check(std::string_view key, std::string_view value) {
+    const auto table = table_of(key).value_or(data_table::shard_state);
+    const bool is_damaged = !unseal(value);
+    if (is_damaged)
+      changes_.Delete(handles_.data, {key.data(), key.size()});
+    // `fill` reports missing entries.
+    if (table == data_table::message || table == data_table::change) {
+      const conv_id conv{std::string{name_in(key)}};
+      if (conv != conv_
+          && !find<conversation_row>(handles_, handles_.data,
+                                     keys_.conversation(conv)))
+        check_leftovers(conv);
+      conv_ = conv;
+    } else if (is_damaged) {
+      auto name
+        = std::string{rest_of(key, keys_.begin_of(data_table::conversation))};
+      std::replace_if(
+        name.begin(), name.end(), [](char c) { return c < ' '; }, ' ');
+      report_.gone.push_back(in_shard(
+        shard_, "row \"" + name + "\" of table "
+                  + std::to_string(static_cast<unsigned>(table))
+                  + " (storage_format.md) was damaged and is removed"));
+    }
+  }
+
+  /// `conv` has messages, but no row of its own. If it was deleted, its
+  /// messages have come back, because the deletion of their range was damaged.
+  void check_leftovers(const conv_id& conv) {
+    if (find<former_row>(handles_, handles_.data, keys_.former(conv)))
+      erase_entries(conv, message_seq{UINT64_MAX});
+    else
+      report_.gone.push_back(
+        in_shard(shard_, "conversation " + conv.value() + " itself"));
+  }
+
+  void erase_entries(const conv_id& conv, message_seq before) {
+    for (const auto table : entry_tables)
+      changes_.DeleteRange(handles_.data, keys_.entry(table, conv, {}),
+                           keys_.entry(table, conv, before));
+  }
+
+  /// Visits the entries of both tables that are not damaged, in order.
+  template <class Visit>
+  void visit_entries(const conversation_row& conv, Visit visit) {
+    auto next = conv.first_seq;
+    const auto take = [&](std::string_view key, std::string_view value) {
+      conv_entry entry;
+      const message_seq seq{last_number_of(key)};
+      next = next_seq(seq);
+      if (!decode(value, entry))
+        return;
+      entry.seq = seq;
+      visit(std::move(entry));
+    };
+    const auto take_changes = [&](message_seq end) {
+      if (next < end)
+        visit_all(handles_, handles_.data, keys_.change(conv.conv, next),
+                  keys_.change(conv.conv, end), take);
+    };
+    visit_all(handles_, handles_.data, keys_.message(conv.conv, next),
+              keys_.message(conv.conv, next_seq(conv.head)),
+              [&](std::string_view key, std::string_view value) {
+                take_changes(message_seq{last_number_of(key)});
+                take(key, value);
+              });
+    take_changes(next_seq(conv.head));
+  }
+
+  /// Fills gaps with harmless entries. Clients would wait for ever for an entry
+  /// that does not exist.
+  void fill(const conversation_row& conv) {
+    if (conv.first_seq > message_seq{1}) // leftovers, such as of a deleted one
+      erase_entries(conv.conv, conv.first_seq);
+    // The last one seen or filled in.
+    conv_entry before{.seq = previous_seq(conv.first_seq)};
+    message_seq target; // the newest message so far
+    const auto fill_up_to = [&](std::uint64_t end, std::uint64_t messages) {
+      if (before.seq.value() + 1 < end)
+        report_.gone.push_back(
+          in_shard(shard_, "conversation " + conv.conv.value() + ", messages "
+                             + span_text(before.seq.value() + 1, end - 1)));
+      while (before.seq.value() + 1 < end) {
+        before = filler(conv, before, messages, target);
+        changes_.Put(handles_.data,
+                     keys_.entry(table_for(before), conv.conv, before.seq),
+                     encode(before));
+      }
+    };
+    visit_entries(conv, [&](conv_entry entry) {
+      fill_up_to(entry.seq.value(),
+                 entry.ordinal - (entry.is_counted() ? 1 : 0));
+      if (entry.is_message())
+        target = entry.seq;
+      before = std::move(entry);
+    });
+    fill_up_to(conv.head.value() + 1, conv.ordinal);
+  }
+
+  /// Makes the entry after `before`: a deleted message while the count of
+  /// messages is too low, otherwise an edit that changes nothing.
+  static conv_entry filler(const conversation_row& conv,
+                           const conv_entry& before, std::uint64_t messages,
+                           message_seq& target) {
+    conv_entry entry{.seq = message_seq{before.seq.value() + 1},
+                     .id = message_id{before.id.value() + 1},
+                     .from = conv.creator,
+                     .ordinal = before.ordinal,
+                     .added_at = before.added_at};
+    if (entry.ordinal < messages || target == message_seq{}) {
+      ++entry.ordinal;
+      entry.content
+        = tombstone_entry{.cid = "lost-" + std::to_string(entry.seq.value()),
+                          .deleted_ms = snowflake::time_of(entry.id)};
+      target = entry.seq;
+    } else {
+      entry.content = edit_entry{target};
+    }
+    return entry;
+  }
+
+  const rocks_handles& handles_;
+  shard_id shard_;
+  data_keys keys_;
+  repair_report& report_;
+  rocksdb::WriteBatch changes_;
+  conv_id conv_; // of the last message that `check` has seen
+};
+
+} // namespace
+
+std::optional<data_generation> newest_generation(const rocks_handles& handles,
+                                                 shard_id shard) {
+  const auto end = shard_end(shard);
+  const rocksdb::Slice upper{end};
+  rocksdb::ReadOptions options;
+  options.iterate_upper_bound = &upper;
+  std::unique_ptr<rocksdb::Iterator> row{
+    handles.db->NewIterator(options, handles.data)};
+  row->SeekToLast();
+  const auto position
+    = row->Valid() ? generation_of(row->key().ToStringView()) : std::nullopt;
+  if (!position || position->first != shard
+      || position->second == data_generation{})
+    return std::nullopt;
+  return position->second;
+}
+
+void report_entries(repair_report& report, shard_id shard, std::uint64_t first,
+                    std::uint64_t last, const std::string& problem) {
+  report.gone.push_back(in_shard(shard, "entries " + span_text(first, last)
+                                          + " of its log " + problem));
+}
+
+std::optional<snapshot_meta> find_snapshot(const rocks_handles& handles,
+                                           shard_id shard) {
+  return find<snapshot_meta>(handles, handles.raft,
+                             raft_keys{shard}.snapshot());
+}
+
+void repair_logs(const rocks_handles& handles, repair_report& report) {
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
+    const shard_id shard{i};
+    if (!find_state(handles, shard))
+      restore_state(handles, shard, report);
+    repair_log(handles, shard, report);
+  }
+}
+
+void repair_tables(const rocks_handles& handles, repair_report& report) {
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
+    const shard_id shard{i};
+    const auto state = find_state(handles, shard).value_or(shard_state{});
+    table_repairer{handles, shard, state.generation, report}.run();
+  }
+}
+
+} // namespace caucus::storage

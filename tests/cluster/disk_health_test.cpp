@@ -1,0 +1,129 @@
+// Tests when a node must not lead because of its disk, and when it may again.
+#include "cluster/disk_health.hpp"
+#include "cluster/slots.hpp"
+#include "model/limits.hpp"
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+
+namespace disk_health_test {
+
+using namespace caucus;
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr std::uint64_t min_free = 1000;
+
+/// A disk that is checked as often as the disk guard does.
+struct disk {
+  /// Repeats the same measurement for the given time.
+  void watch(std::chrono::milliseconds time, std::chrono::milliseconds oldest) {
+    for (auto passed = 0ms; passed < time;
+         passed += limits::disk_look_interval) {
+      now += std::chrono::milliseconds{limits::disk_look_interval}.count();
+      judge.look({oldest, free}, now);
+    }
+  }
+
+  cluster::disk_health judge{min_free};
+  mono_ms now = 1000;
+  std::uint64_t free = 10 * min_free;
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(disk,
+                  "a write that takes a second is reported before it ends") {
+  watch(1s, 999ms);
+  CHECK(judge.obstacle() == lead_obstacle::none);
+  watch(250ms, 1000ms);
+  CHECK(judge.obstacle() == lead_obstacle::slow_disk);
+  CHECK(judge.room() == disk_room::enough); // followers continue to write
+}
+
+TEST_CASE_FIXTURE(
+  disk, "a slow disk counts as healthy after some time without a slow write") {
+  watch(250ms, 5s);
+  watch(limits::disk_recovery_min - 500ms, 0ms);
+  CHECK(judge.obstacle() == lead_obstacle::slow_disk);
+  SUBCASE("it is healthy then") {
+    watch(500ms, 0ms);
+    CHECK(judge.obstacle() == lead_obstacle::none);
+  }
+  SUBCASE("a slow write restarts the time") {
+    watch(250ms, 300ms);
+    watch(limits::disk_recovery_min - 500ms, 0ms);
+    CHECK(judge.obstacle() == lead_obstacle::slow_disk);
+  }
+}
+
+TEST_CASE_FIXTURE(disk, "each relapse doubles the time, up to a limit") {
+  const auto time_to_recover = [this] {
+    watch(250ms, 1s);
+    auto time = 0ms;
+    while (judge.obstacle() != lead_obstacle::none) {
+      watch(250ms, 0ms);
+      time += 250ms;
+    }
+    return time;
+  };
+  for (auto time = limits::disk_recovery_min; time < 256s; time *= 2)
+    CHECK(time_to_recover() == time);
+  CHECK(time_to_recover() == 256s);
+  CHECK(time_to_recover() == limits::disk_recovery_max);
+  CHECK(time_to_recover() == limits::disk_recovery_max);
+  watch(limits::disk_relapse_time, 0ms);
+  CHECK(time_to_recover() == limits::disk_recovery_min);
+}
+
+TEST_CASE_FIXTURE(
+  disk,
+  "writes are refused below the minimum, until 25 % more than that is free") {
+  const auto room_at = [this](std::uint64_t bytes) {
+    free = bytes;
+    watch(250ms, 0ms);
+    CHECK((judge.obstacle() == lead_obstacle::none)
+          == (judge.room() == disk_room::enough));
+    return judge.room();
+  };
+  CHECK(room_at(1000) == disk_room::enough);
+  CHECK(room_at(999) == disk_room::low);
+  CHECK(room_at(1249) == disk_room::low);
+  CHECK(room_at(1250) == disk_room::enough);
+  CHECK(room_at(1000) == disk_room::enough);
+  CHECK(room_at(250) == disk_room::low);
+  CHECK(room_at(249) == disk_room::exhausted);
+  CHECK(room_at(311) == disk_room::exhausted);
+  CHECK(room_at(312) == disk_room::low);
+  CHECK(room_at(2000) == disk_room::enough);
+}
+
+TEST_CASE("without a minimum, the whole disk is used") {
+  cluster::disk_health judge{0};
+  judge.look({0ms, 0}, 1);
+  CHECK(judge.room() == disk_room::enough);
+}
+
+TEST_CASE("a node hands over a few groups at a time") {
+  cluster::leadership_transfer_slots slots;
+  std::uint16_t begun = 0;
+  while (slots.enter(shard_id{begun}, 1))
+    ++begun;
+  CHECK(begun == limits::leadership_transfers_max);
+  CHECK_FALSE(slots.enter(shard_id{0}, 1)); // this group is being handed over
+  CHECK(slots.leave(shard_id{0}));
+  CHECK_FALSE(slots.leave(shard_id{0}));
+  CHECK(slots.enter(shard_id{50}, 2));
+  CHECK_FALSE(slots.enter(shard_id{51}, 2));
+  // If a successor never takes over, its slot becomes free after a while.
+  const auto at
+    = 1
+      + std::chrono::milliseconds{limits::leadership_transfer_timeout}.count();
+  CHECK_FALSE(slots.has(shard_id{1}, at));
+  CHECK(slots.has(shard_id{50}, at));
+  CHECK(slots.enter(shard_id{51}, at));
+}
+
+} // namespace disk_health_test

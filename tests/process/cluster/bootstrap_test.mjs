@@ -1,0 +1,128 @@
+// Real nodes with --bootstrap-expect. tests/cluster/bootstrap/ simulates the orders and the faults.
+import assert from "node:assert/strict";
+import { cpSync, existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { describe, test } from "node:test";
+import { caucus } from "../lib/caucus.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { Node, freePort, tempDir } from "../lib/node.mjs";
+import { until } from "../lib/wait.mjs";
+
+function newCluster(t) {
+  const cluster = new Cluster();
+  t.after(() => cluster.remove());
+  return cluster;
+}
+
+const says = (node, pattern) => until(() => `${pattern} in:\n${node.said}`, () => pattern.test(node.said));
+const status = (node) => caucus("admin", "status", "--data", node.data);
+
+/// Returns the folder of a single node that has run, and has these users.
+async function singleFolder(...users) {
+  const node = await Node.start();
+  try {
+    await node.accounts(...users);
+    await until("the node to be in its map", async () => (await status(node)).code === 0);
+  } finally {
+    await node.stop();
+  }
+  return node.data;
+}
+
+describe("founding", { concurrency: true }, () => {
+  test("nodes wait for the third, and the cluster survives the loss of a founder's disk", async (t) => {
+    const cluster = newCluster(t);
+    const launch = (number) => cluster.launch({ expect: 3, args: ["--node", `${number}`] });
+    const [first, second] = [await launch(0), await launch(1)];
+    const waits = /waiting for a cluster, or 1 more of 3 empty nodes; found 127.0.0.1:\d+ \(empty\)/;
+    await says(first, waits);
+    assert.equal((await fetch(`${first.http}/healthz`)).status, 200);
+    assert.match(await first.readiness(), waits);
+    assert.match((await status(first)).text, waits);
+
+    await launch(2);
+    await says(first, /msg=founded/);
+    await first.kill();
+    rmSync(first.data, { recursive: true });
+    first.launch();
+    await cluster.ready();
+    await second.register("ann");
+    await first.login("ann");
+    assert.equal(first.number, 3);
+    assert.equal(new Set(cluster.nodes.flatMap(({ said }) => said.match(/cluster=\w+/g))).size, 1);
+  });
+
+  test("a used node grows, an unused folder is set aside, and a second used one or an old copy is refused", async (t) => {
+    const cluster = newCluster(t);
+    const folders = await Promise.all([singleFolder("ann"), singleFolder(), singleFolder("bob")]);
+    const launch = (data) => cluster.launch({ expect: 3, data, files: null });
+    const snapshot = tempDir();
+    cpSync(folders[0], snapshot, { recursive: true });
+    const used = await launch(folders[0]);
+    const unused = await launch(folders[1]);
+    await cluster.ready();
+    await unused.login("ann");
+    assert(existsSync(join(unused.data, "unused-1/db")));
+
+    const rival = await launch(folders[2]);
+    await says(rival, /has data of its own.*move this folder away/);
+    await until("it to end", () => !rival.alive);
+    rival.args = [];
+    await rival.up();
+    await rival.login("bob");
+
+    await used.kill();
+    const stale = await launch(snapshot);
+    await says(stale, /the data folder is an old copy/);
+    await until("it to end", () => !stale.alive);
+  });
+
+  test("a node without users keeps a changed setting when it gets cluster options", async (t) => {
+    const cluster = newCluster(t);
+    const single = await Node.start();
+    t.after(() => single.remove());
+    const { code, text } = await caucus("admin", "settings", "registration", "closed", "--data", single.data);
+    assert.equal(code, 0, text);
+    await single.stop();
+    const grown = await cluster.launch({ expect: 3, data: single.data, files: null });
+    await grown.ready();
+    await assert.rejects(grown.register("ann"), /forbidden/);
+  });
+
+  test("the copy of a folder refuses to start, or ends when it meets the original", async (t) => {
+    const cluster = newCluster(t);
+    const [data, copied] = [await singleFolder("ann"), tempDir()];
+    cpSync(data, copied, { recursive: true });
+    const links = `127.0.0.1:${await freePort()}`;
+    const original = await cluster.launch({ expect: 3, data, files: null, args: ["--discovery-seed", links] });
+    await original.ready();
+    const copy = await cluster.launch({ expect: 3, data: copied, files: null, links, args: ["--discovery-multicast", "off"] });
+    await copy.ends();
+    assert.match(copy.said, /msg=duplicate_node/);
+    copy.args.push("--discovery-seed", /address=(\S+)/.exec(original.said)[1]);
+    copy.launch();
+    await says(copy, /caucusd: the node at \S+ runs with a copy/);
+    await until("it to end", () => !copy.alive);
+    await original.login("ann");
+  });
+
+  test("two clusters of one name are critical, if one has the other as a seed", async (t) => {
+    const cluster = newCluster(t);
+    const links = `127.0.0.1:${await freePort()}`;
+    const alone = { begins: true, files: null, args: ["--discovery-multicast", "off"] };
+    await cluster.launch({ ...alone, links });
+    const other = await cluster.launch(alone);
+    await cluster.ready();
+    await other.stop();
+    other.args.push("--discovery-seed", links);
+    await other.up();
+    for (const node of cluster.nodes) {
+      await says(node, /msg=another_cluster_of_this_name/);
+      await until("a critical status", async () => {
+        const { health, problems } = await cluster.status(node);
+        return health === "critical" && problems.join().includes("another cluster");
+      });
+      assert.equal((await cluster.status(node)).nodes.length, 1);
+    }
+  });
+});
