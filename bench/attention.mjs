@@ -14,8 +14,7 @@ const rows = [];
 
 /// Each count gets a new node, because some include all that the node does.
 async function measure(count, sizes) {
-  const node = await Node.start(
-    { args: ["--commands-per-second", "0", "--user-commands-per-second", "0"] });
+  const node = await Node.start({ args: ["--commands-per-second", "0", "--user-commands-per-second", "0"] });
   return count(node, sizes).finally(() => node.remove());
 }
 
@@ -34,8 +33,11 @@ for (const people of sized([50, 100], [10])) {
   addRow(`a message to ${people} people, traffic`, bytes / 1000, "KB", people / 2);
 }
 
-const large = await measure(countMessageMarks,
-  { people: sized(1000, 10), readers: sized(200, 2), spreadMs: sized(3000, 0) });
+const large = await measure(countMessageMarks, {
+  people: sized(1000, 10),
+  readers: sized(200, 2),
+  spreadMs: sized(3000, 0),
+});
 addRow("a message to 1000 people, 200 read it", large.logEntries, "log entries", 10);
 addRow("a message to 1000 people, mark.delivered", large.deliveredMarks, "commands", 0);
 

@@ -5,6 +5,7 @@ again. Takes about 7 minutes.
 
 Usage: python3 bench/choose.py BUILD_DIR        (or ./dev bench --choose)
 """
+
 import concurrent.futures
 import http.client
 import json
@@ -21,8 +22,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[1]
 IS_SMOKE_TEST = bool(os.environ.get("CAUCUS_TEST_SMOKE"))
 WRITERS, AWAY_S, KILLED_AFTER_S, END_S = (2, 2, 2, 3) if IS_SMOKE_TEST else (8, 60, 80, 90)
 PAUSE_S = 0.005  # between two messages of one writer
-PEERS = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache",
-                     "caucus/peers/debian/usr")
+PEERS = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "caucus/peers/debian/usr")
 
 
 class Refused(Exception):
@@ -31,8 +31,8 @@ class Refused(Exception):
 
 def free_ports(count):
     return subprocess.run(
-        ["bash", "-c", f'. "{ROOT}/scripts/lib.sh"; free_ports {count}'],
-        check=True, capture_output=True, text=True).stdout.split()
+        ["bash", "-c", f'. "{ROOT}/scripts/lib.sh"; free_ports {count}'], check=True, capture_output=True, text=True
+    ).stdout.split()
 
 
 class Server:
@@ -43,27 +43,44 @@ class Server:
         self.folder, self.processes = folder, []
         listen = ["--listen", f"127.0.0.1:{self.port}"]
         if redis_settings is None:
-            self.store = [build / "caucusd", "--data", folder / "data", *listen,
-                          "--connections-per-user", "0", "--commands-per-second",
-                          "0", "--user-commands-per-second", "0"]
+            self.store = [
+                build / "caucusd",
+                "--data",
+                folder / "data",
+                *listen,
+                "--connections-per-user",
+                "0",
+                "--commands-per-second",
+                "0",
+                "--user-commands-per-second",
+                "0",
+            ]
             self.start_store()
         else:
             program = shutil.which("redis-server") or PEERS / "bin/redis-server"
-            self.store = [program, "--port", self.redis_port, "--bind",
-                          "127.0.0.1", "--dir", folder, *redis_settings]
+            self.store = [program, "--port", self.redis_port, "--bind", "127.0.0.1", "--dir", folder, *redis_settings]
             self.start_store()
             self.wait_for(self.redis_port)
-            self.run([build / "caucus-redis", *listen, "--redis",
-                      f"127.0.0.1:{self.redis_port}", "--connections-per-user",
-                      "0", "--user-commands-per-second", "0"])
+            self.run(
+                [
+                    build / "caucus-redis",
+                    *listen,
+                    "--redis",
+                    f"127.0.0.1:{self.redis_port}",
+                    "--connections-per-user",
+                    "0",
+                    "--user-commands-per-second",
+                    "0",
+                ]
+            )
         self.wait_for(self.port)
 
     def run(self, command):
         libraries = ":".join(map(str, PEERS.glob("lib/*-linux-gnu")))
         with open(self.folder / "log", "a", encoding="utf-8") as log:
             process = subprocess.Popen(
-                list(map(str, command)), stdout=log, stderr=log,
-                env={**os.environ, "LD_LIBRARY_PATH": libraries})
+                list(map(str, command)), stdout=log, stderr=log, env={**os.environ, "LD_LIBRARY_PATH": libraries}
+            )
         self.processes.append(process)
         return process
 
@@ -72,8 +89,9 @@ class Server:
 
     def wait_for(self, port):
         end = time.monotonic() + 30
-        while subprocess.run(["bash", "-c", f"exec 3<>/dev/tcp/127.0.0.1/{port}"],
-                             stderr=subprocess.DEVNULL, check=False).returncode:
+        while subprocess.run(
+            ["bash", "-c", f"exec 3<>/dev/tcp/127.0.0.1/{port}"], stderr=subprocess.DEVNULL, check=False
+        ).returncode:
             if time.monotonic() > end:
                 sys.exit((self.folder / "log").read_text())
             time.sleep(0.1)
@@ -99,11 +117,13 @@ class Person:
 
     def post(self, path, body):
         try:
-            self.link = self.link or http.client.HTTPConnection(
-                "127.0.0.1", int(self.port), timeout=10)
-            self.link.request("POST", "/api/v1/" + path, json.dumps(body), {
-                "Content-Type": "application/json",
-                "Authorization": "Bearer " + self.token})
+            self.link = self.link or http.client.HTTPConnection("127.0.0.1", int(self.port), timeout=10)
+            self.link.request(
+                "POST",
+                "/api/v1/" + path,
+                json.dumps(body),
+                {"Content-Type": "application/json", "Authorization": "Bearer " + self.token},
+            )
             answer = self.link.getresponse()
             body = json.loads(answer.read())
         except (OSError, ValueError, http.client.HTTPException):
@@ -114,7 +134,7 @@ class Person:
         return body
 
     def ask(self, op, **fields):
-        answer, = self.post("commands", [{"op": op, **fields}])
+        (answer,) = self.post("commands", [{"op": op, **fields}])
         if "ok" not in answer:
             raise Refused(answer)
         return answer["ok"]
@@ -134,8 +154,7 @@ class Person:
         """The cids of all messages behind SEQ, until the message LAST."""
         found = set()
         while seq < last:
-            page = self.retry(lambda: self.ask("msg.history", conv=conv, after=seq,
-                                               limit=100))["messages"]
+            page = self.retry(lambda: self.ask("msg.history", conv=conv, after=seq, limit=100))["messages"]
             if not page:
                 break
             found.update(one["cid"] for one in page)
@@ -152,8 +171,7 @@ def write(person, conv, number, over, confirmed):
         cid = f"{number}-{count}"
         while not over.is_set():
             try:
-                sent = person.ask("msg.send", conv=conv, cid=cid,
-                                  body={"text": f"message {count} of {number}"})
+                sent = person.ask("msg.send", conv=conv, cid=cid, body={"text": f"message {count} of {number}"})
                 confirmed.append((cid, sent["seq"]))
                 break
             except (OSError, ValueError, http.client.HTTPException, Refused):
@@ -165,13 +183,13 @@ def measure(server):
     """Returns the cells `away` and `killed` of the table."""
     people = [Person(server, f"writer{i}") for i in range(WRITERS)]
     reader = Person(server, "reader")
-    conv = people[0].ask("conv.create", kind="group", title="load", members=[
-        "reader", *(f"writer{i}" for i in range(1, WRITERS))])["conv"]
+    conv = people[0].ask(
+        "conv.create", kind="group", title="load", members=["reader", *(f"writer{i}" for i in range(1, WRITERS))]
+    )["conv"]
     over, confirmed = threading.Event(), []
     begin = time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
-        writing = [pool.submit(write, person, conv, i, over, confirmed)
-                   for i, person in enumerate(people)]
+        writing = [pool.submit(write, person, conv, i, over, confirmed) for i, person in enumerate(people)]
         try:
             time.sleep(AWAY_S)
             missed = list(confirmed)
@@ -193,19 +211,23 @@ def measure(server):
     except Refused:  # the conversation itself is lost
         found = set()
     lost = sum(cid not in found for cid, _ in before)
-    return (f"{got:,} of {len(missed):,}, in {took:.1f} s",
-            f"{lost:,} of {len(before):,}")
+    return (f"{got:,} of {len(missed):,}, in {took:.1f} s", f"{lost:,} of {len(before):,}")
 
 
 def rooms(build, peer, folder):
     """Returns the cells that caucus_rooms measures."""
-    subprocess.run([ROOT / "scripts/bench/peers.sh", build, peer], check=True,
-                   stdout=sys.stderr,
-                   env={**os.environ, "CAUCUS_BENCH_RESULTS": str(folder)})
-    small, full = (json.loads((folder / f"room-{peer}-{size}.json").read_text())
-                   for size in (16, 100))
-    return (f"{small['messages_per_s']:,.0f} /s", f"{full['deliveries_per_s']:,.0f} /s",
-            f"{full['server']['cpu_us_per_unit']:.2f} us")
+    subprocess.run(
+        [ROOT / "scripts/bench/peers.sh", build, peer],
+        check=True,
+        stdout=sys.stderr,
+        env={**os.environ, "CAUCUS_BENCH_RESULTS": str(folder)},
+    )
+    small, full = (json.loads((folder / f"room-{peer}-{size}.json").read_text()) for size in (16, 100))
+    return (
+        f"{small['messages_per_s']:,.0f} /s",
+        f"{full['deliveries_per_s']:,.0f} /s",
+        f"{full['server']['cpu_us_per_unit']:.2f} us",
+    )
 
 
 def main(build):
@@ -215,8 +237,7 @@ def main(build):
     columns = []
     # Not in /tmp, which is often in memory: a sync must reach a disk.
     with tempfile.TemporaryDirectory(dir=build) as work:
-        for peer, settings in (("redis_chat", []), ("redis_chat_durable", always),
-                               ("caucus", None)):
+        for peer, settings in (("redis_chat", []), ("redis_chat_durable", always), ("caucus", None)):
             if IS_SMOKE_TEST and settings is not None and not PEERS.exists():
                 continue
             print(f"==> {peer}", file=sys.stderr)
@@ -228,10 +249,13 @@ def main(build):
             finally:
                 server.stop()
             columns.append(cells + rooms(build, peer, folder))
-    names = ("Messages that a client gets after a minute away",
-             "Confirmed messages lost by `kill -9` of the store",
-             "Messages a second, 16 people", "Deliveries a second, 100 people",
-             "CPU for each delivery")
+    names = (
+        "Messages that a client gets after a minute away",
+        "Confirmed messages lost by `kill -9` of the store",
+        "Messages a second, 16 people",
+        "Deliveries a second, 100 people",
+        "CPU for each delivery",
+    )
     print("| | `caucus-redis` | with `appendfsync always` | `caucusd` |\n|---|---|---|---|")
     for row in zip(names, *columns):
         print("| " + " | ".join(row) + " |")

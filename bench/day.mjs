@@ -21,13 +21,21 @@ const COMPANY = 300; // habits::company_size
 /// The search ends when the bounds are this close, or one company apart.
 const PRECISION = 0.12;
 /// Each person needs a descriptor and a port in the generator.
-const PEOPLE_MAX = COMPANY * Math.floor(Math.min(25_000,
-  0.9 * execFileSync("sh", ["-c", "ulimit -n"])) / COMPANY);
+const PEOPLE_MAX = COMPANY * Math.floor(Math.min(25_000, 0.9 * execFileSync("sh", ["-c", "ulimit -n"])) / COMPANY);
 
-const { positionals: [results], values: options } = parseArgs({ allowPositionals: true, options: {
-  nodes: { type: "string", default: "1,3" }, users: { type: "string", default: "1800" },
-  seconds: { type: "string", default: "60" }, runs: { type: "string", default: "3" },
-  minutes: { type: "string" } } });
+const {
+  positionals: [results],
+  values: options,
+} = parseArgs({
+  allowPositionals: true,
+  options: {
+    nodes: { type: "string", default: "1,3" },
+    users: { type: "string", default: "1800" },
+    seconds: { type: "string", default: "60" },
+    runs: { type: "string", default: "3" },
+    minutes: { type: "string" },
+  },
+});
 
 const cores = /Cpus_allowed_list:\s*(.*)/.exec(readFileSync("/proc/self/status"))[1].split(/\D/);
 assert(cores.length > 1, "this benchmark needs two cores");
@@ -42,8 +50,10 @@ function chooseSize(best, failed) {
   const passed = best?.users ?? 0;
   if (failed - passed <= Math.max(COMPANY, PRECISION * passed) || passed >= PEOPLE_MAX) return 0;
   // Waits grow quickly once the core is four fifths busy.
-  const guess = !best ? failed / (1 + PRECISION)
-    : failed < Infinity ? (passed + failed) / 2
+  const guess = !best
+    ? failed / (1 + PRECISION)
+    : failed < Infinity
+      ? (passed + failed) / 2
       : passed * Math.min(3, Math.max(1 + PRECISION, 0.8 / best.server.cpu_share));
   const size = COMPANY * (best ? Math.floor : Math.ceil)(guess / COMPANY);
   return Math.min(PEOPLE_MAX, failed - COMPANY, Math.max(passed + COMPANY, size));
@@ -56,13 +66,16 @@ async function findCapacity(generator, firstSize) {
   for (let users = firstSize; users > 0; users = chooseSize(best, failed)) {
     const report = await startDay(generator, users, options.seconds).report;
     if (isSmokeTest) return report ?? assert.fail("the people did not come online");
-    if (report?.good && report.delivery.p99_us <= P99_MAX_US
-      && report.errand.p99_us <= ANSWER_P99_MAX_US) best = report;
+    if (report?.good && report.delivery.p99_us <= P99_MAX_US && report.errand.p99_us <= ANSWER_P99_MAX_US)
+      best = report;
     else failed = users;
   }
   assert(best, "even the smallest run was too slow");
-  console.log(`\n${generator.nodes.length} node(s): ${best.users} people online for each core (${
-    failed < Infinity ? `${failed} are too many` : "the generator can open no more sessions"})\n`);
+  console.log(
+    `\n${generator.nodes.length} node(s): ${best.users} people online for each core (${
+      failed < Infinity ? `${failed} are too many` : "the generator can open no more sessions"
+    })\n`,
+  );
   return best;
 }
 
@@ -72,8 +85,7 @@ async function recordCapacity(generator) {
   while (runs.length < options.runs)
     runs.push(await findCapacity(generator, runs.at(-1)?.users ?? Number(options.users)));
   runs.sort((a, b) => a.users - b.users);
-  save(`day-${generator.nodes.length}`,
-    { ...runs[runs.length >> 1], runs: runs.map(({ users }) => users) });
+  save(`day-${generator.nodes.length}`, { ...runs[runs.length >> 1], runs: runs.map(({ users }) => users) });
 }
 
 /// Writes messages all over the shards. Returns a function that deletes and purges them.
@@ -84,7 +96,7 @@ async function preparePurge({ nodes: [node], key }) {
     return { conv, seq: (await client.send(conv, "a secret")).seq };
   });
   return async () => {
-    await parallel(messages, 8, (message) => client.ask("msg.delete", message));
+    await parallel(messages, 8, message => client.ask("msg.delete", message));
     const { code, text } = await adminAt(node, "purge");
     assert.equal(code, 0, text);
   };
@@ -113,8 +125,7 @@ for (const count of options.nodes.split(",")) {
   const cluster = new Cluster();
   try {
     for (let i = 0; i < count; ++i)
-      await cluster.launch({ begins: i === 0, wrap: ["taskset", "-c", cores.at(-1)],
-        args: UNLIMITED });
+      await cluster.launch({ begins: i === 0, wrap: ["taskset", "-c", cores.at(-1)], args: UNLIMITED });
     await cluster.ready();
     await cluster.leadersPlaced();
     const generator = await Generator.of(cluster.nodes, { wrap: ["taskset", "-c", cores[0]] });

@@ -7,8 +7,14 @@ import { addKey } from "../tests/process/lib/back_end.mjs";
 import { binary } from "../tests/process/lib/node.mjs";
 
 /// Options of a node: the generator sends more than a single client may.
-export const UNLIMITED = ["--connections-per-user", "0", "--commands-per-second", "0",
-  "--user-commands-per-second", "0"];
+export const UNLIMITED = [
+  "--connections-per-user",
+  "0",
+  "--commands-per-second",
+  "0",
+  "--user-commands-per-second",
+  "0",
+];
 
 export class Generator {
   /// `wrap`: a command that starts the generator, such as `taskset`. `measured`: the
@@ -24,16 +30,28 @@ export class Generator {
   start(...options) {
     const file = join(this.nodes[0].data, "load.json");
     rmSync(file, { force: true });
-    const [program, ...args] = [...this.wrap, join(dirname(binary), "caucus"), "load",
-      "--key", this.key, "--user-prefix", "load", "--json", file, ...options,
+    const [program, ...args] = [
+      ...this.wrap,
+      join(dirname(binary), "caucus"),
+      "load",
+      "--key",
+      this.key,
+      "--user-prefix",
+      "load",
+      "--json",
+      file,
+      ...options,
       ...this.nodes.flatMap(({ ws }) => ["--url", ws]),
-      ...this.measured.flatMap(({ pid }) => ["--server-pid", pid])];
+      ...this.measured.flatMap(({ pid }) => ["--server-pid", pid]),
+    ];
     const child = spawn(program, args, { stdio: ["ignore", "inherit", "pipe"] });
     let said = "";
-    const talks = new Promise((resolve) => child.stderr.on("data", (text) => {
-      said = (said + text).slice(-300);
-      if (text.includes("acknowledged")) resolve();
-    }));
+    const talks = new Promise(resolve =>
+      child.stderr.on("data", text => {
+        said = (said + text).slice(-300);
+        if (text.includes("acknowledged")) resolve();
+      }),
+    );
     const report = once(child, "close").then(() => {
       if (existsSync(file)) return JSON.parse(readFileSync(file));
       if (!child.killed) console.log(said, child.signalCode ?? "");

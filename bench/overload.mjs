@@ -36,19 +36,19 @@ async function timePair(pair, seconds) {
   const thirds = [];
   for (let i = 0; i < 3; ++i) {
     const from = pair.times.length;
-    await rest(seconds * 1000 / 3);
+    await rest((seconds * 1000) / 3);
     thirds.push(pair.times.slice(from));
   }
   const from = pair.times.length;
   await pair.end();
   thirds[2].push(...pair.times.slice(from));
-  return { ...figures(thirds.flat()), thirds: thirds.map((times) => figures(times).p50) };
+  return { ...figures(thirds.flat()), thirds: thirds.map(times => figures(times).p50) };
 }
 
 async function loadNewNode(seconds, options) {
   const node = await Node.start({ args: UNLIMITED });
   try {
-    const pair = await Chatters.begin(node, ...await node.accounts("ann", "bob"));
+    const pair = await Chatters.begin(node, ...(await node.accounts("ann", "bob")));
     const load = (await Generator.of([node])).start("--seconds", seconds, ...options);
     await load.begun;
     const quiet_ms = await timePair(pair, seconds);
@@ -63,28 +63,40 @@ async function loadNewNode(seconds, options) {
 async function flood({ window, options }) {
   const peak = await loadNewNode(PEAK_SECONDS, [...options, "--window", window]);
   const rate = TIMES_CAPACITY * peak.acks_per_s;
-  return { ...await loadNewNode(OVERLOAD_SECONDS, [...options, "--rate", rate]),
-    peak_deliveries_per_s: peak.deliveries_per_s };
+  return {
+    ...(await loadNewNode(OVERLOAD_SECONDS, [...options, "--rate", rate])),
+    peak_deliveries_per_s: peak.deliveries_per_s,
+  };
 }
 
 /// One of three nodes dies during the day, and its people return at once.
 async function failOver() {
   const cluster = await Cluster.start(3, { args: UNLIMITED });
   const [survivor, , victim] = cluster.nodes;
-  const countConnections = async () => (await parallel(cluster.alive, 3, async (node) =>
-    Number(/^caucus_connections (\d+)/m.exec(await node.metrics())[1]))).reduce((a, b) => a + b);
+  const countConnections = async () =>
+    (
+      await parallel(cluster.alive, 3, async node => Number(/^caucus_connections (\d+)/m.exec(await node.metrics())[1]))
+    ).reduce((a, b) => a + b);
   let load;
   try {
     await cluster.leadersPlaced();
     const users = await survivor.accounts("ann", "bob");
-    load = (await Generator.of(cluster.nodes, { measured: [] })).start("--scenario", "day",
-      "--users", FAILOVER_PEOPLE, "--seconds", 3600);
+    load = (await Generator.of(cluster.nodes, { measured: [] })).start(
+      "--scenario",
+      "day",
+      "--users",
+      FAILOVER_PEOPLE,
+      "--seconds",
+      3600,
+    );
     await load.begun;
     const pair = await Chatters.begin(survivor, ...users);
     await victim.kill();
     const quiet_ms = await timePair(pair, OVERLOAD_SECONDS);
-    await until("the people to be back", // a few are always away
-      async () => await countConnections() > 0.95 * FAILOVER_PEOPLE);
+    await until(
+      "the people to be back", // a few are always away
+      async () => (await countConnections()) > 0.95 * FAILOVER_PEOPLE,
+    );
     return { quiet_ms };
   } finally {
     await load?.stop();
@@ -95,8 +107,9 @@ async function failOver() {
 for (const shape of shapes) {
   const result = await (shape === "failover" ? failOver() : flood(SHAPES[shape]));
   const { max, thirds } = result.quiet_ms;
-  console.log(`${shape}: the quiet pair waited ${max} ms at most, and ${
-    thirds.join(", ")} ms in the median of each third\n`);
+  console.log(
+    `${shape}: the quiet pair waited ${max} ms at most, and ${thirds.join(", ")} ms in the median of each third\n`,
+  );
   writeFileSync(join(results, `overload-${shape}.json`), JSON.stringify(result));
   assert(isSmokeTest || thirds[2] <= GROWTH_MAX * thirds[0] + NOISE_MS, "the quiet pair's wait grows");
 }

@@ -14,7 +14,7 @@ import { parallel, rest, until } from "../tests/process/lib/wait.mjs";
 const [results, smallest] = process.argv.slice(2);
 const conv = "a:history";
 const range = (length, make) => Array.from({ length }, (_, i) => make(i));
-const wordAt = (rank) => (rank * 2654435761 % 36 ** 5).toString(36);
+const wordAt = rank => ((rank * 2654435761) % 36 ** 5).toString(36);
 /// Ten words out of 22,000, by Zipf's law.
 const sentence = () => range(10, () => wordAt(Math.floor(Math.exp(10 * Math.random())))).join(" ");
 const written = ({ pid }) => Number(/wchar: (\d+)/.exec(readFileSync(`/proc/${pid}/io`))[1]);
@@ -27,13 +27,26 @@ async function measure(node, count) {
   const targets = [];
   for (let quarter = 0; quarter < 4; ++quarter) {
     targets.push(await client.send(conv, sentence()));
-    await parallel(range(count / 200, (i) => i), 8, (batch) =>
-      client.ask("msg.import", { conv, messages: range(50, (i) => ({ from: "ann",
-        ts: Date.now(), cid: `${quarter}-${batch}-${i}`, body: { text: sentence() } })) }));
+    await parallel(
+      range(count / 200, i => i),
+      8,
+      batch =>
+        client.ask("msg.import", {
+          conv,
+          messages: range(50, i => ({
+            from: "ann",
+            ts: Date.now(),
+            cid: `${quarter}-${batch}-${i}`,
+            body: { text: sentence() },
+          })),
+        }),
+    );
   }
   await rest(1100); // the indexer's next round
-  await until("the index", async () => /^caucus_search_shards_behind 0$/m.test(
-    await node.metrics()), { ms: 3600e3, pause: 500 });
+  await until("the index", async () => /^caucus_search_shards_behind 0$/m.test(await node.metrics()), {
+    ms: 3600e3,
+    pause: 500,
+  });
   return parallel(targets, 1, async ({ seq }) => {
     const before = written(node);
     await client.ask("msg.edit", { conv, seq, body: { text: sentence() } });

@@ -13,21 +13,31 @@ import { rest } from "../tests/process/lib/wait.mjs";
 const [results, seconds] = process.argv.slice(2);
 const [groupCount, sendsPerGroup, periodS] = [8, 25, 20];
 // Seconds stand for months here. The feed keeps at least a day, so it is off.
-const args = ["--purge-interval", `${periodS}s`, "--feed-days", "0",
-  "--commands-per-second", "0", "--user-commands-per-second", "0"];
+const args = [
+  "--purge-interval",
+  `${periodS}s`,
+  "--feed-days",
+  "0",
+  "--commands-per-second",
+  "0",
+  "--user-commands-per-second",
+  "0",
+];
 
-const megabytesOf = ({ data }) =>
-  Math.round(parseInt(spawnSync("du", ["-sb", data]).stdout) / 1e5) / 10;
+const megabytesOf = ({ data }) => Math.round(parseInt(spawnSync("du", ["-sb", data]).stdout) / 1e5) / 10;
 
 /// Returns the largest size of the data folder in each period.
 async function measure(node) {
-  const client = await Client.open(node, ...await node.accounts("writer"));
-  const groups = await Promise.all(Array.from({ length: groupCount },
-    () => client.ask("conv.create", { kind: "group", members: [] })));
+  const client = await Client.open(node, ...(await node.accounts("writer")));
+  const groups = await Promise.all(
+    Array.from({ length: groupCount }, () => client.ask("conv.create", { kind: "group", members: [] })),
+  );
   const sizes = [];
   for (let second = 0; second < seconds; ++second) {
-    await Promise.all([rest(1000), ...groups.map(({ conv }) =>
-      client.sendMany(conv, sendsPerGroup, () => randomBytes(500).toString("hex")))]);
+    await Promise.all([
+      rest(1000),
+      ...groups.map(({ conv }) => client.sendMany(conv, sendsPerGroup, () => randomBytes(500).toString("hex"))),
+    ]);
     client.events.length = 0;
     const period = Math.floor(second / periodS);
     sizes[period] = Math.max(sizes[period] ?? 0, megabytesOf(node));
@@ -36,9 +46,11 @@ async function measure(node) {
 }
 
 const report = {};
-await Promise.all(["forever", `${periodS}s`].map(async (keep) => {
-  const node = await Node.start({ args: [...args, "--keep-messages", keep] });
-  report[keep] = await measure(node).finally(() => node.remove());
-  console.log(`--keep-messages ${keep}, MB in each ${periodS} s:`, ...report[keep]);
-}));
+await Promise.all(
+  ["forever", `${periodS}s`].map(async keep => {
+    const node = await Node.start({ args: [...args, "--keep-messages", keep] });
+    report[keep] = await measure(node).finally(() => node.remove());
+    console.log(`--keep-messages ${keep}, MB in each ${periodS} s:`, ...report[keep]);
+  }),
+);
 writeFileSync(join(results, "retention.json"), JSON.stringify(report));

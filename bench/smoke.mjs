@@ -2,4 +2,4 @@
 export const isSmokeTest = Boolean(process.env.CAUCUS_TEST_SMOKE);
 
 /// Returns the size for this run.
-export const sized = (normal, smokeTest) => isSmokeTest ? smokeTest : normal;
+export const sized = (normal, smokeTest) => (isSmokeTest ? smokeTest : normal);

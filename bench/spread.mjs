@@ -37,13 +37,12 @@ async function measure(work) {
   await work();
   const us = (performance.now() - began) * 1000;
   const { user, system } = process.cpuUsage(own);
-  return { us, cpuUs: serverCpuUs() - cpu, bytes: linkBytes(cluster) - bytes,
-    ownShare: (user + system) / us };
+  return { us, cpuUs: serverCpuUs() - cpu, bytes: linkBytes(cluster) - bytes, ownShare: (user + system) / us };
 }
 
 async function idle() {
   const { us, cpuUs } = await measure(() => rest(seconds * 1000));
-  const percent = 100 * cpuUs / us / count;
+  const percent = (100 * cpuUs) / us / count;
   console.log(`${count} nodes, idle: each uses ${percent.toFixed(1)} % of a core`);
   return { cpu_percent_per_node: percent };
 }
@@ -51,26 +50,28 @@ async function idle() {
 /// Connects two people. Adds the ms that each message takes to `times`.
 async function openPair(name, times) {
   const nodes = [random.pick(cluster.nodes), random.pick(cluster.nodes)];
-  const people = await Promise.all(nodes.map((node, i) =>
-    Client.open(node, crowd.account(`${name}-${i}`))));
-  const { conv } = await people[0].ask("conv.create",
-    { kind: "direct", members: [people[1].user] });
+  const people = await Promise.all(nodes.map((node, i) => Client.open(node, crowd.account(`${name}-${i}`))));
+  const { conv } = await people[0].ask("conv.create", { kind: "direct", members: [people[1].user] });
   await people[0].send(conv, "hello"); // the first message costs more
   await people[1].hears(conv, 1);
   for (const client of people)
-    client.when("the end of the run", () => {
-      for (const { from, body } of client.events.splice(0))
-        if (body?.sent && from !== client.user)
-          times.push(performance.now() - body.sent);
-    }, 3600000).catch(() => {}); // `talk` notices missing messages
+    client
+      .when(
+        "the end of the run",
+        () => {
+          for (const { from, body } of client.events.splice(0))
+            if (body?.sent && from !== client.user) times.push(performance.now() - body.sent);
+        },
+        3600000,
+      )
+      .catch(() => {}); // `talk` notices missing messages
   return { conv, people };
 }
 
 async function talk(shape) {
   const [pairCount, bytes] = shape.split("x").map(Number);
   const times = [];
-  const pairs = await parallel(Array(pairCount).fill(), 32,
-    (_, i) => openPair(`p${shape}-${i}`, times));
+  const pairs = await parallel(Array(pairCount).fill(), 32, (_, i) => openPair(`p${shape}-${i}`, times));
   const text = "x".repeat(bytes);
   let sends = 0;
   const used = await measure(async () => {
@@ -78,23 +79,30 @@ async function talk(shape) {
     await parallel(Array(WINDOW).fill(), WINDOW, async () => {
       while (performance.now() < end) {
         const { conv, people } = pairs[sends % pairCount];
-        await random.pick(people).ask("msg.send",
-          { conv, cid: `${++sends}`, body: { text, sent: performance.now() } });
+        await random.pick(people).ask("msg.send", { conv, cid: `${++sends}`, body: { text, sent: performance.now() } });
       }
     });
-    await until(() => `${sends} deliveries, not ${times.length}`,
-      () => times.length === sends);
+    await until(
+      () => `${sends} deliveries, not ${times.length}`,
+      () => times.length === sends,
+    );
   });
   for (const client of pairs.flatMap(({ people }) => people)) client.terminate();
-  const result = { sends, acks_per_s: sends / used.us * 1e6,
-    link_bytes_per_send: used.bytes / sends, delivery_ms: figures(times),
+  const result = {
+    sends,
+    acks_per_s: (sends / used.us) * 1e6,
+    link_bytes_per_send: used.bytes / sends,
+    delivery_ms: figures(times),
     server: { cpu_us_per_unit: used.cpuUs / sends },
-    generator: { cpu_share: used.ownShare } };
-  console.log(`${count} nodes, ${pairCount} pairs, ${bytes} bytes: ${
-    Math.round(result.link_bytes_per_send)} bytes between nodes and ${
-    Math.round(result.server.cpu_us_per_unit)} us of CPU for one send; ${
-    Math.round(result.acks_per_s)} sends a second; generator ${
-    Math.round(100 * used.ownShare)} % of a core`);
+    generator: { cpu_share: used.ownShare },
+  };
+  console.log(
+    `${count} nodes, ${pairCount} pairs, ${bytes} bytes: ${Math.round(
+      result.link_bytes_per_send,
+    )} bytes between nodes and ${Math.round(result.server.cpu_us_per_unit)} us of CPU for one send; ${Math.round(
+      result.acks_per_s,
+    )} sends a second; generator ${Math.round(100 * used.ownShare)} % of a core`,
+  );
   return result;
 }
 
@@ -102,8 +110,10 @@ try {
   cluster = await Cluster.start(Number(count), { args: crowd.args });
   await cluster.leadersPlaced();
   for (const shape of shapes)
-    writeFileSync(join(results, `spread-${shape}-${count}.json`),
-      JSON.stringify(shape === "idle" ? await idle() : await talk(shape)));
+    writeFileSync(
+      join(results, `spread-${shape}-${count}.json`),
+      JSON.stringify(shape === "idle" ? await idle() : await talk(shape)),
+    );
 } finally {
   crowd.remove();
   await cluster?.remove();

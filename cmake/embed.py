@@ -3,6 +3,7 @@
 
 Usage: embed.py FOLDER OUTPUT.cpp. The table implements web/web_assets.hpp.
 """
+
 import gzip
 import hashlib
 import pathlib
@@ -62,9 +63,7 @@ def literal(data):
     lines = []
     for line in data.splitlines(keepends=True) or [b""]:
         # Octal escapes end after three digits, hexadecimal ones do not.
-        lines.append('"' + "".join(
-            chr(b) if 32 <= b < 127 and b not in b'"\\?' else f"\\{b:03o}"
-            for b in line) + '"')
+        lines.append('"' + "".join(chr(b) if 32 <= b < 127 and b not in b'"\\?' else f"\\{b:03o}" for b in line) + '"')
     return "\n".join(lines) + "sv"
 
 
@@ -83,9 +82,11 @@ def entries(folder):
         # The ETag is weak, because both encodings share it.
         tag = 'W/\\"' + hashlib.sha256(data).hexdigest()[:16] + '\\"'
         is_immutable = "true" if HASHED_NAME.search(path.name) else "false"
-        yield (f'asset{{"/{path.name}"sv, "{content_type}"sv, "{tag}"sv,\n'
-               f"{literal(data)},\n{literal(compress(data))},\n"
-               f"{is_immutable}}},\n")
+        yield (
+            f'asset{{"/{path.name}"sv, "{content_type}"sv, "{tag}"sv,\n'
+            f"{literal(data)},\n{literal(compress(data))},\n"
+            f"{is_immutable}}},\n"
+        )
 
 
 def main(folder, output):

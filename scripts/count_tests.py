@@ -3,6 +3,7 @@
 
 Usage: count_tests.py ctest|node LOG. Prints "PASSED FAILED".
 """
+
 import pathlib
 import re
 import sys

@@ -7,6 +7,7 @@ caucus. The nodes find each other by multicast.
 `start` and `add` run in another terminal. They write the node's number to a
 named pipe in the cluster's folder, and the running cluster starts the node.
 """
+
 import argparse
 import fcntl
 import hashlib
@@ -68,19 +69,29 @@ class Node:
 
     def start(self, programs, cluster_name):
         data = self.folder / "data"
-        line = [programs / "caucusd", "--data", data, "--cluster-name", cluster_name,
-                "--files", self.folder.parent / "files",
-                "--listen", f"127.0.0.1:{self.port}",
-                "--cluster-listen", f"127.0.0.1:{self.link_port}",
-                "--node", str(self.number),
-                "--bootstrap-expect", str(len(find_nodes(self.folder.parent)))]
+        line = [
+            programs / "caucusd",
+            "--data",
+            data,
+            "--cluster-name",
+            cluster_name,
+            "--files",
+            self.folder.parent / "files",
+            "--listen",
+            f"127.0.0.1:{self.port}",
+            "--cluster-listen",
+            f"127.0.0.1:{self.link_port}",
+            "--node",
+            str(self.number),
+            "--bootstrap-expect",
+            str(len(find_nodes(self.folder.parent))),
+        ]
         with open(self.folder / "log", "ab") as log:
             self.log = open(log.name, errors="replace")
             self.log.seek(0, os.SEEK_END)
             # In a session of its own, Ctrl-C reaches only this script. A second
             # signal would end the node at once.
-            self.process = subprocess.Popen(line, stdin=subprocess.DEVNULL, stderr=log,
-                                            start_new_session=True)
+            self.process = subprocess.Popen(line, stdin=subprocess.DEVNULL, stderr=log, start_new_session=True)
 
     def read_news(self):
         """Returns a line for each new problem in the log, and one if the process has ended."""
@@ -98,8 +109,7 @@ class Node:
         return news
 
     def answers(self, path):
-        connection = http.client.HTTPConnection("127.0.0.1", self.port,
-                                                timeout=ANSWER_TIMEOUT_S)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=ANSWER_TIMEOUT_S)
         try:
             connection.request("GET", path)
             return connection.getresponse().status == 200
@@ -111,10 +121,23 @@ class Node:
     def ask_status(self, programs):
         """Returns the status of the whole cluster, or None."""
         try:
-            status = json.loads(subprocess.run(
-                [programs / "caucus", "admin", "status", "--json", "--url", self.url,
-                 "--data", self.folder / "data"],
-                capture_output=True, check=False, timeout=ANSWER_TIMEOUT_S).stdout)
+            status = json.loads(
+                subprocess.run(
+                    [
+                        programs / "caucus",
+                        "admin",
+                        "status",
+                        "--json",
+                        "--url",
+                        self.url,
+                        "--data",
+                        self.folder / "data",
+                    ],
+                    capture_output=True,
+                    check=False,
+                    timeout=ANSWER_TIMEOUT_S,
+                ).stdout
+            )
             return status if "nodes" in status else None
         except (subprocess.SubprocessError, ValueError):
             return None
@@ -156,8 +179,8 @@ def judge(nodes, status):
         return "not all shards have a leader yet"
     # A group is settled when its leader has made all its replicas voters.
     if status["unsettled"] or any(
-            row["replicas"] != row["placed"] or (row["state"] == "active" and not row["placed"])
-            for row in rows):
+        row["replicas"] != row["placed"] or (row["state"] == "active" and not row["placed"]) for row in rows
+    ):
         return MOVING
     if not all(node.answers("/readyz") for node in nodes):
         return MOVING
@@ -170,10 +193,12 @@ def format_table(nodes, status):
     lines = [layout("NODE", "PROCESS", "PAGE", "LEADS", "REPLICAS", "LAG", "CLIENTS")]
     for node in nodes:
         row = rows.get(node.url)
-        figures = ["-"] * 4 if not (node.process and row and row["up"]) else [
-            row["leaders"], f"{row['replicas']}/{row['placed']}", row["lag"], row["connections"]]
-        lines.append(layout(node.number, node.process.pid if node.process else "dead",
-                            node.url, *figures))
+        figures = (
+            ["-"] * 4
+            if not (node.process and row and row["up"])
+            else [row["leaders"], f"{row['replicas']}/{row['placed']}", row["lag"], row["connections"]]
+        )
+        lines.append(layout(node.number, node.process.pid if node.process else "dead", node.url, *figures))
     return lines
 
 
@@ -222,8 +247,7 @@ class Cluster:
         try:
             for node in find_nodes(self.data):
                 if node.answers("/healthz"):
-                    fail(f"node {node.number} is left from an earlier start; "
-                         f"stop the process at {node.url} first")
+                    fail(f"node {node.number} is left from an earlier start; stop the process at {node.url} first")
             for node in find_nodes(self.data):
                 self.start_node(node.number)
             self.await_safety()
@@ -253,8 +277,7 @@ class Cluster:
         return [line for node in self.nodes for line in node.read_news()]
 
     def ask_status(self):
-        answers = (node.ask_status(self.programs) for node in self.nodes
-                   if node.process and node.answers("/healthz"))
+        answers = (node.ask_status(self.programs) for node in self.nodes if node.process and node.answers("/healthz"))
         return next(filter(None, answers), None)
 
     def await_safety(self):
@@ -267,14 +290,22 @@ class Cluster:
             verdict = judge(self.nodes, self.ask_status())
             waited = time.monotonic() - began
             if verdict == SAFE:
-                return self.screen.show([
-                    *(f"==> node {node.number} is at {node.url}, process {node.process.pid}"
-                      for node in self.nodes),
-                    f"==> ready after {waited:.1f} s; Ctrl-C stops all nodes",
-                    "==> in another terminal, try: "
-                    + ("kill -9 PROCESS, ./dev cluster start NODE, "
-                       if len(self.nodes) >= NODES_FOR_A_FAULT else "")
-                    + "./dev cluster add"])
+                return self.screen.show(
+                    [
+                        *(
+                            f"==> node {node.number} is at {node.url}, process {node.process.pid}"
+                            for node in self.nodes
+                        ),
+                        f"==> ready after {waited:.1f} s; Ctrl-C stops all nodes",
+                        "==> in another terminal, try: "
+                        + (
+                            "kill -9 PROCESS, ./dev cluster start NODE, "
+                            if len(self.nodes) >= NODES_FOR_A_FAULT
+                            else ""
+                        )
+                        + "./dev cluster add",
+                    ]
+                )
             if waited > START_TIMEOUT_S:
                 fail(f"after {START_TIMEOUT_S} s, {verdict}")
             time.sleep(START_POLL_S)
@@ -286,8 +317,7 @@ class Cluster:
         if links and not self.has_shown_setup:  # every node prints one
             self.has_shown_setup = True
             news.append(f"==> to become the cluster's operator, open {links[0]}")
-        removed = [row["client_url"] for row in (status or {}).get("nodes", [])
-                   if row["state"] == "removed"]
+        removed = [row["client_url"] for row in (status or {}).get("nodes", []) if row["state"] == "removed"]
         for node in [node for node in self.nodes if node.url in removed and not node.process]:
             (node.folder / "ports").unlink()  # it would refuse to start
             self.nodes.remove(node)
@@ -328,8 +358,11 @@ def request_start(data, number):
         requests = os.open(data / "requests", os.O_WRONLY | os.O_NONBLOCK)
     except OSError:
         fail(f"no cluster runs in {data}; start ./dev cluster, or name its folder with --data")
-    node = create_node(data) if number is None else next(
-        (node for node in find_nodes(data) if node.number == number), None)
+    node = (
+        create_node(data)
+        if number is None
+        else next((node for node in find_nodes(data) if node.number == number), None)
+    )
     if not node:
         fail(f"there is no node {number}; this makes a new one: ./dev cluster add")
     if node.answers("/healthz"):
@@ -350,14 +383,30 @@ def request_start(data, number):
 def main():
     home = pathlib.Path(os.environ.get("XDG_DATA_HOME") or pathlib.Path.home() / ".local/share")
     parser = argparse.ArgumentParser(
-        prog="./dev cluster",
-        usage="%(prog)s [--release] [--nodes N] [--data DIR] [start NODE | add]")
-    parser.add_argument("--nodes", type=int, choices=range(1, NODES_MAX + 1), default=3,
-                        metavar="N", help=f"at least so many nodes, 1 to {NODES_MAX} (default: 3)")
-    parser.add_argument("--data", type=pathlib.Path, default=home / "caucus-cluster",
-                        metavar="DIR", help="the cluster's folder (default: %(default)s)")
-    parser.add_argument("action", nargs="?", choices=["start", "add"], metavar="start NODE | add",
-                        help="in a running cluster: start a dead node again, or add a new one")
+        prog="./dev cluster", usage="%(prog)s [--release] [--nodes N] [--data DIR] [start NODE | add]"
+    )
+    parser.add_argument(
+        "--nodes",
+        type=int,
+        choices=range(1, NODES_MAX + 1),
+        default=3,
+        metavar="N",
+        help=f"at least so many nodes, 1 to {NODES_MAX} (default: 3)",
+    )
+    parser.add_argument(
+        "--data",
+        type=pathlib.Path,
+        default=home / "caucus-cluster",
+        metavar="DIR",
+        help="the cluster's folder (default: %(default)s)",
+    )
+    parser.add_argument(
+        "action",
+        nargs="?",
+        choices=["start", "add"],
+        metavar="start NODE | add",
+        help="in a running cluster: start a dead node again, or add a new one",
+    )
     parser.add_argument("node", nargs="?", type=int, help=argparse.SUPPRESS)
     args = parser.parse_intermixed_args(sys.argv[2:])
     if (args.action == "start") != (args.node is not None):

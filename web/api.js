@@ -34,8 +34,7 @@ function textOf(error) {
     case "disconnected":
       return t("The server cannot be reached. Check your connection.");
     case "forbidden": // only the server's text names the cause, such as a proxy's Host header
-      return isEnglish() ? error.message
-        : t("The server does not accept this: {detail}", { detail: error.message });
+      return isEnglish() ? error.message : t("The server does not accept this: {detail}", { detail: error.message });
     default:
       return errorText(error);
   }
@@ -47,16 +46,14 @@ async function ask(request, fields, words = {}) {
   try {
     return await request(nodes, fields);
   } catch (error) {
-    throw Object.assign(new Error(words[error.code] ?? textOf(error)),
-                        { code: error.code, retry: error.retry });
+    throw Object.assign(new Error(words[error.code] ?? textOf(error)), { code: error.code, retry: error.retry });
   }
 }
 
 /** As `ask`, for a request that logs `user` in. Takes the person through the second factor. */
 function askForToken(user, request, fields, words) {
   return ask(request, fields, words).catch(async error => {
-    if (!["otp_required", "second_factor_required"].includes(error.code))
-      throw error;
+    if (!["otp_required", "second_factor_required"].includes(error.code)) throw error;
     const { finishLogin } = await import("./second_factor/login.js");
     return finishLogin(error, { ...fields, user }, otp => request(nodes, { ...fields, otp }));
   });
@@ -81,20 +78,22 @@ export async function inviteInfo(code) {
   try {
     return await ask(account.inviteInfo, { code });
   } catch (error) {
-    throw error.retry ? error : new Error(
-      t("This server does not know it. Check that it is complete, or ask for a "
-      + "new one."));
+    throw error.retry
+      ? error
+      : new Error(t("This server does not know it. Check that it is complete, or ask for a " + "new one."));
   }
 }
 
 /** Returns {conv}, the group that the user has joined. */
 export function acceptInvite({ token }, code) {
   return ask(async () => {
-    const { ok, err } = await post(nodes.repeating(fetch), "/api/v1/commands",
-                                   { op: "invite.accept", code },
-                                   { Authorization: `Bearer ${token}` });
-    if (!ok)
-      throw CaucusError.fromWire(err);
+    const { ok, err } = await post(
+      nodes.repeating(fetch),
+      "/api/v1/commands",
+      { op: "invite.accept", code },
+      { Authorization: `Bearer ${token}` },
+    );
+    if (!ok) throw CaucusError.fromWire(err);
     return ok;
   });
 }
@@ -109,7 +108,8 @@ export async function resetPassword(code, user, password) {
 }
 
 const signOnWords = () => ({
-  unavailable: t("Single sign-on does not work right now. Try again in a moment.") });
+  unavailable: t("Single sign-on does not work right now. Try again in a moment."),
+});
 
 export function startSignOn(redirect_uri) {
   return ask(signOn.startSignOn, { redirect_uri }, signOnWords());
@@ -120,8 +120,8 @@ export async function finishSignOn(fields) {
   const session = await ask(signOn.finishSignOn, fields, signOnWords());
   // A re-authentication starts a new login, so "Log out" must end the earlier ones too.
   const before = rememberedSession();
-  const earlierTokens = before?.user === session.user
-    ? [before.token, ...before.earlierTokens ?? []].slice(0, LOGINS_MAX) : [];
+  const earlierTokens =
+    before?.user === session.user ? [before.token, ...(before.earlierTokens ?? [])].slice(0, LOGINS_MAX) : [];
   return remember({ ...session, usesSignOn: true, earlierTokens });
 }
 
@@ -129,7 +129,10 @@ export async function finishSignOn(fields) {
 export function whySessionEnded({ token }) {
   return fetchJson(nodes.repeating(fetchSoon), "/api/v1/sync?limit=1", {
     headers: { Authorization: `Bearer ${token}` },
-  }).then(() => null, error => needsLogin(error) ? error : null);
+  }).then(
+    () => null,
+    error => (needsLogin(error) ? error : null),
+  );
 }
 
 /** Says who has reset the password since `session` began, or that the account
@@ -146,28 +149,34 @@ export async function login(user, password) {
   } catch (error) {
     // An admin may have ended the session first, and reset the password later.
     const ended = rememberedSession();
-    const notice = error.code === "bad_credentials" && ended?.user === user
-      && await accountNoticeFor(ended);
-    if (notice)
-      error.message = t("Wrong password. {reason}", { reason: notice });
+    const notice = error.code === "bad_credentials" && ended?.user === user && (await accountNoticeFor(ended));
+    if (notice) error.message = t("Wrong password. {reason}", { reason: notice });
     throw error;
   }
 }
 
 /** Returns a session that counts as a recent login. It continues the login of `token`. */
 export function confirmPassword({ user, token }, password) {
-  const logInWith = fields => askForToken(user, account.login, { user, password, ...fields },
-                                          { bad_credentials: t("This is not your password.") });
+  const logInWith = fields =>
+    askForToken(
+      user,
+      account.login,
+      { user, password, ...fields },
+      { bad_credentials: t("This is not your password.") },
+    );
   // During a rolling upgrade, a node of 1.0.0 rejects the field `token`.
-  return logInWith({ token }).catch(
-    error => error.code === "bad_request" ? logInWith({}) : Promise.reject(error));
+  return logInWith({ token }).catch(error => (error.code === "bad_request" ? logInWith({}) : Promise.reject(error)));
 }
 
 /** Changes the password. Remembers and returns the new session. */
 export async function changePassword({ token }, password, new_password) {
-  return remember(await ask(
-    account.changePassword, { token, password, new_password },
-    { bad_credentials: t("This is not your current password.") }));
+  return remember(
+    await ask(
+      account.changePassword,
+      { token, password, new_password },
+      { bad_credentials: t("This is not your current password.") },
+    ),
+  );
 }
 
 /** The remembered session, or null. Only the node knows whether it has expired:
@@ -185,27 +194,26 @@ export function rememberedSession() {
  * tab has stored a session. `onLogOut()`: the user has logged out in a
  * tab. */
 export function followSession({ onSession, onLogOut }, signal) {
-  addEventListener("storage", ({ key, newValue }) => {
-    if (key !== SESSION_KEY)
-      return;
-    const session = rememberedSession();
-    if (newValue === null)
-      onLogOut?.();
-    else if (session)
-      onSession?.(session);
-  }, { signal });
+  addEventListener(
+    "storage",
+    ({ key, newValue }) => {
+      if (key !== SESSION_KEY) return;
+      const session = rememberedSession();
+      if (newValue === null) onLogOut?.();
+      else if (session) onSession?.(session);
+    },
+    { signal },
+  );
 }
 
 /** Forgets the session, unless another tab has stored a newer one. */
 export function forgetSession({ token }) {
-  if (rememberedSession()?.token === token)
-    localStorage.removeItem(SESSION_KEY);
+  if (rememberedSession()?.token === token) localStorage.removeItem(SESSION_KEY);
 }
 
 /** Forgets the user's session, whichever tab has stored it. */
 export function forgetUser({ user }) {
-  if (rememberedSession()?.user === user)
-    localStorage.removeItem(SESSION_KEY);
+  if (rememberedSession()?.user === user) localStorage.removeItem(SESSION_KEY);
 }
 
 /** Ends the token's login. Resolves with false if the token may still be valid. */

@@ -56,8 +56,12 @@ function showEntry(known) {
 
 function makeClient(session, written) {
   return new CaucusClient({
-    url: socketUrls(), token: session.token,
-    device: "web", outboxStore: written, storage: cacheStorage, longestHole: LONGEST_HOLE,
+    url: socketUrls(),
+    token: session.token,
+    device: "web",
+    outboxStore: written,
+    storage: cacheStorage,
+    longestHole: LONGEST_HOLE,
     // A `goaway` may name a node that this page may not use.
     roams: false,
   });
@@ -92,26 +96,34 @@ function accountActions(store, session, notifications, written) {
   };
   return {
     onLogout: async () => {
-      if (await isAllSent() || await ask({
-        title: t("Log out?"), button: t("Log out"), text: unsentText() }))
+      if (
+        (await isAllSent()) ||
+        (await ask({
+          title: t("Log out?"),
+          button: t("Log out"),
+          text: unsentText(),
+        }))
+      )
         await logOut();
     },
-    onRemove: () => showOwnRemoval(
-      store, session, () => session.logOut(farewellCard(session, () => showEntry({})))),
-    onPassword: session.hasPassword
-      && (() => showPasswordDialog(store.me, changePassword)),
-    onSecondFactor: () => store.attempt(async () =>
-      (await import("./second_factor/settings.js")).showSecondFactor(
-        { store, session, onNewToken: () => renewDevice(store.client, notifications) })),
+    onRemove: () => showOwnRemoval(store, session, () => session.logOut(farewellCard(session, () => showEntry({})))),
+    onPassword: session.hasPassword && (() => showPasswordDialog(store.me, changePassword)),
+    onSecondFactor: () =>
+      store.attempt(async () =>
+        (await import("./second_factor/settings.js")).showSecondFactor({
+          store,
+          session,
+          onNewToken: () => renewDevice(store.client, notifications),
+        }),
+      ),
     onLogins: () => store.attempt(async () => (await import("./logins/logins.js")).showLogins(store, session)),
     onLogoutEverywhere: async () => {
       const wanted = await ask({
-        title: t("Log out everywhere?"), button: t("Log out"),
-        text: `${t("You have to log in again on all your devices.")} ${
-          await isAllSent() ? "" : unsentText()}`,
+        title: t("Log out everywhere?"),
+        button: t("Log out"),
+        text: `${t("You have to log in again on all your devices.")} ${(await isAllSent()) ? "" : unsentText()}`,
       });
-      if (wanted)
-        await store.attempt(() => session.logOutEverywhere());
+      if (wanted) await store.attempt(() => session.logOutEverywhere());
     },
   };
 }
@@ -121,31 +133,32 @@ function showConversations(remembered) {
   const client = makeClient(remembered, written);
   findNodes().then(() => client.setUrl(socketUrls())); // the cached page must not wait
   client.on("ready", () => hideUseless(client.commands));
-  client.on("ready", () => { nodes.current = baseOf(client.url); });
+  client.on("ready", () => {
+    nodes.current = baseOf(client.url);
+  });
   const waitingFiles = new WaitingFiles(fileStorageOf(remembered.user));
   const store = new Store(client, { written, waitingFiles });
   const ended = new AbortController();
   const notifications = new Notifications(client);
   const alerts = new Alerts(store, notifications, ended.signal);
-  const session = new Session(remembered, client, { onEnd: (expired, farewell) => {
-    ended.abort();
-    client.cache.erase();
-    // The next user of this browser must not get notifications about this
-    // user's messages.
-    notifications.turnOff().catch(() => {});
-    if (!expired) {
-      written.forget();
-      forgetFilesOf(remembered.user);
-      forgetAddress();
-    }
-    if (farewell)
-      show(farewell);
-    else
-      showEntry({ expired: expired ? remembered : null });
-  } });
+  const session = new Session(remembered, client, {
+    onEnd: (expired, farewell) => {
+      ended.abort();
+      client.cache.erase();
+      // The next user of this browser must not get notifications about this
+      // user's messages.
+      notifications.turnOff().catch(() => {});
+      if (!expired) {
+        written.forget();
+        forgetFilesOf(remembered.user);
+        forgetAddress();
+      }
+      if (farewell) show(farewell);
+      else showEntry({ expired: expired ? remembered : null });
+    },
+  });
   client.persist = withReauthentication(session, client.persist.bind(client));
-  const operate = withReauthentication(
-    session, (...request) => operatorRequest(session.token, ...request));
+  const operate = withReauthentication(session, (...request) => operatorRequest(session.token, ...request));
   followSession({ onLogOut: () => session.followOut() }, ended.signal);
   followEntryLinks(ended.signal);
   client.on("ready", () => showResetNotice(client.hello.password_reset));
@@ -155,7 +168,9 @@ function showConversations(remembered) {
     return client.connect();
   }
   renewDevice(client, notifications);
-  welcomeNewcomer(store, ({ conv }) => { location.hash = hashOf(conv); });
+  welcomeNewcomer(store, ({ conv }) => {
+    location.hash = hashOf(conv);
+  });
   const { onLogout, ...account } = accountActions(store, session, notifications, written);
   const isOpen = () => location.hash === SETTINGS;
   let lastConv = null; // the one that the settings have replaced
@@ -163,13 +178,26 @@ function showConversations(remembered) {
     lastConv = store.openConv;
     location.hash = SETTINGS;
   };
-  const settings = settingsPage(store, { alerts, ...account,
-    isOpen, onBack: () => { location.hash = lastConv ? hashOf(lastConv) : "#/"; } });
-  show(...shellView(store, {
-    title: "Caucus", written, signal: ended.signal, settings: { ...settings, isOpen },
-    account: { user: remembered.user, onLogout, onSettings },
-    operate,
-    bell: levelButton(store, alerts), offer: notificationOffer(store, alerts, ended.signal) }));
+  const settings = settingsPage(store, {
+    alerts,
+    ...account,
+    isOpen,
+    onBack: () => {
+      location.hash = lastConv ? hashOf(lastConv) : "#/";
+    },
+  });
+  show(
+    ...shellView(store, {
+      title: "Caucus",
+      written,
+      signal: ended.signal,
+      settings: { ...settings, isOpen },
+      account: { user: remembered.user, onLogout, onSettings },
+      operate,
+      bell: levelButton(store, alerts),
+      offer: notificationOffer(store, alerts, ended.signal),
+    }),
+  );
   store.on("change", () => ended.signal.aborted || setTitle(store));
   followAddress(store, ended.signal);
   client.connect();
@@ -178,8 +206,7 @@ function showConversations(remembered) {
 async function start() {
   finishLogout();
   // A link needs a request of its own, and the first view may take only five.
-  await Promise.all([applyLanguage(),
-                     !rememberedSession() && !entryLinkIn(location.hash) && findNodes()]);
+  await Promise.all([applyLanguage(), !rememberedSession() && !entryLinkIn(location.hash) && findNodes()]);
   showEntry({ session: rememberedSession() });
   showOfflineNotice();
   shareLanguage().then(installWorker);

@@ -14,14 +14,16 @@ const TOKEN_KEY = keyOf("admin_token");
 const app = document.getElementById("app");
 
 function askForToken(notice) {
-  app.replaceChildren(tokenView({
-    notice,
-    onToken: token => {
-      // Kept only until the tab is closed.
-      sessionStorage.setItem(TOKEN_KEY, token);
-      watch(token);
-    },
-  }));
+  app.replaceChildren(
+    tokenView({
+      notice,
+      onToken: token => {
+        // Kept only until the tab is closed.
+        sessionStorage.setItem(TOKEN_KEY, token);
+        watch(token);
+      },
+    }),
+  );
 }
 
 function watch(token) {
@@ -32,15 +34,12 @@ function watch(token) {
       askForToken(why);
     },
   });
-  app.replaceChildren(
-    h("main", { class: "cluster-page" }, h("h1", {}, t("Cluster")), cluster));
+  app.replaceChildren(h("main", { class: "cluster-page" }, h("h1", {}, t("Cluster")), cluster));
 }
 
 applyLanguage().then(() => {
   document.title = `${t("Cluster")} · Caucus`;
   const kept = sessionStorage.getItem(TOKEN_KEY);
-  if (kept)
-    watch(kept);
-  else
-    askForToken("");
+  if (kept) watch(kept);
+  else askForToken("");
 });

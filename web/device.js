@@ -13,8 +13,7 @@ const INPUTS = ["keydown", "input", "click", "pointerdown", "pointermove", "whee
 /** Connects the browser's events to the client and the store, until `signal`
  * aborts. */
 export function followDevice(store, client, written, signal) {
-  const listen = (target, name, handler) =>
-    target.addEventListener(name, handler, { signal });
+  const listen = (target, name, handler) => target.addEventListener(name, handler, { signal });
   listen(window, "online", () => client.wake());
   // Do not trust this event: a node on this machine is still reachable. The
   // client checks whether the connection works.
@@ -35,8 +34,7 @@ export function followDevice(store, client, written, signal) {
     inputAt = time;
     const wasIdle = store.isIdle;
     store.isIdle = Date.now() - inputAt >= IDLE_MS;
-    if (store.isIdle !== wasIdle)
-      followLook();
+    if (store.isIdle !== wasIdle) followLook();
   }
   for (const name of INPUTS)
     addEventListener(name, () => followInput(Date.now()), { signal, capture: true, passive: true });
@@ -49,12 +47,12 @@ export function followDevice(store, client, written, signal) {
   listen(window, "focus", followLook);
   listen(window, "blur", followLook);
   listen(document, "visibilitychange", () => {
-    if (!document.hidden)
-      client.wake();
+    if (!document.hidden) client.wake();
     followLook();
   });
   const timers = [
     setInterval(() => store.emit("change"), REDRAW_MS),
-    setInterval(() => client.takeOver(written.leftBehind()), TAKE_OVER_MS)];
+    setInterval(() => client.takeOver(written.leftBehind()), TAKE_OVER_MS),
+  ];
   signal.addEventListener("abort", () => timers.forEach(clearInterval));
 }

@@ -38,7 +38,8 @@ let options = optionsOfAddress();
 const IS_ALONE = "conv" in options;
 const PAGE_ORIGIN = options.origin ?? "*";
 
-function optionsOfAddress() { // an id may have a "+"
+function optionsOfAddress() {
+  // an id may have a "+"
   return Object.fromEntries(new URLSearchParams(location.hash.slice(1).replaceAll("+", "%2B")));
 }
 
@@ -82,13 +83,15 @@ class FrameStore extends Store {
   }
 
   watchView(element, signal) {
-    const observer = new IntersectionObserver(changes => {
-      const { intersectionRect: seen, boundingClientRect: whole } = changes.at(-1);
-      this.#inView = seen.height > Math.min(VISIBLE_HEIGHT_MIN, whole.height / 2);
-      if (!this.#inView)
-        this.lookAway();
-      this.emit("change");
-    }, { threshold: Array.from({ length: 11 }, (_, i) => i / 10) });
+    const observer = new IntersectionObserver(
+      changes => {
+        const { intersectionRect: seen, boundingClientRect: whole } = changes.at(-1);
+        this.#inView = seen.height > Math.min(VISIBLE_HEIGHT_MIN, whole.height / 2);
+        if (!this.#inView) this.lookAway();
+        this.emit("change");
+      },
+      { threshold: Array.from({ length: 11 }, (_, i) => i / 10) },
+    );
     observer.observe(element);
     signal.addEventListener("abort", () => observer.disconnect());
   }
@@ -98,8 +101,7 @@ class FrameStore extends Store {
  * they are. */
 function storageOf(user) {
   try {
-    if (user)
-      return localStorage;
+    if (user) return localStorage;
   } catch {
     // The browser blocks it.
   }
@@ -130,8 +132,7 @@ class Question {
   /** Without a token, whoever has asked gets no answer. */
   close(token) {
     clearInterval(this.#timer);
-    if (token)
-      this.#resolve?.(token);
+    if (token) this.#resolve?.(token);
     this.#answer = this.#resolve = null;
   }
 }
@@ -141,17 +142,16 @@ const question = new Question();
 let shown = null;
 
 function showText(text) {
-  document.getElementById("app").replaceChildren(
-    h("p", { class: "loading" }, text));
+  document.getElementById("app").replaceChildren(h("p", { class: "loading" }, text));
 }
 
 function setOptions(fresh) {
   const hadFocus = options.hasFocus;
   options = fresh;
   applyTheme(options);
-  if (IS_ALONE)
-    shown?.store.open(options.conv ?? ""); // "" is shown as missing
-  if (options.hasFocus !== hadFocus) // for device.js
+  if (IS_ALONE) shown?.store.open(options.conv ?? ""); // "" is shown as missing
+  if (options.hasFocus !== hadFocus)
+    // for device.js
     dispatchEvent(new Event(options.hasFocus ? "focus" : "blur"));
 }
 
@@ -159,16 +159,18 @@ function setOptions(fresh) {
  * history of the page around the frame. */
 function followLinks(store, signal) {
   store.on("navigate", hash => {
-    if (!IS_ALONE || convOf(hash) === options.conv)
-      store.open(convOf(hash), seqOf(hash));
+    if (!IS_ALONE || convOf(hash) === options.conv) store.open(convOf(hash), seqOf(hash));
   });
-  addEventListener("click", event => {
-    const hash = event.target.closest("a[href^='#/']")?.hash;
-    if (!hash || event.defaultPrevented)
-      return;
-    event.preventDefault();
-    store.emit("navigate", hash);
-  }, { signal });
+  addEventListener(
+    "click",
+    event => {
+      const hash = event.target.closest("a[href^='#/']")?.hash;
+      if (!hash || event.defaultPrevented) return;
+      event.preventDefault();
+      store.emit("navigate", hash);
+    },
+    { signal },
+  );
 }
 
 function countUnread(store) {
@@ -181,23 +183,24 @@ let reported = {};
 
 function reportUnread(count) {
   const { conv } = options;
-  if (reported.conv === conv && reported.count === count)
-    return;
+  if (reported.conv === conv && reported.count === count) return;
   reported = { caucus: "unread", conv, count };
   parent.postMessage(reported, PAGE_ORIGIN);
 }
 
 function makeClient(token, written, signal) {
   const client = new CaucusClient({
-    url: `${BASE.replace(/^http/, "ws")}/ws`, token, device: "embed",
-    outboxStore: written, longestHole: LONGEST_HOLE,
+    url: `${BASE.replace(/^http/, "ws")}/ws`,
+    token,
+    device: "embed",
+    outboxStore: written,
+    longestHole: LONGEST_HOLE,
     // The other nodes refuse this page's origin.
     roams: false,
     renewToken: async () => ({ token: await question.ask("token_needed") }),
   });
   // The node has refused several tokens in a row.
-  client.on("unauthorized", () => setTimeout(
-    () => signal.aborted || client.connect(), REFUSED_PAUSE_MS));
+  client.on("unauthorized", () => setTimeout(() => signal.aborted || client.connect(), REFUSED_PAUSE_MS));
   signal.addEventListener("abort", () => client.close());
   return client;
 }
@@ -210,14 +213,20 @@ function showChat(token) {
   const client = makeClient(token, written, signal);
   const store = new FrameStore(client, { written });
   const app = document.getElementById("app");
-  app.replaceChildren(...shellView(store, {
-    title: t("Chat"), written, signal, isAlone: IS_ALONE,
-    operate: (...request) => operatorRequest(shown.token, ...request) }));
+  app.replaceChildren(
+    ...shellView(store, {
+      title: t("Chat"),
+      written,
+      signal,
+      isAlone: IS_ALONE,
+      operate: (...request) => operatorRequest(shown.token, ...request),
+    }),
+  );
   store.on("change", () => signal.aborted || reportUnread(countUnread(store)));
   followDevice(store, client, written, signal);
   followLinks(store, signal);
   store.watchView(app, signal);
-  store.open(IS_ALONE ? options.conv ?? "" : null);
+  store.open(IS_ALONE ? (options.conv ?? "") : null);
   client.connect();
   return { user, token, client, store, written, end: () => ended.abort() };
 }
@@ -225,8 +234,9 @@ function showChat(token) {
 /** Whether the token is for the user who is shown. If tokens do not say whose
  * they are, only one that the frame has asked for counts as a renewal. */
 function isRenewal(token) {
-  return shown !== null && userIn(token) === shown.user
-    && (shown.user !== "" || question.isOpen || token === shown.token);
+  return (
+    shown !== null && userIn(token) === shown.user && (shown.user !== "" || question.isOpen || token === shown.token)
+  );
 }
 
 function takeToken(token) {
@@ -254,14 +264,10 @@ function logOut() {
 /** The node lets browsers show this page only in pages of allowed origins, so
  * whatever the parent sends comes from one of them. */
 function takeMessage({ source, origin, data }) {
-  if (source !== parent || ![origin, "*"].includes(PAGE_ORIGIN))
-    return;
-  if (data?.caucus === "logout")
-    logOut();
-  else if (data?.caucus === "options")
-    setOptions(data);
-  else if (data?.caucus === "token" && data.token && typeof data.token === "string")
-    takeToken(data.token);
+  if (source !== parent || ![origin, "*"].includes(PAGE_ORIGIN)) return;
+  if (data?.caucus === "logout") logOut();
+  else if (data?.caucus === "options") setOptions(data);
+  else if (data?.caucus === "token" && data.token && typeof data.token === "string") takeToken(data.token);
 }
 
 async function start() {
@@ -277,8 +283,7 @@ async function start() {
   }
   await ready;
   document.title = `${t("Chat")} · Caucus`;
-  if (parent === window)
-    showText(t("This page shows a conversation inside another page."));
+  if (parent === window) showText(t("This page shows a conversation inside another page."));
 }
 
 start();

@@ -17,6 +17,5 @@ document.adoptedStyleSheets.push(sheet);
 export function hideUseless(commands) {
   sheet.replaceSync("");
   for (const [command, elements] of Object.entries(NEEDED))
-    if (commands && !commands.includes(command))
-      sheet.insertRule(`${elements} { display: none !important }`);
+    if (commands && !commands.includes(command)) sheet.insertRule(`${elements} { display: none !important }`);
 }

@@ -14,14 +14,15 @@ let search = null;
 
 async function loadNodes() {
   const { urls = [] } = await fetchJson(fetch, `${BASE}/api/v1/nodes`, {
-    signal: AbortSignal.timeout(PATIENCE_MS) }).catch(() => ({}));
+    signal: AbortSignal.timeout(PATIENCE_MS),
+  }).catch(() => ({}));
   nodes = new NodeList([BASE, ...urls.map(url => url.replace(/\/$/, ""))]);
 }
 
 /** Asks for the other nodes, once. Call this early: the page's
  * Content-Security-Policy names the nodes at the time it loaded. Never fails. */
 export function findNodes() {
-  return search ??= loadNodes();
+  return (search ??= loadNodes());
 }
 
 /** The addresses of the nodes' WebSockets, in the order to try them. */

@@ -12,8 +12,7 @@ const WORKER = `${BASE}/push_worker.js`;
 /** This browser's name among the user's devices. The first call creates it. */
 function deviceName(storage) {
   const known = storage.getItem(DEVICE_KEY);
-  if (known)
-    return known;
+  if (known) return known;
   const fresh = `web-${crypto.randomUUID()}`;
   storage.setItem(DEVICE_KEY, fresh);
   return fresh;
@@ -32,10 +31,15 @@ export class Notifications {
   #storage;
 
   /** The options replace parts of the browser in tests. */
-  constructor(client, {
-    workers = navigator.serviceWorker,
-    ask = () => Notification.requestPermission(),
-    key = nodeKey, storage = localStorage } = {}) {
+  constructor(
+    client,
+    {
+      workers = navigator.serviceWorker,
+      ask = () => Notification.requestPermission(),
+      key = nodeKey,
+      storage = localStorage,
+    } = {},
+  ) {
     this.#client = client;
     this.#workers = workers;
     this.#ask = ask;
@@ -45,25 +49,26 @@ export class Notifications {
 
   async #subscription() {
     const worker = await this.#workers?.getRegistration(WORKER);
-    return await worker?.pushManager?.getSubscription() ?? null;
+    return (await worker?.pushManager?.getSubscription()) ?? null;
   }
 
   /** Resolves to those that the worker shows now. */
   async listShown() {
     const worker = await this.#workers?.getRegistration(WORKER);
-    return await worker?.getNotifications?.() ?? [];
+    return (await worker?.getNotifications?.()) ?? [];
   }
 
   async sendTest() {
     await this.keepOn();
     await this.#client.request("push.test", { device: deviceName(this.#storage) }).catch(error => {
-      throw error.code !== "refused" ? error
+      throw error.code !== "refused"
+        ? error
         : new Error(t("The test notification failed: {reason}", { reason: error.message }));
     });
   }
 
   async isOn() {
-    return await this.#subscription() !== null;
+    return (await this.#subscription()) !== null;
   }
 
   /** Turns notifications on if they are off, and off if they are on. Returns
@@ -79,15 +84,15 @@ export class Notifications {
 
   async turnOn() {
     // Browsers have service workers only over HTTPS and on localhost.
-    if (!this.#workers)
-      throw new Error(t("This browser cannot show notifications for this page."));
-    if (await this.#ask() !== "granted")
-      throw new Error(t("Your browser does not allow notifications from this "
-                      + "page."));
+    if (!this.#workers) throw new Error(t("This browser cannot show notifications for this page."));
+    if ((await this.#ask()) !== "granted")
+      throw new Error(t("Your browser does not allow notifications from this " + "page."));
     await this.#workers.register(WORKER);
     const { pushManager } = await this.#workers.ready;
     const subscription = await pushManager.subscribe({
-      userVisibleOnly: true, applicationServerKey: await this.#key() });
+      userVisibleOnly: true,
+      applicationServerKey: await this.#key(),
+    });
     try {
       await this.#register(subscription);
     } catch (error) {
@@ -97,13 +102,23 @@ export class Notifications {
   }
 
   async #register(subscription) {
-    const { endpoint, keys: { p256dh, auth } } = subscription.toJSON();
-    const register = extra => this.#client.request("push.register", {
-      device: deviceName(this.#storage), kind: "webpush", url: endpoint,
-      p256dh, auth, ...extra });
+    const {
+      endpoint,
+      keys: { p256dh, auth },
+    } = subscription.toJSON();
+    const register = extra =>
+      this.#client.request("push.register", {
+        device: deviceName(this.#storage),
+        kind: "webpush",
+        url: endpoint,
+        p256dh,
+        auth,
+        ...extra,
+      });
     // Only Chromium keeps a subscription after pushes that show nothing.
-    await register(globalThis.navigator?.userAgentData && { clears: true })
-      .catch(error => error.code === "upgrade_pending" ? register() : Promise.reject(error));
+    await register(globalThis.navigator?.userAgentData && { clears: true }).catch(error =>
+      error.code === "upgrade_pending" ? register() : Promise.reject(error),
+    );
   }
 
   /** Registers this device again, if notifications are on. A new password makes
@@ -111,19 +126,15 @@ export class Notifications {
    * address while no page was open. */
   async keepOn() {
     const subscription = await this.#subscription();
-    if (subscription)
-      await this.#register(subscription);
+    if (subscription) await this.#register(subscription);
   }
 
   /** Works without a connection too: then the node learns from the push service
    * at its next push. */
   async turnOff() {
     const subscription = await this.#subscription();
-    if (!subscription)
-      return;
+    if (!subscription) return;
     await subscription.unsubscribe();
-    await this.#client.request("push.unregister",
-                               { device: deviceName(this.#storage) })
-      .catch(() => {});
+    await this.#client.request("push.unregister", { device: deviceName(this.#storage) }).catch(() => {});
   }
 }

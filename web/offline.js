@@ -8,8 +8,7 @@ import { h } from "./ui/dom.js";
 /** Call this after the first view, so that the worker's downloads do not delay
  * it. Browsers have service workers only over HTTPS and on localhost. */
 export function installWorker() {
-  navigator.serviceWorker?.register(`${BASE}/push_worker.js`)
-    .catch(() => {}); // the page works without it, and the next visit retries
+  navigator.serviceWorker?.register(`${BASE}/push_worker.js`).catch(() => {}); // the page works without it, and the next visit retries
 }
 
 /** Says that the device has no network, or that a logout has not reached the server. After the
@@ -22,14 +21,11 @@ export function showOfflineNotice() {
     text.textContent = isLogoutPending
       ? t("Your logout has not reached the server. Your session stays valid until this page reconnects.")
       : t("You are offline. Logging in needs a network.");
-    if (isLogoutPending || !navigator.onLine)
-      document.body.append(notice);
-    else
-      notice.remove();
+    if (isLogoutPending || !navigator.onLine) document.body.append(notice);
+    else notice.remove();
   }
   retryLogouts(isPending => {
-    if (isLogoutPending === isPending)
-      return; // screen readers would repeat the notice
+    if (isLogoutPending === isPending) return; // screen readers would repeat the notice
     isLogoutPending = isPending;
     draw();
   });

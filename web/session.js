@@ -1,8 +1,15 @@
 // The session of the page: its token, which a new password or another
 // tab may replace, and how the session ends.
 
-import { changePassword, confirmPassword, forgetSession, forgetUser,
-         logOutEverywhere, remember, rememberedSession } from "./api.js";
+import {
+  changePassword,
+  confirmPassword,
+  forgetSession,
+  forgetUser,
+  logOutEverywhere,
+  remember,
+  rememberedSession,
+} from "./api.js";
 import { logOut } from "./logins/pending_logouts.js";
 
 export class Session {
@@ -35,8 +42,7 @@ export class Session {
   #renewed(session) {
     if (this.#ended)
       logOut(session); // it was on its way when the user logged out
-    else
-      this.#session = remember(session);
+    else this.#session = remember(session);
   }
 
   /** Changes the password, which revokes all older tokens of the user. Throws
@@ -72,8 +78,7 @@ export class Session {
 
   /** Call this when the user has logged out in another tab. */
   followOut() {
-    if (this.#ended)
-      return;
+    if (this.#ended) return;
     this.#end(false);
     logOut(this.#session);
   }
@@ -102,15 +107,11 @@ export class Session {
     // The node may have revoked the token because of a request of this page:
     // wait for the answer, which may bring a new token.
     await this.#changing?.catch(() => {});
-    if (this.#ended)
-      return;
+    if (this.#ended) return;
     const known = rememberedSession();
-    if (this.#session.token === token && known?.user === user)
-      this.#adopt(known);
-    if (this.#session.token === token)
-      this.#end(true);
-    else
-      this.#client.connect();
+    if (this.#session.token === token && known?.user === user) this.#adopt(known);
+    if (this.#session.token === token) this.#end(true);
+    else this.#client.connect();
   }
 
   #end(expired, farewell) {
@@ -118,8 +119,7 @@ export class Session {
     this.#client.close();
     // An expired session stays in the browser: another tab may be storing a
     // newer one right now, and this would delete the newer one.
-    if (!expired)
-      forgetSession(this.#session);
+    if (!expired) forgetSession(this.#session);
     this.#onEnd(expired, farewell);
   }
 }

@@ -15,10 +15,11 @@ const connection = await connect({ servers: `127.0.0.1:${port}` });
 const client = jetstream(connection, { timeout: 30000 });
 const body = Buffer.alloc(100, "x");
 
-const serverCpuUs = () => pids.reduce((sum, pid) => {
-  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1].split(" ");
-  return sum + (Number(fields[11]) + Number(fields[12])) * TICK_US;
-}, 0);
+const serverCpuUs = () =>
+  pids.reduce((sum, pid) => {
+    const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1].split(" ");
+    return sum + (Number(fields[11]) + Number(fields[12])) * TICK_US;
+  }, 0);
 
 /// Tries again for a minute, because the servers first have to elect leaders.
 async function createStream(name) {
@@ -36,12 +37,15 @@ async function createStream(name) {
 for (let i = 0; i < STREAMS; ++i) await createStream(`s${i}`);
 let sends = 0;
 const [cpu, began] = [serverCpuUs(), performance.now()];
-await Promise.all(Array.from({ length: WINDOW }, async (_, i) => {
-  for (; performance.now() < began + seconds * 1000; ++sends)
-    await client.publish(`s${i % STREAMS}`, body);
-}));
-console.log(JSON.stringify({
-  acks_per_s: sends * 1000 / (performance.now() - began),
-  server: { cpu_us_per_unit: (serverCpuUs() - cpu) / sends },
-}));
+await Promise.all(
+  Array.from({ length: WINDOW }, async (_, i) => {
+    for (; performance.now() < began + seconds * 1000; ++sends) await client.publish(`s${i % STREAMS}`, body);
+  }),
+);
+console.log(
+  JSON.stringify({
+    acks_per_s: (sends * 1000) / (performance.now() - began),
+    server: { cpu_us_per_unit: (serverCpuUs() - cpu) / sends },
+  }),
+);
 await connection.close();

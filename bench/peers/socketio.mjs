@@ -5,10 +5,10 @@
 // passed the message on, not that anybody has it.
 //
 // Usage: node socketio.mjs PORT REDIS_PORT
-import http from 'node:http';
-import { createAdapter } from '@socket.io/redis-adapter';
-import { createClient } from 'redis';
-import { Server } from 'socket.io';
+import http from "node:http";
+import { createAdapter } from "@socket.io/redis-adapter";
+import { createClient } from "redis";
+import { Server } from "socket.io";
 
 const [port, redisPort] = process.argv.slice(2).map(Number);
 const publisher = createClient({
@@ -22,14 +22,14 @@ await Promise.all([publisher.connect(), subscriber.connect()]);
 const listener = http.createServer();
 const io = new Server(listener, {
   adapter: createAdapter(publisher, subscriber),
-  transports: ['websocket'],
+  transports: ["websocket"],
   serveClient: false,
 });
-io.on('connection', (socket) => {
-  socket.join('room');
-  socket.on('say', (message, done) => {
-    io.to('room').emit('message', message);
+io.on("connection", socket => {
+  socket.join("room");
+  socket.on("say", (message, done) => {
+    io.to("room").emit("message", message);
     done();
   });
 });
-listener.listen(port, '127.0.0.1');
+listener.listen(port, "127.0.0.1");

@@ -12,6 +12,7 @@ Usage: python3 bench/report actors PROGRAM   runs caucus_bench, and prints one t
        python3 bench/report readme FOLDER    updates README.md and docs/speed
        python3 bench/report timelines FOLDER TO     draws each long day
 """
+
 import json
 import pathlib
 import sys
@@ -30,8 +31,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 
 def show(run):
-    print(f"machine: {run.facts['cores']} cores, Linux {run.facts['kernel']}; "
-          "the load generator shares them")
+    print(f"machine: {run.facts['cores']} cores, Linux {run.facts['kernel']}; the load generator shares them")
     # The column of guarantees is too wide for a terminal; the page has it.
     short_peers = [row[:-1] for row in peer_rows(run)]
     for found in (list(figure_rows(run)), short_peers, list(scenario_rows(run))):
@@ -48,8 +48,7 @@ def main(arguments):
         case ["actors", program]:
             print(as_text(actor_rows(measure_medians(program))))
         case ["begin", folder]:
-            (pathlib.Path(folder) / "facts.json").write_text(
-                json.dumps({**facts_of_here(), "whole": True}))
+            (pathlib.Path(folder) / "facts.json").write_text(json.dumps({**facts_of_here(), "whole": True}))
         case ["table", folder]:
             return show(Run.of_folder(folder))
         case ["write", folder, html_file, json_file]:

@@ -1,4 +1,5 @@
 """Runs the actor benchmark, and makes the table of `./dev bench`."""
+
 import collections
 import json
 import statistics
@@ -21,7 +22,8 @@ ROWS = (
     Row("conversation", "store a message in memory", "post_messages/0", REQUEST),
     Row("sequencer", "lease a message id", "lease_ids_by_actor/1", REQUEST),
     Row("fan-out", "reach 1 of 1,000 sessions", "fan_out_to_connections/1000", ENQUEUE),
-    Row("link", "carry 200 bytes, no TLS", "link_plain/4096", SOCKET))
+    Row("link", "carry 200 bytes, no TLS", "link_plain/4096", SOCKET),
+)
 
 # The benchmarks take turns, so that a slow moment of the machine moves no median.
 ROUNDS = 5
@@ -31,14 +33,23 @@ SECONDS_MAX = 30
 def measure_ns(program, name, seconds_max=SECONDS_MAX):
     """The time of one operation. Exits if the benchmark gives none. Each has a
     process of its own, so that the error can name the one that hangs or crashes."""
+
     def fail(why):
         sys.exit(f"\nerror: the benchmark {name} {why}".rstrip())
 
     try:
         done = subprocess.run(
-            [program, f"--benchmark_filter=^{name}(/real_time)?$",
-             "--benchmark_min_time=0.2", "--benchmark_format=json"],
-            capture_output=True, text=True, timeout=seconds_max, check=False)
+            [
+                program,
+                f"--benchmark_filter=^{name}(/real_time)?$",
+                "--benchmark_min_time=0.2",
+                "--benchmark_format=json",
+            ],
+            capture_output=True,
+            text=True,
+            timeout=seconds_max,
+            check=False,
+        )
     except subprocess.TimeoutExpired:
         fail(f"did not end within {seconds_max} s")
     if done.returncode != 0:
@@ -46,8 +57,7 @@ def measure_ns(program, name, seconds_max=SECONDS_MAX):
     results = json.loads(done.stdout)
     rate = Run({}, {"actors": results}).actor(name)
     if not rate:
-        fail("has no result\n" + "\n".join(
-            row.get("error_message", "") for row in results["benchmarks"]))
+        fail("has no result\n" + "\n".join(row.get("error_message", "") for row in results["benchmarks"]))
     return 1e9 / rate
 
 
@@ -67,6 +77,10 @@ def actor_rows(times):
     yield "actor", "one operation", "time", "bare limit", "ratio"
     for row in ROWS:
         time, limit = times[row.name], times[row.limit.name]
-        yield (row.actor, row.operation, with_unit(time, "ns"),
-               f"{row.limit.title}: {with_unit(limit, 'ns')}",
-               f"{number(time / limit)}x")
+        yield (
+            row.actor,
+            row.operation,
+            with_unit(time, "ns"),
+            f"{row.limit.title}: {with_unit(limit, 'ns')}",
+            f"{number(time / limit)}x",
+        )

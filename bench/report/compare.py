@@ -1,4 +1,5 @@
 """Compares two runs of the benchmarks."""
+
 from figures import all_figures
 from tables import with_unit
 
@@ -21,10 +22,13 @@ def figure_changes(before, after):
         if was is None or None in (was.value, new.value):
             continue
         change = f"{(new.value / was.value - 1) * 100:+.0f} %" if was.value else ""
-        yield (new.name, with_unit(was.value, was.unit),
-               with_unit(new.value, new.unit), change,
-               *(f"{each.ratio:.2f}x" if each.ratio else ""
-                 for each in (was, new)))
+        yield (
+            new.name,
+            with_unit(was.value, was.unit),
+            with_unit(new.value, new.unit),
+            change,
+            *(f"{each.ratio:.2f}x" if each.ratio else "" for each in (was, new)),
+        )
 
 
 def part_changes(before, after, least=0.2):

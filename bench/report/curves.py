@@ -6,23 +6,39 @@ def scaled(points, by):
 
 
 def by_members(run):
-    yield ("Throughput over sessions in one group", "sessions", "a second", {
-        "deliveries": run.curve("members", "deliveries_per_s"),
-        "messages": run.curve("members", "acks_per_s")})
-    yield ("CPU over sessions in one group", "sessions", "us", {
-        "server CPU per delivery": run.curve("members", "server",
-                                             "cpu_us_per_unit")})
+    yield (
+        "Throughput over sessions in one group",
+        "sessions",
+        "a second",
+        {"deliveries": run.curve("members", "deliveries_per_s"), "messages": run.curve("members", "acks_per_s")},
+    )
+    yield (
+        "CPU over sessions in one group",
+        "sessions",
+        "us",
+        {"server CPU per delivery": run.curve("members", "server", "cpu_us_per_unit")},
+    )
 
 
 def by_load(run):
-    yield ("Latency over load, durable sends", "sends a second",
-           "ms until acknowledged",
-           {key: scaled(run.curve("rate", "ack", f"{key}_us"), 1e-3)
-            for key in ("p50", "p99", "p99.9")})
-    yield ("CPU over load, durable sends", "sends a second", "us", {
-        "server CPU per send": run.curve("rate", "server", "cpu_us_per_unit")})
-    yield ("Memory over connections", "sessions", "bytes", {
-        "memory per idle session": run.curve("idle", "rss_bytes_per_session")})
+    yield (
+        "Latency over load, durable sends",
+        "sends a second",
+        "ms until acknowledged",
+        {key: scaled(run.curve("rate", "ack", f"{key}_us"), 1e-3) for key in ("p50", "p99", "p99.9")},
+    )
+    yield (
+        "CPU over load, durable sends",
+        "sends a second",
+        "us",
+        {"server CPU per send": run.curve("rate", "server", "cpu_us_per_unit")},
+    )
+    yield (
+        "Memory over connections",
+        "sessions",
+        "bytes",
+        {"memory per idle session": run.curve("idle", "rss_bytes_per_session")},
+    )
 
 
 def by_nodes(run):
@@ -30,41 +46,65 @@ def by_nodes(run):
         found = [(n, run.get(f"cluster-{n}-many", *path)) for n in (1, 2, 3, 5)]
         return [(n, value) for n, value in found if value]
 
-    sent = [(n, run.get(f"cluster-{n}-links", "bytes") / messages)
-            for n, messages in points("expected")
-            if run.get(f"cluster-{n}-links", "bytes")]
-    yield ("Cost over cluster size, all on this machine", "nodes", "", {
-        "sends per second": points("acks_per_s"),
-        "CPU of all nodes per send, us": points("server", "cpu_us_per_unit"),
-        "bytes between nodes per send": sent})
+    sent = [
+        (n, run.get(f"cluster-{n}-links", "bytes") / messages)
+        for n, messages in points("expected")
+        if run.get(f"cluster-{n}-links", "bytes")
+    ]
+    yield (
+        "Cost over cluster size, all on this machine",
+        "nodes",
+        "",
+        {
+            "sends per second": points("acks_per_s"),
+            "CPU of all nodes per send, us": points("server", "cpu_us_per_unit"),
+            "bytes between nodes per send": sent,
+        },
+    )
 
 
 def by_spread(run):
     many = "spread-2000x100"
-    yield ("Bytes between nodes, each person on a random node", "nodes",
-           "bytes between nodes per send", {
-               "128 pairs, 1,000 bytes": run.curve("spread-128x1000",
-                                                   "link_bytes_per_send"),
-               "2,000 pairs, 100 bytes": run.curve(many, "link_bytes_per_send")})
-    yield ("2,000 pairs on random nodes, all on this machine", "nodes",
-           "2,000 pairs", {
-               "sends per second": run.curve(many, "acks_per_s"),
-               "CPU of all nodes per send, us": run.curve(many, "server",
-                                                          "cpu_us_per_unit"),
-               "delivery p99, ms": run.curve(many, "delivery_ms", "p99")})
-    yield ("An idle cluster", "nodes", "% of a core", {
-        "CPU of an idle node": run.curve("spread-idle", "cpu_percent_per_node")})
+    yield (
+        "Bytes between nodes, each person on a random node",
+        "nodes",
+        "bytes between nodes per send",
+        {
+            "128 pairs, 1,000 bytes": run.curve("spread-128x1000", "link_bytes_per_send"),
+            "2,000 pairs, 100 bytes": run.curve(many, "link_bytes_per_send"),
+        },
+    )
+    yield (
+        "2,000 pairs on random nodes, all on this machine",
+        "nodes",
+        "2,000 pairs",
+        {
+            "sends per second": run.curve(many, "acks_per_s"),
+            "CPU of all nodes per send, us": run.curve(many, "server", "cpu_us_per_unit"),
+            "delivery p99, ms": run.curve(many, "delivery_ms", "p99"),
+        },
+    )
+    yield (
+        "An idle cluster",
+        "nodes",
+        "% of a core",
+        {"CPU of an idle node": run.curve("spread-idle", "cpu_percent_per_node")},
+    )
 
 
 def by_store(run):
-    ready = [(n, sorted(times)[len(times) // 2])
-             for n, times in run.curve("start", "ready_ms")]
-    yield ("What is stored, one node", "messages stored", "", {
-        "ready after a start, ms": ready,
-        "page of 50, p99, us": run.curve("pages", "page", "p99_us"),
-        "durable sends per second": run.curve("full-send", "acks_per_s"),
-        "bytes on disk per message": [
-            (n, size / n) for n, size in run.curve("start", "bytes")]})
+    ready = [(n, sorted(times)[len(times) // 2]) for n, times in run.curve("start", "ready_ms")]
+    yield (
+        "What is stored, one node",
+        "messages stored",
+        "",
+        {
+            "ready after a start, ms": ready,
+            "page of 50, p99, us": run.curve("pages", "page", "p99_us"),
+            "durable sends per second": run.curve("full-send", "acks_per_s"),
+            "bytes on disk per message": [(n, size / n) for n, size in run.curve("start", "bytes")],
+        },
+    )
 
 
 def all_curves(run):

@@ -1,4 +1,5 @@
 """Replaces the tables in docs/internals/scaling.md by those of a run."""
+
 import sys
 
 from curves import all_curves
@@ -13,10 +14,12 @@ def curve_rows(run):
         for name, points in series.items():
             points = [(x, y) for x, y in points if y > 0]
             if len(points) > 1:
-                yield (f"{name}, {y_name}".removesuffix(", "),
-                       ", ".join(number(x) for x, _ in points) + " " + x_name,
-                       ", ".join(number(y) for _, y in points),
-                       f"x^{exponent(points):.2f}")
+                yield (
+                    f"{name}, {y_name}".removesuffix(", "),
+                    ", ".join(number(x) for x, _ in points) + " " + x_name,
+                    ", ".join(number(y) for _, y in points),
+                    f"x^{exponent(points):.2f}",
+                )
 
 
 def peers_in_short(run):
@@ -37,9 +40,12 @@ def measured(run, *path):
 def day_rows(run):
     yield "", "people online for each core", "all runs", "memory"
     for name, part in (("one node", "day-1"), ("three nodes", "day-3")):
-        yield (name, f"**{number(measured(run, part, 'users'))}**",
-               " / ".join(map(number, measured(run, part, "runs"))),
-               f"{number(measured(run, part, 'server', 'rss_bytes') / 1e6)} MB")
+        yield (
+            name,
+            f"**{number(measured(run, part, 'users'))}**",
+            " / ".join(map(number, measured(run, part, "runs"))),
+            f"{number(measured(run, part, 'server', 'rss_bytes') / 1e6)} MB",
+        )
 
 
 def need_rows(run, users):
@@ -49,17 +55,24 @@ def need_rows(run, users):
     cpu = ("server", "cpu_us_per_unit")
     people = measured(run, "day-3", "users")
     memory = measured(run, "day-3", "server", "rss_bytes") / people
-    growth = (measured(run, f"spread-2000x100-{nodes}", *cpu)
-              / measured(run, "spread-2000x100-3", *cpu))
+    growth = measured(run, f"spread-2000x100-{nodes}", *cpu) / measured(run, "spread-2000x100-3", *cpu)
     yield "what", "cost of one", "in all"
-    yield (f"{number(online)} people online", f"a core for {number(people)}",
-           f"{number(online / people)} cores")
-    yield (f"with the cost of a send on {nodes} nodes instead of 3",
-           f"{growth:.2f} times", f"{number(online / people * growth)} cores")
-    yield ("memory, with the caches of small nodes", f"{number(memory / 1e3)} KB",
-           f"{number(memory * online / 1e9)} GB")
-    yield ("disk, three replicas", "200 bytes (the filler's text packs to "
-           f"{number(packed(run))})", f"{users * 40 * 200 * 3 / 1e9:,.0f} GB a day")
+    yield (f"{number(online)} people online", f"a core for {number(people)}", f"{number(online / people)} cores")
+    yield (
+        f"with the cost of a send on {nodes} nodes instead of 3",
+        f"{growth:.2f} times",
+        f"{number(online / people * growth)} cores",
+    )
+    yield (
+        "memory, with the caches of small nodes",
+        f"{number(memory / 1e3)} KB",
+        f"{number(memory * online / 1e9)} GB",
+    )
+    yield (
+        "disk, three replicas",
+        f"200 bytes (the filler's text packs to {number(packed(run))})",
+        f"{users * 40 * 200 * 3 / 1e9:,.0f} GB a day",
+    )
 
 
 def packed(run):
@@ -72,24 +85,21 @@ def with_table(text, heading, rows):
     head, rest = text.split(f"\n## {heading}\n", 1)
     lines = rest.split("\n")
     first = next(i for i, line in enumerate(lines) if line.startswith("|"))
-    last = next(i for i, line in enumerate(lines[first:], first)
-                if not line.startswith("|"))
-    rows = ["| " + " | ".join(cell.strip() for cell in row) + " |"
-            for row in rows]
+    last = next(i for i, line in enumerate(lines[first:], first) if not line.startswith("|"))
+    rows = ["| " + " | ".join(cell.strip() for cell in row) + " |" for row in rows]
     rows.insert(1, "|" + "---|" * (rows[0].count("|") - 1))
-    return (f"{head}\n## {heading}\n"
-            + "\n".join(lines[:first] + rows + lines[last:]))
+    return f"{head}\n## {heading}\n" + "\n".join(lines[:first] + rows + lines[last:])
 
 
 def document(text, run):
-    for heading, rows in (("A day of real clients", day_rows(run)),
-                          ("The figures", figure_rows(run)),
-                          ("Other servers in the same room", peers_in_short(run)),
-                          ("How cost grows", curve_rows(run)),
-                          ("What ten million users need",
-                           need_rows(run, 10e6)),
-                          ("What a hundred million users need",
-                           need_rows(run, 100e6))):
+    for heading, rows in (
+        ("A day of real clients", day_rows(run)),
+        ("The figures", figure_rows(run)),
+        ("Other servers in the same room", peers_in_short(run)),
+        ("How cost grows", curve_rows(run)),
+        ("What ten million users need", need_rows(run, 10e6)),
+        ("What a hundred million users need", need_rows(run, 100e6)),
+    ):
         text = with_table(text, heading, rows)
     return text
 
@@ -97,5 +107,7 @@ def document(text, run):
 def document_files(root, run):
     """Returns {path: new text} for the checkout ROOT."""
     scaling, readme = root / "docs/internals/scaling.md", root / "README.md"
-    return {scaling: document(scaling.read_text("utf-8"), run),
-            readme: with_table(readme.read_text("utf-8"), "How fast", day_rows(run))}
+    return {
+        scaling: document(scaling.read_text("utf-8"), run),
+        readme: with_table(readme.read_text("utf-8"), "How fast", day_rows(run)),
+    }

@@ -1,4 +1,5 @@
 """Computes the figures F1 to F12 of docs/internals/scaling.md from a run."""
+
 import dataclasses
 
 from run import is_bad
@@ -23,13 +24,15 @@ class Figure:
 
 
 def at_most(name, value, unit, most, beside="", limit=None):
-    return Figure(name, value, unit, f"<= {number(most)} {unit}",
-                  None if value is None else value <= most, beside, limit)
+    return Figure(
+        name, value, unit, f"<= {number(most)} {unit}", None if value is None else value <= most, beside, limit
+    )
 
 
 def at_least(name, value, unit, least, beside="", limit=None):
-    return Figure(name, value, unit, f">= {number(least)} {unit}",
-                  None if value is None else value >= least, beside, limit)
+    return Figure(
+        name, value, unit, f">= {number(least)} {unit}", None if value is None else value >= least, beside, limit
+    )
 
 
 def by_ratio(name, value, unit, beside, limit, most=None, least=None):
@@ -57,14 +60,10 @@ def sync_us(run, *names):
 def fan_out(run):
     cost = run.get("fanout-1000", "server", "cpu_us_per_unit")
     name = "F1 CPU per delivery, 1 -> 1000, paced"
-    yield Figure(name, cost, "us", beside="a loop of send",
-                 limit=run.get("sockets-send", "cpu_us_per_send"))
-    yield by_ratio(name, cost, "us", "a loop over io_uring",
-                   run.get("sockets-uring", "cpu_us_per_send"), most=1.5)
-    yield Figure("   delivery p99, 1 -> 1000, paced",
-                 run.get("fanout-1000", "delivery", "p99_us"), "us")
-    yield at_least("F2 deliveries, 1 -> 100, saturated",
-                   run.get("fanout-100", "deliveries_per_s"), "/s", 600_000)
+    yield Figure(name, cost, "us", beside="a loop of send", limit=run.get("sockets-send", "cpu_us_per_send"))
+    yield by_ratio(name, cost, "us", "a loop over io_uring", run.get("sockets-uring", "cpu_us_per_send"), most=1.5)
+    yield Figure("   delivery p99, 1 -> 1000, paced", run.get("fanout-1000", "delivery", "p99_us"), "us")
+    yield at_least("F2 deliveries, 1 -> 100, saturated", run.get("fanout-100", "deliveries_per_s"), "/s", 600_000)
     for size in (100, 1000):
         yield against_cheapest_peer(run, size)
 
@@ -72,164 +71,230 @@ def fan_out(run):
 def against_cheapest_peer(run, size):
     """A delivery in the room of SIZE may cost no more than in any other
     server."""
-    costs = {name.split("-")[1]: run.get(name, "server", "cpu_us_per_unit")
-             for name in run.measured
-             if name.startswith("room-") and name.endswith(f"-{size}")}
+    costs = {
+        name.split("-")[1]: run.get(name, "server", "cpu_us_per_unit")
+        for name in run.measured
+        if name.startswith("room-") and name.endswith(f"-{size}")
+    }
     ours = costs.pop("caucus", None)
-    cost, peer = min(((cost, peer) for peer, cost in costs.items() if cost),
-                     default=(None, "none"))
-    return by_ratio(f"F2 CPU per delivery in the room of {size}", ours, "us",
-                    f"the cheapest peer, {peer}", cost, most=1)
+    cost, peer = min(((cost, peer) for peer, cost in costs.items() if cost), default=(None, "none"))
+    return by_ratio(
+        f"F2 CPU per delivery in the room of {size}", ours, "us", f"the cheapest peer, {peer}", cost, most=1
+    )
 
 
 def peers_durable(run):
     """Compares with Redis that, like Caucus, syncs before it acknowledges."""
     peer = "room-redis_chat_durable-"
-    yield Figure("   16 people who all write, durable",
-                 run.get("room-caucus-16", "messages_per_s"), "/s",
-                 beside="Redis that syncs",
-                 limit=run.get(peer + "16", "messages_per_s"))
-    yield Figure("   ack p50 between 2 people, durable",
-                 run.get("room-caucus-2", "ack", "p50_us"), "us",
-                 beside="Redis that syncs",
-                 limit=run.get(peer + "2", "ack", "p50_us"))
+    yield Figure(
+        "   16 people who all write, durable",
+        run.get("room-caucus-16", "messages_per_s"),
+        "/s",
+        beside="Redis that syncs",
+        limit=run.get(peer + "16", "messages_per_s"),
+    )
+    yield Figure(
+        "   ack p50 between 2 people, durable",
+        run.get("room-caucus-2", "ack", "p50_us"),
+        "us",
+        beside="Redis that syncs",
+        limit=run.get(peer + "2", "ack", "p50_us"),
+    )
 
 
 def sends(run):
     sync = sync_us(run, "disk-before", "disk-after")
-    yield at_most("F3 ack p50, 1 in flight", run.get("send-1", "ack", "p50_us"),
-                  "us", (sync or 0) + 500, "one fdatasync", sync)
-    yield at_least("F3 durable sends, 256 in flight",
-                   run.get("send-256", "acks_per_s"), "/s", 20_000,
-                   "one per fdatasync", 1e6 / sync if sync else None)
-    yield by_ratio("   server CPU per send, nobody reads the event feed",
-                   run.get("send-256", "server", "cpu_us_per_unit"), "us",
-                   "without the feed",
-                   run.get("send-no-feed", "server", "cpu_us_per_unit"),
-                   most=1.05)
+    yield at_most(
+        "F3 ack p50, 1 in flight", run.get("send-1", "ack", "p50_us"), "us", (sync or 0) + 500, "one fdatasync", sync
+    )
+    yield at_least(
+        "F3 durable sends, 256 in flight",
+        run.get("send-256", "acks_per_s"),
+        "/s",
+        20_000,
+        "one per fdatasync",
+        1e6 / sync if sync else None,
+    )
+    yield by_ratio(
+        "   server CPU per send, nobody reads the event feed",
+        run.get("send-256", "server", "cpu_us_per_unit"),
+        "us",
+        "without the feed",
+        run.get("send-no-feed", "server", "cpu_us_per_unit"),
+        most=1.05,
+    )
 
 
 def idle(run):
-    yield at_most("F4 memory per idle session",
-                  run.get("idle", "rss_bytes_per_session"), "bytes", 6 * 1024)
-    yield at_most("F4 CPU per idle session with pings",
-                  run.get("idle", "server", "cpu_us_per_unit"), "us/s", 1.5)
+    yield at_most("F4 memory per idle session", run.get("idle", "rss_bytes_per_session"), "bytes", 6 * 1024)
+    yield at_most("F4 CPU per idle session with pings", run.get("idle", "server", "cpu_us_per_unit"), "us/s", 1.5)
 
 
 def cluster(run):
-    yield at_least("F5 sends, 3 replicas, 5,500 /s offered",
-                   run.get("cluster-3-paced", "acks_per_s"), "/s", 5000)
+    yield at_least("F5 sends, 3 replicas, 5,500 /s offered", run.get("cluster-3-paced", "acks_per_s"), "/s", 5000)
     p99 = run.get("cluster-3-paced", "ack", "p99_us")
-    yield at_most("F5 ack p99 at that rate", p99 and p99 / 1000, "ms", 60,
-                  "the longest fdatasync",
-                  (run.get("disk-cluster", "max_us") or 0) / 1000 or None)
+    yield at_most(
+        "F5 ack p99 at that rate",
+        p99 and p99 / 1000,
+        "ms",
+        60,
+        "the longest fdatasync",
+        (run.get("disk-cluster", "max_us") or 0) / 1000 or None,
+    )
     sent = run.get("cluster-3-links", "bytes")
     messages = run.get("cluster-3-many", "expected")  # each has one listener
-    yield Figure("   bytes between nodes per send",
-                 sent / messages if sent and messages else None, "bytes")
+    yield Figure("   bytes between nodes per send", sent / messages if sent and messages else None, "bytes")
 
 
 def replication(run):
     cpu = ("server", "cpu_us_per_unit")
     three = "cluster-3-many"
-    yield by_ratio("F10 CPU per send, 3 replicas", run.get(three, *cpu), "us",
-                   "one node", run.get("cluster-1-many", *cpu), most=2.3)
-    for peer, name in (("replicas-jetstream_3_durable", "JetStream that syncs"),
-                       ("replicas-jetstream_3", "JetStream that does not sync")):
+    yield by_ratio(
+        "F10 CPU per send, 3 replicas",
+        run.get(three, *cpu),
+        "us",
+        "one node",
+        run.get("cluster-1-many", *cpu),
+        most=2.3,
+    )
+    for peer, name in (
+        ("replicas-jetstream_3_durable", "JetStream that syncs"),
+        ("replicas-jetstream_3", "JetStream that does not sync"),
+    ):
         if run.get(peer):
-            yield Figure("   CPU per send, 3 replicas", run.get(three, *cpu),
-                         "us", beside=name, limit=run.get(peer, *cpu))
-            yield Figure("   sends, 3 replicas", run.get(three, "acks_per_s"),
-                         "/s", beside=name, limit=run.get(peer, "acks_per_s"))
-    yield at_most("F10 CPU of an idle node, 3 nodes",
-                  run.get("spread-idle-3", "cpu_percent_per_node"), "%", 1)
+            yield Figure(
+                "   CPU per send, 3 replicas", run.get(three, *cpu), "us", beside=name, limit=run.get(peer, *cpu)
+            )
+            yield Figure(
+                "   sends, 3 replicas",
+                run.get(three, "acks_per_s"),
+                "/s",
+                beside=name,
+                limit=run.get(peer, "acks_per_s"),
+            )
+    yield at_most("F10 CPU of an idle node, 3 nodes", run.get("spread-idle-3", "cpu_percent_per_node"), "%", 1)
 
 
 def spread(run):
     for nodes in SPREAD_NODES:
-        yield at_most(f"F11 bytes between {nodes} nodes per send of 1,000 bytes",
-                      run.get(f"spread-128x1000-{nodes}", "link_bytes_per_send"),
-                      "bytes", 7000)
+        yield at_most(
+            f"F11 bytes between {nodes} nodes per send of 1,000 bytes",
+            run.get(f"spread-128x1000-{nodes}", "link_bytes_per_send"),
+            "bytes",
+            7000,
+        )
 
 
 def large_groups(run):
     for members, online in ((20_000, 5_000), (100_000, 10_000)):
         part, name = f"group-{members}", f"Group of {members:,}"
-        yield at_least(f"{name}: got every message across kill -9",
-                       run.get(part, "got_every_message"), "people", online)
-        yield by_ratio(f"{name}, six online: bytes between nodes per send",
-                       run.get(part, "link_bytes_per_send", "large"), "bytes",
-                       "a group of six",
-                       run.get(part, "link_bytes_per_send", "six"), most=2)
-        yield at_most(f"{name}: longest wait of a quiet pair",
-                      run.get(part, "quiet_pair_max_ms"), "ms", 1000)
+        yield at_least(
+            f"{name}: got every message across kill -9", run.get(part, "got_every_message"), "people", online
+        )
+        yield by_ratio(
+            f"{name}, six online: bytes between nodes per send",
+            run.get(part, "link_bytes_per_send", "large"),
+            "bytes",
+            "a group of six",
+            run.get(part, "link_bytes_per_send", "six"),
+            most=2,
+        )
+        yield at_most(f"{name}: longest wait of a quiet pair", run.get(part, "quiet_pair_max_ms"), "ms", 1000)
 
 
 def quiet_pairs(run):
-    yield at_most("CPU per send, 3 replicas, 400 pairs, 1,000 /s",
-                  run.get("pairs-400", "server", "cpu_us_per_unit"), "us", 700)
-    yield by_ratio("sends, 3 replicas, 2,000 pairs",
-                   run.get("pairs-2000", "acks_per_s"), "/s", "16 pairs",
-                   run.get("pairs-16", "acks_per_s"), least=0.5)
+    yield at_most(
+        "CPU per send, 3 replicas, 400 pairs, 1,000 /s", run.get("pairs-400", "server", "cpu_us_per_unit"), "us", 700
+    )
+    yield by_ratio(
+        "sends, 3 replicas, 2,000 pairs",
+        run.get("pairs-2000", "acks_per_s"),
+        "/s",
+        "16 pairs",
+        run.get("pairs-16", "acks_per_s"),
+        least=0.5,
+    )
 
 
 def overload(run):
-    for shape, name in (("pairs", "overload in 32 pairs"),
-                        ("room", "overload in a room of 3,000"),
-                        ("commands", "overload in 1,000 pairs"),
-                        ("failover", "a dead node's 3,000 people return")):
+    for shape, name in (
+        ("pairs", "overload in 32 pairs"),
+        ("room", "overload in a room of 3,000"),
+        ("commands", "overload in 1,000 pairs"),
+        ("failover", "a dead node's 3,000 people return"),
+    ):
         part = f"overload-{shape}"
-        yield at_most(f"F12 longest wait of a quiet pair, {name}",
-                      run.get(part, "quiet_ms", "max"), "ms", 500)
+        yield at_most(f"F12 longest wait of a quiet pair, {name}", run.get(part, "quiet_ms", "max"), "ms", 500)
         first, _, last = run.get(part, "quiet_ms", "thirds") or (None,) * 3
-        yield Figure(f"   its median in the last third ({shape})", last, "ms",
-                     beside="the first third", limit=first)
+        yield Figure(f"   its median in the last third ({shape})", last, "ms", beside="the first third", limit=first)
         if shape != "failover":
-            yield by_ratio(f"F12 deliveries, {name}",
-                           run.get(part, "deliveries_per_s"), "/s", "at capacity",
-                           run.get(part, "peak_deliveries_per_s"), least=0.8)
+            yield by_ratio(
+                f"F12 deliveries, {name}",
+                run.get(part, "deliveries_per_s"),
+                "/s",
+                "at capacity",
+                run.get(part, "peak_deliveries_per_s"),
+                least=0.8,
+            )
 
 
 def killed(run):
     """Reads the part even if it is bad: run.get() would hide lost messages."""
     part = run.measured.get("cluster-kill", {})
     gap = part.get("ack", {}).get("max_us")
-    wait = at_most("F6 longest wait after a node was killed",
-                   gap and gap / 1e6, "s", 0.5)
+    wait = at_most("F6 longest wait after a node was killed", gap and gap / 1e6, "s", 0.5)
     wait.reached = wait.reached and part.get("good")
     yield wait
     found = part.get("read_back")
-    wrong = (found["lost"] + found["doubled"]
-             if found and found.get("whole", True) else None)
-    yield Figure("F6 acknowledged messages lost or doubled by it", wrong, "", "0",
-                 None if wrong is None else wrong == 0)
+    wrong = found["lost"] + found["doubled"] if found and found.get("whole", True) else None
+    yield Figure(
+        "F6 acknowledged messages lost or doubled by it", wrong, "", "0", None if wrong is None else wrong == 0
+    )
 
 
 def growth(run):
     most = (None if run.whole else run.largest("start")) or 10_000_000
     page = run.get(f"pages-{most}", "page", "p99_us")
-    yield at_most(f"F7 page of 50 out of {most / 1e7:g} M messages, p99",
-                  page, "us", 1000)
-    yield Figure(f"   durable sends with {most / 1e6:g} M messages stored",
-                 run.get(f"full-send-{most}", "acks_per_s"), "/s",
-                 beside="an empty node", limit=run.get("send-256", "acks_per_s"))
+    yield at_most(f"F7 page of 50 out of {most / 1e7:g} M messages, p99", page, "us", 1000)
+    yield Figure(
+        f"   durable sends with {most / 1e6:g} M messages stored",
+        run.get(f"full-send-{most}", "acks_per_s"),
+        "/s",
+        beside="an empty node",
+        limit=run.get("send-256", "acks_per_s"),
+    )
     ready = run.get(f"start-{most}", "ready_ms")
-    yield at_most(f"F9 ready with {most / 1e7:g} M conversations,"
-                  f" {most / 1e6:g} M messages",
-                  ready and sorted(ready)[len(ready) // 2] / 1000, "s", 1)
+    yield at_most(
+        f"F9 ready with {most / 1e7:g} M conversations, {most / 1e6:g} M messages",
+        ready and sorted(ready)[len(ready) // 2] / 1000,
+        "s",
+        1,
+    )
 
 
 def actors(run):
     rate = run.actor("fan_out_to_connections/1000")
     bare = run.actor("bare_enqueue/1000")
-    yield at_most("F8 fan-out to actors, per recipient", rate and 1e6 / rate,
-                  "us", 0.5, "a bare enqueue", bare and 1e6 / bare)
+    yield at_most(
+        "F8 fan-out to actors, per recipient", rate and 1e6 / rate, "us", 0.5, "a bare enqueue", bare and 1e6 / bare
+    )
     bare = run.actor("bare_request")
-    yield at_least("F8 ids leased, 64 at a time",
-                   run.actor("lease_ids_by_actor/64"), "/s", 1e7,
-                   "64 per bare request", bare and 64 * bare)
-    yield at_least("F8 link with TLS, 200 B", run.actor("link_tls/4096"), "/s",
-                   500_000, "without TLS", run.actor("link_plain/4096"))
+    yield at_least(
+        "F8 ids leased, 64 at a time",
+        run.actor("lease_ids_by_actor/64"),
+        "/s",
+        1e7,
+        "64 per bare request",
+        bare and 64 * bare,
+    )
+    yield at_least(
+        "F8 link with TLS, 200 B",
+        run.actor("link_tls/4096"),
+        "/s",
+        500_000,
+        "without TLS",
+        run.actor("link_plain/4096"),
+    )
 
 
 def real_clients(run):
@@ -242,9 +307,22 @@ def real_clients(run):
 def all_figures(run):
     """Yields all figures of a full run, and the measured ones of a partial
     run."""
-    for part in (real_clients, fan_out, sends, peers_durable, idle, cluster,
-                 killed, growth, actors, replication, spread, quiet_pairs,
-                 large_groups, overload):
+    for part in (
+        real_clients,
+        fan_out,
+        sends,
+        peers_durable,
+        idle,
+        cluster,
+        killed,
+        growth,
+        actors,
+        replication,
+        spread,
+        quiet_pairs,
+        large_groups,
+        overload,
+    ):
         for figure in part(run):
             if run.whole or figure.value is not None:
                 yield figure
@@ -255,10 +333,17 @@ def bad_parts(run):
     that a full run lacks."""
     for name, part in run.measured.items():
         if is_bad(name, part):
-            said = ("errors", "errand_errors", "delivered", "expected", "missing",
-                    "sessions_lost", "unanswered", "read_back")
-            yield f"{name}: " + ", ".join(
-                f"{key} {part[key]}" for key in said if part.get(key))
+            said = (
+                "errors",
+                "errand_errors",
+                "delivered",
+                "expected",
+                "missing",
+                "sessions_lost",
+                "unanswered",
+                "read_back",
+            )
+            yield f"{name}: " + ", ".join(f"{key} {part[key]}" for key in said if part.get(key))
     for figure in all_figures(run):
         if figure.value is None and figure.goal:
             yield f"{figure.name}: not measured"

@@ -1,4 +1,5 @@
 """Writes the report as one HTML file that loads nothing else."""
+
 import html
 
 from curves import all_curves
@@ -28,10 +29,14 @@ def table(rows):
         return "<p>Not measured in this run.</p>"
     head = "".join(f"<th>{html.escape(cell)}</th>" for cell in rows[0])
     body = "".join(
-        "<tr>" + "".join(
-            f'<td class="{cell}">{cell}</td>' if cell in ("yes", "no")
-            else f"<td>{html.escape(str(cell))}</td>" for cell in row) + "</tr>"
-        for row in rows[1:])
+        "<tr>"
+        + "".join(
+            f'<td class="{cell}">{cell}</td>' if cell in ("yes", "no") else f"<td>{html.escape(str(cell))}</td>"
+            for cell in row
+        )
+        + "</tr>"
+        for row in rows[1:]
+    )
     return f"<table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table>"
 
 
@@ -47,15 +52,15 @@ def page(run):
 <meta name="viewport" content="width=device-width">
 <title>Caucus: benchmarks</title><style>{STYLE}</style></head><body>
 <h1>Caucus: benchmarks</h1>
-<p>{html.escape(str(facts['when']))}, commit {html.escape(facts['commit'])},
-{facts['cores']} cores, Linux {html.escape(facts['kernel'])}, load average before
-{facts['load_average']}. Servers and the load generator share these cores: the
+<p>{html.escape(str(facts["when"]))}, commit {html.escape(facts["commit"])},
+{facts["cores"]} cores, Linux {html.escape(facts["kernel"])}, load average before
+{facts["load_average"]}. Servers and the load generator share these cores: the
 ratios are what to keep.</p>
 <h2>Figures to reach</h2>{table(figure_rows(run))}
 <h2>Peers</h2><p>The same generator, the same room; the unit of CPU is that of
 all processes of the server.</p>{table(peer_rows(run))}
 <h2>Scenarios</h2>{table(scenario_rows(run))}
-<h2>Curves</h2><div class="plots">{''.join(plots_of(run))}</div>
-{f'<h2>Problems</h2><ul>{bad}</ul>' if bad else ''}
+<h2>Curves</h2><div class="plots">{"".join(plots_of(run))}</div>
+{f"<h2>Problems</h2><ul>{bad}</ul>" if bad else ""}
 </body></html>
 """

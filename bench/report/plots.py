@@ -1,4 +1,5 @@
 """Curves as inline SVG: logarithmic axes, one line per series."""
+
 import html
 import math
 
@@ -11,7 +12,7 @@ def decades(low, high):
     """Powers of ten from below LOW to above HIGH; at least two of them."""
     first = math.floor(math.log10(low))
     last = max(math.ceil(math.log10(high)), first + 1)
-    return [10.0 ** power for power in range(first, last + 1)]
+    return [10.0**power for power in range(first, last + 1)]
 
 
 def short(value):
@@ -43,9 +44,10 @@ class Axes:
         return (math.log10(value) - low) / (high - low)
 
     def at(self, x, y):
-        return (LEFT + self._share(x, self.x) * (WIDTH - LEFT - RIGHT),
-                HEIGHT - BOTTOM
-                - self._share(y, self.y) * (HEIGHT - TOP - BOTTOM))
+        return (
+            LEFT + self._share(x, self.x) * (WIDTH - LEFT - RIGHT),
+            HEIGHT - BOTTOM - self._share(y, self.y) * (HEIGHT - TOP - BOTTOM),
+        )
 
 
 def grid(axes, x_name, y_name):
@@ -53,23 +55,19 @@ def grid(axes, x_name, y_name):
     for mark in axes.x:
         x, _ = axes.at(mark, axes.y[0])
         yield f'<path class="grid" d="M{x:.1f} {TOP}V{bottom}"/>'
-        yield (f'<text x="{x:.1f}" y="{bottom + 16}" text-anchor="middle">'
-               f"{short(mark)}</text>")
+        yield (f'<text x="{x:.1f}" y="{bottom + 16}" text-anchor="middle">{short(mark)}</text>')
     for mark in axes.y:
         _, y = axes.at(axes.x[0], mark)
         yield f'<path class="grid" d="M{LEFT} {y:.1f}H{right}"/>'
-        yield (f'<text x="{LEFT - 6}" y="{y + 4:.1f}" text-anchor="end">'
-               f"{short(mark)}</text>")
-    yield (f'<text x="{right}" y="{HEIGHT - 8}" text-anchor="end">'
-           f"{html.escape(x_name)}</text>")
+        yield (f'<text x="{LEFT - 6}" y="{y + 4:.1f}" text-anchor="end">{short(mark)}</text>')
+    yield (f'<text x="{right}" y="{HEIGHT - 8}" text-anchor="end">{html.escape(x_name)}</text>')
     yield f'<text x="4" y="14">{html.escape(y_name)}</text>'
 
 
 def plot(title, x_name, y_name, series):
     """Draws SERIES, {name: [(x, y), ...]}, as HTML; "" if no point is above
     0."""
-    series = {name: [(x, y) for x, y in points if x > 0 and y > 0]
-              for name, points in series.items()}
+    series = {name: [(x, y) for x, y in points if x > 0 and y > 0] for name, points in series.items()}
     series = {name: points for name, points in series.items() if points}
     if not series:
         return ""
@@ -80,17 +78,17 @@ def plot(title, x_name, y_name, series):
         colour = COLOURS[i % len(COLOURS)]
         places = [axes.at(x, y) for x, y in points]
         line = " ".join(f"{x:.1f},{y:.1f}" for x, y in places)
-        parts.append(f'<polyline fill="none" stroke="{colour}" '
-                     f'stroke-width="2" points="{line}"/>')
+        parts.append(f'<polyline fill="none" stroke="{colour}" stroke-width="2" points="{line}"/>')
         for (x, y), (of, value) in zip(places, points):
-            parts.append(f'<circle cx="{x:.1f}" cy="{y:.1f}" r="3" '
-                         f'fill="{colour}"><title>{of:,}: {value:,.4g}</title>'
-                         "</circle>")
+            parts.append(
+                f'<circle cx="{x:.1f}" cy="{y:.1f}" r="3" fill="{colour}"><title>{of:,}: {value:,.4g}</title></circle>'
+            )
         power = exponent(points)
         grows = "" if power is None else f", grows as x^{power:.2f}"
-        legend.append(f'<span style="color:{colour}">{html.escape(name)}{grows}'
-                      "</span>")
-    return (f"<figure><figcaption>{html.escape(title)}</figcaption>"
-            f"<p>{' '.join(legend)}</p>"
-            f'<svg viewBox="0 0 {WIDTH} {HEIGHT}" role="img">'
-            f"{''.join(parts)}</svg></figure>")
+        legend.append(f'<span style="color:{colour}">{html.escape(name)}{grows}</span>')
+    return (
+        f"<figure><figcaption>{html.escape(title)}</figcaption>"
+        f"<p>{' '.join(legend)}</p>"
+        f'<svg viewBox="0 0 {WIDTH} {HEIGHT}" role="img">'
+        f"{''.join(parts)}</svg></figure>"
+    )

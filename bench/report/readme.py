@@ -1,4 +1,5 @@
 """Makes the table and the chart of README.md from one run."""
+
 import html
 import math
 
@@ -8,30 +9,51 @@ from document import measured, with_table
 # a part of the run, and whether the server syncs before it confirms. Caucus is
 # first.
 PANELS = (
-    ("Three replicas: messages stored a second", "acks_per_s", (
-        ("Caucus", "cluster-3-many", True),
-        ("NATS JetStream, sync always", "replicas-jetstream_3_durable", True),
-        ("NATS JetStream, default", "replicas-jetstream_3", False))),
-    ("One server, a room of 100 people: deliveries a second", "deliveries_per_s", (
-        ("Caucus", "room-caucus-100", True),
-        ("Chat on Redis, sync always", "room-redis_chat_durable-100", True),
-        ("NATS JetStream, default", "room-jetstream-100", False),
-        ("Centrifugo", "room-centrifugo-100", False),
-        ("Socket.IO", "room-socketio-100", False),
-        ("ejabberd, no archive", "room-ejabberd-100", False))))
+    (
+        "Three replicas: messages stored a second",
+        "acks_per_s",
+        (
+            ("Caucus", "cluster-3-many", True),
+            ("NATS JetStream, sync always", "replicas-jetstream_3_durable", True),
+            ("NATS JetStream, default", "replicas-jetstream_3", False),
+        ),
+    ),
+    (
+        "One server, a room of 100 people: deliveries a second",
+        "deliveries_per_s",
+        (
+            ("Caucus", "room-caucus-100", True),
+            ("Chat on Redis, sync always", "room-redis_chat_durable-100", True),
+            ("NATS JetStream, default", "room-jetstream-100", False),
+            ("Centrifugo", "room-centrifugo-100", False),
+            ("Socket.IO", "room-socketio-100", False),
+            ("ejabberd, no archive", "room-ejabberd-100", False),
+        ),
+    ),
+)
 
 # Each row has a name, the path of its value, the part of Caucus, and two other
 # servers: one that syncs before it confirms, and one that does not.
 ROWS = (
-    ("Messages stored a second, three replicas", ("acks_per_s",), "cluster-3-many",
-     (("NATS JetStream", "replicas-jetstream_3_durable"),
-      ("NATS JetStream", "replicas-jetstream_3"))),
-    ("Deliveries a second, room of 100", ("deliveries_per_s",), "room-caucus-100",
-     (("a chat on Redis", "room-redis_chat_durable-100"),
-      ("Centrifugo", "room-centrifugo-100"))),
-    ("Time to confirm a message", ("ack", "p50_us"), "room-caucus-2",
-     (("a chat on Redis", "room-redis_chat_durable-2"),
-      ("Centrifugo", "room-centrifugo-2"))))
+    (
+        "Messages stored a second, three replicas",
+        ("acks_per_s",),
+        "cluster-3-many",
+        (("NATS JetStream", "replicas-jetstream_3_durable"), ("NATS JetStream", "replicas-jetstream_3")),
+    ),
+    (
+        "Deliveries a second, room of 100",
+        ("deliveries_per_s",),
+        "room-caucus-100",
+        (("a chat on Redis", "room-redis_chat_durable-100"), ("Centrifugo", "room-centrifugo-100")),
+    ),
+    (
+        "Time to confirm a message",
+        ("ack", "p50_us"),
+        "room-caucus-2",
+        (("a chat on Redis", "room-redis_chat_durable-2"), ("Centrifugo", "room-centrifugo-2")),
+    ),
+)
 
 WIDTH, MARGIN, BAR_LEFT, BAR_WIDTH, LINE = 760, 20, 230, 370, 26
 STYLE = """<style>
@@ -60,13 +82,11 @@ def times(ratio):
 
 
 def ratio_rows(run):
-    yield ("Caucus, compared with a server that", "also waits for the disk",
-           "does not wait")
+    yield ("Caucus, compared with a server that", "also waits for the disk", "does not wait")
     for name, path, ours, others in ROWS:
         value = measured(run, ours, *path)
         words = "as long as" if path[-1].endswith("_us") else "as many as"
-        yield name, *(f"**{times(value / measured(run, part, *path))}** {words} {other}"
-                      for other, part in others)
+        yield name, *(f"**{times(value / measured(run, part, *path))}** {words} {other}" for other, part in others)
 
 
 def label(x, y, text, is_strong=False):
@@ -75,8 +95,7 @@ def label(x, y, text, is_strong=False):
 
 
 def bar(x, y, width, style):
-    return (f'<rect x="{x}" y="{y - 13}" width="{width:.0f}" height="16" rx="2" '
-            f'class="{style}"/>')
+    return f'<rect x="{x}" y="{y - 13}" width="{width:.0f}" height="16" rx="2" class="{style}"/>'
 
 
 def panel(run, top, title, key, bars):
@@ -87,8 +106,7 @@ def panel(run, top, title, key, bars):
         y, is_ours = top + LINE * (i + 1), i == 0
         width = BAR_WIDTH * value / max(values)
         yield label(MARGIN, y, name, is_ours)
-        yield bar(BAR_LEFT, y, width,
-                  "ours" if is_ours else "synced" if syncs else "unsynced")
+        yield bar(BAR_LEFT, y, width, "ours" if is_ours else "synced" if syncs else "unsynced")
         yield label(BAR_LEFT + width + 8, y, rounded(value, 2), is_ours)
 
 
@@ -97,22 +115,29 @@ def chart(run):
     for title, key, bars in PANELS:
         elements += panel(run, y, title, key, bars)
         y += LINE * (len(bars) + 1) + 18
-    for x, style, text in ((MARGIN, "synced", "on disk when it is confirmed"),
-                           (270, "unsynced", "on disk later, or never")):
+    for x, style, text in (
+        (MARGIN, "synced", "on disk when it is confirmed"),
+        (270, "unsynced", "on disk later, or never"),
+    ):
         elements += bar(x, y, 16, style), label(x + 24, y, text)
     elements.append(label(500, y, f"{run.facts['cores']} cores, shared with the load"))
-    return "\n".join((
-        f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" '
-        f'viewBox="0 0 {WIDTH} {y + MARGIN}" role="img">',
-        "<title>Throughput of Caucus and other servers in one run</title>", STYLE,
-        '<rect width="100%" height="100%" rx="6" class="page"/>', *elements,
-        "</svg>\n"))
+    return "\n".join(
+        (
+            f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" viewBox="0 0 {WIDTH} {y + MARGIN}" role="img">',
+            "<title>Throughput of Caucus and other servers in one run</title>",
+            STYLE,
+            '<rect width="100%" height="100%" rx="6" class="page"/>',
+            *elements,
+            "</svg>\n",
+        )
+    )
 
 
 def readme_files(root, run):
     """Returns {path: new text} for the checkout ROOT. Exits if RUN lacks a
     figure."""
     readme = root / "README.md"
-    return {readme: with_table(readme.read_text("utf-8"), "Beside other servers",
-                               ratio_rows(run)),
-            root / "docs/speed/chart.svg": chart(run)}
+    return {
+        readme: with_table(readme.read_text("utf-8"), "Beside other servers", ratio_rows(run)),
+        root / "docs/speed/chart.svg": chart(run),
+    }

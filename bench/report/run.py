@@ -1,4 +1,5 @@
 """One run of the benchmarks: what each program measured, by name."""
+
 import datetime
 import json
 import os
@@ -37,8 +38,7 @@ class Run:
         return cls(text["facts"], text["measured"])
 
     def save(self, path):
-        pathlib.Path(path).write_text(json.dumps(
-            {"facts": self.facts, "measured": self.measured}, indent=1) + "\n")
+        pathlib.Path(path).write_text(json.dumps({"facts": self.facts, "measured": self.measured}, indent=1) + "\n")
 
     def get(self, name, *path):
         """A measured value. None if it is missing, or if the node failed in
@@ -72,17 +72,20 @@ class Run:
 
     def largest(self, prefix):
         """The largest NUMBER of all parts named PREFIX-NUMBER, or None."""
-        numbers = [int(name.removeprefix(prefix + "-")) for name in self.measured
-                   if name.removeprefix(prefix + "-").isdigit()]
+        numbers = [
+            int(name.removeprefix(prefix + "-")) for name in self.measured if name.removeprefix(prefix + "-").isdigit()
+        ]
         return max(numbers, default=None)
 
 
 def was_only_slowed(part):
     """Whether the node refused sends because of overload, and nothing else
     went wrong."""
-    return (list(part.get("errors", ())) == ["rate_limited"]
-            and part["delivered"] == part["expected"]
-            and part["unanswered"] == part["sessions_lost"] == 0)
+    return (
+        list(part.get("errors", ())) == ["rate_limited"]
+        and part["delivered"] == part["expected"]
+        and part["unanswered"] == part["sessions_lost"] == 0
+    )
 
 
 def is_bad(name, part):
@@ -92,16 +95,23 @@ def is_bad(name, part):
     return isinstance(part, dict) and (
         part.get("good") is False
         and not (name.startswith(("members-", "rate-")) and was_only_slowed(part))
-        or name.startswith("room-caucus-") and part.get("missing", 0) > 0)
+        or name.startswith("room-caucus-")
+        and part.get("missing", 0) > 0
+    )
 
 
 def facts_of_here():
     root = pathlib.Path(__file__).resolve().parents[2]
     commit = subprocess.run(
-        ["git", "-c", f"safe.directory={root}", "-C", str(root), "describe",
-         "--always", "--dirty"], capture_output=True, text=True, check=False)
-    return {"when": datetime.datetime.now().isoformat(" ", "minutes"),
-            "commit": commit.stdout.strip() or "unknown",
-            "cores": os.cpu_count(),
-            "kernel": platform.release(),
-            "load_average": round(os.getloadavg()[0], 2)}
+        ["git", "-c", f"safe.directory={root}", "-C", str(root), "describe", "--always", "--dirty"],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    return {
+        "when": datetime.datetime.now().isoformat(" ", "minutes"),
+        "commit": commit.stdout.strip() or "unknown",
+        "cores": os.cpu_count(),
+        "kernel": platform.release(),
+        "load_average": round(os.getloadavg()[0], 2),
+    }

@@ -1,24 +1,26 @@
 """Makes the tables of the report, for the terminal and the page."""
+
 from figures import all_figures, number
 
 # Name and guarantees of each server; bench/peers/README.md has the details.
 PEERS = {
-    "caucus": ("Caucus", "synced to disk before the acknowledgement; one order "
-               "for all; a retry is stored once; who was away gets all"),
-    "redis_chat": ("Redis approach", "not on disk; one order for "
-                   "all; a retry is stored once"),
-    "redis_chat_durable": ("Redis approach, appendfsync always", "on disk before "
-                           "the acknowledgement; one order for all; a retry is "
-                           "stored once"),
-    "socketio": ("Socket.IO with its Redis adapter", "nothing is kept; the "
-                 "acknowledgement means passed on"),
-    "centrifugo": ("Centrifugo, history in memory", "not on disk; a retry is "
-                   "doubled"),
+    "caucus": (
+        "Caucus",
+        "synced to disk before the acknowledgement; one order for all; a retry is stored once; who was away gets all",
+    ),
+    "redis_chat": ("Redis approach", "not on disk; one order for all; a retry is stored once"),
+    "redis_chat_durable": (
+        "Redis approach, appendfsync always",
+        "on disk before the acknowledgement; one order for all; a retry is stored once",
+    ),
+    "socketio": ("Socket.IO with its Redis adapter", "nothing is kept; the acknowledgement means passed on"),
+    "centrifugo": ("Centrifugo, history in memory", "not on disk; a retry is doubled"),
     "nats": ("NATS", "nothing is kept, nothing is acknowledged"),
-    "jetstream": ("NATS with a stream (JetStream)", "acknowledged when written, "
-                  "synced every 2 minutes; no conversations or members"),
-    "ejabberd": ("ejabberd, group chat without an archive", "nothing is kept, "
-                 "nothing is acknowledged"),
+    "jetstream": (
+        "NATS with a stream (JetStream)",
+        "acknowledged when written, synced every 2 minutes; no conversations or members",
+    ),
+    "ejabberd": ("ejabberd, group chat without an archive", "nothing is kept, nothing is acknowledged"),
 }
 
 
@@ -29,18 +31,30 @@ def with_unit(value, unit):
 def figure_rows(run):
     yield "figure", "measured", "beside it, same run", "ratio", "goal", ""
     for each in all_figures(run):
-        beside = each.beside and f"{each.beside}: " + with_unit(each.limit,
-                                                                each.unit)
-        yield (each.name, with_unit(each.value, each.unit), beside,
-               f"{each.ratio:.2f}x" if each.ratio else "", each.goal,
-               "not measured" if each.value is None else
-               {None: "", True: "yes", False: "no"}[each.reached])
+        beside = each.beside and f"{each.beside}: " + with_unit(each.limit, each.unit)
+        yield (
+            each.name,
+            with_unit(each.value, each.unit),
+            beside,
+            f"{each.ratio:.2f}x" if each.ratio else "",
+            each.goal,
+            "not measured" if each.value is None else {None: "", True: "yes", False: "no"}[each.reached],
+        )
 
 
 def peer_rows(run):
-    yield ("server", "2 people: heard p50", "ack p50", "16 people: sends",
-           "100 people: deliveries", "CPU per delivery",
-           "1000, 20 sends/s: heard p50", "p99", "CPU there", "promises")
+    yield (
+        "server",
+        "2 people: heard p50",
+        "ack p50",
+        "16 people: sends",
+        "100 people: deliveries",
+        "CPU per delivery",
+        "1000, 20 sends/s: heard p50",
+        "p99",
+        "CPU there",
+        "promises",
+    )
     for key, (name, promises) in PEERS.items():
         rooms = [f"room-{key}-{size}" for size in (2, 16, 100, 1000)]
         if not any(room in run.measured for room in rooms):
@@ -51,41 +65,64 @@ def peer_rows(run):
             return with_unit(value and value / 1000, "ms")
 
         pair, small, full, paced = rooms
-        yield (name, ms(pair, "delivery", "p50_us"),
-               ms(pair, "ack", "p50_us") if run.get(pair, "ack", "count")
-               else "none",
-               with_unit(run.get(small, "messages_per_s"), "/s"),
-               with_unit(run.get(full, "deliveries_per_s"), "/s"),
-               with_unit(run.get(full, "server", "cpu_us_per_unit"), "us"),
-               ms(paced, "delivery", "p50_us"), ms(paced, "delivery", "p99_us"),
-               with_unit(run.get(paced, "server", "cpu_us_per_unit"), "us"),
-               promises)
+        yield (
+            name,
+            ms(pair, "delivery", "p50_us"),
+            ms(pair, "ack", "p50_us") if run.get(pair, "ack", "count") else "none",
+            with_unit(run.get(small, "messages_per_s"), "/s"),
+            with_unit(run.get(full, "deliveries_per_s"), "/s"),
+            with_unit(run.get(full, "server", "cpu_us_per_unit"), "us"),
+            ms(paced, "delivery", "p50_us"),
+            ms(paced, "delivery", "p99_us"),
+            with_unit(run.get(paced, "server", "cpu_us_per_unit"), "us"),
+            promises,
+        )
 
 
 def scenario_rows(run):
-    yield ("scenario", "sessions", "sends", "deliveries", "answers", "p50",
-           "p99", "p99.9", "server CPU per unit", "generator's CPU")
+    yield (
+        "scenario",
+        "sessions",
+        "sends",
+        "deliveries",
+        "answers",
+        "p50",
+        "p99",
+        "p99.9",
+        "server CPU per unit",
+        "generator's CPU",
+    )
     most = run.largest("start")
-    for name in ("day-1", "day-3", "send-256", "fanout-100", "fanout-1000", "groups",
-                 "history", "storm", f"full-send-{most}", f"full-history-{most}"):
+    for name in (
+        "day-1",
+        "day-3",
+        "send-256",
+        "fanout-100",
+        "fanout-1000",
+        "groups",
+        "history",
+        "storm",
+        f"full-send-{most}",
+        f"full-history-{most}",
+    ):
         part = run.get(name)
         if not part:
             continue
         spent = part["generator"]["cpu_s"] / part["seconds"]
-        latency = next((part[key] for key in ("delivery", "ack", "errand")
-                        if part.get(key, {}).get("count")), {})
-        yield (name, number(part["connections"]),
-               with_unit(part["acks_per_s"], "/s"),
-               with_unit(part["deliveries_per_s"], "/s"),
-               with_unit(part.get("errands_per_s"), "/s"),
-               *(with_unit(latency.get(f"{key}_us", 0) / 1000, "ms")
-                 for key in ("p50", "p99", "p99.9")),
-               with_unit(part.get("server", {}).get("cpu_us_per_unit"), "us"),
-               f"{spent * 100:.0f} % of a core")
+        latency = next((part[key] for key in ("delivery", "ack", "errand") if part.get(key, {}).get("count")), {})
+        yield (
+            name,
+            number(part["connections"]),
+            with_unit(part["acks_per_s"], "/s"),
+            with_unit(part["deliveries_per_s"], "/s"),
+            with_unit(part.get("errands_per_s"), "/s"),
+            *(with_unit(latency.get(f"{key}_us", 0) / 1000, "ms") for key in ("p50", "p99", "p99.9")),
+            with_unit(part.get("server", {}).get("cpu_us_per_unit"), "us"),
+            f"{spent * 100:.0f} % of a core",
+        )
 
 
 def as_text(rows):
     rows = [tuple(str(cell) for cell in row) for row in rows]
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
-    return "\n".join("  ".join(f"{cell:<{width}}" for cell, width
-                               in zip(row, widths)).rstrip() for row in rows)
+    return "\n".join("  ".join(f"{cell:<{width}}" for cell, width in zip(row, widths)).rstrip() for row in rows)

@@ -1,11 +1,53 @@
 // The types and the documentation of caucus.js.
 
-import type { Account, Ack, Answer, Body, ButtonOptions, Decision, CaucusError, Change, Data, Empty, ErrorCode, Events, Fields,
-              FieldsArgument, FileRef, FileUrl, Hello, HistoryMode, InvitePreview, Line, MemberRole,
-              Message, Methods, Draft, Folder, Notify, NotifyLevel, Op, OwnStatus, PresenceList, ReadOnly,
-              Registration, ResumableSource, ResumeOptions, Right, StreamOptions, StreamResult,
-              TextSource, Login, LoginList, UploadOptions, UploadResult,
-              Enrollment, RecoveryCodes, SecondFactor, TotpSecret } from "./types.js";
+import type {
+  Account,
+  Ack,
+  Answer,
+  Body,
+  ButtonOptions,
+  Decision,
+  CaucusError,
+  Change,
+  Data,
+  Empty,
+  ErrorCode,
+  Events,
+  Fields,
+  FieldsArgument,
+  FileRef,
+  FileUrl,
+  Hello,
+  HistoryMode,
+  InvitePreview,
+  Line,
+  MemberRole,
+  Message,
+  Methods,
+  Draft,
+  Folder,
+  Notify,
+  NotifyLevel,
+  Op,
+  OwnStatus,
+  PresenceList,
+  ReadOnly,
+  Registration,
+  ResumableSource,
+  ResumeOptions,
+  Right,
+  StreamOptions,
+  StreamResult,
+  TextSource,
+  Login,
+  LoginList,
+  UploadOptions,
+  UploadResult,
+  Enrollment,
+  RecoveryCodes,
+  SecondFactor,
+  TotpSecret,
+} from "./types.js";
 
 export * from "./types.js";
 
@@ -27,10 +69,10 @@ export interface Unsent<B = Body> {
 }
 
 /** "acked": the message is on disk, but not in the conversation's `log` yet. */
-export type OutboxEntry<B = Body> = Readonly<Omit<Unsent<B>, "refusal" | "user"> & (
-  | { state: "queued" | "sending" }
-  | { state: "acked"; outcome: Ack }
-  | { state: "failed"; outcome: CaucusError })>;
+export type OutboxEntry<B = Body> = Readonly<
+  Omit<Unsent<B>, "refusal" | "user"> &
+    ({ state: "queued" | "sending" } | { state: "acked"; outcome: Ack } | { state: "failed"; outcome: CaucusError })
+>;
 
 /** The user's messages that are not in their conversations yet, the oldest first. */
 export interface Outbox<B = Body> {
@@ -47,8 +89,9 @@ export interface Outbox<B = Body> {
 export interface ClientStorage {
   /** Replaces all records with those that `change` returns for them, in one transaction.
    * Resolves with the new records. Updates run in the order of the calls. */
-  update(change: (records: ReadonlyMap<string, string>) => ReadonlyMap<string, string>):
-    Promise<ReadonlyMap<string, string>>;
+  update(
+    change: (records: ReadonlyMap<string, string>) => ReadonlyMap<string, string>,
+  ): Promise<ReadonlyMap<string, string>>;
 }
 
 /** Returns a storage in the browser's database with this name. Tabs may share it. */
@@ -77,7 +120,10 @@ export interface ClientOptions<B = Body> {
   device?: string;
   agent?: string;
   /** The class to use, where the platform has none: Node before version 22. */
-  WebSocket?: new (url: string, protocol: string) => unknown;
+  WebSocket?: new (
+    url: string,
+    protocol: string,
+  ) => unknown;
   /** Keeps unsent messages over a restart. */
   outboxStore?: { load(): Unsent<B>[]; save(messages: Unsent<B>[]): void };
   /** Keeps the newest conversations and messages, for a start without a network. */
@@ -118,8 +164,7 @@ export interface Conversation<B = Body> {
   readonly delivered: number;
   readonly unread: number;
   /** In threads in which the user takes part. `unread` does not count them. */
-  readonly unreadReplies: { thread: number; seq: number; from: string; target?: number;
-                            mention?: boolean }[];
+  readonly unreadReplies: { thread: number; seq: number; from: string; target?: number; mention?: boolean }[];
   readonly unreadFrom: number | null;
   readonly firstUnread: number;
   readonly mentioned: { seq: number; from: string; target?: number }[];
@@ -139,27 +184,34 @@ export interface Conversation<B = Body> {
   readonly unfinished: ReadonlyMap<number, Message<B>>;
   readonly activeAt: number;
   /** The loaded part of the log. */
-  readonly log: { readonly lines: readonly Line<B>[]; readonly base: number;
-                  readonly seen: number; readonly head: number;
-                  readonly firstSeq: number; readonly hasOlder: boolean };
+  readonly log: {
+    readonly lines: readonly Line<B>[];
+    readonly base: number;
+    readonly seen: number;
+    readonly head: number;
+    readonly firstSeq: number;
+    readonly hasOlder: boolean;
+  };
   /** Whether an unread message mentions this user. */
   mentions(user: string): boolean;
 }
 
-export interface ClientEvents<B = Body> extends Pick<Events,
-  "mark" | "presence" | "presence.batch" | "typing" | "profile" | "block" | "heads" | "goaway"> {
-  state: { state: "connecting" | "online" | "waiting" | "stopped";
-           retryMs?: number; error?: CaucusError };
+export interface ClientEvents<B = Body>
+  extends Pick<Events, "mark" | "presence" | "presence.batch" | "typing" | "profile" | "block" | "heads" | "goaway"> {
+  state: { state: "connecting" | "online" | "waiting" | "stopped"; retryMs?: number; error?: CaucusError };
   ready: { resumed: boolean };
   /** The client may have missed marks of members. `members` has them. */
   "marks.changed": { conv: string };
   conversation: Conversation<B>;
   messages: { conversation: Conversation<B>; messages: Message<B>[] };
-  entries: { conversation: Conversation<B>; entries: (Message<B> | Change<B>)[];
-             changed: Message<B>[]; pageAfter?: number };
+  entries: {
+    conversation: Conversation<B>;
+    entries: (Message<B> | Change<B>)[];
+    changed: Message<B>[];
+    pageAfter?: number;
+  };
   stream: { conversation: Conversation<B>; message: Message<B> };
-  mentioned: { conversation: Conversation<B>;
-               mention: { seq: number; from: string; target: number } };
+  mentioned: { conversation: Conversation<B>; mention: { seq: number; from: string; target: number } };
   older: Conversation<B>;
   /** Without `conv`: the user's own. */
   rights: { conv?: string; rights: readonly Right[] };
@@ -173,8 +225,8 @@ export interface ClientEvents<B = Body> extends Pick<Events,
 }
 
 /** The class declares the omitted methods itself, because they do more there. */
-export interface CaucusClient<B extends object = Body> extends Omit<Methods<B>,
-  "send" | "fileLinks" | "markRead" | "typing" | "create" | "join" | "leave" | "setStatus"> {}
+export interface CaucusClient<B extends object = Body>
+  extends Omit<Methods<B>, "send" | "fileLinks" | "markRead" | "typing" | "create" | "join" | "leave" | "setStatus"> {}
 
 /** A user's connection. `send` is retried until the node answers, other changes for 30 s,
  * and reads not at all. A call that fails rejects with a CaucusError. */
@@ -199,8 +251,7 @@ export class CaucusClient<B extends object = Body> {
   readonly hasAllConversations: boolean;
 
   /** Calls the handler for each such event. Returns a function that removes the handler. */
-  on<Name extends keyof ClientEvents>(
-    name: Name, handler: (detail: ClientEvents<B>[Name]) => void): () => void;
+  on<Name extends keyof ClientEvents>(name: Name, handler: (detail: ClientEvents<B>[Name]) => void): () => void;
   /** Returns the node's time in milliseconds, now or at the moment `localMs` of
    * this device. Compare a `ts` only with this: a device's clock may be wrong by
    * days. */
@@ -223,24 +274,32 @@ export class CaucusClient<B extends object = Body> {
    * message or fails at it again and again. The option `reply_to` is the seq of
    * the message that it answers. `files` has up to 10 results of `upload`, to
    * which you may add `width`, `height`, `preview` and `thumbnail`. */
-  send(conv: string, body: B, mentions?: string[],
-       options?: ButtonOptions & { cid?: string; reply_to?: number; reply_to_id?: string; thread_only?: boolean;
-                   mentions_all?: "here" | "everyone"; files?: FileRef[];
-                   /** The answer of `previewLink`, or its `code`. */
-                   link_preview?: string | Answer<"link.preview"> }): Promise<Ack>;
+  send(
+    conv: string,
+    body: B,
+    mentions?: string[],
+    options?: ButtonOptions & {
+      cid?: string;
+      reply_to?: number;
+      reply_to_id?: string;
+      thread_only?: boolean;
+      mentions_all?: "here" | "everyone";
+      files?: FileRef[];
+      /** The answer of `previewLink`, or its `code`. */
+      link_preview?: string | Answer<"link.preview">;
+    },
+  ): Promise<Ack>;
   /** Sends one message that grows with each piece of an async iterable: strings
    * or UTF-8 bytes. Resolves with {conv, seq, status, length} once it is closed. If a
    * reader stops it, `status` is "cancelled". If the iterator throws or the node
    * refuses text, closes it as "failed" and rejects. Options: `cid`, `mentions`,
    * `reply_to`, and `body` with fields other than `text`. */
-  stream(conv: string, pieces: TextSource,
-         options?: StreamOptions<B>): Promise<StreamResult>;
+  stream(conv: string, pieces: TextSource, options?: StreamOptions<B>): Promise<StreamResult>;
   /** The same, for an answer that an earlier call with this `cid` may have begun.
    * If that answer is done or stopped, only returns how it has ended. Rejects with
    * `message_not_found` if somebody has deleted it, and with `conflict` if another
    * writer has taken it over. */
-  stream(conv: string, source: ResumableSource,
-         options: ResumeOptions<B>): Promise<StreamResult>;
+  stream(conv: string, source: ResumableSource, options: ResumeOptions<B>): Promise<StreamResult>;
   /** Uploads a Blob or a File for one message, or the picture, of `conv`; with
    * null, for the user's own picture. Resolves with {id, name, type, size} once
    * it is durable. Continues after lost connections, and rejects after 10 minutes
@@ -312,11 +371,9 @@ export class CaucusClient<B extends object = Body> {
   /** Whether the server has this command. */
   knows(op: string): boolean;
   /** Sends any command once. */
-  request<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>):
-    Promise<Answer<Name, B>>;
+  request<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>): Promise<Answer<Name, B>>;
   /** Sends a command that is safe to repeat, for up to 30 s. */
-  persist<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>):
-    Promise<Answer<Name, B>>;
+  persist<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>): Promise<Answer<Name, B>>;
 }
 
 // -- accounts with a password of Caucus; `base` is the server's http address --
@@ -332,44 +389,66 @@ export function registration(base: Addresses, fetch?: typeof globalThis.fetch): 
  * this needs the code of an `invite` link, the code of a new server's `setup`
  * link, or an `activation` for this one user. */
 export function register(
-  base: Addresses, account: { user: string; password: string; name?: string;
-                           activation?: string; invite?: string; setup?: string },
-  fetch?: typeof globalThis.fetch): Promise<Account>;
+  base: Addresses,
+  account: { user: string; password: string; name?: string; activation?: string; invite?: string; setup?: string },
+  fetch?: typeof globalThis.fetch,
+): Promise<Account>;
 /** Says who invites, and where to: {state, creator, creator_name, title?,
  * members?, may_register}. */
-export function inviteInfo(base: Addresses, link: { code: string },
-                           fetch?: typeof globalThis.fetch): Promise<InvitePreview>;
+export function inviteInfo(
+  base: Addresses,
+  link: { code: string },
+  fetch?: typeof globalThis.fetch,
+): Promise<InvitePreview>;
 /** Says whose password a reset link sets, and who made it: {user, by?}. */
-export function resetInfo(
-  base: Addresses, link: { code: string },
-  fetch?: typeof globalThis.fetch): Promise<Account>;
+export function resetInfo(base: Addresses, link: { code: string }, fetch?: typeof globalThis.fetch): Promise<Account>;
 /** Uses a reset link, and logs in. Returns {user, token, expires_ms}. */
-export function resetPassword(base: Addresses, link: { code: string; password: string; otp?: string },
-                              fetch?: typeof globalThis.fetch): Promise<Login>;
+export function resetPassword(
+  base: Addresses,
+  link: { code: string; password: string; otp?: string },
+  fetch?: typeof globalThis.fetch,
+): Promise<Login>;
 /** `otp`: the code from the authenticator app, or a recovery code. */
-export interface Credentials { user: string; password: string; otp?: string }
+export interface Credentials {
+  user: string;
+  password: string;
+  otp?: string;
+}
 /** Logs in. Returns {user, token, expires_ms}. After `otp_required`, call it again with `otp`.
  * After `second_factor_required`, log in with `enableSecondFactor`.
  * With `token`, it re-authenticates that token's login instead of starting a new one. */
-export function login(base: Addresses, account: Credentials & { token?: string },
-                      fetch?: typeof globalThis.fetch): Promise<Login>;
+export function login(
+  base: Addresses,
+  account: Credentials & { token?: string },
+  fetch?: typeof globalThis.fetch,
+): Promise<Login>;
 /** Ends this token's login; with `everywhere`, all of the user's logins. */
-export function logout(base: Addresses, session: { token: string; everywhere?: boolean },
-                       fetch?: typeof globalThis.fetch): Promise<Account>;
+export function logout(
+  base: Addresses,
+  session: { token: string; everywhere?: boolean },
+  fetch?: typeof globalThis.fetch,
+): Promise<Account>;
 /** Returns {logins}: the user's own, the last renewed one first. One is `current`. */
-export function logins(base: Addresses, session: { token: string },
-                       fetch?: typeof globalThis.fetch): Promise<LoginList>;
+export function logins(
+  base: Addresses,
+  session: { token: string },
+  fetch?: typeof globalThis.fetch,
+): Promise<LoginList>;
 /** Ends a login, with its sessions and pushes. The `id` "others" ends all but the current one. */
-export function endLogin(base: Addresses, login: { token: string; id: string },
-                         fetch?: typeof globalThis.fetch): Promise<Account>;
+export function endLogin(
+  base: Addresses,
+  login: { token: string; id: string },
+  fetch?: typeof globalThis.fetch,
+): Promise<Account>;
 /** Gets a new token with a valid one. Returns {user, token, expires_ms}. */
-export function renew(base: Addresses, session: { token: string },
-                      fetch?: typeof globalThis.fetch): Promise<Login>;
+export function renew(base: Addresses, session: { token: string }, fetch?: typeof globalThis.fetch): Promise<Login>;
 /** Changes the password and revokes all older tokens. Returns {user, token,
  * expires_ms}. */
 export function changePassword(
-  base: Addresses, change: { token: string; password: string; new_password: string },
-  fetch?: typeof globalThis.fetch): Promise<Login>;
+  base: Addresses,
+  change: { token: string; password: string; new_password: string },
+  fetch?: typeof globalThis.fetch,
+): Promise<Login>;
 /** Returns `base` for the node whose WebSocket is at `url`. */
 export function baseOf(url: string): string;
 
@@ -380,50 +459,80 @@ export type SeenMessage = Pick<Message, "conv" | "seq" | "edited"> & { id?: stri
 
 /** Clicks a button of `message`, as you have seen it. Rejects with `conflict` if another click
  * has won, or if the message was edited since. In a poll, "" takes the vote back. */
-export function click(caucus: Pick<Methods, "act">, message: SeenMessage,
-                      action: string, options?: { cid?: string }): Promise<Answer<"msg.act">>;
+export function click(
+  caucus: Pick<Methods, "act">,
+  message: SeenMessage,
+  action: string,
+  options?: { cid?: string },
+): Promise<Answer<"msg.act">>;
 /** Calls `handler` for each click in the user's conversations, once and in order, also for those
  * during a lost connection. Returns a function that ends this. */
 export function onClick<B extends object>(
-  client: CaucusClient<B>, handler: (click: Events["message.acted"]) => void): () => void;
+  client: CaucusClient<B>,
+  handler: (click: Events["message.acted"]) => void,
+): () => void;
 /** Resolves with the click that has won on a message with `once`, even if that was long ago.
  * `body` is what was decided on; only an edit before cluster version 4 loses it.
  * Waits through failures of Caucus. Rejects with `message_not_found` if the message is deleted.
  * A CaucusServer asks once a second. */
 export function waitForDecision(
-  caucus: Pick<Methods<object>, "getMessages">, message: SeenMessage,
-  options?: { signal?: AbortSignal }): Promise<Decision>;
+  caucus: Pick<Methods<object>, "getMessages">,
+  message: SeenMessage,
+  options?: { signal?: AbortSignal },
+): Promise<Decision>;
 
 // -- the second factor --
 
 /** Returns {enabled, available, required, recovery_codes_left}. */
-export function secondFactor(base: Addresses, session: { token: string },
-                             fetch?: typeof globalThis.fetch): Promise<SecondFactor>;
+export function secondFactor(
+  base: Addresses,
+  session: { token: string },
+  fetch?: typeof globalThis.fetch,
+): Promise<SecondFactor>;
 /** Returns a new `secret` for an authenticator app, and its `url` for a QR code. */
-export function startSecondFactor(base: Addresses, account: { user: string },
-                                  fetch?: typeof globalThis.fetch): Promise<TotpSecret>;
+export function startSecondFactor(
+  base: Addresses,
+  account: { user: string },
+  fetch?: typeof globalThis.fetch,
+): Promise<TotpSecret>;
 /** `new_otp` is the app's code for `secret`. Revokes all tokens, and returns {user, token,
  * expires_ms, recovery_codes}. With `otp`, it replaces the user's second factor. */
 export function enableSecondFactor(
-  base: Addresses, change: Credentials & { secret: string; new_otp: string },
-  fetch?: typeof globalThis.fetch): Promise<Enrollment>;
+  base: Addresses,
+  change: Credentials & { secret: string; new_otp: string },
+  fetch?: typeof globalThis.fetch,
+): Promise<Enrollment>;
 /** `forbidden`: the server requires a second factor of this user. */
-export function disableSecondFactor(base: Addresses, proof: Required<Credentials>,
-                                    fetch?: typeof globalThis.fetch): Promise<Account>;
+export function disableSecondFactor(
+  base: Addresses,
+  proof: Required<Credentials>,
+  fetch?: typeof globalThis.fetch,
+): Promise<Account>;
 /** Replaces all recovery codes. Returns {recovery_codes}. */
-export function renewRecoveryCodes(base: Addresses, proof: Required<Credentials>,
-                                   fetch?: typeof globalThis.fetch): Promise<RecoveryCodes>;
+export function renewRecoveryCodes(
+  base: Addresses,
+  proof: Required<Credentials>,
+  fetch?: typeof globalThis.fetch,
+): Promise<RecoveryCodes>;
 
 // -- single sign-on, in a browser --
 
-export interface SignOnAttempt { redirect_uri: string; state: string; verifier: string }
+export interface SignOnAttempt {
+  redirect_uri: string;
+  state: string;
+  verifier: string;
+}
 /** Returns {url, attempt}. Keep `attempt` secret, and send the browser to `url`.
  * It comes back to `redirect_uri`. */
-export function startSignOn(base: Addresses, start: { redirect_uri: string },
-                            fetch?: typeof globalThis.fetch):
-  Promise<{ url: string; attempt: SignOnAttempt }>;
+export function startSignOn(
+  base: Addresses,
+  start: { redirect_uri: string },
+  fetch?: typeof globalThis.fetch,
+): Promise<{ url: string; attempt: SignOnAttempt }>;
 /** `url`: the address that the browser came back to. A new person may need the
  * code of an `invite` link, or an `activation`. Returns {user, token, expires_ms}. */
-export function finishSignOn(base: Addresses, end: { attempt: SignOnAttempt; url: string;
-                                                  invite?: string; activation?: string },
-                             fetch?: typeof globalThis.fetch): Promise<Login>;
+export function finishSignOn(
+  base: Addresses,
+  end: { attempt: SignOnAttempt; url: string; invite?: string; activation?: string },
+  fetch?: typeof globalThis.fetch,
+): Promise<Login>;

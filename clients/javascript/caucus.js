@@ -69,13 +69,24 @@ export * from "./client/logins.js";
 export * from "./client/sign_on.js";
 export { CaucusError };
 
-const OPTIONS = ["url", ...TOKEN_FIELDS, "device", "agent", "WebSocket", "outboxStore",
-                 "storage", "longestHole", "roams", "renewToken", "timers", "random"];
+const OPTIONS = [
+  "url",
+  ...TOKEN_FIELDS,
+  "device",
+  "agent",
+  "WebSocket",
+  "outboxStore",
+  "storage",
+  "longestHole",
+  "roams",
+  "renewToken",
+  "timers",
+  "random",
+];
 
 /** Leaves out options that are undefined. */
 function given(options = {}) {
-  return Object.fromEntries(Object.entries(options)
-    .filter(([, value]) => value !== undefined));
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
 }
 
 export class CaucusClient extends Commands {
@@ -104,36 +115,50 @@ export class CaucusClient extends Commands {
     checkedOptions({ ...options, longestHole: 0 }, ...OPTIONS); // it may be Infinity
     if (!options.renewToken && (!options.token || typeof options.token !== "string"))
       throw new TypeError("CaucusClient needs a token, as a string");
-    this.#options = { device: "", agent: "caucus-js", random: Math.random,
-                      roams: true, longestHole: Infinity, ...options };
+    this.#options = {
+      device: "",
+      agent: "caucus-js",
+      random: Math.random,
+      roams: true,
+      longestHole: Infinity,
+      ...options,
+    };
     this.#timers = options.timers ?? realTimers;
     this.outbox = new Outbox(options.outboxStore);
     this.#socket = this.#makeSocket();
     this.#preconditions = new Preconditions(this, this.#socket, () => this.#catchUp.isVerified);
-    const shared = { outbox: this.outbox, socket: this.#socket,
-                     timers: this.#timers };
+    const shared = { outbox: this.outbox, socket: this.#socket, timers: this.#timers };
     this.#status = new Status({ ...shared, random: this.#options.random });
-    this.#active = new Choice("session.set", "active",
-                              { ...shared, random: this.#options.random });
+    this.#active = new Choice("session.set", "active", { ...shared, random: this.#options.random });
     this.#rights = new Rights({ ...shared, client: this, random: this.#options.random });
     this.#typists = new Typists({ ...shared, emit: event => this.emit("typing", event) });
     this.on("state", ({ state }) => state !== "online" && this.#typists.endAll());
     this.#keeper = new TokenManager(options.token, {
-      ...shared, random: this.#options.random, renewToken: options.renewToken,
-      onToken: answer => this.emit("token", answer) });
+      ...shared,
+      random: this.#options.random,
+      renewToken: options.renewToken,
+      onToken: answer => this.emit("token", answer),
+    });
     this.on("state", () => this.#keeper.stop()); // until the next `hello`
     this.#inbox = new Inbox({
-      ...shared, random: this.#options.random, longestHole: this.#options.longestHole,
-      onMarked: conv => this.#onMarked(conv), hasAll: () => this.#catchUp.hasAll,
+      ...shared,
+      random: this.#options.random,
+      longestHole: this.#options.longestHole,
+      onMarked: conv => this.#onMarked(conv),
+      hasAll: () => this.#catchUp.hasAll,
       emit: (name, detail) => this.emit(name, detail),
     });
     this.#catchUp = new CatchUp({
-      ...shared, inbox: this.#inbox, random: this.#options.random,
+      ...shared,
+      inbox: this.#inbox,
+      random: this.#options.random,
       emit: (name, detail) => this.emit(name, detail),
     });
     this.on("state", ({ state }) => this.#catchUp.takeState(state));
     this.#sender = new Sender({
-      ...shared, random: this.#options.random, preconditions: this.#preconditions,
+      ...shared,
+      random: this.#options.random,
+      preconditions: this.#preconditions,
       onChange: (conv, cid) => this.emit("outbox", { conv, cid }),
       onAck: (entry, ack) => this.#inbox.takeAck(entry, ack),
     });
@@ -146,14 +171,22 @@ export class CaucusClient extends Commands {
 
   #makeCache() {
     return new Cache(this, {
-      storage: this.#options.storage, inbox: this.#inbox, catchUp: this.#catchUp,
-      keeper: this.#keeper, timers: this.#timers, onHello: hello => this.#onHello(hello) });
+      storage: this.#options.storage,
+      inbox: this.#inbox,
+      catchUp: this.#catchUp,
+      keeper: this.#keeper,
+      timers: this.#timers,
+      onHello: hello => this.#onHello(hello),
+    });
   }
 
   #makeSocket() {
     const { url, WebSocket, random, roams } = this.#options;
     return new ReconnectingSocket({
-      url, roams, timers: this.#timers, random,
+      url,
+      roams,
+      timers: this.#timers,
+      random,
       WebSocket: WebSocket ?? globalThis.WebSocket,
       greet: connection => this.#greet(connection),
       onEvent: event => this.#catchUp.admits(event) && this.#onEvent(event),
@@ -162,8 +195,7 @@ export class CaucusClient extends Commands {
       prepare: () => this.#keeper.prepare(),
       canRenew: error => this.#keeper.canRenew(error),
       // If the token was replaced in the meantime, try the new one.
-      onUnauthorized: () => this.#keeper.isNew ? this.connect()
-        : this.emit("unauthorized"),
+      onUnauthorized: () => (this.#keeper.isNew ? this.connect() : this.emit("unauthorized")),
     });
   }
 
@@ -251,9 +283,15 @@ export class CaucusClient extends Commands {
     const { device, agent } = this.#options;
     const status = this.#status.unsaid;
     this.#active.unsaid = null;
-    this.#onHello(await connection.request("hello", {
-      token: this.#keeper.say(), device, agent, ...(status && { status }),
-      ...given({ active: this.#active.value }) }));
+    this.#onHello(
+      await connection.request("hello", {
+        token: this.#keeper.say(),
+        device,
+        agent,
+        ...(status && { status }),
+        ...given({ active: this.#active.value }),
+      }),
+    );
     const resumed = await this.#catchUp.begin(connection);
     return () => {
       this.#keeper.watch(this.hello.token_s ?? Infinity);
@@ -280,8 +318,11 @@ export class CaucusClient extends Commands {
     toJson(checkedFields(fields)); // throws now, even without a connection
     const { random } = this.#options;
     const preconditions = this.#preconditions;
-    return requestPersistently({ socket: this.#socket, preconditions, timers: this.#timers, random },
-                               op, preconditions.add(op, fields));
+    return requestPersistently(
+      { socket: this.#socket, preconditions, timers: this.#timers, random },
+      op,
+      preconditions.add(op, fields),
+    );
   }
 
   _read(op, fields, options) {
@@ -291,8 +332,7 @@ export class CaucusClient extends Commands {
   /** If the command adds an entry whose event does not arrive, the client loads it. */
   async _write(op, fields, options) {
     const answer = await this.persist(op, { ...fields, ...given(options) });
-    if (answer.changed)
-      this.#inbox.noteSeq(answer);
+    if (answer.changed) this.#inbox.noteSeq(answer);
     return answer;
   }
 
@@ -306,48 +346,85 @@ export class CaucusClient extends Commands {
   }
 
   async send(conv, body, mentions, options = {}) {
-    checkedOptions(options, "cid", "mentions_all", "reply_to", "thread_only", "files",
-                   "reply_to_id", "link_preview", "actions", "once", "for");
+    checkedOptions(
+      options,
+      "cid",
+      "mentions_all",
+      "reply_to",
+      "thread_only",
+      "files",
+      "reply_to_id",
+      "link_preview",
+      "actions",
+      "once",
+      "for",
+    );
     if (mentions && !Array.isArray(mentions))
       throw new TypeError("mentions must be a list; the options are the fourth argument");
     const reply_to = options.reply_to ?? undefined;
-    const files = [...options.files ?? []];
+    const files = [...(options.files ?? [])];
     checkedFields({ conv });
     const cid = options.cid ?? randomId();
     // Copies what the node will store, so that later changes to `body` do no
     // harm.
-    const entry = JSON.parse(toJson({ conv, cid, body, mentions, reply_to,
-                                      reply_to_id: options.reply_to_id,
-                                      thread_only: options.thread_only || undefined,
-                                      mentions_all: options.mentions_all,
-                                      link_preview: options.link_preview,
-                                      buttons: (options.actions || options.once || options.for) && {
-                                        actions: options.actions, once: options.once,
-                                        for: options.for },
-                                      ...(files.length > 0 && { files }) }));
-    const promise = this.outbox.add({ ...this.#preconditions.add("msg.send", entry),
-                                      at: this.#timers.now(), hasChosenCid: cid === options.cid });
+    const entry = JSON.parse(
+      toJson({
+        conv,
+        cid,
+        body,
+        mentions,
+        reply_to,
+        reply_to_id: options.reply_to_id,
+        thread_only: options.thread_only || undefined,
+        mentions_all: options.mentions_all,
+        link_preview: options.link_preview,
+        buttons: (options.actions || options.once || options.for) && {
+          actions: options.actions,
+          once: options.once,
+          for: options.for,
+        },
+        ...(files.length > 0 && { files }),
+      }),
+    );
+    const promise = this.outbox.add({
+      ...this.#preconditions.add("msg.send", entry),
+      at: this.#timers.now(),
+      hasChosenCid: cid === options.cid,
+    });
     this.emit("outbox", { conv, cid });
     return promise;
   }
 
   async stream(conv, pieces, options = {}) {
-    checkedOptions(options, "cid", "body", "mentions", "mentions_all", "reply_to", "thread_only",
-                   "resume", "actions", "once", "for");
+    checkedOptions(
+      options,
+      "cid",
+      "body",
+      "mentions",
+      "mentions_all",
+      "reply_to",
+      "thread_only",
+      "resume",
+      "actions",
+      "once",
+      "for",
+    );
     const persist = (op, fields) => this.persist(op, fields);
     return writeStream({ persist, timers: this.#timers }, conv, pieces, options);
   }
 
   async upload(conv, file, options = {}) {
     const findTarget = () => {
-      if (this.state === "stopped")
-        throw new CaucusError("disconnected", "The client is closed.");
-      return { base: baseOf(this.url),
-               headers: { Authorization: bearer(this.#keeper.token) } };
+      if (this.state === "stopped") throw new CaucusError("disconnected", "The client is closed.");
+      return { base: baseOf(this.url), headers: { Authorization: bearer(this.#keeper.token) } };
     };
     return new Upload(conv, file, {
       ...checkedOptions(options, "name", "onProgress", "onRetry", "signal"),
-      findTarget, fetch, timers: this.#timers, random: this.#options.random }).run();
+      findTarget,
+      fetch,
+      timers: this.#timers,
+      random: this.#options.random,
+    }).run();
   }
 
   async fileLinks(ids) {
@@ -356,20 +433,17 @@ export class CaucusClient extends Commands {
   }
 
   takeOver(saved) {
-    for (const conv of this.outbox.adopt(saved))
-      this.emit("outbox", { conv });
+    for (const conv of this.outbox.adopt(saved)) this.emit("outbox", { conv });
   }
 
   retry(cid, conv) {
     const entry = this.outbox.get(cid, conv);
-    if (entry)
-      this.#sender.retry(entry);
+    if (entry) this.#sender.retry(entry);
   }
 
   discard(cid, conv) {
     const entry = this.outbox.get(cid, conv);
-    if (!entry)
-      return;
+    if (!entry) return;
     this.outbox.discard(entry);
     this.emit("outbox", { conv: entry.conv, cid });
   }
@@ -380,7 +454,8 @@ export class CaucusClient extends Commands {
 
   async addMembers(conv, members) {
     const answer = await super.addMembers(conv, members);
-    if (answer.changed && !answer.seq) // in a large group, no entry raises `members`
+    if (answer.changed && !answer.seq)
+      // in a large group, no entry raises `members`
       this.#inbox.loadRow(conv).catch(() => {});
     return answer;
   }
@@ -392,8 +467,7 @@ export class CaucusClient extends Commands {
 
   async acceptInvite(code) {
     const answer = await super.acceptInvite(code);
-    if (answer.conv)
-      await this.known(answer.conv);
+    if (answer.conv) await this.known(answer.conv);
     return answer;
   }
 
@@ -402,8 +476,7 @@ export class CaucusClient extends Commands {
       await this.persist("conv.leave", { conv });
     } catch (error) {
       // An earlier attempt has worked, but its answer was lost.
-      if (!["not_member", "conv_not_found"].includes(error.code))
-        throw error;
+      if (!["not_member", "conv_not_found"].includes(error.code)) throw error;
     }
     this.#inbox.drop(conv);
   }
@@ -418,7 +491,7 @@ export class CaucusClient extends Commands {
   }
 
   async loadOlder(conv, limit = 50) {
-    const one = this.conversations.get(conv) ?? await this.known(conv);
+    const one = this.conversations.get(conv) ?? (await this.known(conv));
     return (await this.#inbox.loadOlder(one, limit)).length;
   }
 
@@ -447,20 +520,21 @@ export class CaucusClient extends Commands {
 
   markConversationRead(conv) {
     const one = this.conversations.get(conv);
-    if (!one?.hasUnread)
-      return;
+    if (!one?.hasUnread) return;
     this.markRead(conv, one.log.head);
     this.markThreadRead(conv, null);
   }
 
   async markAllRead() {
     let wasCutOff = false;
-    const stop = this.on("state", ({ state }) => { wasCutOff ||= state === "waiting"; });
+    const stop = this.on("state", ({ state }) => {
+      wasCutOff ||= state === "waiting";
+    });
     await this.loadAllConversations().finally(stop);
-    if (wasCutOff) // it would cover all that has come in the meantime
+    if (wasCutOff)
+      // it would cover all that has come in the meantime
       throw CaucusError.disconnected();
-    for (const conv of this.conversations.keys())
-      this.markConversationRead(conv);
+    for (const conv of this.conversations.keys()) this.markConversationRead(conv);
   }
 
   async setDraft(conv, draft) {
@@ -474,8 +548,7 @@ export class CaucusClient extends Commands {
   }
 
   typing(conv, on) {
-    if (this.#socket.online)
-      this.#socket.tell("typing", { conv, on });
+    if (this.#socket.online) this.#socket.tell("typing", { conv, on });
   }
 
   setStatus(status) {
@@ -483,10 +556,8 @@ export class CaucusClient extends Commands {
   }
 
   setActive(active) {
-    if (typeof active !== "boolean")
-      throw new TypeError("setActive needs true or false");
-    if (active !== this.#active.value && this.knows("session.set"))
-      this.#active.choose(active);
+    if (typeof active !== "boolean") throw new TypeError("setActive needs true or false");
+    if (active !== this.#active.value && this.knows("session.set")) this.#active.choose(active);
   }
 
   watch(users) {
@@ -518,8 +589,7 @@ export class CaucusClient extends Commands {
       case "resync":
         return this.#catchUp.resyncWithin(event.within_ms ?? 0);
       case "mark":
-        if (event.user === this.me)
-          this.#inbox.takeOwnMark(event);
+        if (event.user === this.me) this.#inbox.takeOwnMark(event);
         return this.emit("mark", event);
       case "conv.preferences":
         return this.#inbox.takePreferences(event);
@@ -530,8 +600,7 @@ export class CaucusClient extends Commands {
       case "conv.removed":
         return this.#inbox.drop(event.conv);
       case "presence":
-        if (event.user === this.me)
-          this.#status.adopt(event.status);
+        if (event.user === this.me) this.#status.adopt(event.status);
         return this.emit("presence", event);
       case "typing":
         return this.#typists.take(event);
@@ -544,7 +613,8 @@ export class CaucusClient extends Commands {
         // Entries have a seq in their conversation. Other events, also of
         // newer nodes, go to whoever listens.
         return event.conv !== undefined && Number.isInteger(event.seq)
-          ? this.#inbox.takeEntry(event) : this.emit(event.ev, event);
+          ? this.#inbox.takeEntry(event)
+          : this.emit(event.ev, event);
     }
   }
 
@@ -559,7 +629,8 @@ export class CaucusClient extends Commands {
     this.#keeper.setClock(token_s);
     this.commands = commands;
     this.outbox.user = user;
-    if (this.me !== null && this.me !== user) // the cache was another user's
+    if (this.me !== null && this.me !== user)
+      // the cache was another user's
       [...this.conversations.keys()].forEach(conv => this.#inbox.forget(conv));
     this.#inbox.me = user;
     this.#status.adopt(status);

@@ -22,12 +22,9 @@ function themeOf({ colorScheme }) {
 
 /** The text of an error page must not pass for another user's token. */
 function readToken(answer) {
-  if (typeof answer === "string")
-    return answer;
-  if (!(answer instanceof Response))
-    throw new TypeError("getToken must return the token, as a string or a Response");
-  if (!answer.ok)
-    throw new Error(`getToken got the status ${answer.status}`);
+  if (typeof answer === "string") return answer;
+  if (!(answer instanceof Response)) throw new TypeError("getToken must return the token, as a string or a Response");
+  if (!answer.ok) throw new Error(`getToken got the status ${answer.status}`);
   return answer.text();
 }
 
@@ -65,10 +62,8 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
     if (name === "user" && value !== before) {
       if (value)
         this.#removeFrame(); // the old chat must not wait for the new token
-      else
-        this.#post({ caucus: "logout" });
-      if (before)
-        this.#reportUnread(0);
+      else this.#post({ caucus: "logout" });
+      if (before) this.#reportUnread(0);
     }
     queueMicrotask(this.#update); // attributes that change together make one frame
   }
@@ -80,17 +75,20 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
 
   #readOptions() {
     const style = getComputedStyle(this);
-    return Object.fromEntries([
-      ["conv", this.getAttribute("conv")], ["lang", languageOf(this) || null],
-      ["origin", location.origin], ["theme", themeOf(style)],
-      ...VARIABLES.map(name => [name, style.getPropertyValue(`--caucus-${name}`).trim() || null]),
-    ].filter(([, value]) => value !== null));
+    return Object.fromEntries(
+      [
+        ["conv", this.getAttribute("conv")],
+        ["lang", languageOf(this) || null],
+        ["origin", location.origin],
+        ["theme", themeOf(style)],
+        ...VARIABLES.map(name => [name, style.getPropertyValue(`--caucus-${name}`).trim() || null]),
+      ].filter(([, value]) => value !== null),
+    );
   }
 
   #update = () => {
     const server = this.getAttribute("server");
-    if (!this.isConnected || !server)
-      return;
+    if (!this.isConnected || !server) return;
     const options = this.#readOptions();
     const label = this.getAttribute("label") ?? "Chat";
     const key = JSON.stringify([server, label, options.lang, "conv" in options]);
@@ -99,14 +97,18 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
       this.#removeFrame();
       this.#frameKey = key;
       const hash = Object.entries(options)
-        .map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join("&");
-      this.#frame = this.shadowRoot.appendChild(Object.assign(document.createElement("iframe"), {
-        title: label, allow: "fullscreen; clipboard-write",
-        src: `${server.replace(/\/$/, "")}/embed.html#${hash}` }));
+        .map(([name, value]) => `${name}=${encodeURIComponent(value)}`)
+        .join("&");
+      this.#frame = this.shadowRoot.appendChild(
+        Object.assign(document.createElement("iframe"), {
+          title: label,
+          allow: "fullscreen; clipboard-write",
+          src: `${server.replace(/\/$/, "")}/embed.html#${hash}`,
+        }),
+      );
     }
     // A closed pop-up often keeps its place, so the frame cannot see that it is hidden.
-    const hasFocus = document.hasFocus()
-      && this.checkVisibility({ visibilityProperty: true, opacityProperty: true });
+    const hasFocus = document.hasFocus() && this.checkVisibility({ visibilityProperty: true, opacityProperty: true });
     const message = { caucus: "options", ...options, hasFocus };
     if (this.#sentOptions !== null && this.#sentOptions !== JSON.stringify(message)) {
       this.#sentOptions = JSON.stringify(message);
@@ -119,31 +121,25 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
   }
 
   #post(message) {
-    if (this.#sentOptions !== null)
-      this.#frame.contentWindow?.postMessage(message, this.#origin);
+    if (this.#sentOptions !== null) this.#frame.contentWindow?.postMessage(message, this.#origin);
   }
 
   #takeMessage = ({ source, origin, data }) => {
-    if (!this.#frame || source !== this.#frame.contentWindow || origin !== this.#origin)
-      return;
+    if (!this.#frame || source !== this.#frame.contentWindow || origin !== this.#origin) return;
     if (data?.caucus === "ready") {
       this.#sentOptions = "";
       this.#update();
     }
-    if (data?.caucus === "ready" || data?.caucus === "token_needed")
-      this.#sendToken();
-    else if (data?.caucus === "unread")
-      this.#reportUnread(data.count);
+    if (data?.caucus === "ready" || data?.caucus === "token_needed") this.#sendToken();
+    else if (data?.caucus === "unread") this.#reportUnread(data.count);
   };
 
   /** If this fails, or there is no `getToken` yet, the frame asks again. */
   async #sendToken() {
     const [frame, user] = [this.#frame, this.getAttribute("user")];
-    if (!user)
-      return this.#post({ caucus: "logout" });
-    const token = this.getToken && await readToken(await this.getToken(user));
-    if (frame === this.#frame && user === this.getAttribute("user"))
-      this.#post({ caucus: "token", token });
+    if (!user) return this.#post({ caucus: "logout" });
+    const token = this.getToken && (await readToken(await this.getToken(user)));
+    if (frame === this.#frame && user === this.getAttribute("user")) this.#post({ caucus: "token", token });
   }
 
   #reportUnread(count) {

@@ -6,8 +6,7 @@ import { dirname } from "node:path";
 async function sync(path, flags, text) {
   const file = await open(path, flags);
   try {
-    if (text)
-      await file.writeFile(text);
+    if (text) await file.writeFile(text);
     await file.sync();
   } finally {
     await file.close();
@@ -19,27 +18,28 @@ export class CursorFile {
   #lastSave = Promise.resolve();
 
   constructor(path) {
-    if (!path || typeof path !== "string")
-      throw new TypeError("CursorFile needs a path, as a string");
+    if (!path || typeof path !== "string") throw new TypeError("CursorFile needs a path, as a string");
     this.#path = path;
   }
 
   async load() {
     const cursor = await readFile(this.#path, "utf8").then(
-      text => text.trim(), error => error.code === "ENOENT" ? null : Promise.reject(error));
+      text => text.trim(),
+      error => (error.code === "ENOENT" ? null : Promise.reject(error)),
+    );
     if (cursor === "")
       throw new Error(`${this.#path} is empty. Delete it to start without a cursor, which may skip events.`);
     return cursor ?? "";
   }
 
-  save = cursor => this.#lastSave = this.#lastSave.catch(() => {}).then(() => this.#write(cursor));
+  save = cursor => (this.#lastSave = this.#lastSave.catch(() => {}).then(() => this.#write(cursor)));
 
   async #write(cursor) {
-    if (!cursor || typeof cursor !== "string")
-      throw new TypeError("the cursor must be a string that is not empty");
+    if (!cursor || typeof cursor !== "string") throw new TypeError("the cursor must be a string that is not empty");
     await sync(`${this.#path}.tmp`, "w", cursor);
     await rename(`${this.#path}.tmp`, this.#path);
-    if (process.platform !== "win32") // Windows cannot sync a directory
+    if (process.platform !== "win32")
+      // Windows cannot sync a directory
       await sync(dirname(this.#path), "r");
   }
 }

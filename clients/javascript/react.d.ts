@@ -3,14 +3,17 @@
 import type { HTMLAttributes, ReactElement, ReactNode } from "react";
 import type { Body, CaucusClient, Presence, Profile } from "./caucus.js";
 import type { CaucusChatAttributes, CaucusChatElement } from "./element.js";
-import type { ConnectionSnapshot, ConversationSnapshot, ConversationSummary, Receipt }
-  from "./store.js";
+import type { ConnectionSnapshot, ConversationSnapshot, ConversationSummary, Receipt } from "./store.js";
 
-export type { ConnectionSnapshot, ConversationSnapshot, ConversationSummary, Receipt,
-              UnsentSnapshot } from "./store.js";
+export type {
+  ConnectionSnapshot,
+  ConversationSnapshot,
+  ConversationSummary,
+  Receipt,
+  UnsentSnapshot,
+} from "./store.js";
 
-export interface CaucusChatProps
-  extends CaucusChatAttributes, Omit<HTMLAttributes<CaucusChatElement>, "children"> {
+export interface CaucusChatProps extends CaucusChatAttributes, Omit<HTMLAttributes<CaucusChatElement>, "children"> {
   /** A new function at each render does no harm. */
   getToken: NonNullable<CaucusChatElement["getToken"]>;
   onUnread?: (count: number) => void;
@@ -20,8 +23,10 @@ export interface CaucusChatProps
 export function CaucusChat(props: CaucusChatProps): ReactElement;
 
 /** Gives the hooks below it their client. You connect and close the client. */
-export function CaucusProvider<B extends object = Body>(
-  props: { client: CaucusClient<B>; children?: ReactNode }): ReactElement;
+export function CaucusProvider<B extends object = Body>(props: {
+  client: CaucusClient<B>;
+  children?: ReactNode;
+}): ReactElement;
 
 /** The client, for actions such as `send`, `markRead` and `loadOlder`. */
 export function useClient<B extends object = Body>(): CaucusClient<B>;
@@ -33,8 +38,9 @@ export function useInbox<B extends object = Body>(): readonly ConversationSummar
 export function useUnreadTotal(): number;
 /** Loads the newest messages and the rights. Null until the inbox is loaded, and
  * while the user is not a member. It marks nothing as read. */
-export function useConversation<B extends object = Body>(conv: string | null | undefined):
-  ConversationSnapshot<B> | null;
+export function useConversation<B extends object = Body>(
+  conv: string | null | undefined,
+): ConversationSnapshot<B> | null;
 /** Loads a profile. Until then, `name` is the id. */
 export function useProfile(user: string): Readonly<Profile>;
 /** The same, but null without a user. */

@@ -2,8 +2,7 @@
 // react.d.ts describes each.
 "use client";
 
-import { createContext, createElement, useContext, useEffect, useRef, useSyncExternalStore }
-  from "react";
+import { createContext, createElement, useContext, useEffect, useRef, useSyncExternalStore } from "react";
 
 import "./element.js";
 import { CaucusStore } from "./store.js";
@@ -22,8 +21,7 @@ export function CaucusChat({ getToken, onUnread, className, hidden, ...attribute
     element.addEventListener("unread", listener);
     return () => element.removeEventListener("unread", listener);
   }, [getToken, onUnread]);
-  return createElement("caucus-chat",
-                       { ...attributes, class: className, hidden: hidden || undefined, ref });
+  return createElement("caucus-chat", { ...attributes, class: className, hidden: hidden || undefined, ref });
 }
 
 export function CaucusProvider({ client, children }) {
@@ -32,15 +30,13 @@ export function CaucusProvider({ client, children }) {
 
 export function useClient() {
   const client = useContext(ClientContext);
-  if (!client)
-    throw new TypeError("This hook needs a <CaucusProvider client={...}> above it");
+  if (!client) throw new TypeError("This hook needs a <CaucusProvider client={...}> above it");
   return client;
 }
 
 function useStore() {
   const client = useClient();
-  if (!stores.has(client))
-    stores.set(client, new CaucusStore(client));
+  if (!stores.has(client)) stores.set(client, new CaucusStore(client));
   return stores.get(client);
 }
 
@@ -73,8 +69,8 @@ export function useConversation(conv) {
 export function useProfile(user) {
   const store = useStore();
   // One missing id would make the node refuse the request for all names.
-  useEffect(() => user ? store.watchProfile(user) : undefined, [store, user]);
-  return useSnapshot(() => user ? store.profile(user) : null);
+  useEffect(() => (user ? store.watchProfile(user) : undefined), [store, user]);
+  return useSnapshot(() => (user ? store.profile(user) : null));
 }
 
 export function useTyping(conv) {
@@ -85,7 +81,7 @@ export function useTyping(conv) {
 
 export function usePresence(user) {
   const store = useStore();
-  useEffect(() => user ? store.watchPresence(user) : undefined, [store, user]);
+  useEffect(() => (user ? store.watchPresence(user) : undefined), [store, user]);
   return useSnapshot(() => store.presence(user));
 }
 

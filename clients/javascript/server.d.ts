@@ -1,8 +1,27 @@
 // The types and the documentation of server.js.
 
-import type { Answer, Body, EventName, FeedEvent, FieldsArgument, FileUrl, ImportedMessage,
-              Methods, Op, ResumableSource, ResumeOptions, StoredEvent, StreamOptions, StreamResult,
-              TextSource, UploadOptions, UploadResult, Webhook, WebhookPutFields, Webhooks } from "./types.js";
+import type {
+  Answer,
+  Body,
+  EventName,
+  FeedEvent,
+  FieldsArgument,
+  FileUrl,
+  ImportedMessage,
+  Methods,
+  Op,
+  ResumableSource,
+  ResumeOptions,
+  StoredEvent,
+  StreamOptions,
+  StreamResult,
+  TextSource,
+  UploadOptions,
+  UploadResult,
+  Webhook,
+  WebhookPutFields,
+  Webhooks,
+} from "./types.js";
 
 export * from "./types.js";
 export { click, waitForDecision } from "./caucus.js";
@@ -25,7 +44,8 @@ export type WebhookOptions = Omit<WebhookPutFields, "name">;
 
 /** Lets a receiver read `conv`, `from` and `body` before it has looked at `ev`. */
 type WithMessageFields<Event> = Event extends unknown
-  ? Event & { [Name in Exclude<"conv" | "from" | "body", keyof Event>]?: undefined } : never;
+  ? Event & { [Name in Exclude<"conv" | "from" | "body", keyof Event>]?: undefined }
+  : never;
 
 /** What a webhook gets. A `truncated` event lacks its objects and lists. */
 export interface WebhookEvents<B = Body> {
@@ -52,9 +72,7 @@ export interface CheckRequest<B = Body> {
 }
 
 export type CheckAnswer<B = Body> =
-  | { action: "allow" }
-  | { action: "refuse"; reason: string }
-  | { action: "replace"; body: B };
+  { action: "allow" } | { action: "refuse"; reason: string } | { action: "replace"; body: B };
 
 /** The class declares the omitted methods itself, because their results differ. */
 export interface CaucusServer<B extends object = Body>
@@ -69,12 +87,9 @@ export class CaucusServer<B extends object = Body> {
   asUser(user: string): CaucusServer<B>;
 
   /** Sends one message that grows, like `CaucusClient.stream`. `from` names another author. */
-  stream(conv: string, pieces: TextSource,
-         options?: StreamOptions<B> & { from?: string }):
-    Promise<StreamResult>;
+  stream(conv: string, pieces: TextSource, options?: StreamOptions<B> & { from?: string }): Promise<StreamResult>;
   /** Continues or replaces an answer after a restart, like `CaucusClient.stream`. */
-  stream(conv: string, source: ResumableSource,
-         options: ResumeOptions<B> & { from?: string }): Promise<StreamResult>;
+  stream(conv: string, source: ResumableSource, options: ResumeOptions<B> & { from?: string }): Promise<StreamResult>;
   /** Uploads a Blob or a File, like `CaucusClient.upload`. */
   upload(conv: string | null, file: Blob, options?: UploadOptions): Promise<UploadResult>;
   /** Returns {links: [{id, url, path, expires}]} for up to 100 files. */
@@ -100,8 +115,7 @@ export class CaucusServer<B extends object = Body> {
   deleteWebhook(name: string): Promise<void>;
 
   /** Sends any command of the protocol, once. Returns its `ok`. */
-  command<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>):
-    Promise<Answer<Name, B>>;
+  command<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>): Promise<Answer<Name, B>>;
   /**
    * All events of the cluster, for ever, each with its `cursor`. Waits through
    * failures of Caucus. Options:
@@ -110,21 +124,26 @@ export class CaucusServer<B extends object = Body> {
    *   the cursor, and pass it as `after` when your program starts again.
    * - `types`: the events to get, such as ["message"]
    */
-  events<Name extends EventName = StoredEvent["ev"]>(
-    options?: { after?: string; types?: readonly Name[]; save?(cursor: string): unknown }):
-    AsyncGenerator<FeedEvent<B, Name>, never>;
+  events<Name extends EventName = StoredEvent["ev"]>(options?: {
+    after?: string;
+    types?: readonly Name[];
+    save?(cursor: string): unknown;
+  }): AsyncGenerator<FeedEvent<B, Name>, never>;
 }
 
 /** Returns the header `webhook-signature`. */
 export function signWebhook(
-  secret: string, message: { id: string; timestamp: number | string },
-  body: string | Uint8Array): Promise<string>;
+  secret: string,
+  message: { id: string; timestamp: number | string },
+  body: string | Uint8Array,
+): Promise<string>;
 /** Returns the content, or throws a CaucusError `bad_signature`. For a check, call
  * `verifyCheck`. A missing secret is a TypeError. */
 export function verifyWebhook<Content = WebhookEvents>(
   secret: string | undefined,
   headers: Headers | Record<string, string | string[] | undefined>,
-  body: string | Uint8Array, nowMs?: number): Promise<NoInfer<Content>>;
+  body: string | Uint8Array,
+  nowMs?: number,
+): Promise<NoInfer<Content>>;
 /** The same for the request of a check. */
-export function verifyCheck<B = Body>(...request: Parameters<typeof verifyWebhook>):
-  Promise<CheckRequest<B>>;
+export function verifyCheck<B = Body>(...request: Parameters<typeof verifyWebhook>): Promise<CheckRequest<B>>;

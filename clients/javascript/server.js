@@ -52,14 +52,12 @@ function part(id) {
 function checkedUrl(url) {
   const { protocol, origin, pathname, href } = new URL(url);
   if (!/^https?:$/.test(protocol) || href !== origin + pathname)
-    throw new TypeError("url must be like http://127.0.0.1:8080 or "
-                        + "https://host.example/chat");
+    throw new TypeError("url must be like http://127.0.0.1:8080 or " + "https://host.example/chat");
   return href.replace(/\/+$/, "");
 }
 
 function query(fields) {
-  const given = Object.entries(fields)
-    .filter(([, value]) => (value ?? "") !== "");
+  const given = Object.entries(fields).filter(([, value]) => (value ?? "") !== "");
   return given.length > 0 ? `?${new URLSearchParams(given)}` : "";
 }
 
@@ -70,18 +68,30 @@ export class CaucusServer extends Commands {
 
   constructor(options) {
     super();
-    if (!options.key)
-      throw new TypeError("CaucusServer needs a key: `caucus admin key add NAME`");
-    const { url, key, patienceMs = PATIENCE_MS, fetch = globalThis.fetch,
-            timers = realTimers, random = Math.random } = options;
-    checkedOptions({ ...options, patienceMs: 0 }, // which may be Infinity
-                   "url", "key", "user", "patienceMs", "fetch", "timers", "random");
+    if (!options.key) throw new TypeError("CaucusServer needs a key: `caucus admin key add NAME`");
+    const {
+      url,
+      key,
+      patienceMs = PATIENCE_MS,
+      fetch = globalThis.fetch,
+      timers = realTimers,
+      random = Math.random,
+    } = options;
+    checkedOptions(
+      { ...options, patienceMs: 0 }, // which may be Infinity
+      "url",
+      "key",
+      "user",
+      "patienceMs",
+      "fetch",
+      "timers",
+      "random",
+    );
     this.#nodes = new NodeList([url].flat().map(checkedUrl), timers);
     this.#options = { key, patienceMs, fetch, timers, random };
     this.#headers = { Authorization: bearer(key, "the key") };
     // A missing user must never mean the service itself, which may do more.
-    if ("user" in options)
-      this.#headers["Caucus-User"] = checkedId(options.user, "the acting user");
+    if ("user" in options) this.#headers["Caucus-User"] = checkedId(options.user, "the acting user");
   }
 
   asUser(user) {
@@ -93,13 +103,24 @@ export class CaucusServer extends Commands {
   // -- commands; the others are in client/commands.js -------------------------
 
   async send(conv, body, options = {}) {
-    return super.send(conv, body, options?.files
-      ? { ...options, files: fileRefsOf(options.files) } : options);
+    return super.send(conv, body, options?.files ? { ...options, files: fileRefsOf(options.files) } : options);
   }
 
   async stream(conv, pieces, options = {}) {
-    checkedOptions(options, "cid", "body", "mentions", "mentions_all", "from", "reply_to",
-                   "thread_only", "resume", "actions", "once", "for");
+    checkedOptions(
+      options,
+      "cid",
+      "body",
+      "mentions",
+      "mentions_all",
+      "from",
+      "reply_to",
+      "thread_only",
+      "resume",
+      "actions",
+      "once",
+      "for",
+    );
     const persist = (op, fields) => this._write(op, fields);
     return writeStream({ persist, timers: this.#options.timers }, conv, pieces, options);
   }
@@ -108,8 +129,12 @@ export class CaucusServer extends Commands {
     const { fetch, timers, random, patienceMs } = this.#options;
     return new Upload(conv, file, {
       ...checkedOptions(options, "name", "onProgress", "onRetry", "signal"),
-      fetch: this.#nodes.repeating(fetch), timers, random, patienceMs,
-      findTarget: () => ({ base: "", headers: this.#headers }) }).run();
+      fetch: this.#nodes.repeating(fetch),
+      timers,
+      random,
+      patienceMs,
+      findTarget: () => ({ base: "", headers: this.#headers }),
+    }).run();
   }
 
   async fileLinks(ids) {
@@ -127,27 +152,31 @@ export class CaucusServer extends Commands {
 
   async command(op, fields = {}) {
     const { as } = checkedFields(fields);
-    if (as && as !== (this.#headers["Caucus-User"] ?? as))
-      throw new TypeError("as differs from the user of asUser()");
+    if (as && as !== (this.#headers["Caucus-User"] ?? as)) throw new TypeError("as differs from the user of asUser()");
     return (await this.#try("POST", "commands", { op, rid: 1, ...fields })).ok;
   }
 
   // -- events -----------------------------------------------------------------
 
-  async* events(options = {}) {
-    const { after = "", save, types }
-      = checkedOptions(options, "after", "save", "types");
-    for (let cursor = after;;) {
-      const page = await this.#ask("GET", `events${query({
-        after: cursor, types: types?.join(","),
-        // The first answer only says where "now" is. Save that at once.
-        wait_s: cursor ? WAIT_S : 0 })}`, undefined, Infinity);
+  async *events(options = {}) {
+    const { after = "", save, types } = checkedOptions(options, "after", "save", "types");
+    for (let cursor = after; ; ) {
+      const page = await this.#ask(
+        "GET",
+        `events${query({
+          after: cursor,
+          types: types?.join(","),
+          // The first answer only says where "now" is. Save that at once.
+          wait_s: cursor ? WAIT_S : 0,
+        })}`,
+        undefined,
+        Infinity,
+      );
       for (const event of page.events) {
         yield event;
         await save?.(event.cursor);
       }
-      if (page.next !== (page.events.at(-1)?.cursor ?? cursor))
-        await save?.(page.next);
+      if (page.next !== (page.events.at(-1)?.cursor ?? cursor)) await save?.(page.next);
       cursor = page.next;
     }
   }
@@ -181,10 +210,8 @@ export class CaucusServer extends Commands {
 
   async _write(op, fields, options) {
     const command = { op, ...fields, ...options };
-    for (const name of ID_FIELDS.filter(name => name in command))
-      checkedId(command[name], name);
-    for (const name of ID_LISTS)
-      command[name]?.forEach(id => checkedId(id, name));
+    for (const name of ID_FIELDS.filter(name => name in command)) checkedId(command[name], name);
+    for (const name of ID_LISTS) command[name]?.forEach(id => checkedId(id, name));
     return (await this.#ask("POST", "commands", command)).ok ?? {};
   }
 
@@ -192,18 +219,16 @@ export class CaucusServer extends Commands {
     const { timers, random } = this.#options;
     const end = timers.now() + patienceMs;
     const isRemoval = method === "DELETE" || REMOVALS.includes(fields?.op);
-    for (let tries = 1;; ++tries)
+    for (let tries = 1; ; ++tries)
       try {
         // Only this loop repeats a removal, because it must count the attempts.
         return await this.#try(method, path, fields, !isRemoval);
       } catch (error) {
         // An earlier attempt has deleted it, but its answer was lost.
-        if (isRemoval && tries > 1
-            && ["conv_not_found", "not_member", "user_not_found"].includes(error.code))
+        if (isRemoval && tries > 1 && ["conv_not_found", "not_member", "user_not_found"].includes(error.code))
           return {};
         const waitMs = retryWaitMs(error, tries, random);
-        if (!error.retry || timers.now() + waitMs > end)
-          throw error;
+        if (!error.retry || timers.now() + waitMs > end) throw error;
         await new Promise(resolve => timers.set(resolve, waitMs));
       }
   }
@@ -213,10 +238,10 @@ export class CaucusServer extends Commands {
     const send = mayRepeat ? this.#nodes.repeating(fetch) : this.#nodes.once(fetch);
     const hasBody = method !== "GET";
     return fetchJson(send, `/api/v1/${path}`, {
-      method, signal: AbortSignal.timeout(ANSWER_MS),
+      method,
+      signal: AbortSignal.timeout(ANSWER_MS),
       redirect: "manual", // after 301, `fetch` would turn a POST into a GET
-      headers: { ...this.#headers,
-                 ...(hasBody && { "Content-Type": "application/json" }) },
+      headers: { ...this.#headers, ...(hasBody && { "Content-Type": "application/json" }) },
       ...(hasBody && { body: toJson(fields ?? {}) }),
     });
   }

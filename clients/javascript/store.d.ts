@@ -1,21 +1,54 @@
 // Types of store.js. Snapshots are frozen, with everything in them.
 
-import type { Body, CaucusClient, CaucusError, Conversation, Line, Member, Message,
-              Presence, Profile, Right, Unsent } from "./caucus.js";
+import type {
+  Body,
+  CaucusClient,
+  CaucusError,
+  Conversation,
+  Line,
+  Member,
+  Message,
+  Presence,
+  Profile,
+  Right,
+  Unsent,
+} from "./caucus.js";
 
 export type ConnectionSnapshot = Pick<CaucusClient, "state" | "me" | "rights">;
 
-export type ConversationSummary<B = Body> = Pick<Conversation<B>,
-  | "conv" | "kind" | "title" | "avatar" | "peer" | "open" | "role" | "members" | "created"
-  | "data" | "read" | "unread" | "firstUnread" | "mentioned" | "notify" | "last" | "activeAt"
-  | "unreadReplies" | "folder" | "draft">;
+export type ConversationSummary<B = Body> = Pick<
+  Conversation<B>,
+  | "conv"
+  | "kind"
+  | "title"
+  | "avatar"
+  | "peer"
+  | "open"
+  | "role"
+  | "members"
+  | "created"
+  | "data"
+  | "read"
+  | "unread"
+  | "firstUnread"
+  | "mentioned"
+  | "notify"
+  | "last"
+  | "activeAt"
+  | "unreadReplies"
+  | "folder"
+  | "draft"
+>;
 
 /** After a failure, call the client's `retry(cid, conv)` or `discard(cid, conv)`. */
-export type UnsentSnapshot<B = Body> = Readonly<Omit<Unsent<B>, "user" | "refusal">
-  & ({ state: "sending"; error?: undefined } | { state: "failed"; error: CaucusError })>;
+export type UnsentSnapshot<B = Body> = Readonly<
+  Omit<Unsent<B>, "user" | "refusal"> &
+    ({ state: "sending"; error?: undefined } | { state: "failed"; error: CaucusError })
+>;
 
 export interface ConversationSnapshot<B = Body>
-  extends ConversationSummary<B>, Pick<Conversation, "mutedUntil" | "readOnly"> {
+  extends ConversationSummary<B>,
+    Pick<Conversation, "mutedUntil" | "readOnly"> {
   /** The loaded messages, the oldest first. */
   readonly messages: readonly Readonly<Message<B>>[];
   /** The same, with the notices between them. */

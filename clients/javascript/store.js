@@ -13,8 +13,19 @@ import { detailsOf, nextSnapshot, summaryOf } from "./store/snapshots.js";
 import { Watches } from "./store/watches.js";
 
 /** The events of the client that may change a snapshot. */
-const CHANGES = ["state", "ready", "rights", "conversation", "entries", "stream",
-                 "older", "restarted", "expired", "removed", "outbox"];
+const CHANGES = [
+  "state",
+  "ready",
+  "rights",
+  "conversation",
+  "entries",
+  "stream",
+  "older",
+  "restarted",
+  "expired",
+  "removed",
+  "outbox",
+];
 /** A conversation with fewer lines loads a page when a view shows it. */
 const FIRST_LINES = 50;
 /** The node's limit for `profile.get`. */
@@ -28,8 +39,7 @@ class Cached {
   #snapshot;
 
   read(make) {
-    if (this.isStale)
-      this.#snapshot = nextSnapshot(this.#snapshot, make());
+    if (this.isStale) this.#snapshot = nextSnapshot(this.#snapshot, make());
     this.isStale = false;
     return this.#snapshot;
   }
@@ -52,17 +62,23 @@ export class CaucusStore {
   constructor(client, options = {}) {
     const { timers = realTimers } = checkedOptions(options, "timers");
     this.#client = client;
-    this.#shownConversations = new Watches(
-      { client, timers, batch: 1, load: ([conv]) => this.#loadConversation(conv) });
-    this.#shownProfiles = new Watches(
-      { client, timers, batch: PROFILES_BATCH, load: users => this.#loadProfiles(users) });
+    this.#shownConversations = new Watches({
+      client,
+      timers,
+      batch: 1,
+      load: ([conv]) => this.#loadConversation(conv),
+    });
+    this.#shownProfiles = new Watches({
+      client,
+      timers,
+      batch: PROFILES_BATCH,
+      load: users => this.#loadProfiles(users),
+    });
     this.#people = new People(client, { timers, onChange: () => this.#notifySoon() });
-    for (const name of CHANGES)
-      client.on(name, detail => this.#invalidate((detail.conversation ?? detail).conv));
+    for (const name of CHANGES) client.on(name, detail => this.#invalidate((detail.conversation ?? detail).conv));
     client.on("restarted", ({ conv }) => this.#shownConversations.reload(conv));
     // A view may show a conversation before the user is added to it.
-    client.on("conversation", ({ conv, rights }) =>
-      rights ?? this.#shownConversations.reload(conv));
+    client.on("conversation", ({ conv, rights }) => rights ?? this.#shownConversations.reload(conv));
     client.on("profile", ({ user }) => this.#shownProfiles.reload(user));
     client.on("heads", () => this.#shownProfiles.reloadAll());
   }
@@ -75,11 +91,12 @@ export class CaucusStore {
   }
 
   inbox() {
-    return this.#inbox.read(() => [...this.#client.conversations.values()]
-      .filter(({ unknown }) => !unknown)
-      .map(conversation =>
-        this.#cachesOf(conversation).summary.read(() => summaryOf(conversation)))
-      .sort((a, b) => b.activeAt - a.activeAt));
+    return this.#inbox.read(() =>
+      [...this.#client.conversations.values()]
+        .filter(({ unknown }) => !unknown)
+        .map(conversation => this.#cachesOf(conversation).summary.read(() => summaryOf(conversation)))
+        .sort((a, b) => b.activeAt - a.activeAt),
+    );
   }
 
   unreadTotal() {
@@ -88,13 +105,13 @@ export class CaucusStore {
 
   conversation(conv) {
     const conversation = this.#find(conv);
-    return conversation && this.#cachesOf(conversation).details.read(
-      () => detailsOf(conversation, this.#client.outbox));
+    return (
+      conversation && this.#cachesOf(conversation).details.read(() => detailsOf(conversation, this.#client.outbox))
+    );
   }
 
   profile(user) {
-    if (!this.#profiles.has(user))
-      this.#profiles.set(user, Object.freeze({ user, name: user, about: "" }));
+    if (!this.#profiles.has(user)) this.#profiles.set(user, Object.freeze({ user, name: user, about: "" }));
     return this.#profiles.get(user);
   }
 
@@ -144,16 +161,14 @@ export class CaucusStore {
 
   #invalidate(conv) {
     const caches = this.#caches.get(this.#client.conversations.get(conv)) ?? {};
-    for (const cached of [this.#connection, this.#inbox, ...Object.values(caches)])
-      cached.isStale = true;
+    for (const cached of [this.#connection, this.#inbox, ...Object.values(caches)]) cached.isStale = true;
     this.#notifySoon();
   }
 
   /** One change can be several events. Between them, a sent message is both in the
    * log and in the outbox, and no listener must see that. */
   #notifySoon() {
-    if (this.#willNotify)
-      return;
+    if (this.#willNotify) return;
     this.#willNotify = true;
     queueMicrotask(() => {
       this.#willNotify = false;
@@ -166,19 +181,16 @@ export class CaucusStore {
     if (conversation)
       await Promise.all([
         conversation.rights ?? this.#client.loadRights(conv),
-        conversation.log.lines.length < FIRST_LINES
-          && this.#client.loadOlder(conv, FIRST_LINES)]);
-    else
-      this.#client.loadAllConversations().catch(() => {}); // it may be an older one
+        conversation.log.lines.length < FIRST_LINES && this.#client.loadOlder(conv, FIRST_LINES),
+      ]);
+    else this.#client.loadAllConversations().catch(() => {}); // it may be an older one
   }
 
   async #loadProfiles(users) {
     const { profiles } = await this.#client.profiles(users);
-    for (const profile of profiles)
-      this.#profiles.set(profile.user, nextSnapshot(this.profile(profile.user), profile));
+    for (const profile of profiles) this.#profiles.set(profile.user, nextSnapshot(this.profile(profile.user), profile));
     for (const user of this.#profiles.keys())
-      if (this.#profiles.size > PROFILES_MAX && !this.#shownProfiles.has(user))
-        this.#profiles.delete(user);
+      if (this.#profiles.size > PROFILES_MAX && !this.#shownProfiles.has(user)) this.#profiles.delete(user);
     this.#notifySoon();
   }
 }

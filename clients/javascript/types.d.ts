@@ -1,24 +1,34 @@
 // What both parts of the package add to the generated types of the protocol.
 
-import type { Action, ClosedStatus, Commands, Entry, ErrorCode as ProtocolErrorCode, EventOfFeed,
-              FileLink, Message, TokenReason, UploadedFile } from "./protocol.js";
+import type {
+  Action,
+  ClosedStatus,
+  Commands,
+  Entry,
+  ErrorCode as ProtocolErrorCode,
+  EventOfFeed,
+  FileLink,
+  Message,
+  TokenReason,
+  UploadedFile,
+} from "./protocol.js";
 
 export * from "./protocol.js";
 
 /** What people write: `text`, and your own fields. Give yours to the classes, as in
  * `new CaucusClient<Body<{ price?: number }>>(...)`. Nothing checks it at run time:
  * a sender with the right `custom` may send any JSON object. */
-export type Body<Custom extends object = Record<string, unknown>>
-  = { text?: string } & Custom;
+export type Body<Custom extends object = Record<string, unknown>> = { text?: string } & Custom;
 
 export type Op = keyof Commands;
 export type Fields<Name extends Op, B = Body> = Commands<B>[Name][0];
 export type Answer<Name extends Op, B = Body> = Commands<B>[Name][1];
 
 /** The fields as an argument, which is optional if all of them are. */
-export type FieldsArgument<Name extends Op, B> = {} extends Fields<Name, B>
-  ? [fields?: Fields<Name, B> & { as?: string }]
-  : [fields: Fields<Name, B> & { as?: string }];
+export type FieldsArgument<Name extends Op, B> =
+  {} extends Fields<Name, B>
+    ? [fields?: Fields<Name, B> & { as?: string }]
+    : [fields: Fields<Name, B> & { as?: string }];
 
 export interface UploadOptions {
   /** By default that of the File. */
@@ -83,7 +93,7 @@ export type Change<B = Body> = Extract<Entry<B>, { ev: string }>;
 export type Notice = Extract<Change, { ev: `conv.${string}` }>;
 
 /** What people see in a conversation. A line with a `body` is a message. */
-export type Line<B = Body> = Message<B> & { ev?: "message" } | Notice & { body?: undefined };
+export type Line<B = Body> = (Message<B> & { ev?: "message" }) | (Notice & { body?: undefined });
 
 /** The events that a webhook gets. The feed has the others only if `types` names them. */
 export type StoredEvent<B = Body> = Exclude<EventOfFeed<B>, { ev: "mark" | "typing" | "presence" }>;
@@ -91,19 +101,24 @@ export type StoredEvent<B = Body> = Exclude<EventOfFeed<B>, { ev: "mark" | "typi
 export type EventName = EventOfFeed["ev"];
 
 /** The events with these names, as in `FeedEvent<Body, "message">`. */
-export type FeedEvent<B = Body, Name extends EventName = EventName>
-  = Extract<EventOfFeed<B>, { ev: Name }> & { cursor: string };
+export type FeedEvent<B = Body, Name extends EventName = EventName> = Extract<EventOfFeed<B>, { ev: Name }> & {
+  cursor: string;
+};
 
 export type ErrorCode =
   | ProtocolErrorCode
   // The package's own:
-  | "disconnected" | "cannot_connect" | "no_answer" | "no_token" | "expired" | "discarded"
+  | "disconnected"
+  | "cannot_connect"
+  | "no_answer"
+  | "no_token"
+  | "expired"
+  | "discarded"
   | "bad_signature";
 
 export class CaucusError extends Error {
   /** `text` becomes the `message`. */
-  constructor(code: ErrorCode, text?: string,
-              options?: { retry?: boolean; retry_after_ms?: number });
+  constructor(code: ErrorCode, text?: string, options?: { retry?: boolean; retry_after_ms?: number });
   code: ErrorCode;
   /** With "gap" and "closed": the UTF-8 bytes that the message's text has. */
   length?: number;

@@ -16,11 +16,10 @@ function bytesOf(base64) {
 function keyOf(secret) {
   const [, base64] = SECRET.exec(String(secret).trim()) ?? [];
   if (!base64)
-    throw new TypeError("The webhook's secret is empty or malformed. Only the "
-                        + "first `caucus admin webhook add` prints it.");
-  return crypto.subtle.importKey(
-    "raw", bytesOf(base64),
-    { name: "HMAC", hash: "SHA-256" }, false, ["sign", "verify"]);
+    throw new TypeError(
+      "The webhook's secret is empty or malformed. Only the " + "first `caucus admin webhook add` prints it.",
+    );
+  return crypto.subtle.importKey("raw", bytesOf(base64), { name: "HMAC", hash: "SHA-256" }, false, ["sign", "verify"]);
 }
 
 function signedBytes(id, timestamp, body) {
@@ -30,8 +29,7 @@ function signedBytes(id, timestamp, body) {
 
 /** Returns the header `webhook-signature`, for tests of your receiver. */
 export async function signWebhook(secret, { id, timestamp }, body) {
-  const signature = await crypto.subtle.sign(
-    "HMAC", await keyOf(secret), signedBytes(id, timestamp, body));
+  const signature = await crypto.subtle.sign("HMAC", await keyOf(secret), signedBytes(id, timestamp, body));
   return `v1,${btoa(String.fromCharCode(...new Uint8Array(signature)))}`;
 }
 
@@ -41,28 +39,21 @@ export async function signWebhook(secret, { id, timestamp }, body) {
  * in lower case. `body`: the bytes or the text as they arrived, not parsed.
  * Throws a TypeError if the secret is empty or malformed.
  */
-export async function verifyWebhook(secret, headers, body,
-                                    nowMs = Date.now()) {
-  const header = name =>
-    (typeof headers.get === "function" ? headers.get(name) : headers[name]) ?? "";
+export async function verifyWebhook(secret, headers, body, nowMs = Date.now()) {
+  const header = name => (typeof headers.get === "function" ? headers.get(name) : headers[name]) ?? "";
   const timestamp = header("webhook-timestamp");
   const signed = signedBytes(header("webhook-id"), timestamp, body);
   const key = await keyOf(secret);
   const isGood = async signature => {
     const [, base64] = /^v1,([\w+/]+=*)$/.exec(signature) ?? [];
     try {
-      return base64 !== undefined
-        && await crypto.subtle.verify("HMAC", key, bytesOf(base64), signed);
+      return base64 !== undefined && (await crypto.subtle.verify("HMAC", key, bytesOf(base64), signed));
     } catch {
       return false; // no base64
     }
   };
-  const isFresh = /^\d+$/.test(timestamp)
-    && Math.abs(nowMs / 1000 - Number(timestamp)) <= AGE_S_MAX;
-  const checks = isFresh
-    ? await Promise.all(header("webhook-signature").split(" ").map(isGood)) : [];
-  if (!checks.includes(true))
-    throw new CaucusError("bad_signature", "Caucus has not signed this.");
-  return JSON.parse(typeof body === "string" ? body
-    : new TextDecoder().decode(body));
+  const isFresh = /^\d+$/.test(timestamp) && Math.abs(nowMs / 1000 - Number(timestamp)) <= AGE_S_MAX;
+  const checks = isFresh ? await Promise.all(header("webhook-signature").split(" ").map(isGood)) : [];
+  if (!checks.includes(true)) throw new CaucusError("bad_signature", "Caucus has not signed this.");
+  return JSON.parse(typeof body === "string" ? body : new TextDecoder().decode(body));
 }

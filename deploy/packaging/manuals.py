@@ -4,6 +4,7 @@
 Usage: manuals.py FOLDER PROGRAM... Writes FOLDER/man1/NAME.1.gz and
 FOLDER/completions/NAME. help2man cannot do this: it knows no subcommands.
 """
+
 import dataclasses
 import gzip
 import os
@@ -44,8 +45,10 @@ def read_commands(program, path=()):
     words = [program.name, *path]
     summary, rest = run(program, *path, "--help").split("\nUsage: " + " ".join(words), 1)
     usage, *parts = re.split(r"^(\S.*):\n", rest, flags=re.M)
-    sections = {title: [((long or short).strip(), text) for long, short, text in ENTRY.findall(body)]
-                for title, body in zip(parts[::2], parts[1::2])}
+    sections = {
+        title: [((long or short).strip(), text) for long, short, text in ENTRY.findall(body)]
+        for title, body in zip(parts[::2], parts[1::2])
+    }
     if not sections.get("Options"):
         sys.exit(f"manuals.py cannot read the help of {' '.join(words)}")
     command = Command(words, summary, usage.strip(), sections)
@@ -103,8 +106,9 @@ def list_completions(command):
 
 
 def format_completion(commands):
-    rows = [f'    ["{typed}"]="{" ".join(words)}"'
-            for command in commands for typed, words in list_completions(command)]
+    rows = [
+        f'    ["{typed}"]="{" ".join(words)}"' for command in commands for typed, words in list_completions(command)
+    ]
     template = (HERE / "completion.bash.in").read_text()
     return template.replace("@TABLE@", "\n".join(rows)).replace("@NAME@", commands[0].name)
 

@@ -3,8 +3,14 @@
 import { CaucusClient, waitForDecision } from "caucus-chat";
 import WebSocket from "ws";
 
-const { CAUCUS_URL = "http://127.0.0.1:8080", CAUCUS_KEY, OPENAI_BASE_URL, OPENAI_API_KEY, MODEL,
-        RESUME = "replace" } = process.env;
+const {
+  CAUCUS_URL = "http://127.0.0.1:8080",
+  CAUCUS_KEY,
+  OPENAI_BASE_URL,
+  OPENAI_API_KEY,
+  MODEL,
+  RESUME = "replace",
+} = process.env;
 /** The server remembers a `cid` for 7 days, so an older question might get a second answer. */
 const RECENT_MS = 6 * 24 * 60 * 60 * 1000;
 const bot = new CaucusClient({ url: `${CAUCUS_URL.replace("http", "ws")}/ws`, token: CAUCUS_KEY, WebSocket });
@@ -14,12 +20,15 @@ const history = (conv, range) => bot.persist("msg.history", { conv, ...range });
 /** `written`: the beginning of the answer, from before a restart. */
 async function* askModel(conv, seq, written) {
   const page = await history(conv, { before: seq + 1, limit: 20 });
-  const messages = page.messages.filter(({ body }) => typeof body?.text === "string" && body.text)
+  const messages = page.messages
+    .filter(({ body }) => typeof body?.text === "string" && body.text)
     .map(({ from, body }) => ({ role: from === bot.me ? "assistant" : "user", content: body.text }));
   if (written) messages.push({ role: "assistant", content: written });
   const response = await fetch(`${OPENAI_BASE_URL}/chat/completions`, {
-    method: "POST", body: JSON.stringify({ model: MODEL, messages, stream: true }),
-    headers: { "Content-Type": "application/json", Authorization: `Bearer ${OPENAI_API_KEY}` } });
+    method: "POST",
+    body: JSON.stringify({ model: MODEL, messages, stream: true }),
+    headers: { "Content-Type": "application/json", Authorization: `Bearer ${OPENAI_API_KEY}` },
+  });
   if (!response.ok) throw new Error(await response.text());
   let rest = "";
   for await (const text of response.body.pipeThrough(new TextDecoderStream())) {
@@ -37,8 +46,14 @@ async function* askModel(conv, seq, written) {
  * same buttons again, and their decision if somebody has clicked in the meantime. */
 async function cleanUp(conv, { seq, from }) {
   const approval = await bot.send(conv, { text: "Delete my recent answers here?" }, [], {
-    cid: `approval-${seq}`, once: true, for: [from],
-    actions: [{ id: "delete", label: "Delete them" }, { id: "keep", label: "Keep them" }] });
+    cid: `approval-${seq}`,
+    once: true,
+    for: [from],
+    actions: [
+      { id: "delete", label: "Delete them" },
+      { id: "keep", label: "Keep them" },
+    ],
+  });
   if ((await waitForDecision(bot, approval)).action !== "delete") return;
   for (const message of (await history(conv, { before: seq })).messages)
     if (message.from === bot.me && message.stream) await bot.deleteMessage(conv, message.seq, { id: message.id });
@@ -60,7 +75,7 @@ function isQuestion({ conv, from, ts, body, stream, actions, mentions }) {
  * answers, so a restart continues at the first unfinished one. */
 async function startAnswers(conv, progress) {
   const { read, log } = await bot.known(conv);
-  for (progress.started ??= read; progress.started < log.head;) {
+  for (progress.started ??= read; progress.started < log.head; ) {
     const { messages, to_seq } = await history(conv, { after: progress.started, seen: log.head });
     const answers = messages.filter(isQuestion).map(question => answer(conv, question).catch(console.error));
     progress.started = to_seq;

@@ -14,17 +14,27 @@ MODEL_URL = os.environ.get("OPENAI_BASE_URL")
 FIXED_ANSWER = (
     "You can return any order within 14 days, and the seller pays for the parcel. "
     "That is my answer to every question, until you set OPENAI_BASE_URL and "
-    "OPENAI_MODEL. Reload the page while I write, and you lose no word. Or press Stop.")
+    "OPENAI_MODEL. Reload the page while I write, and you lose no word. Or press Stop."
+)
 
 
 async def ask_model(question: str) -> AsyncIterator[str]:
-    async with httpx.AsyncClient(timeout=60) as http, http.stream(
-        "POST", f"{MODEL_URL}/chat/completions",
-        headers={"Authorization": f"Bearer {os.environ.get('OPENAI_API_KEY') or 'none'}"},
-        json={"model": os.environ.get("OPENAI_MODEL"), "stream": True, "messages": [
-            {"role": "system", "content": "You help the customers of a marketplace."},
-            {"role": "user", "content": question}]},
-    ) as response:
+    async with (
+        httpx.AsyncClient(timeout=60) as http,
+        http.stream(
+            "POST",
+            f"{MODEL_URL}/chat/completions",
+            headers={"Authorization": f"Bearer {os.environ.get('OPENAI_API_KEY') or 'none'}"},
+            json={
+                "model": os.environ.get("OPENAI_MODEL"),
+                "stream": True,
+                "messages": [
+                    {"role": "system", "content": "You help the customers of a marketplace."},
+                    {"role": "user", "content": question},
+                ],
+            },
+        ) as response,
+    ):
         async for line in response.raise_for_status().aiter_lines():
             field, _, data = line.partition(":")
             if field == "data" and data.strip() != "[DONE]":
@@ -43,8 +53,7 @@ async def answer(assistant: CaucusServer, question: MessageEvent) -> None:
         return ask_model(question["body"]["text"]) if MODEL_URL else recite()
 
     try:  # after a crash, the cid finds the unfinished answer
-        await assistant.stream(question["conv"], words, cid=f"answer-{question['seq']}",
-                               resume="replace")
+        await assistant.stream(question["conv"], words, cid=f"answer-{question['seq']}", resume="replace")
     except Exception:  # the other answers go on
         logging.exception("the assistant could not answer")
 
@@ -59,8 +68,10 @@ async def answer_questions(caucus: CaucusServer, cursor: CursorFile) -> None:
 
     async with asyncio.TaskGroup() as tasks:
         tasks.create_task(save_cursors())
-        async for event in caucus.events(after=cursor.load() or "@0", types=["message"],
-                                         save=steps.put):
-            if (event["ev"] == "message" and "body" in event  # or it was deleted
-                    and event["conv"] == f"a:help-{event['from']}"):
+        async for event in caucus.events(after=cursor.load() or "@0", types=["message"], save=steps.put):
+            if (
+                event["ev"] == "message"
+                and "body" in event  # or it was deleted
+                and event["conv"] == f"a:help-{event['from']}"
+            ):
                 await steps.put(tasks.create_task(answer(caucus.as_user("assistant"), event)))

@@ -29,15 +29,17 @@ async def create_people() -> None:
     await caucus.put_user("assistant", name="Assistant", rights={"stream": True, "delete": True})
     for user, name in PEOPLE.items():
         await caucus.put_user(user, name=name)  # a new user may only send text
-        await caucus.put_conversation(f"a:help-{user}", title="Help",
-                                      members=[user, "assistant"], rights={"cancel": True})
+        await caucus.put_conversation(
+            f"a:help-{user}", title="Help", members=[user, "assistant"], rights={"cancel": True}
+        )
 
 
 async def open_order(number: int, buyer: str, item: str) -> None:
     conv = f"a:order-{number}"
     # The shop is a member, because people see only the names of fellow members.
-    await caucus.put_conversation(conv, title=item, members=[buyer, SELLER, "shop"],
-                                  rights={"upload": True}, check="marketplace")
+    await caucus.put_conversation(
+        conv, title=item, members=[buyer, SELLER, "shop"], rights={"upload": True}, check="marketplace"
+    )
     await caucus.send(conv, {"text": f"Order {number} is open."}, cid="opened")
 
 
@@ -57,18 +59,15 @@ async def name_server(_: web.Request) -> web.Response:
 async def check_message(request: web.Request) -> web.Response:
     """Caucus asks this before it stores a message of an order."""
     try:
-        message = verify_webhook(request.app[CHECK_SECRET], request.headers,
-                                 await request.read())
+        message = verify_webhook(request.app[CHECK_SECRET], request.headers, await request.read())
     except CaucusError:
         raise web.HTTPBadRequest() from None
     text = str(message["body"].get("text", ""))
     if re.search(r"\biban\b", text, re.IGNORECASE):
-        return web.json_response({"action": "refuse",
-                                  "reason": "Please pay through the marketplace."})
+        return web.json_response({"action": "refuse", "reason": "Please pay through the marketplace."})
     cleaned = re.sub(r"[\w.+-]{1,64}@[\w.-]+", "[address removed]", text)
     if cleaned != text:
-        return web.json_response({"action": "replace",
-                                  "body": message["body"] | {"text": cleaned}})
+        return web.json_response({"action": "replace", "body": message["body"] | {"text": cleaned}})
     return web.json_response({"action": "allow"})
 
 
@@ -78,15 +77,21 @@ async def show_page(_: web.Request) -> web.FileResponse:
 
 async def main() -> None:
     app = web.Application()
-    app.add_routes([web.get("/", show_page), web.get("/chat-server", name_server),
-                    web.post("/chat-token", make_token),
-                    web.post("/check", check_message), web.static("/", PAGE)])
+    app.add_routes(
+        [
+            web.get("/", show_page),
+            web.get("/chat-server", name_server),
+            web.post("/chat-token", make_token),
+            web.post("/check", check_message),
+            web.static("/", PAGE),
+        ]
+    )
     async with caucus:
         # Only a new webhook shows its secret. Your product adds it once, and keeps that.
         await caucus.delete_webhook("marketplace")
         app[CHECK_SECRET] = await caucus.put_webhook(
-            "marketplace", f"http://127.0.0.1:{PORT}/check",
-            check={"timeout_ms": 5000, "on_failure": "refuse"})
+            "marketplace", f"http://127.0.0.1:{PORT}/check", check={"timeout_ms": 5000, "on_failure": "refuse"}
+        )
         await create_people()
         for order in ORDERS:
             await open_order(*order)

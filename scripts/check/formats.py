@@ -10,6 +10,7 @@ Clang parses the headers, so it needs no build. It begins at the messages of
 links, the rows, and the commands of the log, and follows the types of their
 fields. `scripts/deps/install.sh format` installs Clang for Debian's Python.
 """
+
 import difflib
 import pathlib
 import re
@@ -19,21 +20,49 @@ from clang.cindex import AccessSpecifier, CursorKind, Diagnostic, TranslationUni
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PINNED = ROOT / "tests/formats.txt"
-HEADERS = ["model/limits/*.hpp", "model/integrations/webhook.hpp", "model/files/upload_part.hpp",
-           "cluster/raft/message.hpp", "storage/format/*s.hpp", "storage/backup/format.hpp",
-           "actors/messages/*_messages.hpp", "actors/cluster/link/link_item_kind.hpp"]
+HEADERS = [
+    "model/limits/*.hpp",
+    "model/integrations/webhook.hpp",
+    "model/files/upload_part.hpp",
+    "cluster/raft/message.hpp",
+    "storage/format/*s.hpp",
+    "storage/backup/format.hpp",
+    "actors/messages/*_messages.hpp",
+    "actors/cluster/link/link_item_kind.hpp",
+]
 # Besides those with a line CAUCUS_ROW or CAUCUS_WIRE_ID.
-STORED = ["command", "cluster_map", "webhook", "webhook_progress", "stored_settings",
-          "cluster::founding_vote", "cluster::disk_report",
-          "storage::raft_table", "storage::data_table", "storage::node_table",
-          "backups::manifest", "backups::shard_index", "backups::log_segment", "backups::claim"]
+STORED = [
+    "command",
+    "cluster_map",
+    "webhook",
+    "webhook_progress",
+    "stored_settings",
+    "cluster::founding_vote",
+    "cluster::disk_report",
+    "storage::raft_table",
+    "storage::data_table",
+    "storage::node_table",
+    "backups::manifest",
+    "backups::shard_index",
+    "backups::log_segment",
+    "backups::claim",
+]
 SENT = ["replication::message", "link_item_kind"]
 # These decide what apply writes. apply_view has only the sizes of its caches.
-APPLY = ["storage/apply/*.?pp", "storage/format/*.?pp", "model/accounts/key_grant.?pp",
-         "model/conversations/conv_rules.hpp", "model/accounts/token_rule.hpp"]
-TYPES = {CursorKind.STRUCT_DECL: "struct", CursorKind.CLASS_DECL: "struct",
-         CursorKind.CLASS_TEMPLATE: "struct", CursorKind.ENUM_DECL: "enum",
-         CursorKind.TYPE_ALIAS_DECL: "alias"}
+APPLY = [
+    "storage/apply/*.?pp",
+    "storage/format/*.?pp",
+    "model/accounts/key_grant.?pp",
+    "model/conversations/conv_rules.hpp",
+    "model/accounts/token_rule.hpp",
+]
+TYPES = {
+    CursorKind.STRUCT_DECL: "struct",
+    CursorKind.CLASS_DECL: "struct",
+    CursorKind.CLASS_TEMPLATE: "struct",
+    CursorKind.ENUM_DECL: "enum",
+    CursorKind.TYPE_ALIAS_DECL: "alias",
+}
 SOURCES = {}  # the bytes of each file that was read
 
 ADVICE = """
@@ -50,29 +79,38 @@ def files(patterns):
 def parse_headers():
     """Returns the declarations in the namespace caucus. Each type at which a
     format begins gets an alias: roots::stored_N, sent_N or link_ID."""
+
     def arguments(macro, path):
-        return [line[len(macro) + 1:line.rindex(")")]
-                for line in (ROOT / path).read_text().splitlines() if line.startswith(macro)]
+        return [
+            line[len(macro) + 1 : line.rindex(")")]
+            for line in (ROOT / path).read_text().splitlines()
+            if line.startswith(macro)
+        ]
 
     rows = arguments("CAUCUS_ROW", "storage/format/records.cpp")
     ids = (one.split(", ", 1) for one in arguments("CAUCUS_WIRE_ID", "actors/messages/wire_ids.hpp"))
-    source = "\n".join([
-        *(f'#include "{path}"' for path in files(HEADERS)),
-        "namespace caucus { struct link_peer_actor; }",  # CAF encodes a handle
-        "namespace caucus::storage::roots {",
-        *(f"using stored_{n} = {name};" for n, name in enumerate(STORED + rows)),
-        *(f"using sent_{n} = {name};" for n, name in enumerate(SENT)),
-        *(f"using link_{n} = {name};" for n, name in ids), "}"])
+    source = "\n".join(
+        [
+            *(f'#include "{path}"' for path in files(HEADERS)),
+            "namespace caucus { struct link_peer_actor; }",  # CAF encodes a handle
+            "namespace caucus::storage::roots {",
+            *(f"using stored_{n} = {name};" for n, name in enumerate(STORED + rows)),
+            *(f"using sent_{n} = {name};" for n, name in enumerate(SENT)),
+            *(f"using link_{n} = {name};" for n, name in ids),
+            "}",
+        ]
+    )
     SOURCES["roots.cpp"] = source.encode()
     unit = TranslationUnit.from_source(
-        "roots.cpp", ["-std=c++20", f"-I{ROOT}"],
+        "roots.cpp",
+        ["-std=c++20", f"-I{ROOT}"],
         # CAF takes long to parse, and no format has a type of it.
         [("roots.cpp", source), (f"{ROOT}/caf/message.hpp", "namespace caf { class message {}; }")],
-        TranslationUnit.PARSE_SKIP_FUNCTION_BODIES)
+        TranslationUnit.PARSE_SKIP_FUNCTION_BODIES,
+    )
     if errors := [one for one in unit.diagnostics if one.severity >= Diagnostic.Error]:
         sys.exit("\n".join(map(str, errors)))
-    return [one for space in unit.cursor.get_children() if space.spelling == "caucus"
-            for one in declarations_in(space)]
+    return [one for space in unit.cursor.get_children() if space.spelling == "caucus" for one in declarations_in(space)]
 
 
 def declarations_in(space):
@@ -96,25 +134,30 @@ def spell(declaration):
     path, at = declaration.location.file.name, declaration.location.offset
     if path not in SOURCES:
         SOURCES[path] = pathlib.Path(path).read_bytes()
-    parts = (SOURCES[path][declaration.extent.start.offset:at],
-             SOURCES[path][at + len(declaration.spelling):declaration.extent.end.offset])
-    return [" ".join(part.decode().split()).replace("< ", "<").replace("{ ", "{").removeprefix("= ")
-            for part in parts]
+    parts = (
+        SOURCES[path][declaration.extent.start.offset : at],
+        SOURCES[path][at + len(declaration.spelling) : declaration.extent.end.offset],
+    )
+    return [" ".join(part.decode().split()).replace("< ", "<").replace("{ ", "{").removeprefix("= ") for part in parts]
 
 
 def references(cursor, *kinds):
     """The definitions of these kinds in our sources that `cursor` names."""
-    found = (one.get_definition() for one in cursor.walk_preorder()
-             if one.kind.is_reference() or one.kind == CursorKind.DECL_REF_EXPR)
-    return [one for one in found if one is not None and one.kind in kinds
-            and one.location.file.name.startswith(f"{ROOT}/")]
+    found = (
+        one.get_definition()
+        for one in cursor.walk_preorder()
+        if one.kind.is_reference() or one.kind == CursorKind.DECL_REF_EXPR
+    )
+    return [
+        one for one in found if one is not None and one.kind in kinds and one.location.file.name.startswith(f"{ROOT}/")
+    ]
 
 
 def number_in(cursor):
     """The value of a literal, or of a constant that names one."""
     for constant in references(cursor, CursorKind.VAR_DECL):
         return number_in(constant)
-    literal, = (one for one in cursor.walk_preorder() if one.kind == CursorKind.INTEGER_LITERAL)
+    (literal,) = (one for one in cursor.walk_preorder() if one.kind == CursorKind.INTEGER_LITERAL)
     return int(next(literal.get_tokens()).spelling)
 
 
@@ -124,10 +167,16 @@ def statics_of(struct):
 
 def marks_in(cursor):
     """Maps the name in each `added_field` and `added_value` to its version."""
-    calls = (list(one.get_arguments()) for one in cursor.walk_preorder()
-             if one.kind == CursorKind.CALL_EXPR and one.spelling in ("added_field", "added_value"))
-    return {name_of(references(call[0], CursorKind.FIELD_DECL, CursorKind.ENUM_CONSTANT_DECL)[0]):
-            number_in(call[1]) for call in calls if len(call) == 2}
+    calls = (
+        list(one.get_arguments())
+        for one in cursor.walk_preorder()
+        if one.kind == CursorKind.CALL_EXPR and one.spelling in ("added_field", "added_value")
+    )
+    return {
+        name_of(references(call[0], CursorKind.FIELD_DECL, CursorKind.ENUM_CONSTANT_DECL)[0]): number_in(call[1])
+        for call in calls
+        if len(call) == 2
+    }
 
 
 def alternatives_in(kind):
@@ -147,8 +196,12 @@ class Formats:
         self.named = {name_of(one): one for one in declarations}
         self.first = number_in(self.named["first_version"])
         self.newest = number_in(self.named["newest_version"])
-        self.marks = {name: version for one in declarations if one.spelling == "added_values"
-                      for name, version in marks_in(one).items()}
+        self.marks = {
+            name: version
+            for one in declarations
+            if one.spelling == "added_values"
+            for name, version in marks_in(one).items()
+        }
         self.lines = set()
         self.seen = set()
 
@@ -203,7 +256,7 @@ class Formats:
                 sys.exit(f"{name_of(field)} is an added field, so its default must be 0, false or empty")
             since = max(version, self.marks.get(name_of(field), 0))
             if "variant<" in kind:
-                kind = kind[:kind.index("variant<")] + "variant"
+                kind = kind[: kind.index("variant<")] + "variant"
                 self.describe_variant(name, field, since)
             self.add(since, f"{name} .{number:02} {kind} {field.spelling}{default}")
             self.follow(field, since)
@@ -216,12 +269,15 @@ class Formats:
             if not list(value.get_children()) or value.enum_value in numbers:
                 sys.exit(f"{name_of(value)} needs a number of its own")
             numbers.add(value.enum_value)
-            self.add(max(version, self.marks.get(name_of(value), 0)),
-                     f"{name} ={value.enum_value:02} {value.spelling}")
+            self.add(max(version, self.marks.get(name_of(value), 0)), f"{name} ={value.enum_value:02} {value.spelling}")
 
     def describe_limits(self):
-        code = "\n".join(line.partition("//")[0] for path in files(APPLY) if path.stem != "apply_view"
-                         for line in path.read_text().splitlines())
+        code = "\n".join(
+            line.partition("//")[0]
+            for path in files(APPLY)
+            if path.stem != "apply_view"
+            for line in path.read_text().splitlines()
+        )
         limits = [self.named[name] for name in set(re.findall(r"\blimits::\w+", code))]
         for limit in limits:  # grows by the limits that these are made of
             limits += references(limit, CursorKind.VAR_DECL)
@@ -239,26 +295,41 @@ class Formats:
         for version, line in sorted(self.lines):
             oldest.setdefault(line, version)
         return "# Written by scripts/check/formats.py.\n" + "".join(
-            f"\n[version {version}]\n"
-            + "".join(f"{line}\n" for line in oldest if oldest[line] == version)
-            for version in range(self.first, newest + 1))
+            f"\n[version {version}]\n" + "".join(f"{line}\n" for line in oldest if oldest[line] == version)
+            for version in range(self.first, newest + 1)
+        )
 
 
 # Names are not stored, so they may be better now than in a release.
-RENAMED = {"makers": "provenance", "group_count": "raft_group_count", "link_id": "invite_id",
-           "link_identity": "bind_identity", "invite_row link": "invite_row invite"}
+RENAMED = {
+    "makers": "provenance",
+    "group_count": "raft_group_count",
+    "link_id": "invite_id",
+    "link_identity": "bind_identity",
+    "invite_row link": "invite_row invite",
+}
 
 
 def expect_text(path, found):
     pinned = path.read_text()
     for old, new in RENAMED.items():
         pinned = re.sub(rf"\b{old}\b", new, pinned)
-    pinned = "\n\n".join(f"{title}\n" + "\n".join(sorted(lines)) if lines else title
-                         for title, *lines in map(str.splitlines, pinned.split("\n\n"))) + "\n"
+    pinned = (
+        "\n\n".join(
+            f"{title}\n" + "\n".join(sorted(lines)) if lines else title
+            for title, *lines in map(str.splitlines, pinned.split("\n\n"))
+        )
+        + "\n"
+    )
     if found != pinned:
-        sys.exit("".join(difflib.unified_diff(
-            pinned.splitlines(True), found.splitlines(True),
-            str(path.relative_to(ROOT)), "the sources", n=0)) + ADVICE)
+        sys.exit(
+            "".join(
+                difflib.unified_diff(
+                    pinned.splitlines(True), found.splitlines(True), str(path.relative_to(ROOT)), "the sources", n=0
+                )
+            )
+            + ADVICE
+        )
 
 
 def check_releases(formats, candidates):

@@ -3,14 +3,25 @@
 
 Usage: layers.py ROOT. Prints one line per forbidden include.
 """
+
 import pathlib
 import re
 import sys
 
 # The folder of each library, and the others that it may include. Each knows
 # only those above it. All may include support/.
-BELOW_ACTORS = {"model", "cluster", "cluster/raft", "storage", "storage/files",
-                "storage/search", "storage/backup", "auth", "net", "net/outbound"}
+BELOW_ACTORS = {
+    "model",
+    "cluster",
+    "cluster/raft",
+    "storage",
+    "storage/files",
+    "storage/search",
+    "storage/backup",
+    "auth",
+    "net",
+    "net/outbound",
+}
 NODE, CLI, REDIS = "apps/caucusd", "apps/caucus", "apps/caucus-redis"
 MAY_INCLUDE = {
     "support": set(),
@@ -42,15 +53,28 @@ SUBFOLDERS = {
     },
     "actors": {
         "messages": {"runtime"},
-        **dict.fromkeys(["services", "sequencer", "conversation", "presence",
-                         "replica", "delivery", "search", "files", "accounts",
-                         "maintenance", "cluster", "previews"], SHARED),
+        **dict.fromkeys(
+            [
+                "services",
+                "sequencer",
+                "conversation",
+                "presence",
+                "replica",
+                "delivery",
+                "search",
+                "files",
+                "accounts",
+                "maintenance",
+                "cluster",
+                "previews",
+            ],
+            SHARED,
+        ),
         "backup": SHARED | {"sequencer"},
         "connection": SHARED | {"accounts"},
         "integrations": SHARED | {"connection", "accounts", "delivery"},
         "reading": SHARED | {"integrations"},
-        "shard": SHARED | {"reading", "integrations", "conversation",
-                           "presence", "search"},
+        "shard": SHARED | {"reading", "integrations", "conversation", "presence", "search"},
     },
 }
 
@@ -83,14 +107,14 @@ LIBRARIES = {
 # include a heavy library, not even through other headers. So an actor test
 # compiles without Boost, RocksDB or JSON.
 OUTER = {"net", "storage", "auth"}
-HEAVY = {"boost", "nlohmann", "rocksdb", "sodium", "sodium.h", "jwt.h",
-         "openssl", "curl"}
+HEAVY = {"boost", "nlohmann", "rocksdb", "sodium", "sodium.h", "jwt.h", "openssl", "curl"}
 
 # What may change in any version of CAF. Only actors/runtime/ may use it.
 CAF_INTERNALS = re.compile(
     r"caf::(detail|policy|io::network|io::basp)|caf/(detail|scheduler|io/network)"
     r"|caf::(abstract_actor|local_actor|execution_unit|resumable)"
-    r"|mailbox_element|make_message_id|->enqueue\(")
+    r"|mailbox_element|make_message_id|->enqueue\("
+)
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]')
 
@@ -167,8 +191,10 @@ def problems(root):
                     yield f"{path.relative_to(root)}:{number}: {text}"
             if not path.is_relative_to(root / "actors/runtime"):
                 for found in CAF_INTERNALS.finditer(path.read_text()):
-                    yield (f"{path.relative_to(root)}: only actors/runtime/ may "
-                           f"use CAF's internals, such as {found.group()}")
+                    yield (
+                        f"{path.relative_to(root)}: only actors/runtime/ may "
+                        f"use CAF's internals, such as {found.group()}"
+                    )
 
 
 def main():

@@ -9,6 +9,7 @@ Usage: sizes.py ROOT. A hint only informs, an error fails the check.
 
 An .ipp file without a template is an error, too.
 """
+
 import pathlib
 import re
 import subprocess
@@ -24,10 +25,10 @@ SOURCES = CXX | {".js", ".mjs", ".css", ".html", ".py", ".sh", ".cmake"}
 NOT_CODE = re.compile(
     r'//[^\n]*|/\*.*?\*/|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"'
     r"|(?<![0-9A-Fa-f])'(?:\\.|[^'\\\n])+'|^[ \t]*#(?:\\\n|[^\n])*",
-    re.DOTALL | re.MULTILINE)
+    re.DOTALL | re.MULTILINE,
+)
 # A block that begins with one of these words is not a function.
-OTHER_BLOCK = re.compile(
-    r"^(?:inline\s+)?(?:namespace|class|struct|union|enum|extern|export)\b")
+OTHER_BLOCK = re.compile(r"^(?:inline\s+)?(?:namespace|class|struct|union|enum|extern|export)\b")
 TEMPLATE = re.compile(r"^template\s*<[^{]*?>\s*(?=\w|\[)")
 
 
@@ -38,9 +39,12 @@ def is_function(head, before):
     before the brace of an initialiser: `f() {`, but `a_{1}`.
     """
     head = TEMPLATE.sub("", head.strip())
-    return ("(" in head and before.isspace()
-            and not OTHER_BLOCK.match(head)
-            and not head.endswith(("=", "return", ",", "(")))
+    return (
+        "(" in head
+        and before.isspace()
+        and not OTHER_BLOCK.match(head)
+        and not head.endswith(("=", "return", ",", "("))
+    )
 
 
 def functions(text):
@@ -53,10 +57,10 @@ def functions(text):
         if char == "{":
             head = code[head_start:at]
             inside = any(entry is not None for entry in open_braces)
-            found = not inside and is_function(head, code[at - 1:at])
+            found = not inside and is_function(head, code[at - 1 : at])
             start = at - len(head.lstrip()) if found else None
             open_braces.append(start)
-            if code[at - 1:at].isspace() or at == 0:
+            if code[at - 1 : at].isspace() or at == 0:
                 head_start = at + 1
         elif char == "}" and open_braces:
             start = open_braces.pop()
@@ -74,15 +78,28 @@ def functions(text):
 
 def inside_initialiser(code, at):
     """Whether the brace at AT closes a member initialiser."""
-    follows = code[at + 1:at + 40].lstrip()
+    follows = code[at + 1 : at + 40].lstrip()
     return follows.startswith((",", "{"))
 
 
 def tracked(root):
     names = subprocess.run(
-        ["git", "-c", f"safe.directory={root}", "-C", str(root), "ls-files",
-         "-z", "--cached", "--others", "--exclude-standard"],
-        check=True, capture_output=True, text=True).stdout.split("\0")
+        [
+            "git",
+            "-c",
+            f"safe.directory={root}",
+            "-C",
+            str(root),
+            "ls-files",
+            "-z",
+            "--cached",
+            "--others",
+            "--exclude-standard",
+        ],
+        check=True,
+        capture_output=True,
+        text=True,
+    ).stdout.split("\0")
     return [name for name in names if name and (root / name).is_file()]
 
 
@@ -100,8 +117,7 @@ def file_findings(root, name):
     if path.suffix in CXX:
         for line, length, head in functions(text):
             if length > FUNCTION_LINES_HINT:
-                yield (f"{name}:{line}", length > FUNCTION_LINES_MAX,
-                       f"{length} lines in {head}")
+                yield (f"{name}:{line}", length > FUNCTION_LINES_MAX, f"{length} lines in {head}")
 
 
 def main():

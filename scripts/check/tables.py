@@ -25,11 +25,14 @@ def describe_rule(owner, rule):
 def describe_tables(notes):
     source = (ROOT / "storage/format/table_list.hpp").read_text()
     for number, name, row, key, rest in re.findall(
-            r"^CAUCUS_TABLE\((\d+), (\w+), (\w+),\s+\((.*?)\),(.*?\))$", source, re.M | re.S):
-        rules = [describe_rule(*rule) for rule in re.findall(r"\.(\w+) = (.*)[,)]$", rest, re.M)
-                 if rule[0] not in ("of_shard", "purge")]
-        cells = [f"{number} {name}", key and f"`{key}`", f"`{row}`", "<br>".join(rules),
-                 notes.get(number, "")]
+        r"^CAUCUS_TABLE\((\d+), (\w+), (\w+),\s+\((.*?)\),(.*?\))$", source, re.M | re.S
+    ):
+        rules = [
+            describe_rule(*rule)
+            for rule in re.findall(r"\.(\w+) = (.*)[,)]$", rest, re.M)
+            if rule[0] not in ("of_shard", "purge")
+        ]
+        cells = [f"{number} {name}", key and f"`{key}`", f"`{row}`", "<br>".join(rules), notes.get(number, "")]
         yield f"| {' | '.join(cells)} |\n"
 
 

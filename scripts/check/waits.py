@@ -3,6 +3,7 @@
 
 GCC 12 miscompiles a wait inside a condition, or next to a temporary.
 """
+
 import pathlib
 import re
 import sys
@@ -18,7 +19,7 @@ def is_statement(code, wait):
     while depth > 0:
         depth += {"(": 1, ")": -1}.get(code[end], 0)
         end += 1
-    return code[end] == ";" and BEFORE.search(code[:wait.start()][-300:])
+    return code[end] == ";" and BEFORE.search(code[: wait.start()][-300:])
 
 
 def find_faults(root):

@@ -1,13 +1,13 @@
 // Completes asyncapi.base.yaml and openapi.base.yaml with the declared operations.
 import { joinGiven, nameOf, ref, usedSchemas } from "./contract.mjs";
 
-const pascalCase = (name) => name.replace(/(?:^|[._])(\w)/g, (_, first) => first.toUpperCase());
-const commandName = (command) => `${pascalCase(command.name)}Command`;
+const pascalCase = name => name.replace(/(?:^|[._])(\w)/g, (_, first) => first.toUpperCase());
+const commandName = command => `${pascalCase(command.name)}Command`;
 
 const documentationOf = ({ summary, description, errors = [] }) => ({
   summary,
-  description: joinGiven([description,
-    errors.map(({ code, when }) => `- \`${code}\`: ${when}`).join("\n")], "\n\n") || undefined,
+  description:
+    joinGiven([description, errors.map(({ code, when }) => `- \`${code}\`: ${when}`).join("\n")], "\n\n") || undefined,
 });
 
 /// Returns the schemas of the dump and of the base, and one for each command as it is sent.
@@ -16,11 +16,13 @@ function allSchemas(contract, base, commands) {
   for (const [name, schema] of Object.entries(base.components.schemas)) add(schemas, name, schema);
   for (const command of commands) {
     const fields = schemas[command.request];
-    add(schemas, commandName(command), { ...fields, required: ["op", ...fields.required ?? []],
-      properties: { op: { type: "string", const: command.name }, rid: ref("Rid"), as: ref("As"),
-        ...fields.properties } });
+    add(schemas, commandName(command), {
+      ...fields,
+      required: ["op", ...(fields.required ?? [])],
+      properties: { op: { type: "string", const: command.name }, rid: ref("Rid"), as: ref("As"), ...fields.properties },
+    });
   }
-  schemas.Command = { oneOf: commands.map((command) => ref(commandName(command))) };
+  schemas.Command = { oneOf: commands.map(command => ref(commandName(command))) };
   return schemas;
 }
 
@@ -32,7 +34,10 @@ function add(target, name, value) {
 /// Gives a document the schemas that it uses, and those of `roots`.
 function withSchemas(document, schemas, ...roots) {
   document.components.schemas = Object.fromEntries(
-    usedSchemas([document, roots], schemas).sort().map((name) => [name, schemas[name]]));
+    usedSchemas([document, roots], schemas)
+      .sort()
+      .map(name => [name, schemas[name]]),
+  );
   return document;
 }
 
@@ -42,44 +47,64 @@ export function asyncapi(contract, document) {
   const schemas = allSchemas(contract, document, contract.commands);
   const channel = { $ref: "#/channels/client" };
   const addMessage = (name, payload, correlation, more) => {
-    document.components.messages[name] = { ...more, payload: ref(payload),
-      correlationId: correlation && ref(correlation, "correlationIds") };
+    document.components.messages[name] = {
+      ...more,
+      payload: ref(payload),
+      correlationId: correlation && ref(correlation, "correlationIds"),
+    };
     document.channels.client.messages[name] = ref(name, "messages");
     return { $ref: `${channel.$ref}/messages/${name}` };
   };
   const error = addMessage("reply.error", "ErrorReply", "re");
   for (const command of contract.commands) {
     const reply = `${pascalCase(command.name)}Reply`;
-    add(schemas, reply, { type: "object", required: ["re", "ok"],
-      properties: { re: ref("Rid"), ok: ref(command.answer) } });
-    document.operations[command.name] = { action: "receive", channel, ...documentationOf(command),
+    add(schemas, reply, {
+      type: "object",
+      required: ["re", "ok"],
+      properties: { re: ref("Rid"), ok: ref(command.answer) },
+    });
+    document.operations[command.name] = {
+      action: "receive",
+      channel,
+      ...documentationOf(command),
       "x-errors": command.errors.map(({ code }) => code),
       messages: [addMessage(`command.${command.name}`, commandName(command), "rid")],
-      reply: { channel, messages: [addMessage(`reply.${command.name}`, reply, "re"), error] } };
+      reply: { channel, messages: [addMessage(`reply.${command.name}`, reply, "re"), error] },
+    };
   }
-  document.operations.events.messages = contract.events.map((event) =>
-    addMessage(`event.${event.name}`, event.schema, undefined, documentationOf(event)));
+  document.operations.events.messages = contract.events.map(event =>
+    addMessage(`event.${event.name}`, event.schema, undefined, documentationOf(event)),
+  );
   // Rules across fields are for validators. In OpenAPI they would confuse generators.
-  for (const [name, { "x-rules": allOf, ...schema }] of Object.entries(schemas))
-    schemas[name] = { ...schema, allOf };
+  for (const [name, { "x-rules": allOf, ...schema }] of Object.entries(schemas)) schemas[name] = { ...schema, allOf };
   return withSchemas(document, schemas, ref("Command"), ref("Event"));
 }
 
 // -- OpenAPI -------------------------------------------------------------------
 
-const jsonOf = (schema) => ({ content: { "application/json": { schema } } });
+const jsonOf = schema => ({ content: { "application/json": { schema } } });
 
 function refusals(needsToken) {
   const special = { 401: needsToken && "Unauthorized", 429: "TryAgain", 503: "TryAgain" };
-  return Object.fromEntries([400, 401, 403, 404, 409, 410, 413, 429, 500, 503, 504]
-    .map((status) => [status, ref(special[status] || "Problem", "responses")]));
+  return Object.fromEntries(
+    [400, 401, 403, 404, 409, 410, 413, 429, 500, 503, 504].map(status => [
+      status,
+      ref(special[status] || "Problem", "responses"),
+    ]),
+  );
 }
 
 /// A list has commas between its items, and an object is JSON.
 function queryParameter(contract, { name, schema, isRequired, description }) {
   const { type } = contract.resolve(schema);
-  return { name, in: "query", required: isRequired, description: description || undefined,
-    ...(type === "object" ? jsonOf(schema) : { schema }), ...(type === "array" && { explode: false }) };
+  return {
+    name,
+    in: "query",
+    required: isRequired,
+    description: description || undefined,
+    ...(type === "object" ? jsonOf(schema) : { schema }),
+    ...(type === "array" && { explode: false }),
+  };
 }
 
 /// Returns the operation object of a route, and adds the schema of its body to `schemas`.
@@ -87,42 +112,61 @@ function describeRoute(contract, operation, route, schemas) {
   const isCommand = operation.transport !== "http";
   const { security = isCommand ? ["session"] : [] } = operation;
   const { properties } = schemas[operation.request];
-  const parameters = Object.entries(route.parameters).map(([name, field]) => ({ name, in: "path",
-    required: true, schema: contract.resolve(properties[field]).items ?? properties[field] }));
-  const fields = contract.fieldsOf(operation.request)
+  const parameters = Object.entries(route.parameters).map(([name, field]) => ({
+    name,
+    in: "path",
+    required: true,
+    schema: contract.resolve(properties[field]).items ?? properties[field],
+  }));
+  const fields = contract
+    .fieldsOf(operation.request)
     .filter(({ name }) => !Object.values(route.parameters).includes(name));
   // The HTTP layer does the waiting, so the command has no such field.
   if (operation.name === "sync") fields.push({ name: "wait_s", schema: schemas.Wait });
   let requestBody;
   if (route.method === "GET") {
-    parameters.push(...fields.map((field) => queryParameter(contract, field)));
+    parameters.push(...fields.map(field => queryParameter(contract, field)));
   } else if (fields.length > 0) {
     const body = `${pascalCase(route.id)}Request`;
     const required = fields.filter(({ isRequired }) => isRequired).map(({ name }) => name);
-    add(schemas, body, { type: "object", ...(required.length > 0 && { required }),
-      properties: Object.fromEntries(fields.map(({ name, schema }) => [name, schema])) });
+    add(schemas, body, {
+      type: "object",
+      ...(required.length > 0 && { required }),
+      properties: Object.fromEntries(fields.map(({ name, schema }) => [name, schema])),
+    });
     requestBody = { required: required.length > 0, ...jsonOf(ref(body)) };
   }
   if (isCommand) parameters.push(ref("CaucusUser", "parameters"));
   const { name, sender, effect, price, audit } = operation;
-  return { operationId: route.id, tags: [operation.tag ?? "commands"], ...documentationOf(operation),
-    security: security.length > 0 ? security.map((scheme) => ({ [scheme]: [] })) : undefined,
+  return {
+    operationId: route.id,
+    tags: [operation.tag ?? "commands"],
+    ...documentationOf(operation),
+    security: security.length > 0 ? security.map(scheme => ({ [scheme]: [] })) : undefined,
     // The tests of the laws read this.
     "x-caucus": isCommand ? undefined : { name, sender, effect, price, audit },
-    parameters, requestBody,
-    responses: { [route.status]: { description: "Done.", ...jsonOf(ref(operation.answer)) },
-      ...refusals(security.length > 0) } };
+    parameters,
+    requestBody,
+    responses: {
+      [route.status]: { description: "Done.", ...jsonOf(ref(operation.answer)) },
+      ...refusals(security.length > 0),
+    },
+  };
 }
 
 /// One object with the fields of all members. Generated clients cannot decode a union
 /// without a discriminator, and a message in a page has no `ev`.
 function flatten({ oneOf, description }, schemas) {
-  const members = oneOf.map((member) => schemas[nameOf(member)]);
+  const members = oneOf.map(member => schemas[nameOf(member)]);
   const properties = {};
-  for (const [name, schema] of members.flatMap((member) => Object.entries(member.properties)))
+  for (const [name, schema] of members.flatMap(member => Object.entries(member.properties)))
     properties[name] ??= name === "ev" ? { type: "string" } : schema;
-  return { description, type: "object", properties,
-    required: members[0].required.filter((name) => members.every(({ required }) => required.includes(name))) };
+  return {
+    description,
+    type: "object",
+    properties,
+    required: members[0].required.filter(name => members.every(({ required }) => required.includes(name))),
+  };
 }
 
 /// A replacer for `JSON.stringify`.
@@ -134,16 +178,31 @@ function forGenerators(key, value) {
 }
 
 export function openapi(contract, document) {
-  const schemas = allSchemas(contract, document,
-    contract.commands.filter(({ transport }) => transport === "any"));
+  const schemas = allSchemas(
+    contract,
+    document,
+    contract.commands.filter(({ transport }) => transport === "any"),
+  );
   for (const operation of contract.operations)
     for (const route of operation.routes)
-      add(document.paths[route.path] ??= {}, route.method.toLowerCase(),
-        describeRoute(contract, operation, route, schemas));
-  for (const [union, propertyName] of [["Command", "op"], ["Event", "ev"]])
-    schemas[union] = { ...schemas[union], discriminator: { propertyName,
-      mapping: Object.fromEntries(schemas[union].oneOf.map((member) =>
-        [schemas[nameOf(member)].properties[propertyName].const, member.$ref])) } };
+      add(
+        (document.paths[route.path] ??= {}),
+        route.method.toLowerCase(),
+        describeRoute(contract, operation, route, schemas),
+      );
+  for (const [union, propertyName] of [
+    ["Command", "op"],
+    ["Event", "ev"],
+  ])
+    schemas[union] = {
+      ...schemas[union],
+      discriminator: {
+        propertyName,
+        mapping: Object.fromEntries(
+          schemas[union].oneOf.map(member => [schemas[nameOf(member)].properties[propertyName].const, member.$ref]),
+        ),
+      },
+    };
   schemas.Entry = flatten(schemas.Entry, schemas);
   return JSON.parse(JSON.stringify(withSchemas(document, schemas), forGenerators));
 }

@@ -1,18 +1,18 @@
 // The dump of the declarations, and what all generators ask of it.
 
 export const ref = (name, kind = "schemas") => ({ $ref: `#/components/${kind}/${name}` });
-export const nameOf = (schema) => schema.$ref?.split("/").at(-1);
-export const quote = (value) => JSON.stringify(value);
+export const nameOf = schema => schema.$ref?.split("/").at(-1);
+export const quote = value => JSON.stringify(value);
 export const joinGiven = (parts, separator = " ") => parts.filter(Boolean).join(separator);
 
 /// Breaks each paragraph into lines of at most `width` characters.
-export const wrap = (text, width) => text.split("\n").flatMap((paragraph) =>
-  paragraph.match(new RegExp(`\\S.{0,${width - 1}}(?=\\s|$)|\\S+`, "g")) ?? [""]);
+export const wrap = (text, width) =>
+  text.split("\n").flatMap(paragraph => paragraph.match(new RegExp(`\\S.{0,${width - 1}}(?=\\s|$)|\\S+`, "g")) ?? [""]);
 
 /// Returns the names of all schemas that `root` needs, each after those that it uses itself.
 export function usedSchemas(root, schemas) {
   const names = new Set();
-  const visit = (node) => {
+  const visit = node => {
     for (const [, name] of quote(node).matchAll(/#\/components\/schemas\/(\w+)/g)) {
       if (!schemas[name]) throw new Error(`there is no schema ${name}`);
       if (!names.has(name)) visit(schemas[name]);
@@ -33,7 +33,9 @@ export class Contract {
   /// The quoted names of the commands whose answer is a page, as indented lines.
   listPagedOps(indent) {
     const names = this.declarations.filter(({ paged }) => paged).map(({ name }) => quote(name));
-    return wrap(names.join(", "), 80).map((line) => indent + line).join("\n");
+    return wrap(names.join(", "), 80)
+      .map(line => indent + line)
+      .join("\n");
   }
 
   /// Follows a $ref. What stands beside it wins.
@@ -45,8 +47,11 @@ export class Contract {
   fieldsOf(objectName) {
     const { properties = {}, required = [] } = this.schemas[objectName];
     return Object.entries(properties).map(([name, schema]) => ({
-      name, schema, isRequired: required.includes(name),
-      description: this.resolve(schema).description ?? "" }));
+      name,
+      schema,
+      isRequired: required.includes(name),
+      description: this.resolve(schema).description ?? "",
+    }));
   }
 
   /// Whether the packages keep a schema's name. An id or a time is just a string or a number.
@@ -57,32 +62,39 @@ export class Contract {
 
   /// The names of the types that these schemas need, in the order of `usedSchemas`.
   typesFor(names) {
-    return usedSchemas(names.map((name) => ref(name)), this.schemas)
-      .filter((name) => this.isType(name));
+    return usedSchemas(
+      names.map(name => ref(name)),
+      this.schemas,
+    ).filter(name => this.isType(name));
   }
 
   /// The methods of the packages. Their arguments are as in `fieldsOf`.
   get methods() {
-    return this.commands.flatMap((command) => command.methods.map((method) => this.#method(command, method)));
+    return this.commands.flatMap(command => command.methods.map(method => this.#method(command, method)));
   }
 
   #method(command, { name, summary, positional, options }) {
     const fields = this.fieldsOf(command.request);
-    const find = (wanted) => {
-      const field = fields.find((candidate) => candidate.name === wanted);
+    const find = wanted => {
+      const field = fields.find(candidate => candidate.name === wanted);
       if (!field) throw new Error(`${name}: ${command.name} has no field ${wanted}`);
       return field;
     };
     return {
-      name, command,
-      docstring: joinGiven([summary || command.summary, command.description,
-        command.errors.map(({ code, when }) => `Fails with \`${code}\`: ${when}`).join("\n")], "\n\n"),
-      positional: positional.map((text) =>
-        ({ ...find(text.replace("?", "")), isRequired: !text.endsWith("?") })),
+      name,
+      command,
+      docstring: joinGiven(
+        [
+          summary || command.summary,
+          command.description,
+          command.errors.map(({ code, when }) => `Fails with \`${code}\`: ${when}`).join("\n"),
+        ],
+        "\n\n",
+      ),
+      positional: positional.map(text => ({ ...find(text.replace("?", "")), isRequired: !text.endsWith("?") })),
       // The packages choose a `cid` if the caller has none.
-      options: options.map(find)
-        .map((field) => ({ ...field, isRequired: field.isRequired && field.name !== "cid" })),
-      hasCid: fields.some((field) => field.name === "cid"),
+      options: options.map(find).map(field => ({ ...field, isRequired: field.isRequired && field.name !== "cid" })),
+      hasCid: fields.some(field => field.name === "cid"),
     };
   }
 }

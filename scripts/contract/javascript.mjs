@@ -1,23 +1,26 @@
 // Writes the plain methods of the JavaScript package, and its types of the protocol.
 import { joinGiven, nameOf, quote, ref, usedSchemas, wrap } from "./contract.mjs";
 
-const namesOf = (fields) => fields.map(({ name }) => name);
+const namesOf = fields => fields.map(({ name }) => name);
 
 function methodCode({ name, command, positional, options, hasCid }) {
-  const parameters = positional.map((field) =>
-    (field.schema.default === undefined ? field.name : `${field.name} = ${quote(field.schema.default)}`));
+  const parameters = positional.map(field =>
+    field.schema.default === undefined ? field.name : `${field.name} = ${quote(field.schema.default)}`,
+  );
   const fields = namesOf(positional);
   let checked = options.length > 0 && `checkedOptions(options, ${namesOf(options).map(quote).join(", ")})`;
   if (checked) parameters.push("options = {}");
   if (hasCid) checked = `withCid(${checked || "{}"})`;
   const send = command.effect === "reads" ? "_read" : "_write";
   return `  async ${name}(${parameters.join(", ")}) {
-    return this.${send}(${quote(command.name)}, ${
-      joinGiven([fields.length > 0 ? `{ ${fields.join(", ")} }` : "{}", checked], ",\n      ")});
+    return this.${send}(${quote(command.name)}, ${joinGiven(
+      [fields.length > 0 ? `{ ${fields.join(", ")} }` : "{}", checked],
+      ",\n      ",
+    )});
   }\n`;
 }
 
-export const javascriptMethods = (contract) => `\
+export const javascriptMethods = contract => `\
 // The commands as methods; protocol.d.ts documents them. A subclass sends them with
 // \`_read(op, fields, options)\`, or with \`_write\` if they change something.
 
@@ -38,13 +41,13 @@ ${contract.methods.map(methodCode).join("\n")}}
 // -- types ---------------------------------------------------------------------
 
 const comment = (text, indent = "") =>
-  (text ? `${indent}/** ${wrap(text, 90).join(`\n${indent} * `)} */\n`.replace(/ +$/gm, "") : "");
+  text ? `${indent}/** ${wrap(text, 90).join(`\n${indent} * `)} */\n`.replace(/ +$/gm, "") : "";
 
 /// A type that contains a message's body has the parameter B.
 const hasBody = (contract, name) => usedSchemas(ref(name), contract.schemas).includes("Body");
 
 function typeOf(contract, schema) {
-  const inner = (part) => typeOf(contract, part);
+  const inner = part => typeOf(contract, part);
   const name = nameOf(schema);
   if (name === "Body") return "B";
   if (name && !contract.isType(name)) return inner(contract.schemas[name]);
@@ -52,7 +55,7 @@ function typeOf(contract, schema) {
   if ("const" in schema) return quote(schema.const);
   if (schema.enum) return schema.enum.map(quote).join(" | ");
   if (schema.oneOf) return schema.oneOf.map(inner).join(" | ");
-  if (Array.isArray(schema.type)) return schema.type.map((type) => inner({ ...schema, type })).join(" | ");
+  if (Array.isArray(schema.type)) return schema.type.map(type => inner({ ...schema, type })).join(" | ");
   if (schema.type === "array") return `${inner(schema.items).replace(/.* \| .*/, "($&)")}[]`;
   if (schema.type === "object") {
     const key = inner({ type: "string", ...schema.propertyNames });
@@ -65,45 +68,58 @@ function typeOf(contract, schema) {
 const typed = (contract, { name, schema, isRequired }) =>
   `${name}${isRequired ? "" : "?"}: ${typeOf(contract, schema)}`;
 
-const members = (contract, fields, indent) => fields.map((field) =>
-  `${comment(field.description, indent)}${indent}${typed(contract, field)};\n`).join("");
+const members = (contract, fields, indent) =>
+  fields.map(field => `${comment(field.description, indent)}${indent}${typed(contract, field)};\n`).join("");
 
 function declaration(contract, name) {
   const schema = contract.schemas[name];
   const head = hasBody(contract, name) ? `${name}<B = Body>` : name;
-  return comment(schema.description) + (schema.properties
-    ? `export interface ${head} {\n${members(contract, contract.fieldsOf(name), "  ")}}\n`
-    : `export type ${head} = ${typeOf(contract, schema)};\n`);
+  return (
+    comment(schema.description) +
+    (schema.properties
+      ? `export interface ${head} {\n${members(contract, contract.fieldsOf(name), "  ")}}\n`
+      : `export type ${head} = ${typeOf(contract, schema)};\n`)
+  );
 }
 
 function signature(contract, { name, command, docstring, positional, options }) {
-  const parameters = positional.map((field) => typed(contract, field));
+  const parameters = positional.map(field => typed(contract, field));
   if (options.length > 0)
-    parameters.push(`options${options.some(({ isRequired }) => isRequired) ? "" : "?"}: {\n${
-      members(contract, options, "    ")}  }`);
-  const tags = positional.map((field) => field.description && `@param ${field.name} ${field.description}`);
-  return `${comment(joinGiven([docstring, ...tags], "\n"), "  ")}  ${name}(${
-    parameters.join(", ")}): Promise<${typeOf(contract, ref(command.answer))}>;\n`;
+    parameters.push(
+      `options${options.some(({ isRequired }) => isRequired) ? "" : "?"}: {\n${members(contract, options, "    ")}  }`,
+    );
+  const tags = positional.map(field => field.description && `@param ${field.name} ${field.description}`);
+  return `${comment(joinGiven([docstring, ...tags], "\n"), "  ")}  ${name}(${parameters.join(
+    ", ",
+  )}): Promise<${typeOf(contract, ref(command.answer))}>;\n`;
 }
 
 export function typescriptTypes(contract) {
-  const type = (name) => typeOf(contract, ref(name));
-  const names = contract.typesFor(
-    ["Event", ...contract.operations.flatMap(({ request, answer }) => [request, answer])]);
+  const type = name => typeOf(contract, ref(name));
+  const names = contract.typesFor([
+    "Event",
+    ...contract.operations.flatMap(({ request, answer }) => [request, answer]),
+  ]);
   return `\
 // The objects and commands of the protocol. Newer servers may add fields to all objects.
 
 import type { Body } from "./types.js";
 
-${names.filter((name) => name !== "Body").map((name) => declaration(contract, name)).join("\n")}
+${names
+  .filter(name => name !== "Body")
+  .map(name => declaration(contract, name))
+  .join("\n")}
 /** The events that the feed can have. */
-export type EventOfFeed<B = Body> = ${
-  contract.events.filter(({ feed }) => feed).map(({ schema }) => type(schema)).join(" | ")};
+export type EventOfFeed<B = Body> = ${contract.events
+    .filter(({ feed }) => feed)
+    .map(({ schema }) => type(schema))
+    .join(" | ")};
 
 /** name -> [fields, answer] */
 export interface Commands<B = Body> {
-${contract.commands.map(({ name, request, answer }) =>
-    `  ${quote(name)}: [${type(request)}, ${type(answer)}];\n`).join("")}}
+${contract.commands
+  .map(({ name, request, answer }) => `  ${quote(name)}: [${type(request)}, ${type(answer)}];\n`)
+  .join("")}}
 
 /** name -> event */
 export interface Events<B = Body> {
@@ -111,6 +127,6 @@ ${contract.events.map(({ name, schema }) => `  ${quote(name)}: ${type(schema)};\
 
 /** The methods of both CaucusClient and CaucusServer. */
 export interface Methods<B = Body> {
-${contract.methods.map((method) => signature(contract, method)).join("")}}
+${contract.methods.map(method => signature(contract, method)).join("")}}
 `;
 }

@@ -5,26 +5,30 @@ import { joinGiven, nameOf, quote, ref, wrap } from "./contract.mjs";
 const HAND_WRITTEN = ["getMessages", "pins", "profiles", "importMessages"];
 const SCALARS = { string: "str", integer: "int", number: "float", boolean: "bool", null: "None" };
 
-const snakeCase = (name) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
-const literal = (value) => ({ true: "True", false: "False" })[quote(value)] ?? quote(value);
-const docstring = (text, indent) => `${indent}"""${
-  wrap(text.replaceAll("\\", "\\\\").replace(/"$/, '\\"'), 84).join(`\n${indent}`)}"""\n`.replace(/ +$/gm, "");
-const describeFields = (fields) =>
-  joinGiven(fields.map(({ name, description }) => description && `\`${name}\`: ${description}`), "\n");
+const snakeCase = name => name.replace(/[A-Z]/g, letter => `_${letter.toLowerCase()}`);
+const literal = value => ({ true: "True", false: "False" })[quote(value)] ?? quote(value);
+const docstring = (text, indent) =>
+  `${indent}"""${wrap(text.replaceAll("\\", "\\\\").replace(/"$/, '\\"'), 84).join(`\n${indent}`)}"""\n`.replace(
+    / +$/gm,
+    "",
+  );
+const describeFields = fields =>
+  joinGiven(
+    fields.map(({ name, description }) => description && `\`${name}\`: ${description}`),
+    "\n",
+  );
 
 /// `module` stands before the name of a type.
 function typeOf(contract, schema, module = "") {
-  const inner = (part) => typeOf(contract, part, module);
+  const inner = part => typeOf(contract, part, module);
   const name = nameOf(schema);
   if (name) return contract.isType(name) ? module + name : inner(contract.schemas[name]);
-  if ("const" in schema || schema.enum)
-    return `Literal[${(schema.enum ?? [schema.const]).map(literal).join(", ")}]`;
+  if ("const" in schema || schema.enum) return `Literal[${(schema.enum ?? [schema.const]).map(literal).join(", ")}]`;
   if (schema.oneOf) return `Union[${schema.oneOf.map(inner).join(", ")}]`;
-  if (Array.isArray(schema.type)) return schema.type.map((type) => inner({ ...schema, type })).join(" | ");
+  if (Array.isArray(schema.type)) return schema.type.map(type => inner({ ...schema, type })).join(" | ");
   if (schema.type === "array") return `list[${inner(schema.items)}]`;
   if (schema.type === "object")
-    return `dict[${inner({ type: "string", ...schema.propertyNames })}, ${
-      inner({ ...schema.additionalProperties })}]`;
+    return `dict[${inner({ type: "string", ...schema.propertyNames })}, ${inner({ ...schema.additionalProperties })}]`;
   return SCALARS[schema.type] ?? "Any";
 }
 
@@ -32,7 +36,7 @@ function typeOf(contract, schema, module = "") {
 function declaration(contract, name) {
   const schema = contract.schemas[name];
   const fields = contract.fieldsOf(name);
-  const lines = fields.map((field) => {
+  const lines = fields.map(field => {
     const type = typeOf(contract, field.schema);
     return `    "${field.name}": ${field.isRequired ? type : `NotRequired[${type}]`},\n`;
   });
@@ -44,13 +48,14 @@ function declaration(contract, name) {
 export function pythonTypes(contract) {
   // A method takes the fields of a request one by one.
   const requests = contract.operations.map(({ request }) => request);
-  const names = contract.typesFor(["Event", ...requests, ...contract.operations.map(({ answer }) => answer)])
-    .filter((name) => !requests.includes(name));
+  const names = contract
+    .typesFor(["Event", ...requests, ...contract.operations.map(({ answer }) => answer)])
+    .filter(name => !requests.includes(name));
   return `"""The objects of the protocol. Newer servers may add fields to all of them."""
 
 from typing import Any, Literal, NotRequired, TypedDict, Union
 
-${names.map((name) => declaration(contract, name)).join("\n")}`;
+${names.map(name => declaration(contract, name)).join("\n")}`;
 }
 
 // -- methods -------------------------------------------------------------------
@@ -68,39 +73,47 @@ function argumentOf(contract, { name: key, schema, isRequired, description }) {
   if (isRequired) return result(type, `"${key}": ${value}`);
   if (key === "conv") return result("str | EllipsisType = ...", "**scope(conv)");
   const argument = key === "for" ? `**{"for": ${value}}` : `${key}=${value}`;
-  return result(`${type.replace(/ \| None$/, "")} | None = None`,
-    key === "from" ? "**author_field(author)" : `**given(${argument})`);
+  return result(
+    `${type.replace(/ \| None$/, "")} | None = None`,
+    key === "from" ? "**author_field(author)" : `**given(${argument})`,
+  );
 }
 
 /// Returns the field with the rows, if the answer is a page of a plain list.
 function rowsOf(contract, { command, options }) {
   const fields = contract.fieldsOf(command.answer);
   const lists = fields.filter(({ schema }) => contract.resolve(schema).type === "array");
-  return options.some(({ name }) => name === "after") && fields.some(({ name }) => name === "next")
-    && lists.length === 1 && lists[0];
+  return (
+    options.some(({ name }) => name === "after") &&
+    fields.some(({ name }) => name === "next") &&
+    lists.length === 1 &&
+    lists[0]
+  );
 }
 
 function methodCode(contract, method) {
   const rows = rowsOf(contract, method);
-  const [positional, options] = [method.positional, method.options].map((fields) => fields
-    .filter(({ name }) => !rows || !["after", "limit"].includes(name))
-    .map((field) => argumentOf(contract, field)));
+  const [positional, options] = [method.positional, method.options].map(fields =>
+    fields.filter(({ name }) => !rows || !["after", "limit"].includes(name)).map(field => argumentOf(contract, field)),
+  );
   const all = [...positional, ...options];
   const items = all.map(({ item }) => item);
   if (method.hasCid && !all.some(({ name }) => name === "cid")) items.push('"cid": cid_or_new()');
   const parameters = ["self", ...all.map(({ parameter }) => parameter)];
   if (options.length > 0) parameters.splice(1 + positional.length, 0, "*");
   const type = typeOf(contract, rows ? contract.resolve(rows.schema).items : ref(method.command.answer), "types.");
-  const fields = `**{\n${items.map((item) => `            ${item},\n`).join("")}        }`;
+  const fields = `**{\n${items.map(item => `            ${item},\n`).join("")}        }`;
   const text = joinGiven([method.docstring, rows && "Yields the rows of all pages.", describeFields(all)], "\n\n");
   return `    ${rows ? "def" : "async def"} ${snakeCase(method.name)}(
-${parameters.map((parameter) => `        ${parameter},\n`).join("")}    ) -> ${rows ? `AsyncIterator[${type}]` : type}:
-${docstring(text, "        ")}        return ${rows
-    ? `self._rows("${method.command.name}", "${rows.name}", ${fields})`
-    : `cast(${type}, await self._persist("${method.command.name}", ${fields}))`}\n`;
+${parameters.map(parameter => `        ${parameter},\n`).join("")}    ) -> ${rows ? `AsyncIterator[${type}]` : type}:
+${docstring(text, "        ")}        return ${
+    rows
+      ? `self._rows("${method.command.name}", "${rows.name}", ${fields})`
+      : `cast(${type}, await self._persist("${method.command.name}", ${fields}))`
+  }\n`;
 }
 
-export const pythonMethods = (contract) => `"""The commands of the protocol as methods."""
+export const pythonMethods = contract => `"""The commands of the protocol as methods."""
 
 from collections.abc import AsyncIterator, Iterable
 from types import EllipsisType
@@ -118,5 +131,7 @@ ${contract.listPagedOps("    ")}}
 class Commands(Sender):
     """The plain methods of \`CaucusClient\` and \`CaucusServer\`."""
 
-${contract.methods.filter(({ name }) => !HAND_WRITTEN.includes(name))
-    .map((method) => methodCode(contract, method)).join("\n")}`;
+${contract.methods
+  .filter(({ name }) => !HAND_WRITTEN.includes(name))
+  .map(method => methodCode(contract, method))
+  .join("\n")}`;

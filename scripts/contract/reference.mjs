@@ -1,17 +1,23 @@
 // Writes docs/reference/operations.md, and the tables of docs/reference/permissions.md.
 import { joinGiven, nameOf, quote, ref, usedSchemas } from "./contract.mjs";
 
-const CALLERS = { anybody: "anybody", visitor: "anybody", user: "a user, with their token",
-  operators: "operators", admin_keys: "operators, and admins' keys", service_keys: "operators, and services' keys" };
+const CALLERS = {
+  anybody: "anybody",
+  visitor: "anybody",
+  user: "a user, with their token",
+  operators: "operators",
+  admin_keys: "operators, and admins' keys",
+  service_keys: "operators, and services' keys",
+};
 
-const code = (text) => `\`${text}\``;
-const row = (cells) =>
-  `|${cells.map((cell) => `${cell && ` ${cell.replaceAll("|", "\\|").replaceAll("\n", " ")}`} |`).join("")}`;
+const code = text => `\`${text}\``;
+const row = cells =>
+  `|${cells.map(cell => `${cell && ` ${cell.replaceAll("|", "\\|").replaceAll("\n", " ")}`} |`).join("")}`;
 const table = (head, rows) =>
   rows.length > 0 && [row(head), `|${"---|".repeat(head.length)}`, ...rows.map(row)].join("\n");
 const paragraphs = (...parts) => joinGiven(parts.flat(), "\n\n");
 /// GitHub would give `user.info` and `UserInfo` the same anchor.
-const anchorOf = (name) => `type-${name.toLowerCase()}`;
+const anchorOf = name => `type-${name.toLowerCase()}`;
 
 function range(min, max, unit = "") {
   if (max === undefined) return min > 0 && `at least ${min}${unit}`;
@@ -21,19 +27,30 @@ function range(min, max, unit = "") {
 function typeOf(schema) {
   if (schema.$ref) return `[${nameOf(schema)}](#${anchorOf(nameOf(schema))})`;
   if ("const" in schema) return code(schema.const);
-  if (schema.enum || schema.oneOf)
-    return `one of ${(schema.enum?.map(code) ?? schema.oneOf.map(typeOf)).join(", ")}`;
-  if (schema.items)
-    return joinGiven(["list of", range(schema.minItems, schema.maxItems), typeOf(schema.items)]);
+  if (schema.enum || schema.oneOf) return `one of ${(schema.enum?.map(code) ?? schema.oneOf.map(typeOf)).join(", ")}`;
+  if (schema.items) return joinGiven(["list of", range(schema.minItems, schema.maxItems), typeOf(schema.items)]);
   if (typeof schema.additionalProperties === "object") return `map to ${typeOf(schema.additionalProperties)}`;
-  return joinGiven([[schema.type ?? "any JSON"].flat().join(" or "), range(schema.minimum, schema.maximum),
-    schema.maxLength && range(schema.minLength, schema.maxLength, " bytes")], ", ");
+  return joinGiven(
+    [
+      [schema.type ?? "any JSON"].flat().join(" or "),
+      range(schema.minimum, schema.maximum),
+      schema.maxLength && range(schema.minLength, schema.maxLength, " bytes"),
+    ],
+    ", ",
+  );
 }
 
-const fieldTable = (contract, objectName) => table(["field", "type", "notes"],
-  contract.fieldsOf(objectName).map(({ name, schema, isRequired }) => [
-    code(isRequired ? name : `${name}?`), typeOf(schema),
-    joinGiven([schema.description, "default" in schema && `Default: ${code(quote(schema.default))}.`])]));
+const fieldTable = (contract, objectName) =>
+  table(
+    ["field", "type", "notes"],
+    contract
+      .fieldsOf(objectName)
+      .map(({ name, schema, isRequired }) => [
+        code(isRequired ? name : `${name}?`),
+        typeOf(schema),
+        joinGiven([schema.description, "default" in schema && `Default: ${code(quote(schema.default))}.`]),
+      ]),
+  );
 
 function operationSection(contract, operation) {
   const facts = [
@@ -42,57 +59,111 @@ function operationSection(contract, operation) {
     ...(operation.transport === "http" ? [`Caller: ${CALLERS[operation.sender]}`] : []),
     ...operation.methods.map(({ name }) => `Method: ${code(name)}`),
     ...operation.rights.map(({ right, when }) => joinGiven([`Right: ${code(right)}`, when])),
-    ...operation.errors.map((error) => `Error ${code(error.code)}: ${error.when}`)];
-  return paragraphs(`### ${operation.name}`, joinGiven([operation.summary, operation.description]),
-    fieldTable(contract, operation.request), facts.map((fact) => `- ${fact}`).join("\n"));
+    ...operation.errors.map(error => `Error ${code(error.code)}: ${error.when}`),
+  ];
+  return paragraphs(
+    `### ${operation.name}`,
+    joinGiven([operation.summary, operation.description]),
+    fieldTable(contract, operation.request),
+    facts.map(fact => `- ${fact}`).join("\n"),
+  );
 }
 
 function typeSection(contract, name, title = name, text = contract.schemas[name].description) {
-  return paragraphs(`<a id="${anchorOf(name)}"></a>`, `### ${title}`, text,
-    fieldTable(contract, name) || `JSON: ${typeOf(contract.schemas[name])}`);
+  return paragraphs(
+    `<a id="${anchorOf(name)}"></a>`,
+    `### ${title}`,
+    text,
+    fieldTable(contract, name) || `JSON: ${typeOf(contract.schemas[name])}`,
+  );
 }
 
 export function operationsPage(contract) {
   const { operations, events, schemas } = contract;
-  const sections = (title, transport) => [title, ...operations
-    .filter((operation) => operation.transport === transport)
-    .sort((first, second) => (first.name < second.name ? -1 : 1))
-    .map((operation) => operationSection(contract, operation))];
-  const types = usedSchemas([events.map(({ schema }) => schemas[schema]),
-    operations.map(({ request, answer }) => [schemas[request], ref(answer)])], schemas)
-    .filter((name) => !events.some(({ schema }) => schema === name)).sort();
-  return `${paragraphs("# Operations, events and types",
-    "[The protocol](protocol.md) explains how they work together, and has the errors that any operation\n"
-      + "can get. [Rights](permissions.md) says who may send what. A field with `?` is optional.",
+  const sections = (title, transport) => [
+    title,
+    ...operations
+      .filter(operation => operation.transport === transport)
+      .sort((first, second) => (first.name < second.name ? -1 : 1))
+      .map(operation => operationSection(contract, operation)),
+  ];
+  const types = usedSchemas(
+    [
+      events.map(({ schema }) => schemas[schema]),
+      operations.map(({ request, answer }) => [schemas[request], ref(answer)]),
+    ],
+    schemas,
+  )
+    .filter(name => !events.some(({ schema }) => schema === name))
+    .sort();
+  return `${paragraphs(
+    "# Operations, events and types",
+    "[The protocol](protocol.md) explains how they work together, and has the errors that any operation\n" +
+      "can get. [Rights](permissions.md) says who may send what. A field with `?` is optional.",
     sections("## Commands", "any"),
     sections("## Only over a WebSocket", "websocket"),
     sections("## Only over HTTP", "http"),
-    "## Events", events.map(({ name, schema, summary, description }) =>
-      typeSection(contract, schema, `Event ${name}`, joinGiven([summary, description]))),
-    "## Types", types.map((name) => typeSection(contract, name)))}\n`;
+    "## Events",
+    events.map(({ name, schema, summary, description }) =>
+      typeSection(contract, schema, `Event ${name}`, joinGiven([summary, description])),
+    ),
+    "## Types",
+    types.map(name => typeSection(contract, name)),
+  )}\n`;
 }
 
 // -- permissions.md -----------------------------------------------------------------
 
 const SENDERS = { member: "everybody", admin: "admins, services", service: "services" };
-const PRIVILEGED = { operators: "operators", admin_keys: "operators, admins' keys",
-  service_keys: "operators, service keys" };
-const WORDS = { nothing: "", never: "", admin_unless_open: "admin, unless open",
-  always: "logged", unless_service: "counted" };
-const words = (name) => WORDS[name] ?? name.replace(/^with_/, "").replaceAll("_", " ");
+const PRIVILEGED = {
+  operators: "operators",
+  admin_keys: "operators, admins' keys",
+  service_keys: "operators, service keys",
+};
+const WORDS = {
+  nothing: "",
+  never: "",
+  admin_unless_open: "admin, unless open",
+  always: "logged",
+  unless_service: "counted",
+};
+const words = name => WORDS[name] ?? name.replace(/^with_/, "").replaceAll("_", " ");
 
 /// Returns the page with new tables of commands and requests, and a new last column for each named right.
 export function rightsPage({ declarations, commands }, page) {
   const ofCommands = declarations.filter(({ transport }) => transport !== "http");
-  const rows = ofCommands.map(({ name, runs_at, sender, needs, effect, paged, overlap, audit }) =>
-    [code(name), ...[runs_at, SENDERS[sender], needs, effect, paged ? "yes" : "", overlap, audit].map(words)]);
-  const usesOf = (wanted) => commands.flatMap(({ name, rights }) => rights
-    .filter(({ right }) => right === wanted).map(({ when }) => joinGiven([code(name), when])));
-  const requests = Object.entries(PRIVILEGED).map(([access, senders]) => [senders,
-    declarations.filter(({ sender }) => sender === access).map(({ name }) => code(name)).join(", ")]);
+  const rows = ofCommands.map(({ name, runs_at, sender, needs, effect, paged, overlap, audit }) => [
+    code(name),
+    ...[runs_at, SENDERS[sender], needs, effect, paged ? "yes" : "", overlap, audit].map(words),
+  ]);
+  const usesOf = wanted =>
+    commands.flatMap(({ name, rights }) =>
+      rights.filter(({ right }) => right === wanted).map(({ when }) => joinGiven([code(name), when])),
+    );
+  const requests = Object.entries(PRIVILEGED).map(([access, senders]) => [
+    senders,
+    declarations
+      .filter(({ sender }) => sender === access)
+      .map(({ name }) => code(name))
+      .join(", "),
+  ]);
   return page
     .replace(/^\| sender \|.*(\n\|.*)*/m, table(["sender", "[operations](operations.md)"], requests))
-    .replace(/^\| command \|.*(\n\|.*)*/m, table(["command", "runs at", "who may send it",
-      "in the conversation", "effect", "paged", "overlaps with", "a service's use is"], rows))
+    .replace(
+      /^\| command \|.*(\n\|.*)*/m,
+      table(
+        [
+          "command",
+          "runs at",
+          "who may send it",
+          "in the conversation",
+          "effect",
+          "paged",
+          "overlaps with",
+          "a service's use is",
+        ],
+        rows,
+      ),
+    )
     .replace(/^(\| \*\*(\w+)\*\* \|[^|]*\|).*/gm, (_, start, right) => `${start} ${usesOf(right).join(", ")} |`);
 }

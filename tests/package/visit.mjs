@@ -20,12 +20,11 @@ class PageSocket extends WebSocket {
 }
 
 const waitFor = (client, event, matches) =>
-  new Promise((resolve) => client.on(event, (value) => matches(value) && resolve()));
+  new Promise(resolve => client.on(event, value => matches(value) && resolve()));
 
 async function connect(user) {
   const { token } = await login(origin, { user, password });
-  const client = new CaucusClient(
-    { url: `${origin.replace("http", "ws")}/ws`, token, WebSocket: PageSocket });
+  const client = new CaucusClient({ url: `${origin.replace("http", "ws")}/ws`, token, WebSocket: PageSocket });
   client.connect();
   await waitFor(client, "ready", () => true);
   return client;
@@ -40,8 +39,7 @@ async function first() {
   const { code: invite } = await ann.createInvite({ conv });
   await register(origin, { user: "bob", password, invite });
   const bob = await connect("bob");
-  const arrived = waitFor(bob, "messages",
-    ({ messages }) => messages.some(({ body }) => body?.text === "Welcome"));
+  const arrived = waitFor(bob, "messages", ({ messages }) => messages.some(({ body }) => body?.text === "Welcome"));
   const file = await ann.upload(conv, new Blob([content]), { name: "rules.txt" });
   await ann.send(conv, { text: "Welcome" }, [], { files: [file] });
   await arrived;

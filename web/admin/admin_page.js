@@ -16,11 +16,11 @@ export function isAtAdminPage() {
 const notice = text => h("p", { class: "admin-notice", role: "status" }, text);
 
 async function contentFor(store, operate, signal) {
-  if (store.client.hello.role !== "admin")
-    return notice(t("This page is for the admins of this server."));
+  if (store.client.hello.role !== "admin") return notice(t("This page is for the admins of this server."));
   return import("./tabs.js").then(
     ({ tabsView }) => tabsView(store, operate, signal),
-    () => notice(t("This page could not be loaded. Please reload it.")));
+    () => notice(t("This page could not be loaded. Please reload it.")),
+  );
 }
 
 /** Returns the page's elements. `signal` aborts when the session ends. */
@@ -34,14 +34,17 @@ export function adminPage(store, operate, signal) {
     body.replaceChildren(await contentFor(store, operate, signal));
   });
   // A click on a notification sets the address of its conversation.
-  addEventListener("hashchange", () => {
-    if (convOf(location.hash) !== null)
-      location.replace(`${BASE}/${location.hash}`);
-  }, { signal });
-  const back = h("a", { class: "icon-button", href: `${BASE}/`,
-                        "aria-label": t("Back to the chat") }, icon("back"));
-  return [banner.element,
-          h("main", { class: "admin" },
-            h("header", {}, back, h("h1", {}, t("Administration"))), body),
-          toastView(store)];
+  addEventListener(
+    "hashchange",
+    () => {
+      if (convOf(location.hash) !== null) location.replace(`${BASE}/${location.hash}`);
+    },
+    { signal },
+  );
+  const back = h("a", { class: "icon-button", href: `${BASE}/`, "aria-label": t("Back to the chat") }, icon("back"));
+  return [
+    banner.element,
+    h("main", { class: "admin" }, h("header", {}, back, h("h1", {}, t("Administration"))), body),
+    toastView(store),
+  ];
 }

@@ -14,8 +14,7 @@ export function clusterTab({ operate, onDenied }) {
       view.draw(await operate("GET", "admin/cluster"));
     } catch (error) {
       view.stale(errorText(error));
-      if (DENIALS.includes(error.code))
-        return onDenied?.(errorText(error));
+      if (DENIALS.includes(error.code)) return onDenied?.(errorText(error));
     }
     setTimeout(() => view.element.isConnected && look(), POLL_MS);
   }

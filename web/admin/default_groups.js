@@ -10,8 +10,11 @@ export function defaultGroupRow(box) {
 /** Reads the setting first, because `hello` may be old. */
 export async function setDefaultGroup({ client, operate }, conv, isDefault) {
   const { settings } = await operate("GET", "admin/settings");
-  const groups = settings.find(({ name }) => name === "default-groups").value.split(",")
-    .filter(id => id !== "none" && id !== conv).concat(isDefault ? conv : []);
+  const groups = settings
+    .find(({ name }) => name === "default-groups")
+    .value.split(",")
+    .filter(id => id !== "none" && id !== conv)
+    .concat(isDefault ? conv : []);
   await operate("PUT", "admin/settings/default-groups", { value: groups.join() || "none" });
   client.hello.default_groups = groups;
 }

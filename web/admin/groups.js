@@ -15,24 +15,28 @@ import { defaultGroupRow, isDefaultGroup, setDefaultGroup } from "./default_grou
 
 async function deleteGroup(group, tab, list) {
   const { client } = tab;
-  if (!await ask({
-    title: t("Delete “{name}”?", { name: nameOf(group) }), button: t("Delete"),
-    text: t("All its messages will be deleted for everyone. This cannot be undone."),
-  }))
+  if (
+    !(await ask({
+      title: t("Delete “{name}”?", { name: nameOf(group) }),
+      button: t("Delete"),
+      text: t("All its messages will be deleted for everyone. This cannot be undone."),
+    }))
+  )
     return;
   await client.deleteConversation(group.conv);
   list.update(groups => groups.filter(({ conv }) => conv !== group.conv));
-  if (client.hello.operator && isDefaultGroup(group.conv, client))
-    await setDefaultGroup(tab, group.conv, false);
+  if (client.hello.operator && isDefaultGroup(group.conv, client)) await setDefaultGroup(tab, group.conv, false);
 }
 
 function defaultSwitch({ conv }, tab, attempt) {
   const box = h("input", {
-    type: "checkbox", checked: isDefaultGroup(conv, tab.client),
+    type: "checkbox",
+    checked: isDefaultGroup(conv, tab.client),
     onChange: async () => {
       await attempt(() => setDefaultGroup(tab, conv, box.checked));
       box.checked = isDefaultGroup(conv, tab.client);
-    } });
+    },
+  });
   return defaultGroupRow(box);
 }
 
@@ -46,47 +50,61 @@ function manageGroup(group, tab, list) {
     await store.reloadMembers(conv);
   }
   const members = new GroupMembers(store, reload);
-  const enter = () => attempt(async () => {
-    await client.addMembers(conv, [store.me]);
-    location.assign(linkOf(conv, BASE));
-  });
-  const dialog = showDialog(nameOf(group), members.element,
-    client.hello.operator && defaultSwitch(group, tab, attempt), problem,
-    textButton(client.conversations.has(conv) ? t("Open the group") : t("Join the group"), enter));
+  const enter = () =>
+    attempt(async () => {
+      await client.addMembers(conv, [store.me]);
+      location.assign(linkOf(conv, BASE));
+    });
+  const dialog = showDialog(
+    nameOf(group),
+    members.element,
+    client.hello.operator && defaultSwitch(group, tab, attempt),
+    problem,
+    textButton(client.conversations.has(conv) ? t("Open the group") : t("Join the group"), enter),
+  );
   dialog.classList.add("group-dialog");
-  dialog.addEventListener("close", store.on("person", user => showCard(store, user)));
-  dialog.addEventListener("close", () =>
-    list.update(groups => groups.map(row => row === group ? { ...row } : row)));
+  dialog.addEventListener(
+    "close",
+    store.on("person", user => showCard(store, user)),
+  );
+  dialog.addEventListener("close", () => list.update(groups => groups.map(row => (row === group ? { ...row } : row))));
   drawWhileOpen(dialog, store, () => members.draw(group));
   attempt(reload);
 }
 
 function rowOf(group, tab, list) {
-  return h("li", {}, avatarOf(group, tab.store),
-    recordText(nameOf(group), group.open ? tc("group", "Open") : tc("group", "Closed"),
-               membersText(group.members), t("since {time}",
-                                             { time: shortTimeOf(group.created) })),
+  return h(
+    "li",
+    {},
+    avatarOf(group, tab.store),
+    recordText(
+      nameOf(group),
+      group.open ? tc("group", "Open") : tc("group", "Closed"),
+      membersText(group.members),
+      t("since {time}", { time: shortTimeOf(group.created) }),
+    ),
     isDefaultGroup(group.conv, tab.client) && h("span", { class: "role" }, t("Default")),
-    h("span", { class: "record-actions" },
+    h(
+      "span",
+      { class: "record-actions" },
       textButton(t("Manage"), () => manageGroup(group, tab, list)),
-      textButton(t("Delete"), () => list.attempt(() => deleteGroup(group, tab, list)),
-                 "quiet danger")));
+      textButton(t("Delete"), () => list.attempt(() => deleteGroup(group, tab, list)), "quiet danger"),
+    ),
+  );
 }
 
 export function groupsTab(tab) {
   const { client } = tab;
-  const search = h("input", { type: "search", maxlength: 64, autocomplete: "off",
-                              onInput: () => list.reloadSoon() });
+  const search = h("input", { type: "search", maxlength: 64, autocomplete: "off", onInput: () => list.reloadSoon() });
   const list = new PagedList({
-    label: t("Groups"), empty: t("No groups found."),
+    label: t("Groups"),
+    empty: t("No groups found."),
     rowOf: group => rowOf(group, tab, list),
     load: async after => {
-      const { groups, next } = await client.groups(
-        { all: true, text: search.value.trim() || undefined, after });
+      const { groups, next } = await client.groups({ all: true, text: search.value.trim() || undefined, after });
       return { items: groups, next };
     },
   });
   list.reload();
-  return h("div", { class: "stacked" }, field(t("Search groups"), search),
-           list.element);
+  return h("div", { class: "stacked" }, field(t("Search groups"), search), list.element);
 }

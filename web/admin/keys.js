@@ -9,24 +9,35 @@ import { PagedList, recordText } from "../ui/paged_list.js";
 import { nameInput, showSecret } from "./secret.js";
 
 const DAY_S = 86_400;
-const keyEnds = () => [[0, t("Never")], [DAY_S, t("In a day")], [90 * DAY_S, t("In 90 days")],
-                       [365 * DAY_S, t("In a year")]];
+const keyEnds = () => [
+  [0, t("Never")],
+  [DAY_S, t("In a day")],
+  [90 * DAY_S, t("In 90 days")],
+  [365 * DAY_S, t("In a year")],
+];
 const REVOKE_PASSES_MAX = 10;
 
 const roleNames = () => ({ service: t("Service"), admin: t("Admin") });
 
 async function removeKey(name, operate) {
-  if (await ask({ title: t("Remove the key “{name}”?", { name }), button: t("Remove"),
-                  text: t("Its program loses access at once. What it has made stays.") }))
+  if (
+    await ask({
+      title: t("Remove the key “{name}”?", { name }),
+      button: t("Remove"),
+      text: t("Its program loses access at once. What it has made stays."),
+    })
+  )
     await operate("DELETE", `admin/keys/${name}`);
 }
 
 /** Revokes page after page. Returns whether it has found anything. */
 async function revokeOnce(name, operate) {
   let hasFound = false;
-  for (let after = ""; after !== undefined;) {
+  for (let after = ""; after !== undefined; ) {
     const { webhooks, accounts, next } = await operate(
-      "POST", `admin/keys/${name}/revoke?after=${encodeURIComponent(after)}`);
+      "POST",
+      `admin/keys/${name}/revoke?after=${encodeURIComponent(after)}`,
+    );
     hasFound ||= webhooks.length + accounts.length > 0;
     after = next;
   }
@@ -35,57 +46,94 @@ async function revokeOnce(name, operate) {
 
 /** Repeats, because a node may accept the key for a moment after its removal. */
 async function revokeKey(name, operate) {
-  if (!await ask({
-    title: t("Was the key “{name}” stolen?", { name }), button: t("Revoke everything"),
-    text: t("This removes the key, and all logins, passwords, admin roles and "
-      + "webhooks that it has made, also those that your own program made.") }))
+  if (
+    !(await ask({
+      title: t("Was the key “{name}” stolen?", { name }),
+      button: t("Revoke everything"),
+      text: t(
+        "This removes the key, and all logins, passwords, admin roles and " +
+          "webhooks that it has made, also those that your own program made.",
+      ),
+    }))
+  )
     return;
   for (let pass = 1; await revokeOnce(name, operate); ++pass)
-    if (pass === REVOKE_PASSES_MAX)
-      throw new Error(t("The key still makes new things. Check the cluster."));
+    if (pass === REVOKE_PASSES_MAX) throw new Error(t("The key still makes new things. Check the cluster."));
 }
 
 function rowOf({ name, role, expires, used }, operate, list) {
-  const run = action => () => list.attempt(async () => {
-    await action(name, operate);
-    await list.reload();
-  });
+  const run = action => () =>
+    list.attempt(async () => {
+      await action(name, operate);
+      await list.reload();
+    });
   const day = used && formatTime(used, { dateStyle: "medium", timeZone: "UTC" });
-  return h("li", {},
-    recordText(name, roleNames()[role], used ? t("last used {date}", { date: day }) : t("never used"),
-               expires && t("until {time}", { time: shortTimeOf(expires) })),
-    h("span", { class: "record-actions" },
+  return h(
+    "li",
+    {},
+    recordText(
+      name,
+      roleNames()[role],
+      used ? t("last used {date}", { date: day }) : t("never used"),
+      expires && t("until {time}", { time: shortTimeOf(expires) }),
+    ),
+    h(
+      "span",
+      { class: "record-actions" },
       textButton(t("Stolen?"), run(revokeKey)),
-      textButton(t("Remove"), run(removeKey), "quiet danger")));
+      textButton(t("Remove"), run(removeKey), "quiet danger"),
+    ),
+  );
 }
 
 function keyForm(operate, list) {
   const name = nameInput("billing");
-  const role = h("select", {},
-    Object.entries(roleNames()).map(([value, label]) => h("option", { value }, label)));
-  const end = h("select", {},
-    keyEnds().map(([value, label]) => h("option", { value }, label)));
+  const role = h(
+    "select",
+    {},
+    Object.entries(roleNames()).map(([value, label]) => h("option", { value }, label)),
+  );
+  const end = h(
+    "select",
+    {},
+    keyEnds().map(([value, label]) => h("option", { value }, label)),
+  );
   async function action() {
-    const made = await operate("POST", "admin/keys",
-      { name: name.value, role: role.value, expires_s: Number(end.value) });
+    const made = await operate("POST", "admin/keys", {
+      name: name.value,
+      role: role.value,
+      expires_s: Number(end.value),
+    });
     name.value = "";
     showSecret(t("The key “{name}”", { name: made.name }), made.key);
     await list.reload();
   }
-  return actionForm({ button: t("Create key"), action },
-    h("div", { class: "field-row" },
-      field(t("Name"), name), field(t("Role"), role), field(t("Ends"), end)));
+  return actionForm(
+    { button: t("Create key"), action },
+    h("div", { class: "field-row" }, field(t("Name"), name), field(t("Role"), role), field(t("Ends"), end)),
+  );
 }
 
 export function keysTab({ operate }) {
   const list = new PagedList({
-    label: t("Keys"), empty: t("No keys yet."),
+    label: t("Keys"),
+    empty: t("No keys yet."),
     rowOf: key => rowOf(key, operate, list),
     load: async () => ({ items: (await operate("GET", "admin/keys")).keys }),
   });
   list.reload();
-  return h("div", { class: "stacked" },
-    h("p", { class: "hint" }, t("A program logs in with a key. A service may read "
-      + "and write in every conversation. An admin manages people, groups and nodes.")),
-    keyForm(operate, list), list.element);
+  return h(
+    "div",
+    { class: "stacked" },
+    h(
+      "p",
+      { class: "hint" },
+      t(
+        "A program logs in with a key. A service may read " +
+          "and write in every conversation. An admin manages people, groups and nodes.",
+      ),
+    ),
+    keyForm(operate, list),
+    list.element,
+  );
 }

@@ -9,7 +9,8 @@ const PATIENCE_MS = 20_000;
  * this page. Returns the answer, or throws a CaucusError. */
 export function operatorRequest(token, method, path, fields) {
   return fetchJson(fetch, `${BASE}/api/v1/${path}`, {
-    method, body: fields && JSON.stringify(fields),
+    method,
+    body: fields && JSON.stringify(fields),
     headers: { Authorization: `Bearer ${token}` },
     signal: AbortSignal.timeout(PATIENCE_MS),
   });

@@ -16,21 +16,23 @@ import { PagedList, recordText } from "../ui/paged_list.js";
 
 const roles = () => ({
   member: { label: t("Member"), text: t("Members cannot open this page.") },
-  admin: { label: t("Admin"),
-           text: t("Admins manage people, and can read and change every group.") },
-  operator: { label: t("Operator"),
-                     text: t("Operators control the whole server. With a key, they can "
-                       + "read every conversation.") },
+  admin: { label: t("Admin"), text: t("Admins manage people, and can read and change every group.") },
+  operator: {
+    label: t("Operator"),
+    text: t("Operators control the whole server. With a key, they can " + "read every conversation."),
+  },
 });
 
 const PROGRESS_POLL_MS = 1000;
 
-const roleOf = ({ role, operator }) => operator ? "operator" : role;
+const roleOf = ({ role, operator }) => (operator ? "operator" : role);
 
 function roleQuestion(role, values) {
-  return role === "member" ? t("Make {name} ({username}) a member?", values)
-    : role === "admin" ? t("Make {name} ({username}) an admin?", values)
-    : t("Make {name} ({username}) an operator?", values);
+  return role === "member"
+    ? t("Make {name} ({username}) a member?", values)
+    : role === "admin"
+      ? t("Make {name} ({username}) an admin?", values)
+      : t("Make {name} ({username}) an operator?", values);
 }
 
 function roleBadge(role) {
@@ -39,7 +41,7 @@ function roleBadge(role) {
 }
 
 function showChanged(person, { list }) {
-  list.update(rows => rows.map(row => row.user === person.user ? person : row));
+  list.update(rows => rows.map(row => (row.user === person.user ? person : row)));
 }
 
 async function change({ user }, tab, fields) {
@@ -47,36 +49,62 @@ async function change({ user }, tab, fields) {
 }
 
 async function setRole(person, tab, role) {
-  if (role === roleOf(person) || !await ask({
-    title: roleQuestion(role, { name: person.name, username: `@${person.user}` }),
-    text: roles()[role].text, button: t("Change role") }))
+  if (
+    role === roleOf(person) ||
+    !(await ask({
+      title: roleQuestion(role, { name: person.name, username: `@${person.user}` }),
+      text: roles()[role].text,
+      button: t("Change role"),
+    }))
+  )
     return;
-  await change(person, tab, role === "operator" ? { operator: true }
-    : { role, ...person.operator && { operator: false } });
+  await change(
+    person,
+    tab,
+    role === "operator" ? { operator: true } : { role, ...(person.operator && { operator: false }) },
+  );
 }
 
 async function toggleDisabled(person, tab) {
-  if (person.disabled || await ask({
-    title: t("Disable {name}?", { name: person.name }), button: t("Disable"),
-    text: t("They are logged out and cannot log in again. Their messages stay.") }))
+  if (
+    person.disabled ||
+    (await ask({
+      title: t("Disable {name}?", { name: person.name }),
+      button: t("Disable"),
+      text: t("They are logged out and cannot log in again. Their messages stay."),
+    }))
+  )
     await change(person, tab, { disabled: !person.disabled });
 }
 
 async function resetPassword({ user, name, claimed }, { client }) {
   const { code, expires } = await client.createReset(user);
-  showDialog(claimed ? t("Reset link for {name}", { name }) : t("Password link for {name}", { name }),
+  showDialog(
+    claimed ? t("Reset link for {name}", { name }) : t("Password link for {name}", { name }),
     linkBox(`${nodes.current}/#reset=${code}`),
-    h("p", { class: "hint centered" },
-      t("Send it only to {username}. It works once, until {time}.",
-        { username: `@${user}`, time: shortTimeOf(expires) }), " ",
-      (claimed
+    h(
+      "p",
+      { class: "hint centered" },
+      t("Send it only to {username}. It works once, until {time}.", {
+        username: `@${user}`,
+        time: shortTimeOf(expires),
+      }),
+      " ",
+      claimed
         ? t("Using it logs them out everywhere, and tells them that you made it.")
-        : t("Whoever uses it gets this account, with all its conversations."))));
+        : t("Whoever uses it gets this account, with all its conversations."),
+    ),
+  );
 }
 
 async function endSessions({ user, name }, { client, store }) {
-  if (!await ask({ title: t("Log {name} out everywhere?", { name }), button: t("End sessions"),
-                   text: t("They have to log in again on all their devices.") }))
+  if (
+    !(await ask({
+      title: t("Log {name} out everywhere?", { name }),
+      button: t("End sessions"),
+      text: t("They have to log in again on all their devices."),
+    }))
+  )
     return;
   await client.logOutUser(user);
   store.emit("problem", { text: t("{name} is logged out everywhere.", { name }) });
@@ -84,14 +112,22 @@ async function endSessions({ user, name }, { client, store }) {
 
 async function removeSecondFactor(person, { operate, store, list }) {
   const { user, name } = person;
-  if (!await ask({ title: t("Remove the second factor of {name}?", { name }), button: t("Remove"),
-                   text: t("They are logged out, and can log in with their password alone. "
-                     + "Make sure that the request really comes from them.") }))
+  if (
+    !(await ask({
+      title: t("Remove the second factor of {name}?", { name }),
+      button: t("Remove"),
+      text: t(
+        "They are logged out, and can log in with their password alone. " +
+          "Make sure that the request really comes from them.",
+      ),
+    }))
+  )
     return;
   const { removed } = await operate("DELETE", `admin/users/${encodeURIComponent(user)}/second-factor`);
   showChanged({ ...person, second_factor: false }, { list });
-  store.emit("problem", { text: removed ? t("{name} no longer has a second factor.", { name })
-    : t("{name} has no second factor.", { name }) });
+  store.emit("problem", {
+    text: removed ? t("{name} no longer has a second factor.", { name }) : t("{name} has no second factor.", { name }),
+  });
 }
 
 function removePerson({ user, name }, tab) {
@@ -104,90 +140,111 @@ function removePerson({ user, name }, tab) {
 }
 
 async function eraseMessages({ user }, tab) {
-  if (await ask({ title: t("Erase the messages of {username}?", { username: `@${user}` }), button: t("Erase"),
-                  text: t("This cannot be undone.") }))
+  if (
+    await ask({
+      title: t("Erase the messages of {username}?", { username: `@${user}` }),
+      button: t("Erase"),
+      text: t("This cannot be undone."),
+    })
+  )
     showChanged(await tab.client.removeUser(user, { messages: "erase" }), tab);
 }
 
 /** Replaces itself until the removal has ended, as long as it is in the page. */
 function removedRowOf(person, tab) {
-  const { user, removal: { messages, done, total } } = person;
+  const {
+    user,
+    removal: { messages, done, total },
+  } = person;
   const hasEnded = done === total;
-  const row = h("li", { "data-user": user }, personAvatar(user, tab.store),
-    recordText(formerMember(), `@${user}`,
-               hasEnded && (messages === "keep" ? t("messages kept") : t("messages erased"))),
-    h("span", { class: "role disabled" },
-      hasEnded ? t("Removed") : t("Removing: {percent}%", { percent: Math.floor(100 * done / total) })),
-    hasEnded && messages === "keep"
-      && iconButton("trash", t("Erase the messages of {username}", { username: `@${user}` }),
-                    () => tab.list.attempt(() => eraseMessages(person, tab))));
+  const row = h(
+    "li",
+    { "data-user": user },
+    personAvatar(user, tab.store),
+    recordText(
+      formerMember(),
+      `@${user}`,
+      hasEnded && (messages === "keep" ? t("messages kept") : t("messages erased")),
+    ),
+    h(
+      "span",
+      { class: "role disabled" },
+      hasEnded ? t("Removed") : t("Removing: {percent}%", { percent: Math.floor((100 * done) / total) }),
+    ),
+    hasEnded &&
+      messages === "keep" &&
+      iconButton("trash", t("Erase the messages of {username}", { username: `@${user}` }), () =>
+        tab.list.attempt(() => eraseMessages(person, tab)),
+      ),
+  );
   async function refresh() {
-    if (row.isConnected) // after an error, the same row asks again
+    if (row.isConnected)
+      // after an error, the same row asks again
       showChanged(await tab.client.user(user).catch(() => ({ ...person })), tab);
   }
-  if (!hasEnded)
-    setTimeout(refresh, PROGRESS_POLL_MS);
+  if (!hasEnded) setTimeout(refresh, PROGRESS_POLL_MS);
   return row;
 }
 
 function menuOf(person, tab) {
   const { operator } = tab.client.hello;
-  const run = (action, ...more) => () =>
-    tab.list.attempt(() => action(person, tab, ...more));
+  const run =
+    (action, ...more) =>
+    () =>
+      tab.list.attempt(() => action(person, tab, ...more));
   const canLogIn = person.claimed && !person.disabled;
   return [
-    ...Object.entries(roles()).map(([role, { label }]) =>
-      (operator || role !== "operator")
-        && { label, checked: role === roleOf(person), run: run(setRole, role) }),
+    ...Object.entries(roles()).map(
+      ([role, { label }]) =>
+        (operator || role !== "operator") && { label, checked: role === roleOf(person), run: run(setRole, role) },
+    ),
     "-",
-    canLogIn && (operator || person.role === "member")
-      && { label: t("Reset password"), icon: "key", run: run(resetPassword) },
-    operator && !person.claimed && !person.disabled
-      && { label: t("Make password link"), icon: "key", run: run(resetPassword) },
-    operator && person.claimed
-      && { label: t("Remove second factor"), icon: "lock", run: run(removeSecondFactor) },
+    canLogIn &&
+      (operator || person.role === "member") && { label: t("Reset password"), icon: "key", run: run(resetPassword) },
+    operator &&
+      !person.claimed &&
+      !person.disabled && { label: t("Make password link"), icon: "key", run: run(resetPassword) },
+    operator && person.claimed && { label: t("Remove second factor"), icon: "lock", run: run(removeSecondFactor) },
     canLogIn && { label: t("End sessions"), icon: "devices", run: run(endSessions) },
-    { label: person.disabled ? t("Enable") : t("Disable"), icon: "block",
-      run: run(toggleDisabled) },
+    { label: person.disabled ? t("Enable") : t("Disable"), icon: "block", run: run(toggleDisabled) },
     !person.operator && { label: t("Remove"), icon: "trash", run: run(removePerson) },
   ];
 }
 
 function rowOf(person, tab) {
-  if (person.removal)
-    return removedRowOf(person, tab);
+  if (person.removal) return removedRowOf(person, tab);
   const { user, name, role, disabled, last_seen } = person;
   const isMe = user === tab.store.me;
-  const mayManage = !isMe && role !== "service"
-    && (tab.client.hello.operator || !person.operator);
+  const mayManage = !isMe && role !== "service" && (tab.client.hello.operator || !person.operator);
   const label = t("Manage {name}", { name });
-  return h("li", { "data-user": user }, personAvatar(user, tab.store),
-    recordText(name, `@${user}`,
-               isMe ? t("you") : last_seen > 0 && t("seen {time}",
-                                                    { time: shortTimeOf(last_seen) })),
+  return h(
+    "li",
+    { "data-user": user },
+    personAvatar(user, tab.store),
+    recordText(name, `@${user}`, isMe ? t("you") : last_seen > 0 && t("seen {time}", { time: shortTimeOf(last_seen) })),
     disabled && disabledBadge(),
     !disabled && !person.claimed && h("span", { class: "role" }, t("Unclaimed")),
     person.second_factor && h("span", { class: "role" }, t("2FA")),
     role !== "member" && roleBadge(roleOf(person)),
-    mayManage && iconButton("more", label, ({ currentTarget }) =>
-      openMenu(currentTarget, label, menuOf(person, tab)),
-    { "aria-haspopup": "menu" }));
+    mayManage &&
+      iconButton("more", label, ({ currentTarget }) => openMenu(currentTarget, label, menuOf(person, tab)), {
+        "aria-haspopup": "menu",
+      }),
+  );
 }
 
 export function peopleTab({ client, store, operate }) {
-  const search = h("input", { type: "search", maxlength: 64, autocomplete: "off",
-                              onInput: () => list.reloadSoon() });
+  const search = h("input", { type: "search", maxlength: 64, autocomplete: "off", onInput: () => list.reloadSoon() });
   const list = new PagedList({
-    label: t("People"), empty: t("Nobody found."),
+    label: t("People"),
+    empty: t("Nobody found."),
     rowOf: person => rowOf(person, { client, store, operate, list }),
     load: async after => {
-      const { users, next } = await client.users(
-        { text: search.value.trim() || undefined, after });
+      const { users, next } = await client.users({ text: search.value.trim() || undefined, after });
       await store.profiles.load(users.map(({ user }) => user));
       return { items: users, next };
     },
   });
   list.reload();
-  return h("div", { class: "stacked accounts" }, field(t("Search people"), search),
-           list.element);
+  return h("div", { class: "stacked accounts" }, field(t("Search people"), search), list.element);
 }

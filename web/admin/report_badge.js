@@ -14,10 +14,8 @@ export function reportBadge(store, signal) {
   const badge = h("span", { class: "badge report-count", hidden: true });
   async function load() {
     const mayCount = client.hello.role === "admin" && client.knows("report.count");
-    const answer = !mayCount ? { count: 0 }
-      : !document.hidden && await client.countReports().catch(() => null);
-    if (!answer)
-      return;
+    const answer = !mayCount ? { count: 0 } : !document.hidden && (await client.countReports().catch(() => null));
+    if (!answer) return;
     badge.hidden = answer.count === 0;
     badge.textContent = answer.more ? `${answer.count}+` : answer.count;
   }
@@ -32,6 +30,11 @@ export function reportBadge(store, signal) {
 
 /** Its style sheet hides it together with its badge. */
 export function reportsLink(store, signal) {
-  return h("a", { class: "reports-link", href: `${ADMIN_URL}#reports` },
-           icon("warning"), t("Reported messages"), reportBadge(store, signal));
+  return h(
+    "a",
+    { class: "reports-link", href: `${ADMIN_URL}#reports` },
+    icon("warning"),
+    t("Reported messages"),
+    reportBadge(store, signal),
+  );
 }

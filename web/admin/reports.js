@@ -14,12 +14,11 @@ import { pieces } from "../views/formatted_text.js";
 
 /** All reports about one message end together. */
 function dropReports({ conv, seq }, list) {
-  list.update(reports => reports.filter(
-    report => report.conv !== conv || report.seq !== seq));
+  list.update(reports => reports.filter(report => report.conv !== conv || report.seq !== seq));
 }
 
 /** After a rollback, the seq may belong to another reported message. */
-const preconditionOf = (report, client) => acceptsIds(client) ? { id: report.message.id } : {};
+const preconditionOf = (report, client) => (acceptsIds(client) ? { id: report.message.id } : {});
 
 async function closeReport(report, client, list) {
   await client.closeReport(report.conv, report.seq, preconditionOf(report, client));
@@ -27,27 +26,38 @@ async function closeReport(report, client, list) {
 }
 
 async function deleteMessage(report, client, list) {
-  if (!await ask({ title: t("Delete this message?"), button: t("Delete"),
-                   text: t("It will be deleted for everyone. This cannot be undone.") }))
+  if (
+    !(await ask({
+      title: t("Delete this message?"),
+      button: t("Delete"),
+      text: t("It will be deleted for everyone. This cannot be undone."),
+    }))
+  )
     return;
-  await client.closeReport(report.conv, report.seq,
-                           { ...preconditionOf(report, client), delete_message: true });
+  await client.closeReport(report.conv, report.seq, { ...preconditionOf(report, client), delete_message: true });
   dropReports(report, list);
 }
 
 /** An admin can judge a picture without saving it, and sees none unasked. */
 function reportedFile(file, store) {
-  return [fileCard(file, store), kindOf(file) === "picture" && h("details", {},
-    h("summary", {}, t("Show the picture")), linkedImage(file.id, store, t("Reported picture")),
-    // The sender has made it, so it may show something else.
-    file.thumbnail && linkedImage(file.thumbnail, store, t("Its thumbnail")))];
+  return [
+    fileCard(file, store),
+    kindOf(file) === "picture" &&
+      h(
+        "details",
+        {},
+        h("summary", {}, t("Show the picture")),
+        linkedImage(file.id, store, t("Reported picture")),
+        // The sender has made it, so it may show something else.
+        file.thumbnail && linkedImage(file.thumbnail, store, t("Its thumbnail")),
+      ),
+  ];
 }
 
 function describeAuthor(message, profiles) {
   const { from, hook, hook_creator } = message;
   const person = user => `${isolate(profiles.bareNameOf(user))} (${isolate(`@${user}`)})`;
-  if (!hook)
-    return person(from);
+  if (!hook) return person(from);
   // The creator comes first, because the poster chooses the rest.
   const program = profiles.authorOf(message);
   return hook_creator ? t("{name} through {program}", { name: person(hook_creator), program }) : program;
@@ -58,37 +68,60 @@ function rowOf(report, store, list) {
   const { conv, message, reporter, reason, ts } = report;
   const isDirect = conv.startsWith("d:");
   const name = profiles.nameOf(reporter);
-  const origin = isDirect ? t("Reported by {name} in a direct conversation", { name })
+  const origin = isDirect
+    ? t("Reported by {name} in a direct conversation", { name })
     : t("Reported by {name} in “{title}”", { name, title: nameOf(report) });
-  const run = action => () => list.attempt(() => action(report, client, list))
-    .then(() => store.emit("reports"));
-  return h("li", { class: "report" },
-    recordText(reason || t("No reason given"),
-      origin, shortTimeOf(ts)),
+  const run = action => () => list.attempt(() => action(report, client, list)).then(() => store.emit("reports"));
+  return h(
+    "li",
+    { class: "report" },
+    recordText(reason || t("No reason given"), origin, shortTimeOf(ts)),
     // As it was typed: formatting could hide where a link leads.
-    h("blockquote", { class: "reported", dir: "auto" },
+    h(
+      "blockquote",
+      { class: "reported", dir: "auto" },
       h("strong", {}, describeAuthor(message, profiles)),
-      pieces(textOf(message)), message.actions?.map(({ label }) => h("div", {}, "• ", label)) ?? [],
-      message.files && h("div", { class: "files" },
-        message.files.flatMap(
-          file => orElse(() => reportedFile(file, store), () => t("Unsupported file"))))),
-    h("span", { class: "record-actions" },
+      pieces(textOf(message)),
+      message.actions?.map(({ label }) => h("div", {}, "• ", label)) ?? [],
+      message.files &&
+        h(
+          "div",
+          { class: "files" },
+          message.files.flatMap(file =>
+            orElse(
+              () => reportedFile(file, store),
+              () => t("Unsupported file"),
+            ),
+          ),
+        ),
+    ),
+    h(
+      "span",
+      { class: "record-actions" },
       textButton(t("Close report"), run(closeReport)),
-      textButton(t("Delete message"), run(deleteMessage), "quiet danger")));
+      textButton(t("Delete message"), run(deleteMessage), "quiet danger"),
+    ),
+  );
 }
 
 export function reportsTab({ client, store }) {
   const list = new PagedList({
-    label: t("Reports"), empty: t("No open reports."),
+    label: t("Reports"),
+    empty: t("No open reports."),
     rowOf: report => rowOf(report, store, list),
     load: async after => {
       const { reports, next } = await client.reports({ after });
       await store.profiles.load(
-        reports.flatMap(({ reporter, message }) => [reporter, message.hook_creator ?? message.from]));
+        reports.flatMap(({ reporter, message }) => [reporter, message.hook_creator ?? message.from]),
+      );
       return { items: reports, next };
     },
   });
   list.reload();
-  return h("div", {}, h("p", { class: "hint" },
-    t("A report keeps its message and files until you close it, or for 90 days.")), list.element);
+  return h(
+    "div",
+    {},
+    h("p", { class: "hint" }, t("A report keeps its message and files until you close it, or for 90 days.")),
+    list.element,
+  );
 }

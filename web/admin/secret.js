@@ -6,17 +6,27 @@ import { field, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
 export function showSecret(title, value) {
-  const input = h("input", { readonly: true, value, class: "secret",
-                             onFocus: () => input.select() });
-  showDialog(title, h("div", { class: "card-form" },
-    field(t("Secret"), input, t("Copy it now. Nobody can show it again.")),
-    copyButton(t("Copy"), input)));
+  const input = h("input", { readonly: true, value, class: "secret", onFocus: () => input.select() });
+  showDialog(
+    title,
+    h(
+      "div",
+      { class: "card-form" },
+      field(t("Secret"), input, t("Copy it now. Nobody can show it again.")),
+      copyButton(t("Copy"), input),
+    ),
+  );
 }
 
 /** The input for the name of a key or a webhook. */
 export function nameInput(placeholder) {
   return h("input", {
-    required: true, placeholder, maxlength: 64, autocomplete: "off",
-    autocapitalize: "none", pattern: "[a-z0-9][a-z0-9_.\\-]*",
-    title: t("Lower-case letters, digits and _ . -") });
+    required: true,
+    placeholder,
+    maxlength: 64,
+    autocomplete: "off",
+    autocapitalize: "none",
+    pattern: "[a-z0-9][a-z0-9_.\\-]*",
+    title: t("Lower-case letters, digits and _ . -"),
+  });
 }

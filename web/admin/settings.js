@@ -11,8 +11,10 @@ const FILE_FIELD = /(?:^|,)(key|jwks|secret|secret64)=/gm;
 const sentenceOf = help => `${help.replaceAll("`", "")}.`;
 
 function notesOf({ name, source, options, problem }) {
-  const optionText = option => source === "undecided" ? t("Node {node} has “{value}”.", option)
-    : t("Node {node} ignores its option “{value}”.", option);
+  const optionText = option =>
+    source === "undecided"
+      ? t("Node {node} has “{value}”.", option)
+      : t("Node {node} ignores its option “{value}”.", option);
   return [
     source === "option" && t("Fixed by the node’s option {option}.", { option: `--${name}` }),
     source === "undecided" && t("The nodes have not agreed. Please choose."),
@@ -33,8 +35,11 @@ function filePickers(input) {
   function draw() {
     const names = [...input.value.matchAll(FILE_FIELD)].map(([, name]) => name);
     if (shown !== names.join())
-      element.replaceChildren(...names.map(name =>
-        field(t("File for {field}", { field: `${name}=` }), h("input", { type: "file", required: true }))));
+      element.replaceChildren(
+        ...names.map(name =>
+          field(t("File for {field}", { field: `${name}=` }), h("input", { type: "file", required: true })),
+        ),
+      );
     shown = names.join();
   }
   input.addEventListener("input", draw);
@@ -48,8 +53,7 @@ async function putSetting(name, change, operate) {
   try {
     return await operate("PUT", path, change);
   } catch (error) {
-    if (error.code !== "conflict")
-      throw error;
+    if (error.code !== "conflict") throw error;
     if (await ask({ title: t("Remove data for good?"), text: error.message, button: t("Remove") }))
       return operate("PUT", path, { ...change, confirm: true });
   }
@@ -57,9 +61,14 @@ async function putSetting(name, change, operate) {
 
 function editSetting(setting, operate, list) {
   const { name, choices, takes_files: takesFiles } = setting;
-  const input = choices.length > 0
-    ? h("select", {}, choices.map(choice => h("option", {}, choice)))
-    : h(takesFiles ? "textarea" : "input", { required: true, autocapitalize: "off" });
+  const input =
+    choices.length > 0
+      ? h(
+          "select",
+          {},
+          choices.map(choice => h("option", {}, choice)),
+        )
+      : h(takesFiles ? "textarea" : "input", { required: true, autocapitalize: "off" });
   Object.assign(input, { value: setting.value, autofocus: true, spellcheck: false });
   async function action() {
     const files = await Promise.all([...dialog.querySelectorAll("[type=file]")].map(encodeFile));
@@ -69,10 +78,18 @@ function editSetting(setting, operate, list) {
       list.update(() => answer.settings);
     }
   }
-  const dialog = showDialog(name, actionForm({ button: t("Save"), action },
-    field(t("Value"), input,
-      `${isolate(sentenceOf(setting.help))} ${t("Default: {value}.", { value: setting.default })}`),
-    takesFiles && filePickers(input)));
+  const dialog = showDialog(
+    name,
+    actionForm(
+      { button: t("Save"), action },
+      field(
+        t("Value"),
+        input,
+        `${isolate(sentenceOf(setting.help))} ${t("Default: {value}.", { value: setting.default })}`,
+      ),
+      takesFiles && filePickers(input),
+    ),
+  );
 }
 
 function rowOf(setting, operate, list) {
@@ -80,8 +97,7 @@ function rowOf(setting, operate, list) {
   text.append(...notesOf(setting).map(note => h("em", {}, note)));
   const change = textButton(t("Change"), () => editSetting(setting, operate, list));
   change.ariaLabel = t("Change {name}", { name: setting.name });
-  return h("li", {}, text,
-    setting.source !== "option" && h("span", { class: "record-actions" }, change));
+  return h("li", {}, text, setting.source !== "option" && h("span", { class: "record-actions" }, change));
 }
 
 export function settingsTab({ operate }) {
@@ -91,7 +107,10 @@ export function settingsTab({ operate }) {
     load: async () => ({ items: (await operate("GET", "admin/settings")).settings }),
   });
   list.reload();
-  return h("div", { class: "stacked" },
+  return h(
+    "div",
+    { class: "stacked" },
     h("p", { class: "hint" }, t("A change holds on all nodes at once, without a restart.")),
-    list.element);
+    list.element,
+  );
 }

@@ -30,22 +30,18 @@ const listTabs = () => [
 export function tabsView(store, operate, signal) {
   const { client } = store;
   const tabs = listTabs().filter(tab => !tab.forOperators || client.hello.operator);
-  const links = tabs.map(
-    ({ hash, label, badge }) => h("a", { href: hash }, label, badge?.(store, signal)));
+  const links = tabs.map(({ hash, label, badge }) => h("a", { href: hash }, label, badge?.(store, signal)));
   const panel = h("section", { class: "admin-panel" });
   let shown;
   function draw() {
     shown?.abort();
     shown = new AbortController();
     const open = tabs.find(({ hash }) => hash === location.hash) ?? tabs[0];
-    for (const link of links)
-      link.ariaCurrent = link.hash === open.hash ? "page" : null;
-    panel.replaceChildren(h("h2", {}, open.label),
-                          open.build({ client, store, operate, signal: shown.signal }));
+    for (const link of links) link.ariaCurrent = link.hash === open.hash ? "page" : null;
+    panel.replaceChildren(h("h2", {}, open.label), open.build({ client, store, operate, signal: shown.signal }));
   }
   signal.addEventListener("abort", () => shown.abort());
   addEventListener("hashchange", draw, { signal });
   draw();
-  return h("div", { class: "admin-tabs" },
-           h("nav", { "aria-label": t("Administration") }, links), panel);
+  return h("div", { class: "admin-tabs" }, h("nav", { "aria-label": t("Administration") }, links), panel);
 }

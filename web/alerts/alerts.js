@@ -45,8 +45,7 @@ export class Alerts {
       this.#closeTimer ??= setTimeout(() => this.#closeOutdated(), WAIT_MS);
     });
     signal.addEventListener("abort", () => this.#closeOutdated());
-    for (const name of ["click", "keydown"])
-      addEventListener(name, () => this.hasSound && chime.unlock(), { signal });
+    for (const name of ["click", "keydown"]) addEventListener(name, () => this.hasSound && chime.unlock(), { signal });
   }
 
   get isOn() {
@@ -66,10 +65,14 @@ export class Alerts {
     return this.#store.attempt(async () => {
       const mode = await this.#switchPushes();
       localStorage.setItem(MODE_KEY, mode);
-      this.#store.emit("problem", { text: mode === "no pushes"
-        ? t("Notifications are on, but only while this page is open.")
-        : mode === "on" ? t("Notifications on this device are on.")
-        : t("Notifications on this device are off.") });
+      this.#store.emit("problem", {
+        text:
+          mode === "no pushes"
+            ? t("Notifications are on, but only while this page is open.")
+            : mode === "on"
+              ? t("Notifications on this device are on.")
+              : t("Notifications on this device are off."),
+      });
     });
   }
 
@@ -81,9 +84,12 @@ export class Alerts {
 
   /** Whether they are off, although the person has not refused them. */
   async mayOffer() {
-    return this.#store.client.knows("push.register") && localStorage.getItem(MODE_KEY) !== "off"
-      && (globalThis.Notification?.permission ?? "denied") !== "denied"
-      && !await this.isSwitchedOn();
+    return (
+      this.#store.client.knows("push.register") &&
+      localStorage.getItem(MODE_KEY) !== "off" &&
+      (globalThis.Notification?.permission ?? "denied") !== "denied" &&
+      !(await this.isSwitchedOn())
+    );
   }
 
   /** Takes the whole way of a push, if this device gets pushes. */
@@ -93,7 +99,8 @@ export class Alerts {
         ? this.#show("Caucus", { tag: "test", body: t("Notifications work on this device.") })
         : this.#pushes.sendTest());
       this.#store.emit("problem", {
-        text: t("The test is on its way. If nothing appears, check your system's settings.") });
+        text: t("The test is on its way. If nothing appears, check your system's settings."),
+      });
     });
   }
 
@@ -106,13 +113,11 @@ export class Alerts {
   }
 
   async #switchPushes() {
-    if (this.#isOnWithoutPushes)
-      return "off";
+    if (this.#isOnWithoutPushes) return "off";
     try {
-      return await this.#pushes.toggle() ? "on" : "off";
+      return (await this.#pushes.toggle()) ? "on" : "off";
     } catch (error) {
-      if (!isAllowed())
-        throw error;
+      if (!isAllowed()) throw error;
       return "no pushes"; // some browsers have no push service
     }
   }
@@ -122,44 +127,52 @@ export class Alerts {
     const now = this.#store.client.nodeTime();
     if (this.#settings?.status !== status || this.#settings.until <= now)
       this.#settings = {
-        status, until: now + SETTINGS_LIFE_MS,
+        status,
+        until: now + SETTINGS_LIFE_MS,
         // After a lasting error, the server has no such settings.
-        answer: this.#store.client.persist("notifications.get", {})
-          .catch(error => ({ hide_text: error.retry })),
+        answer: this.#store.client.persist("notifications.get", {}).catch(error => ({ hide_text: error.retry })),
       };
     return this.#settings.answer;
   }
 
   #notifies(one, message) {
     const { blocks, client } = this.#store;
-    return client.status !== "busy" && !blocks.hasAuthorOf(message)
-      && one.attentionOf(message, client.nodeTime()) && this.#isUnread(dataOf(one, message));
+    return (
+      client.status !== "busy" &&
+      !blocks.hasAuthorOf(message) &&
+      one.attentionOf(message, client.nodeTime()) &&
+      this.#isUnread(dataOf(one, message))
+    );
   }
 
   #isUnread({ conv, seq, thread, cause }) {
     const { conversations, hasAllConversations } = this.#store.client;
     const one = conversations.get(conv);
-    if (!one)
-      return !hasAllConversations;
+    if (!one) return !hasAllConversations;
     const message = one.log.at(seq);
-    const isListed = [...one.mentioned, ...one.unreadReplies]
-      .some(unread => messageSeqOf(unread) === seq);
-    return message?.deleted === undefined && seq >= one.log.firstSeq
-      && (isListed || (thread ? one.log.head : one.read) < (cause ?? seq));
+    const isListed = [...one.mentioned, ...one.unreadReplies].some(unread => messageSeqOf(unread) === seq);
+    return (
+      message?.deleted === undefined &&
+      seq >= one.log.firstSeq &&
+      (isListed || (thread ? one.log.head : one.read) < (cause ?? seq))
+    );
   }
 
   /** What has come since the last visit was pushed then, and the list shows it. */
   #onMessages({ conversation: one, messages }) {
     const head = this.#firstHeads.get(one.conv) ?? 0;
-    this.#announce(one, messages.filter(message => (dataOf(one, message).cause ?? message.seq) > head));
+    this.#announce(
+      one,
+      messages.filter(message => (dataOf(one, message).cause ?? message.seq) > head),
+    );
   }
 
   #announce(one, messages) {
     const newest = messages.findLast(message => this.#notifies(one, message));
-    if (!newest)
-      return;
+    if (!newest) return;
     this.#store.profiles.load([newest.from]); // without waiting for it
-    if (!this.#waiting.has(one.conv)) // after an error, the title still has a count
+    if (!this.#waiting.has(one.conv))
+      // after an error, the title still has a count
       setTimeout(() => this.#notify(one).catch(() => {}), WAIT_MS);
     this.#waiting.set(one.conv, newest);
   }
@@ -174,19 +187,18 @@ export class Alerts {
     const store = this.#store;
     const waiting = this.#waiting.get(one.conv);
     this.#waiting.delete(one.conv);
-    if (store.isLooking && store.current === one && !waiting.thread_only)
-      return;
+    if (store.isLooking && store.current === one && !waiting.thread_only) return;
     const { paused, hide_text } = await this.#loadSettings();
     const message = one.log.at(waiting.seq) ?? waiting;
-    if (paused || this.#signal.aborted || !this.#notifies(one, message))
-      return;
-    if (this.hasSound)
-      chime.play();
+    if (paused || this.#signal.aborted || !this.#notifies(one, message)) return;
+    if (this.hasSound) chime.play();
     const text = hide_text ? t("New message") : store.summaryOf(message);
     if (this.isOn)
       await this.#show(store.titleOf(one), {
         body: one.kind === "group" ? authoredText(store.profiles.authorOf(message), text) : text,
-        tag: one.conv, data: dataOf(one, message), silent: !this.hasSound || chime.isUnlocked,
+        tag: one.conv,
+        data: dataOf(one, message),
+        silent: !this.hasSound || chime.isUnlocked,
       });
   }
 
@@ -194,11 +206,9 @@ export class Alerts {
   async #show(title, content) {
     const options = { ...content, renotify: true, icon: `${BASE}/icon-192.png` };
     // The worker must see it, or the push for the same message would sound again.
-    const own = !await this.#pushes.isOn().catch(() => false) && showInPage(title, options);
-    if (own)
-      this.#shown.set(options.tag, own);
-    else
-      await (await navigator.serviceWorker.getRegistration()).showNotification(title, options);
+    const own = !(await this.#pushes.isOn().catch(() => false)) && showInPage(title, options);
+    if (own) this.#shown.set(options.tag, own);
+    else await (await navigator.serviceWorker.getRegistration()).showNotification(title, options);
   }
 
   async #closeOutdated() {
@@ -206,8 +216,7 @@ export class Alerts {
     const pushed = isAllowed() ? await this.#pushes.listShown().catch(() => []) : [];
     for (const notification of [...this.#shown.values(), ...pushed]) {
       const { tag, data } = notification;
-      if (this.#signal.aborted
-          || (this.#store.client.state === "online" && data?.conv && !this.#isUnread(data))) {
+      if (this.#signal.aborted || (this.#store.client.state === "online" && data?.conv && !this.#isUnread(data))) {
         notification.close();
         this.#shown.delete(tag);
       }
@@ -218,19 +227,19 @@ export class Alerts {
 /** The `data` of a notification, as in push_worker.js. `cause` is a later entry that has
  * made the message news. */
 function dataOf({ conv, lastClose }, { seq, thread, thread_only }) {
-  return { conv, seq, thread: thread_only && thread,
-           cause: lastClose?.target === seq ? lastClose.seq : undefined };
+  return { conv, seq, thread: thread_only && thread, cause: lastClose?.target === seq ? lastClose.seq : undefined };
 }
 
 /** Returns null on phones, where only the service worker may show one. */
 function showInPage(title, options) {
   const { conv, thread } = options.data ?? {};
   try {
-    return Object.assign(new Notification(title, options), { onclick() {
-      focus();
-      if (conv)
-        location.hash = thread ? threadHashOf(conv, thread) : hashOf(conv);
-    } });
+    return Object.assign(new Notification(title, options), {
+      onclick() {
+        focus();
+        if (conv) location.hash = thread ? threadHashOf(conv, thread) : hashOf(conv);
+      },
+    });
   } catch {
     return null;
   }

@@ -13,12 +13,13 @@ export class Chime {
 
   /** Call this in a click: browsers allow sound only from then on. */
   unlock() {
-    if (this.#context || !globalThis.AudioContext)
-      return;
+    if (this.#context || !globalThis.AudioContext) return;
     this.#context = new AudioContext();
     // A running context keeps the speakers awake.
     this.#context.resume().then(
-      () => this.#isResting || this.#context.suspend(), () => {});
+      () => this.#isResting || this.#context.suspend(),
+      () => {},
+    );
   }
 
   get isUnlocked() {
@@ -30,19 +31,18 @@ export class Chime {
   }
 
   play() {
-    if (!this.#context || this.#isResting)
-      return;
+    if (!this.#context || this.#isResting) return;
     this.#playedAt = performance.now();
     this.#context.resume().catch(() => {}); // the device has no speakers
-    const notes = NOTES_HZ.map((frequency, i) =>
-      this.#playNote(frequency, this.#context.currentTime + i * STEP_S));
+    const notes = NOTES_HZ.map((frequency, i) => this.#playNote(frequency, this.#context.currentTime + i * STEP_S));
     notes.at(-1).onended = () => this.#context.suspend();
   }
 
   #playNote(frequency, start) {
     const note = new OscillatorNode(this.#context, { frequency });
     const volume = new GainNode(this.#context, { gain: 0 });
-    volume.gain.setValueAtTime(0, start)
+    volume.gain
+      .setValueAtTime(0, start)
       .linearRampToValueAtTime(VOLUME, start + 0.01)
       .exponentialRampToValueAtTime(0.001, start + FADE_S);
     note.connect(volume).connect(this.#context.destination);

@@ -17,8 +17,7 @@ const levels = () => ({
 /** At 1 at night, people mean the same day's morning by "tomorrow". */
 function nextMorning(now) {
   const date = new Date(now);
-  if (date.getHours() >= MORNING_HOUR / 2)
-    date.setDate(date.getDate() + 1);
+  if (date.getHours() >= MORNING_HOUR / 2) date.setDate(date.getDate() + 1);
   return date.setHours(MORNING_HOUR, 0, 0, 0);
 }
 
@@ -34,37 +33,35 @@ function itemsOf(store, alerts) {
   const now = Math.round(client.nodeTime());
   const hasEnd = one.notify?.until > now;
   const level = one.levelAt(now);
-  const choose = (wanted, until) => () => store.attempt(
-    () => client.setNotify(one.conv, wanted, { until }));
-  const items = Object.entries(levels()).map(([name, item]) => (
-    { ...item, checked: !hasEnd && name === level, run: choose(name) }));
-  if (hasEnd)
-    items.push({ icon: "clock", label: levelText(one, now), checked: true,
-                 run: () => {} });
+  const choose = (wanted, until) => () => store.attempt(() => client.setNotify(one.conv, wanted, { until }));
+  const items = Object.entries(levels()).map(([name, item]) => ({
+    ...item,
+    checked: !hasEnd && name === level,
+    run: choose(name),
+  }));
+  if (hasEnd) items.push({ icon: "clock", label: levelText(one, now), checked: true, run: () => {} });
   if (hasEnd || level !== "nothing")
-    items.push("-",
-      { icon: "clock", label: t("Silence for an hour"),
-        run: choose("nothing", now + HOUR_MS) },
-      { icon: "moon", label: t("Silence until tomorrow"),
-        run: choose("nothing", nextMorning(now)) });
-  if (!alerts.isOn)
-    items.push("-", { icon: "devices", label: t("Notify on this device"),
-                      run: () => alerts.toggle() });
+    items.push(
+      "-",
+      { icon: "clock", label: t("Silence for an hour"), run: choose("nothing", now + HOUR_MS) },
+      { icon: "moon", label: t("Silence until tomorrow"), run: choose("nothing", nextMorning(now)) },
+    );
+  if (!alerts.isOn) items.push("-", { icon: "devices", label: t("Notify on this device"), run: () => alerts.toggle() });
   return items;
 }
 
 /** Returns the button for the header of the open conversation. */
 export function levelButton(store, alerts) {
-  const button = iconButton("bell", t("Notifications"),
+  const button = iconButton(
+    "bell",
+    t("Notifications"),
     () => openMenu(button, t("Notifications"), itemsOf(store, alerts)),
-    { class: "icon-button level", "aria-haspopup": "menu" });
+    { class: "icon-button level", "aria-haspopup": "menu" },
+  );
   store.on("change", () => {
     const one = store.current;
-    const label
-      = one && t("Notifications: {level}",
-                 { level: levelText(one, store.client.nodeTime()) });
-    if (!one || label === button.title)
-      return;
+    const label = one && t("Notifications: {level}", { level: levelText(one, store.client.nodeTime()) });
+    if (!one || label === button.title) return;
     button.title = button.ariaLabel = label;
     button.replaceChildren(icon(store.levelOf(one) === "all" ? "bell" : "muted"));
   });

@@ -10,16 +10,26 @@ const ASKED_KEY = keyOf("notifications-offered");
 /** `signal` aborts when the login ends, and its pushes with it. */
 export function notificationOffer(store, alerts, signal) {
   const element = h("div", { class: "offer", role: "status" });
-  const answer = (label, action) => h("button", { type: "button", onClick: () => {
-    element.replaceChildren();
-    action?.();
-  } }, label);
+  const answer = (label, action) =>
+    h(
+      "button",
+      {
+        type: "button",
+        onClick: () => {
+          element.replaceChildren();
+          action?.();
+        },
+      },
+      label,
+    );
   store.on("messages", async () => {
-    if (localStorage.getItem(ASKED_KEY) || !store.isLooking || !await alerts.mayOffer())
-      return;
+    if (localStorage.getItem(ASKED_KEY) || !store.isLooking || !(await alerts.mayOffer())) return;
     localStorage.setItem(ASKED_KEY, "yes");
-    element.replaceChildren(h("span", {}, t("Get notified of new messages?")),
-      answer(t("Turn on"), () => alerts.toggle()), answer(t("No, thanks")));
+    element.replaceChildren(
+      h("span", {}, t("Get notified of new messages?")),
+      answer(t("Turn on"), () => alerts.toggle()),
+      answer(t("No, thanks")),
+    );
   });
   signal.addEventListener("abort", () => localStorage.removeItem(ASKED_KEY));
   return element;

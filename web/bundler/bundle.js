@@ -4,8 +4,7 @@
 // FOLDER.d for the build system.
 
 import { createHash } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync }
-  from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 
 import { nodeResolve } from "@rollup/plugin-node-resolve";
@@ -45,29 +44,44 @@ function hashOf(text) {
 }
 
 async function minify(text, options) {
-  return (await transform(
-    text, { minify: true, charset: "utf8", ...options })).code;
+  return (await transform(text, { minify: true, charset: "utf8", ...options })).code;
 }
 
 /** Makes one file of a module and its imports, and one more for each `import()`.
  * Returns their names, the module's own first. */
 async function bundleScript(path, entryFileNames, plugins = []) {
   const bundle = await rollup({
-    input: join(WEB, path), cache: parsedModules,
+    input: join(WEB, path),
+    cache: parsedModules,
     preserveEntrySignatures: "allow-extension",
-    plugins: [...plugins, emojiTable, lazyStyles, trimMarkdown, cataloguesPlugin(catalogues),
-              nodeResolve({ browser: true })],
+    plugins: [
+      ...plugins,
+      emojiTable,
+      lazyStyles,
+      trimMarkdown,
+      cataloguesPlugin(catalogues),
+      nodeResolve({ browser: true }),
+    ],
     onwarn(warning) {
-      if (warning.code !== "CIRCULAR_DEPENDENCY")
-        throw new Error(warning.message);
+      if (warning.code !== "CIRCULAR_DEPENDENCY") throw new Error(warning.message);
     },
   });
   parsedModules ??= bundle.cache;
   bundle.watchFiles.forEach(file => sources.add(file));
   const { output } = await bundle.generate({
-    entryFileNames, chunkFileNames: HASHED_SCRIPT, hashCharacters: "hex",
-    plugins: [{ name: "minify", renderChunk: code => minify(code, {
-      format: "esm", banner: "/*! Licences: licenses.txt */" }) }],
+    entryFileNames,
+    chunkFileNames: HASHED_SCRIPT,
+    hashCharacters: "hex",
+    plugins: [
+      {
+        name: "minify",
+        renderChunk: code =>
+          minify(code, {
+            format: "esm",
+            banner: "/*! Licences: licenses.txt */",
+          }),
+      },
+    ],
   });
   output.forEach(({ fileName, code }) => outputs.set(fileName, code));
   return output.map(({ fileName }) => fileName);
@@ -78,45 +92,50 @@ async function bundleScript(path, entryFileNames, plugins = []) {
 async function bundlePage(path) {
   const html = read(path);
   const scripts = await bundleScript(SCRIPT.exec(html)[1], HASHED_SCRIPT, [trimClient]);
-  const css = await minify(
-    [...html.matchAll(STYLE)].map(([, href]) => read(href)).join("\n"),
-    { loader: "css" });
+  const css = await minify([...html.matchAll(STYLE)].map(([, href]) => read(href)).join("\n"), { loader: "css" });
   const style = `${basename(path, ".html")}-${hashOf(css)}.css`;
   const icon = `data:image/svg+xml;base64,${read("favicon.svg", "base64")}`;
   outputs.set(style, css);
-  outputs.set(path, html.replace(STYLE, "").replace("favicon.svg", icon)
-    .replace(SCRIPT, `<link rel="stylesheet" href="${style}">\n`
-                     + `  <script type="module" src="${scripts[0]}">`));
+  outputs.set(
+    path,
+    html
+      .replace(STYLE, "")
+      .replace("favicon.svg", icon)
+      .replace(SCRIPT, `<link rel="stylesheet" href="${style}">\n` + `  <script type="module" src="${scripts[0]}">`),
+  );
   return [...scripts, style];
 }
 
 /** Defines the exports of i18n/worker.js, with the worker's own texts in all languages. */
 async function bundleWorkerTexts() {
   const keys = [...messages].filter(([, { files }]) => files.has("push_worker.js")).map(([key]) => key);
-  const bundle = await rollup({ input: join(WEB, "i18n/worker.js"),
-                                plugins: [cataloguesPlugin(catalogues, keys)] });
-  const { output: [{ code, exports }] } = await bundle.generate(
-    { format: "iife", name: "i18n", inlineDynamicImports: true });
+  const bundle = await rollup({ input: join(WEB, "i18n/worker.js"), plugins: [cataloguesPlugin(catalogues, keys)] });
+  const {
+    output: [{ code, exports }],
+  } = await bundle.generate({ format: "iife", name: "i18n", inlineDynamicImports: true });
   return `${await minify(code)}const { ${exports.join(", ")} } = i18n;\n`;
 }
 
 /** A page can have only one service worker, so ours is made of several scripts. */
 async function makeWorker(names) {
   const version = hashOf(outputs.get("index.html"));
-  const byLanguage = Object.fromEntries([...catalogues.keys()].map(
-    tag => [tag, names.find(name => name.startsWith(`catalogue.${tag}-`))]));
+  const byLanguage = Object.fromEntries(
+    [...catalogues.keys()].map(tag => [tag, names.find(name => name.startsWith(`catalogue.${tag}-`))]),
+  );
   const files = names.filter(name => !name.startsWith("catalogue."));
-  return [`const BUILD = ${JSON.stringify({ version, files, catalogues: byLanguage })};\n`,
-          await bundleWorkerTexts(), read("offline_worker.js"), read("push_worker.js")].join("\n");
+  return [
+    `const BUILD = ${JSON.stringify({ version, files, catalogues: byLanguage })};\n`,
+    await bundleWorkerTexts(),
+    read("offline_worker.js"),
+    read("push_worker.js"),
+  ].join("\n");
 }
 
 function readLicence(folder) {
   const file = readdirSync(join(WEB, folder)).find(name => /licen[cs]e/i.test(name));
-  if (file)
-    return read(join(folder, file));
+  if (file) return read(join(folder, file));
   const notice = MIT_NOTICES[basename(folder)];
-  if (!notice)
-    throw new Error(`${folder} has no licence file`);
+  if (!notice) throw new Error(`${folder} has no licence file`);
   return read("../LICENSE").replace(/^Copyright .*/m, notice); // ours is MIT too
 }
 
@@ -125,19 +144,16 @@ function collectLicences() {
   const { packages } = JSON.parse(read("package-lock.json"));
   const texts = Object.entries(packages)
     .filter(([folder, { dev }]) => folder && !dev)
-    .map(([folder, { version }]) =>
-      `${basename(folder)} ${version}\n\n${readLicence(folder)}`);
+    .map(([folder, { version }]) => `${basename(folder)} ${version}\n\n${readLicence(folder)}`);
   return [`Caucus\n\n${read("../LICENSE")}`, ...texts].join("\n----\n\n");
 }
 
 function writeOutputs(folder) {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  for (const [name, content] of outputs)
-    writeFileSync(join(folder, name), content);
+  for (const [name, content] of outputs) writeFileSync(join(folder, name), content);
   const paths = [`${join(folder, "index.html")}:`, ...sources];
-  writeFileSync(`${folder}.d`,
-                `${paths.map(path => path.replace(/[ #]/g, "\\$&")).join(" ")}\n`);
+  writeFileSync(`${folder}.d`, `${paths.map(path => path.replace(/[ #]/g, "\\$&")).join(" ")}\n`);
 }
 
 outputs.set("push_worker.js", await makeWorker(await bundlePage("index.html")));
@@ -147,6 +163,5 @@ await bundleScript("caucus.js", "caucus.js");
 await bundleScript("../clients/javascript/element.js", "element.js");
 outputs.set("licenses.txt", collectLicences());
 const icons = readdirSync(join(WEB, "icons")).map(name => `icons/${name}`);
-for (const path of ["app.webmanifest", "favicon.svg", ...icons])
-  outputs.set(basename(path), read(path, null));
+for (const path of ["app.webmanifest", "favicon.svg", ...icons]) outputs.set(basename(path), read(path, null));
 writeOutputs(resolve(process.argv[2]));

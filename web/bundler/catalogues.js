@@ -12,22 +12,25 @@ const PREFIX = "catalogue.";
 const SAMPLES = [...Array(200).keys(), 1_000_000];
 
 export function listPoFiles() {
-  return readdirSync(join(WEB, "locales")).filter(name => name.endsWith(".po")).sort()
+  return readdirSync(join(WEB, "locales"))
+    .filter(name => name.endsWith(".po"))
+    .sort()
     .map(name => `locales/${name}`);
 }
 
 /** Returns {headers, entries}. `entries` is a Map by key. */
 export function parsePo(text) {
   const { headers, translations } = po.parse(text);
-  const entries = Object.values(translations).flatMap(Object.values).filter(({ msgid }) => msgid);
+  const entries = Object.values(translations)
+    .flatMap(Object.values)
+    .filter(({ msgid }) => msgid);
   return { headers, entries: new Map(entries.map(entry => [keyOf(entry), entry])) };
 }
 
 /** gettext numbers the plural forms by a formula, and Intl names them. Returns [[name, number]]. */
 function matchPluralForms(tag, header) {
   const [, formula] = /\bplural=([n\d\s%<>=!&|?:()]+);?\s*$/.exec(header) ?? [];
-  if (!formula)
-    throw new Error(`the catalogue ${tag} has no valid Plural-Forms`);
+  if (!formula) throw new Error(`the catalogue ${tag} has no valid Plural-Forms`);
   const numberOf = new Function("n", `return Number(${formula});`);
   const rules = new Intl.PluralRules(tag);
   return [...new Map(SAMPLES.map(count => [rules.select(count), numberOf(count)]))];
@@ -48,11 +51,15 @@ export function compileCatalogue(tag, text, messages) {
   for (const [key, message] of messages) {
     const { msgstr = [], msgid_plural, comments } = entries.get(key) ?? {};
     const numbers = msgid_plural ? forms.map(([, number]) => number) : [0];
-    if (msgid_plural !== message.msgid_plural || comments?.flag?.includes("fuzzy")
-        || !numbers.every(number => msgstr[number]))
+    if (
+      msgid_plural !== message.msgid_plural ||
+      comments?.flag?.includes("fuzzy") ||
+      !numbers.every(number => msgstr[number])
+    )
       continue;
     numbers.forEach(number => checkPlaceholders(message, msgstr[number], tag));
-    catalogue[key] = !msgid_plural ? msgstr[0]
+    catalogue[key] = !msgid_plural
+      ? msgstr[0]
       : Object.fromEntries(forms.map(([name, number]) => [name, msgstr[number]]));
   }
   return catalogue;
@@ -60,26 +67,29 @@ export function compileCatalogue(tag, text, messages) {
 
 /** Returns a Map: tag -> catalogue. Weblate writes zh_Hans for the tag zh-Hans. */
 export function readCatalogues(messages, read) {
-  return new Map(listPoFiles().map(path => {
-    const tag = basename(path, ".po").replaceAll("_", "-");
-    return [tag, compileCatalogue(tag, read(path), messages)];
-  }));
+  return new Map(
+    listPoFiles().map(path => {
+      const tag = basename(path, ".po").replaceAll("_", "-");
+      return [tag, compileCatalogue(tag, read(path), messages)];
+    }),
+  );
 }
 
 /** A plugin for Rollup. With `keys`, the catalogues have only these messages. */
 export function cataloguesPlugin(catalogues, keys) {
   return {
     name: "catalogues",
-    resolveId: id => id.startsWith(PREFIX) ? `${id}.js` : null,
+    resolveId: id => (id.startsWith(PREFIX) ? `${id}.js` : null),
     load(id) {
       if (id === join(WEB, "i18n/catalogues.js"))
-        return `export const CATALOGUES = {${
-          [...catalogues.keys()].map(tag => `"${tag}": () => import("${PREFIX}${tag}")`)}};`;
-      if (!id.startsWith(PREFIX))
-        return null;
+        return `export const CATALOGUES = {${[...catalogues.keys()].map(
+          tag => `"${tag}": () => import("${PREFIX}${tag}")`,
+        )}};`;
+      if (!id.startsWith(PREFIX)) return null;
       const entries = Object.entries(catalogues.get(basename(id, ".js").slice(PREFIX.length)));
       return `export default ${JSON.stringify(
-        Object.fromEntries(entries.filter(([key]) => keys?.includes(key) ?? true)))};`;
+        Object.fromEntries(entries.filter(([key]) => keys?.includes(key) ?? true)),
+      )};`;
     },
   };
 }

@@ -6,14 +6,19 @@ import { writeFileSync } from "node:fs";
 
 import { CODE_LISTS, DATA, typedForm } from "./emoji_table.js";
 
-const escape = emoji => [...emoji].map(
-  character => `\\U${character.codePointAt(0).toString(16).padStart(8, "0")}`).join("");
+const escape = emoji =>
+  [...emoji].map(character => `\\U${character.codePointAt(0).toString(16).padStart(8, "0")}`).join("");
 
 // Unlike the page's table, this one has the skin tones and the newest emoji.
 const rows = new Map();
 for (const list of CODE_LISTS)
   for (const { emoji, hexcode } of DATA)
     for (const code of [list[hexcode] ?? []].flat())
-      if (!rows.has(code))
-        rows.set(code, `{"${code}", "${escape(typedForm(emoji))}"},\n`);
-writeFileSync(process.argv[2], [...rows.keys()].sort().map(code => rows.get(code)).join(""));
+      if (!rows.has(code)) rows.set(code, `{"${code}", "${escape(typedForm(emoji))}"},\n`);
+writeFileSync(
+  process.argv[2],
+  [...rows.keys()]
+    .sort()
+    .map(code => rows.get(code))
+    .join(""),
+);

@@ -6,8 +6,7 @@ import { transform } from "esbuild";
 export const lazyStyles = {
   name: "lazy-styles",
   async transform(css, id) {
-    if (!id.endsWith(".css"))
-      return null;
+    if (!id.endsWith(".css")) return null;
     const { code } = await transform(css, { loader: "css", minify: true, charset: "utf8" });
     return `const sheet = new CSSStyleSheet();
             sheet.replaceSync(${JSON.stringify(code)});

@@ -8,11 +8,14 @@ import { parseAst } from "rollup/parseAst";
 
 export const WEB = fileURLToPath(new URL("..", import.meta.url));
 /** The meaning of each function's first arguments, in gettext's terms. */
-const ARGUMENTS = new Map([["t", ["msgid"]], ["tc", ["msgctxt", "msgid"]],
-                           ["tn", ["msgid", "msgid_plural"]]]);
+const ARGUMENTS = new Map([
+  ["t", ["msgid"]],
+  ["tc", ["msgctxt", "msgid"]],
+  ["tn", ["msgid", "msgid_plural"]],
+]);
 
 /** The key of a message in a catalogue. */
-export const keyOf = ({ msgctxt, msgid }) => msgctxt ? `${msgctxt}\x04${msgid}` : msgid;
+export const keyOf = ({ msgctxt, msgid }) => (msgctxt ? `${msgctxt}\x04${msgid}` : msgid);
 
 export const placeholdersOf = text => text.match(/\{\w+\}/g) ?? [];
 
@@ -20,57 +23,52 @@ export const isTranslation = node => node.type === "CallExpression" && ARGUMENTS
 
 /** The page's own scripts, without the links to the client. */
 function listScripts(folder = "") {
-  return readdirSync(join(WEB, folder), { withFileTypes: true }).flatMap(entry => {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory())
-      return ["node_modules", "bundler"].includes(path) ? [] : listScripts(path);
-    return entry.isFile() && path.endsWith(".js") ? path : [];
-  }).sort();
+  return readdirSync(join(WEB, folder), { withFileTypes: true })
+    .flatMap(entry => {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory()) return ["node_modules", "bundler"].includes(path) ? [] : listScripts(path);
+      return entry.isFile() && path.endsWith(".js") ? path : [];
+    })
+    .sort();
 }
 
 function walk(node, ancestors, visit) {
   visit(node, ancestors);
   ancestors.push(node);
-  for (const child of Object.values(node).flat())
-    if (child?.type)
-      walk(child, ancestors, visit);
+  for (const child of Object.values(node).flat()) if (child?.type) walk(child, ancestors, visit);
   ancestors.pop();
 }
 
 /** Calls `visit(node, ancestors, file)` for each node of each script's syntax tree. */
 export function visitScripts(visit) {
   for (const file of listScripts())
-    walk(parseAst(readFileSync(join(WEB, file), "utf8")), [],
-         (node, ancestors) => visit(node, ancestors, file));
+    walk(parseAst(readFileSync(join(WEB, file), "utf8")), [], (node, ancestors) => visit(node, ancestors, file));
 }
 
 function readLiteral(node, file) {
-  if (node?.operator === "+")
-    return readLiteral(node.left, file) + readLiteral(node.right, file);
-  if (typeof node?.value !== "string")
-    throw new Error(`${file}: a text to translate must be a string literal`);
+  if (node?.operator === "+") return readLiteral(node.left, file) + readLiteral(node.right, file);
+  if (typeof node?.value !== "string") throw new Error(`${file}: a text to translate must be a string literal`);
   return node.value;
 }
 
 function checkValues(call, { msgid, msgid_plural = "" }, file) {
   const values = call.arguments[call.callee.name === "tn" ? 3 : ARGUMENTS.get(call.callee.name).length];
-  if (values && !values.properties)
-    return; // a variable
+  if (values && !values.properties) return; // a variable
   const given = (values?.properties ?? []).map(({ key }) => `{${key?.name}}`);
-  const missing = placeholdersOf(msgid + msgid_plural)
-    .find(name => !given.includes(name) && !(msgid_plural && name === "{count}"));
-  if (missing)
-    throw new Error(`${file}: "${msgid}" gets no value for ${missing}`);
+  const missing = placeholdersOf(msgid + msgid_plural).find(
+    name => !given.includes(name) && !(msgid_plural && name === "{count}"),
+  );
+  if (missing) throw new Error(`${file}: "${msgid}" gets no value for ${missing}`);
 }
 
 /** Returns a Map: key -> {msgctxt, msgid, msgid_plural, files}. */
 export function extractMessages() {
   const messages = new Map();
   visitScripts((node, ancestors, file) => {
-    if (!isTranslation(node))
-      return;
-    const message = Object.fromEntries(ARGUMENTS.get(node.callee.name).map(
-      (name, index) => [name, readLiteral(node.arguments[index], file)]));
+    if (!isTranslation(node)) return;
+    const message = Object.fromEntries(
+      ARGUMENTS.get(node.callee.name).map((name, index) => [name, readLiteral(node.arguments[index], file)]),
+    );
     if (!ancestors.some(one => /Function/.test(one.type) || one.static === false))
       throw new Error(`${file}: "${message.msgid}" is translated at import, before the language is known`);
     checkValues(node, message, file);

@@ -9,12 +9,10 @@ export const trimClient = {
   name: "trim-client",
   // Not `transform`: the cache would pass its result on to the public caucus.js.
   load(id) {
-    if (!id.endsWith("/clients/javascript/caucus.js"))
-      return null;
+    if (!id.endsWith("/clients/javascript/caucus.js")) return null;
     this.addWatchFile(id);
     const code = readFileSync(id, "utf8");
-    if (!STREAM_METHOD.test(code))
-      this.error("caucus.js has changed: the method `stream` was not found");
+    if (!STREAM_METHOD.test(code)) this.error("caucus.js has changed: the method `stream` was not found");
     return code.replace(STREAM_METHOD, "");
   },
 };

@@ -4,17 +4,18 @@
 /** What takes the place of each library's import. */
 const REPLACEMENTS = {
   // The rule "entity" is off. In a link's target, XML's five are enough, such as &amp;.
-  "entities": 'import { decodeXML as decodeHTMLStrict } from "entities";',
+  entities: 'import { decodeXML as decodeHTMLStrict } from "entities";',
   // The rule "linkify" is off.
   "linkify-it": "class LinkifyIt {}",
   // We have our own normalizeLink and normalizeLinkText.
-  "mdurl": "const mdurl = {};",
+  mdurl: "const mdurl = {};",
   "punycode.js": "const punycode = {};",
 };
 
 export const trimMarkdown = {
   name: "trim-markdown",
-  transform: (code, id) => id.endsWith("markdown-it.mjs")
-    ? code.replace(/^import .* from "(.*)";$/gm, (line, name) => REPLACEMENTS[name] ?? line)
-    : null,
+  transform: (code, id) =>
+    id.endsWith("markdown-it.mjs")
+      ? code.replace(/^import .* from "(.*)";$/gm, (line, name) => REPLACEMENTS[name] ?? line)
+      : null,
 };

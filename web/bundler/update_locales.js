@@ -24,28 +24,35 @@ function formatPo(headers, translations) {
   const entries = [...messages].map(([key, { files, ...message }]) => {
     const known = translations?.get(key);
     const flag = placeholdersOf(message.msgid).length > 0 ? "python-brace-format" : "";
-    return [key, known && known.msgid_plural === message.msgid_plural ? known
-      : { ...message, msgstr: Array(message.msgid_plural ? forms : 1).fill(""),
-          comments: { flag, reference: translations ? "" : [...files].join("\n") } }];
+    return [
+      key,
+      known && known.msgid_plural === message.msgid_plural
+        ? known
+        : {
+            ...message,
+            msgstr: Array(message.msgid_plural ? forms : 1).fill(""),
+            comments: { flag, reference: translations ? "" : [...files].join("\n") },
+          },
+    ];
   });
   const table = { headers, translations: { "": Object.fromEntries(entries) } };
   return `${po.compile(table, { foldLength: 0 })}\n`;
 }
 
 function update(path, text) {
-  if (process.argv[2] !== "--check")
-    return writeFileSync(join(WEB, path), text);
+  if (process.argv[2] !== "--check") return writeFileSync(join(WEB, path), text);
   console.error(`web/${path} is out of date; run: ./dev generate`);
   process.exitCode = 1;
 }
 
 const template = formatPo(TEMPLATE_HEADERS);
-if (template !== read(TEMPLATE))
-  update(TEMPLATE, template);
+if (template !== read(TEMPLATE)) update(TEMPLATE, template);
 for (const path of listPoFiles()) {
   const { headers, entries } = parsePo(read(path));
   // Each editor folds lines in its own way, so only the messages are compared.
-  if (entries.size !== messages.size || [...messages].some(([key, { msgid_plural }]) =>
-    !entries.has(key) || entries.get(key).msgid_plural !== msgid_plural))
+  if (
+    entries.size !== messages.size ||
+    [...messages].some(([key, { msgid_plural }]) => !entries.has(key) || entries.get(key).msgid_plural !== msgid_plural)
+  )
     update(path, formatPo(headers, entries));
 }

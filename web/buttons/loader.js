@@ -6,10 +6,13 @@ const load = () => import("./buttons.js");
 /** The buttons of a message, up to date. Undefined if it has none, or while they load. */
 export function buttonsOf(message, context) {
   if (message.actions && !loaded)
-    load().then(module => {
-      loaded = module;
-      context.store.changed();
-    }, () => {}); // the next draw tries again
+    load().then(
+      module => {
+        loaded = module;
+        context.store.changed();
+      },
+      () => {},
+    ); // the next draw tries again
   return message.actions && loaded?.drawButtons(message, context);
 }
 

@@ -16,8 +16,11 @@ function optionFields() {
   const element = h("div", { class: "poll-options" });
   function addField() {
     const input = h("input", {
-      maxlength: LABEL_LENGTH_MAX, autocomplete: "off", dir: "auto",
-      onInput: () => input === inputs.at(-1) && inputs.length < OPTIONS_MAX && addField() });
+      maxlength: LABEL_LENGTH_MAX,
+      autocomplete: "off",
+      dir: "auto",
+      onInput: () => input === inputs.at(-1) && inputs.length < OPTIONS_MAX && addField(),
+    });
     inputs.push(input);
     element.append(field(t("Option {number}", { number: inputs.length }), input));
   }
@@ -28,24 +31,31 @@ function optionFields() {
 
 export function showPollDialog(store) {
   const { conv } = store.current;
-  const question = h("input", { maxlength: QUESTION_LENGTH_MAX, autocomplete: "off", dir: "auto",
-                                autofocus: true });
+  const question = h("input", { maxlength: QUESTION_LENGTH_MAX, autocomplete: "off", dir: "auto", autofocus: true });
   const options = optionFields();
   const cids = new Map(); // so that a second attempt never makes a second poll
   async function send() {
     const text = question.value.trim();
     const labels = [...new Set(options.labels())];
-    if (!text || labels.length < 2)
-      throw new Error(t("A poll needs a question and two different options."));
+    if (!text || labels.length < 2) throw new Error(t("A poll needs a question and two different options."));
     const content = JSON.stringify([text, labels]);
     cids.set(content, cids.get(content) ?? randomId());
     // Not through the outbox: after a refusal, the dialog still has all options.
     await store.client.persist("msg.send", {
-      conv, cid: cids.get(content), body: { text },
-      actions: labels.map((label, i) => ({ id: String(i + 1), label })) });
+      conv,
+      cid: cids.get(content),
+      body: { text },
+      actions: labels.map((label, i) => ({ id: String(i + 1), label })),
+    });
     dialog.close();
   }
-  const dialog = showDialog(t("New poll"), actionForm(
-    { button: t("Send the poll"), action: send }, field(t("Question"), question), options.element,
-    h("p", { class: "hint" }, t("Each person has one vote. Votes are not secret."))));
+  const dialog = showDialog(
+    t("New poll"),
+    actionForm(
+      { button: t("Send the poll"), action: send },
+      field(t("Question"), question),
+      options.element,
+      h("p", { class: "hint" }, t("Each person has one vote. Votes are not secret.")),
+    ),
+  );
 }

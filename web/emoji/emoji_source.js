@@ -9,9 +9,11 @@ const SUGGESTIONS_MAX = 6;
 
 function optionOf({ emoji, label, codes }, typed) {
   const code = codes.find(known => known.startsWith(typed)) ?? codes[0];
-  return { text: emoji, onPick: () => rememberEmoji(emoji),
-           label: [h("span", { class: "suggested-emoji" }, emoji),
-                   h("span", {}, code ? `:${code}:` : label)] };
+  return {
+    text: emoji,
+    onPick: () => rememberEmoji(emoji),
+    label: [h("span", { class: "suggested-emoji" }, emoji), h("span", {}, code ? `:${code}:` : label)],
+  };
 }
 
 /** `onChange()`: the emoji have been loaded. */
@@ -20,19 +22,21 @@ export function emojiSource(onChange) {
   let loading = null;
   return (text, caret) => {
     const { start, code, isClosed } = codeAt(text, caret) ?? {};
-    if (!code)
-      return null;
+    if (!code) return null;
     loading ??= loadEmoji().then(loaded => {
       table = loaded;
-      if (table.length > 0)
-        onChange();
-      else
-        loading = null; // the next key tries again
+      if (table.length > 0) onChange();
+      else loading = null; // the next key tries again
     });
-    const found = isClosed ? table.filter(({ codes }) => codes.includes(code))
+    const found = isClosed
+      ? table.filter(({ codes }) => codes.includes(code))
       : searchEmoji(table, code).slice(0, SUGGESTIONS_MAX);
-    return { start, options: found.map(entry => optionOf(entry, code)),
-             title: t("Suggested emoji"), summary: tn("{count} emoji", "{count} emoji", found.length),
-             isComplete: isClosed };
+    return {
+      start,
+      options: found.map(entry => optionOf(entry, code)),
+      title: t("Suggested emoji"),
+      summary: tn("{count} emoji", "{count} emoji", found.length),
+      isComplete: isClosed,
+    };
   };
 }

@@ -9,13 +9,20 @@ import { searchEmoji } from "./search.js";
 import { loadEmoji, recentEmoji, rememberEmoji } from "./table.js";
 
 /** By Unicode's numbers. */
-const emojiGroups = () => new Map([
-  [0, ["😀", t("Smileys")]], [1, ["👋", tc("emoji", "People")]], [3, ["🐻", t("Nature")]],
-  [4, ["🍎", t("Food and drink")]], [5, ["🚗", t("Travel")]], [6, ["⚽", t("Activities")]],
-  [7, ["💡", t("Objects")]], [8, ["🔣", t("Symbols")]], [9, ["🏁", t("Flags")]]]);
+const emojiGroups = () =>
+  new Map([
+    [0, ["😀", t("Smileys")]],
+    [1, ["👋", tc("emoji", "People")]],
+    [3, ["🐻", t("Nature")]],
+    [4, ["🍎", t("Food and drink")]],
+    [5, ["🚗", t("Travel")]],
+    [6, ["⚽", t("Activities")]],
+    [7, ["💡", t("Objects")]],
+    [8, ["🔣", t("Symbols")]],
+    [9, ["🏁", t("Flags")]],
+  ]);
 const COLUMNS = 8; // as in emoji.css
-const STEPS = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -COLUMNS,
-                ArrowDown: COLUMNS };
+const STEPS = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -COLUMNS, ArrowDown: COLUMNS };
 const RESULTS_MAX = 96;
 const GAP = 8;
 
@@ -24,31 +31,53 @@ export class EmojiPicker {
   #group = 0;
   #onPick;
   #search = h("input", {
-    type: "search", class: "filter", placeholder: t("Search"), maxlength: 64,
-    "aria-label": t("Search emoji"), onInput: () => this.#draw(),
-    onKeydown: event => this.#onSearchKey(event) });
-  #groups = arrowKeys(h("div", {
-    class: "emoji-groups", role: "toolbar", "aria-label": t("Groups of emoji") }));
-  #results = h("div", { class: "emoji-results",
-                        onKeydown: event => this.#onGridKey(event) });
+    type: "search",
+    class: "filter",
+    placeholder: t("Search"),
+    maxlength: 64,
+    "aria-label": t("Search emoji"),
+    onInput: () => this.#draw(),
+    onKeydown: event => this.#onSearchKey(event),
+  });
+  #groups = arrowKeys(
+    h("div", {
+      class: "emoji-groups",
+      role: "toolbar",
+      "aria-label": t("Groups of emoji"),
+    }),
+  );
+  #results = h("div", { class: "emoji-results", onKeydown: event => this.#onGridKey(event) });
   #status = h("p", { class: "hint", role: "status" });
 
   /** `button` opens and closes it. `onPick(emoji)` is called after it has closed.
    * `anchor`: the element to appear at. */
   constructor(button, { onPick, anchor = button }) {
     this.#onPick = onPick;
-    this.#groups.append(...[...emojiGroups()].map(([group, [emoji, name]]) =>
-      h("button", { type: "button", title: name, "aria-label": name, value: group,
-                    onClick: () => this.#showGroup(group) }, emoji)));
-    this.element = h("div", {
-      class: "emoji-picker", popover: "auto", role: "dialog",
-      "aria-label": t("Emoji"),
-      onBeforetoggle: ({ newState }) => newState === "open"
-        && this.#prepare(anchor),
-      // Escape closes only the picker, and not a panel around it.
-      onKeydown: event => event.key === "Escape" && event.stopPropagation(),
-    }, h("div", { class: "filter-box" }, icon("search"), this.#search),
-       this.#status, this.#results, this.#groups);
+    this.#groups.append(
+      ...[...emojiGroups()].map(([group, [emoji, name]]) =>
+        h(
+          "button",
+          { type: "button", title: name, "aria-label": name, value: group, onClick: () => this.#showGroup(group) },
+          emoji,
+        ),
+      ),
+    );
+    this.element = h(
+      "div",
+      {
+        class: "emoji-picker",
+        popover: "auto",
+        role: "dialog",
+        "aria-label": t("Emoji"),
+        onBeforetoggle: ({ newState }) => newState === "open" && this.#prepare(anchor),
+        // Escape closes only the picker, and not a panel around it.
+        onKeydown: event => event.key === "Escape" && event.stopPropagation(),
+      },
+      h("div", { class: "filter-box" }, icon("search"), this.#search),
+      this.#status,
+      this.#results,
+      this.#groups,
+    );
     button.popoverTargetElement = this.element;
     button.ariaHasPopup = "dialog";
   }
@@ -61,8 +90,7 @@ export class EmojiPicker {
     // A phone's keyboard would cover half of the picker.
     this.#search.autofocus = !isTouchScreen();
     this.#showGroup(0);
-    if (this.#table?.length)
-      return;
+    if (this.#table?.length) return;
     this.#table = await loadEmoji();
     this.#draw();
   }
@@ -76,62 +104,73 @@ export class EmojiPicker {
   /** Returns [[title, entries]]. */
   #findSections(query) {
     const table = this.#table ?? [];
-    if (query)
-      return [[t("Results"), searchEmoji(table, query).slice(0, RESULTS_MAX)]];
-    const recent = this.#group !== 0 ? [] : recentEmoji()
-      .flatMap(used => table.find(({ emoji }) => emoji === used) ?? []);
-    return [[t("Recent"), recent], [emojiGroups().get(this.#group)[1],
-      table.filter(({ group }) => group === this.#group)]];
+    if (query) return [[t("Results"), searchEmoji(table, query).slice(0, RESULTS_MAX)]];
+    const recent =
+      this.#group !== 0 ? [] : recentEmoji().flatMap(used => table.find(({ emoji }) => emoji === used) ?? []);
+    return [
+      [t("Recent"), recent],
+      [emojiGroups().get(this.#group)[1], table.filter(({ group }) => group === this.#group)],
+    ];
   }
 
   #draw() {
     const query = this.#search.value.trim();
-    const sections = this.#findSections(query)
-      .filter(([, entries]) => entries.length > 0);
-    this.#results.replaceChildren(
-      ...sections.map(section => this.#buildSection(...section)));
+    const sections = this.#findSections(query).filter(([, entries]) => entries.length > 0);
+    this.#results.replaceChildren(...sections.map(section => this.#buildSection(...section)));
     this.#results.scrollTop = 0;
-    this.#status.textContent = sections.length > 0 ? ""
-      : !this.#table ? t("Loading…") : this.#table.length > 0 ? t("No emoji found.")
-      : t("The emoji could not be loaded. Reload the page.");
+    this.#status.textContent =
+      sections.length > 0
+        ? ""
+        : !this.#table
+          ? t("Loading…")
+          : this.#table.length > 0
+            ? t("No emoji found.")
+            : t("The emoji could not be loaded. Reload the page.");
     for (const button of this.#groups.children)
       button.ariaPressed = String(!query && Number(button.value) === this.#group);
   }
 
   #buildSection(title, entries) {
-    return h("div", { class: "emoji-grid", role: "group", "aria-label": title },
+    return h(
+      "div",
+      { class: "emoji-grid", role: "group", "aria-label": title },
       h("span", { "aria-hidden": "true" }, title),
-      entries.map(({ emoji, label, codes }, i) => h("button", {
-        type: "button", tabindex: i === 0 ? 0 : -1, "aria-label": label,
-        title: codes.length > 0 && `:${codes[0]}:`,
-        onClick: () => {
-          rememberEmoji(emoji);
-          this.element.hidePopover();
-          this.#onPick(emoji);
-        },
-      }, emoji)));
+      entries.map(({ emoji, label, codes }, i) =>
+        h(
+          "button",
+          {
+            type: "button",
+            tabindex: i === 0 ? 0 : -1,
+            "aria-label": label,
+            title: codes.length > 0 && `:${codes[0]}:`,
+            onClick: () => {
+              rememberEmoji(emoji);
+              this.element.hidePopover();
+              this.#onPick(emoji);
+            },
+          },
+          emoji,
+        ),
+      ),
+    );
   }
 
   #onSearchKey(event) {
-    if (isComposing(event) || !["Enter", "ArrowDown"].includes(event.key))
-      return;
+    if (isComposing(event) || !["Enter", "ArrowDown"].includes(event.key)) return;
     event.preventDefault(); // Enter would send the composer's form
     const first = this.#results.querySelector("button");
-    if (event.key === "Enter")
-      first?.click();
-    else
-      first?.focus();
+    if (event.key === "Enter") first?.click();
+    else first?.focus();
   }
 
   #onGridKey(event) {
     const step = STEPS[logicalKey(event)];
     const grid = event.target.closest(".emoji-grid");
-    if (!step || !grid)
-      return;
+    if (!step || !grid) return;
     event.preventDefault();
     const buttons = [...grid.querySelectorAll("button")];
-    const beyond = step < 0 ? grid.previousSibling?.lastChild ?? this.#search
-      : grid.nextSibling?.querySelector("button");
+    const beyond =
+      step < 0 ? (grid.previousSibling?.lastChild ?? this.#search) : grid.nextSibling?.querySelector("button");
     (buttons[buttons.indexOf(event.target) + step] ?? beyond)?.focus();
   }
 }

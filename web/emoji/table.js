@@ -11,13 +11,16 @@ let loading = null;
 /** Returns [{emoji, label, group, codes, tags}], or none if it cannot be loaded. Then
  * the next call tries again. */
 export function loadEmoji() {
-  loading ??= import("emoji-table").then(({ default: table }) => {
-    takeCodes(table);
-    return table;
-  }, () => {
-    loading = null;
-    return [];
-  });
+  loading ??= import("emoji-table").then(
+    ({ default: table }) => {
+      takeCodes(table);
+      return table;
+    },
+    () => {
+      loading = null;
+      return [];
+    },
+  );
   return loading;
 }
 
@@ -27,11 +30,12 @@ const CODES = /(?<![\p{Cased}\d:/=])(?::[a-z\d_+-]{1,60}:)+(?![\p{Cased}\d:])/gu
 let emojiByCode = new Map();
 let announceCodes;
 /** Resolves when texts must be drawn again, because their codes are now known. */
-export const codesLoaded = new Promise(resolve => { announceCodes = resolve; });
+export const codesLoaded = new Promise(resolve => {
+  announceCodes = resolve;
+});
 
 export function takeCodes(table) {
-  emojiByCode = new Map(
-    table.flatMap(({ emoji, codes }) => codes.map(code => [`:${code}:`, emoji])));
+  emojiByCode = new Map(table.flatMap(({ emoji, codes }) => codes.map(code => [`:${code}:`, emoji])));
   announceCodes();
 }
 
@@ -42,8 +46,7 @@ export function hasCodes() {
 /** Turns :tada: into 🎉. The first code loads the table, and stays until then. */
 export function replaceEmojiCodes(text) {
   return text.replace(CODES, codes => {
-    if (!hasCodes())
-      loadEmoji();
+    if (!hasCodes()) loadEmoji();
     return codes.replace(/:.+?:/g, code => emojiByCode.get(code) ?? code);
   });
 }

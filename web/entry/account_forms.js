@@ -21,14 +21,19 @@ const newId = () => ({
 function tidy(input) {
   const plain = input.value.normalize("NFKC").trim();
   const value = input.pattern === newId().pattern ? plain.toLowerCase() : plain;
-  if (value !== input.value)
-    input.value = value;
+  if (value !== input.value) input.value = value;
 }
 
 function usernameInput(attributes) {
   return h("input", {
-    id: "user", name: "user", autocomplete: "username", required: true,
-    maxlength: 64, spellcheck: "false", autocapitalize: "none", ...attributes,
+    id: "user",
+    name: "user",
+    autocomplete: "username",
+    required: true,
+    maxlength: 64,
+    spellcheck: "false",
+    autocapitalize: "none",
+    ...attributes,
   });
 }
 
@@ -36,10 +41,13 @@ function usernameInput(attributes) {
 function nameInput(user) {
   let suggested = "";
   return h("input", {
-    id: "name", name: "name", autocomplete: "name", maxlength: 64, dir: "auto",
+    id: "name",
+    name: "name",
+    autocomplete: "name",
+    maxlength: 64,
+    dir: "auto",
     onInput: ({ target }) => {
-      if (user.value === suggested || user.value === "")
-        user.value = suggested = suggestUsername(target.value);
+      if (user.value === suggested || user.value === "") user.value = suggested = suggestUsername(target.value);
     },
   });
 }
@@ -53,8 +61,7 @@ async function logInAs(typed, password) {
   try {
     return await login(name, password);
   } catch (error) {
-    if (error.code !== "bad_credentials" || name === name.toLowerCase())
-      throw error;
+    if (error.code !== "bad_credentials" || name === name.toLowerCase()) throw error;
     return login(name.toLowerCase(), password);
   }
 }
@@ -63,14 +70,16 @@ async function logInAs(typed, password) {
 export function loginForm({ onSession, button, user: known, notice }) {
   const user = usernameInput({ ".value": known ?? "" });
   const password = passwordField(t("Password"), { isNew: false });
-  const action = async () =>
-    onSession(await logInAs(user.value, password.input.value));
-  const form = actionForm({ button, action, notice },
-                          field(t("Username"), user), password.element);
-  form.append(h("details", { class: "forgotten" },
-                h("summary", {}, t("Forgot your password?")),
-                h("p", {}, t("Ask an admin of this server for a reset link. "
-                  + "It lets you choose a new password."))));
+  const action = async () => onSession(await logInAs(user.value, password.input.value));
+  const form = actionForm({ button, action, notice }, field(t("Username"), user), password.element);
+  form.append(
+    h(
+      "details",
+      { class: "forgotten" },
+      h("summary", {}, t("Forgot your password?")),
+      h("p", {}, t("Ask an admin of this server for a reset link. " + "It lets you choose a new password.")),
+    ),
+  );
   return form;
 }
 
@@ -80,12 +89,18 @@ export function loginForm({ onSession, button, user: known, notice }) {
 export function registerForm({ onSession, button, link = {}, activation }) {
   const user = usernameInput({
     onInput: event => event.isComposing || tidy(event.target),
-    onChange: event => tidy(event.target) });
+    onChange: event => tidy(event.target),
+  });
   const name = nameInput(user);
   const password = passwordField(t("Password"), { isNew: true });
   const invited = h("input", {
-    id: "activation", autocomplete: "off", spellcheck: "false", required: true,
-    autocapitalize: "none", ".value": activation, onInput: followActivation,
+    id: "activation",
+    autocomplete: "off",
+    spellcheck: "false",
+    required: true,
+    autocapitalize: "none",
+    ".value": activation,
+    onInput: followActivation,
   });
   let account = null;
 
@@ -95,23 +110,30 @@ export function registerForm({ onSession, button, link = {}, activation }) {
     Object.assign(user, id ? { ...anyId(), value: id } : newId());
     name.required = !id;
     const [hash] = /#i=\S+/.exec(invited.value) ?? [];
-    if (hash) // an installed app has no address bar to paste it into
+    if (hash)
+      // an installed app has no address bar to paste it into
       location.hash = hash;
   }
 
   async function action() {
-    if (account?.user !== user.value) // else only the login has failed
+    if (account?.user !== user.value)
+      // else only the login has failed
       account = await register({
-        user: user.value, password: password.input.value, ...link,
-        name: name.value.trim(), activation: activationOf(invited.value) });
+        user: user.value,
+        password: password.input.value,
+        ...link,
+        name: name.value.trim(),
+        activation: activationOf(invited.value),
+      });
     await onSession(await login(user.value, password.input.value), account.conv);
   }
 
   followActivation();
   return actionForm(
-    { button, action }, activation !== undefined
-      && field(t("Activation link"), invited, t("Paste the link that you were sent.")),
+    { button, action },
+    activation !== undefined && field(t("Activation link"), invited, t("Paste the link that you were sent.")),
     field(t("Your name"), name),
     field(t("Username"), user, t("You log in with it. It cannot be changed.")),
-    password.element);
+    password.element,
+  );
 }

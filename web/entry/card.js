@@ -11,14 +11,17 @@ export function card(...children) {
 
 /** A card under the name of `server`. */
 export function serverCard(server, ...children) {
-  return h("main", { class: "login" },
-           h("section", { class: "login-card" },
-             h("div", { class: "brand" },
-               logo(44),
-               h("bdi", {}, serverName(server))),
-             ...children),
-           h("p", { class: "login-foot" },
-             t("A message marked as sent is safely on disk.")));
+  return h(
+    "main",
+    { class: "login" },
+    h(
+      "section",
+      { class: "login-card" },
+      h("div", { class: "brand" }, logo(44), h("bdi", {}, serverName(server))),
+      ...children,
+    ),
+    h("p", { class: "login-foot" }, t("A message marked as sent is safely on disk.")),
+  );
 }
 
 export function heading(title, lead) {
@@ -33,20 +36,36 @@ export function messageCard(title, text, action, button = t("Continue")) {
 /** Returns {input, element}. */
 export function passwordField(label, { isNew }) {
   const input = h("input", {
-    id: "password", name: "password", type: "password", required: true,
-    minlength: isNew && 8, maxlength: 256,
+    id: "password",
+    name: "password",
+    type: "password",
+    required: true,
+    minlength: isNew && 8,
+    maxlength: 256,
     autocomplete: isNew ? "new-password" : "current-password",
   });
-  const reveal = h("button", {
-    type: "button", class: "reveal", "aria-label": t("Show password"),
-    "aria-pressed": "false",
-    onClick: () => {
-      const shown = input.type === "text";
-      input.type = shown ? "password" : "text";
-      reveal.setAttribute("aria-pressed", String(!shown));
+  const reveal = h(
+    "button",
+    {
+      type: "button",
+      class: "reveal",
+      "aria-label": t("Show password"),
+      "aria-pressed": "false",
+      onClick: () => {
+        const shown = input.type === "text";
+        input.type = shown ? "password" : "text";
+        reveal.setAttribute("aria-pressed", String(!shown));
+      },
     },
-  }, icon("eye"));
-  return { input, element: field(
-    label, input, isNew ? t("At least 8 characters.") : "",
-    h("div", { class: "with-button" }, input, reveal)) };
+    icon("eye"),
+  );
+  return {
+    input,
+    element: field(
+      label,
+      input,
+      isNew ? t("At least 8 characters.") : "",
+      h("div", { class: "with-button" }, input, reveal),
+    ),
+  };
 }

@@ -1,8 +1,15 @@
 // Leads a person from an address to a session: by the login, by single sign-on,
 // or by a setup link, an invite link or a reset link.
 
-import { acceptInvite, followSession, inviteInfo, resetInfo, accountNoticeFor,
-         serverInfo, whySessionEnded } from "../api.js";
+import {
+  acceptInvite,
+  followSession,
+  inviteInfo,
+  resetInfo,
+  accountNoticeFor,
+  serverInfo,
+  whySessionEnded,
+} from "../api.js";
 import { BASE } from "../base_url.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
@@ -10,8 +17,7 @@ import { h } from "../ui/dom.js";
 import { linkOf } from "../ui/names.js";
 import { loginView } from "../views/login.js";
 import { messageCard } from "./card.js";
-import { endedInviteCard, joinCard, resetCard, setupCard }
-  from "./link_screens.js";
+import { endedInviteCard, joinCard, resetCard, setupCard } from "./link_screens.js";
 import { entryLinkIn, activationOf } from "./links.js";
 import { isBackFromProvider, takeProviderAnswer } from "./sign_on.js";
 
@@ -46,12 +52,14 @@ class Entry {
     this.#show(loadingView());
     const { signal } = this.#done;
     // After an expired session, use the next one that another tab gets.
-    if (this.#expired)
-      followSession({ onSession: this.#finish }, signal);
-    addEventListener("hashchange", () => {
-      if (entryLinkIn(location.hash) || activationOf(location.hash))
-        this.#draw();
-    }, { signal });
+    if (this.#expired) followSession({ onSession: this.#finish }, signal);
+    addEventListener(
+      "hashchange",
+      () => {
+        if (entryLinkIn(location.hash) || activationOf(location.hash)) this.#draw();
+      },
+      { signal },
+    );
     if (isBackFromProvider()) {
       try {
         this.#session = await takeProviderAnswer();
@@ -65,16 +73,12 @@ class Entry {
 
   /** Other addresses stay, so that a link to a group works after the login. */
   #finish = (session, conv) => {
-    if (this.#done.signal.aborted)
-      return; // another tab's session is in use already
+    if (this.#done.signal.aborted) return; // another tab's session is in use already
     this.#done.abort();
     // The next user must not see what the previous one had open.
     const isOtherUser = this.#expired && this.#expired.user !== session.user;
-    if (conv)
-      setAddress(linkOf(conv, BASE));
-    else if (isOtherUser || entryLinkIn(location.hash)
-             || activationOf(location.hash))
-      setAddress();
+    if (conv) setAddress(linkOf(conv, BASE));
+    else if (isOtherUser || entryLinkIn(location.hash) || activationOf(location.hash)) setAddress();
     this.#show(loadingView());
     this.#onSession(session);
   };
@@ -87,8 +91,7 @@ class Entry {
   async #draw() {
     const turn = ++this.#draws;
     const view = await this.#view().catch(error => this.#failure(error));
-    if (turn === this.#draws && !this.#done.signal.aborted)
-      this.#show(view);
+    if (turn === this.#draws && !this.#done.signal.aborted) this.#show(view);
   }
 
   #failure(error) {
@@ -102,34 +105,43 @@ class Entry {
   async #view() {
     const link = entryLinkIn(location.hash);
     // The browser also remembers a session that has ended.
-    if (this.#session && (link || this.#signOnProblem)
-        && await whySessionEnded(this.#session))
-      this.#session = null;
+    if (this.#session && (link || this.#signOnProblem) && (await whySessionEnded(this.#session))) this.#session = null;
     switch (link?.kind) {
-      case "setup": return this.#setup(link.code);
-      case "invite": return this.#invite(link.code);
-      case "reset": return this.#reset(link.code);
-      default: return this.#session ? this.#finish(this.#session) : this.#login();
+      case "setup":
+        return this.#setup(link.code);
+      case "invite":
+        return this.#invite(link.code);
+      case "reset":
+        return this.#reset(link.code);
+      default:
+        return this.#session ? this.#finish(this.#session) : this.#login();
     }
   }
 
   async #login() {
     const [server, reason] = await Promise.all([
       serverInfo().catch(() => ({ registration: "open" })),
-      this.#expired && accountNoticeFor(this.#expired)]);
+      this.#expired && accountNoticeFor(this.#expired),
+    ]);
     const notice = reason ?? expiredText();
     return loginView({
-      server, onSession: this.#finish, activation: activationOf(location.hash),
+      server,
+      onSession: this.#finish,
+      activation: activationOf(location.hash),
       signOnProblem: this.#signOnProblem,
-      ...this.#expired && { user: this.#expired.user, notice } });
+      ...(this.#expired && { user: this.#expired.user, notice }),
+    });
   }
 
   async #setup(code) {
     const { setup } = await serverInfo();
-    return setup ? setupCard(code, this.#finish) : messageCard(
-      t("This server is already set up"),
-      t("The setup link works only once. Log in, or ask for an invite link."),
-      this.#skipLink);
+    return setup
+      ? setupCard(code, this.#finish)
+      : messageCard(
+          t("This server is already set up"),
+          t("The setup link works only once. Log in, or ask for an invite link."),
+          this.#skipLink,
+        );
   }
 
   async #reset(code) {
@@ -138,23 +150,24 @@ class Entry {
     if (this.#session && this.#session.user !== reset.user)
       return messageCard(
         t("This link is for {name}", { name: reset.user }),
-        t("You are logged in as {name}. Pass the link on, or log "
-        + "out and open it again.", { name: this.#session.user }), this.#skipLink);
+        t("You are logged in as {name}. Pass the link on, or log " + "out and open it again.", {
+          name: this.#session.user,
+        }),
+        this.#skipLink,
+      );
     return resetCard(code, reset, this.#finish);
   }
 
   async #invite(code) {
-    const [server, found] = await Promise.all([
-      this.#session ? null : serverInfo(), inviteInfo(code)]);
-    const invite = { ...found, code,
-                     isForGroup: "title" in found || "members" in found };
+    const [server, found] = await Promise.all([this.#session ? null : serverInfo(), inviteInfo(code)]);
+    const invite = { ...found, code, isForGroup: "title" in found || "members" in found };
     // The sign-on itself may have taken the last use. A used link does not say
     // whether it leads to a group, and one to the server refuses.
     if (invite.state === "used" && this.#session && this.#hasJustSignedOn)
-      return this.#accept({ code, isForGroup: true }).catch(
-        error => error.retry ? this.#failure(error) : this.#finish(this.#session));
-    if (invite.state !== "active")
-      return endedInviteCard(invite, this.#skipLink);
+      return this.#accept({ code, isForGroup: true }).catch(error =>
+        error.retry ? this.#failure(error) : this.#finish(this.#session),
+      );
+    if (invite.state !== "active") return endedInviteCard(invite, this.#skipLink);
     const join = (session, conv) => this.#join(invite, session, conv);
     if (this.#session && this.#hasJustSignedOn) {
       this.#hasJustSignedOn = false;
@@ -162,18 +175,17 @@ class Entry {
     }
     if (this.#session)
       return joinCard(invite, this.#session.user, {
-        onJoin: () => join(this.#session), onSkip: this.#skipLink });
-    return loginView({ server, invite, onSession: join,
-                       signOnProblem: this.#signOnProblem });
+        onJoin: () => join(this.#session),
+        onSkip: this.#skipLink,
+      });
+    return loginView({ server, invite, onSession: join, signOnProblem: this.#signOnProblem });
   }
 
   /** `conv`: the person has joined this group by registering. */
   async #join(invite, session, conv) {
     this.#session = session;
-    if (conv)
-      this.#finish(session, conv);
-    else
-      await this.#accept(invite).catch(error => this.#show(this.#failure(error)));
+    if (conv) this.#finish(session, conv);
+    else await this.#accept(invite).catch(error => this.#show(this.#failure(error)));
   }
 
   async #accept({ code, isForGroup }) {
@@ -186,15 +198,11 @@ class Entry {
  * Optional: `session`, which the browser remembers, or `expired`, a session
  * that has just ended. */
 export function enter(options) {
-  if (options.session && !entryLinkIn(location.hash) && !isBackFromProvider())
-    options.onSession(options.session);
-  else
-    new Entry(options).start();
+  if (options.session && !entryLinkIn(location.hash) && !isBackFromProvider()) options.onSession(options.session);
+  else new Entry(options).start();
 }
 
 /** Lets a person who is logged in open a link in this tab. */
 export function followEntryLinks(signal) {
-  addEventListener(
-    "hashchange", () => entryLinkIn(location.hash) && location.reload(),
-    { signal });
+  addEventListener("hashchange", () => entryLinkIn(location.hash) && location.reload(), { signal });
 }

@@ -15,10 +15,8 @@ export function farewellCard({ token }, onClose) {
   line.setAttribute("role", "status");
   async function refresh() {
     const refusal = await whySessionEnded({ token });
-    if (refusal?.reason)
-      line.textContent = errorText(refusal);
-    if (card.isConnected && refusal?.reason !== "account_removed")
-      setTimeout(refresh, POLL_MS);
+    if (refusal?.reason) line.textContent = errorText(refusal);
+    if (card.isConnected && refusal?.reason !== "account_removed") setTimeout(refresh, POLL_MS);
   }
   setTimeout(refresh, POLL_MS);
   return card;

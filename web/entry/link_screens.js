@@ -15,56 +15,80 @@ const endedTexts = () => ({
 
 export function setupCard(code, onSession) {
   return card(
-    heading(t("Set up your server"), t("You are the first one here. Your account "
-      + "will run this server and invite the others.")),
-    registerForm({ onSession, button: t("Create account"), link: { setup: code } }));
+    heading(
+      t("Set up your server"),
+      t("You are the first one here. Your account " + "will run this server and invite the others."),
+    ),
+    registerForm({ onSession, button: t("Create account"), link: { setup: code } }),
+  );
 }
 
 /** Anybody can choose any name, so the username stands beside it. */
 function inviter({ creator, creator_name: name }) {
-  return h("span", {}, h("strong", {}, h("bdi", {}, name || creator)),
-           name && name !== creator && ` (${isolate(creator)})`);
+  return h(
+    "span",
+    {},
+    h("strong", {}, h("bdi", {}, name || creator)),
+    name && name !== creator && ` (${isolate(creator)})`,
+  );
 }
 
 export function inviteHeading(invite, note = "") {
   const { isForGroup, title, members } = invite;
   const name = inviter(invite);
-  const lead = !isForGroup ? t("{name} invites you to this server.", { name })
-    : members > 1 ? tn("{name} invites you to this group of {count} person.",
-                       "{name} invites you to this group of {count} people.", members, { name })
-    : t("{name} invites you to this group.", { name });
+  const lead = !isForGroup
+    ? t("{name} invites you to this server.", { name })
+    : members > 1
+      ? tn(
+          "{name} invites you to this group of {count} person.",
+          "{name} invites you to this group of {count} people.",
+          members,
+          { name },
+        )
+      : t("{name} invites you to this group.", { name });
   const place = isForGroup ? title : location.hostname;
-  return heading(place ? t("Join {place}", { place: h("bdi", {}, place) }) : t("Join a group"),
-                 [...lead, ` ${note}`]);
+  return heading(place ? t("Join {place}", { place: h("bdi", {}, place) }) : t("Join a group"), [...lead, ` ${note}`]);
 }
 
 /** For a person who is logged in. A link alone must not put them in a group. */
 export function joinCard(invite, user, { onJoin, onSkip }) {
   if (!invite.isForGroup)
-    return messageCard(t("You are already here"), t("This link invites new people "
-      + "to this server. You are logged in as {name}.", { name: user }), onSkip);
+    return messageCard(
+      t("You are already here"),
+      t("This link invites new people " + "to this server. You are logged in as {name}.", { name: user }),
+      onSkip,
+    );
   const form = actionForm({ button: t("Join as {name}", { name: user }), action: onJoin });
-  form.append(h("button", { type: "button", class: "secondary",
-                            onClick: onSkip }, t("Not now")));
+  form.append(h("button", { type: "button", class: "secondary", onClick: onSkip }, t("Not now")));
   return card(inviteHeading(invite), form);
 }
 
 export function endedInviteCard(invite, onSkip) {
-  return messageCard(endedTexts()[invite.state],
-                     t("Ask {name} for a new one.", { name: inviter(invite) }), onSkip);
+  return messageCard(endedTexts()[invite.state], t("Ask {name} for a new one.", { name: inviter(invite) }), onSkip);
 }
 
 export function resetCard(code, { user, by }, onSession) {
   const password = passwordField(t("New password"), { isNew: true });
-  const action = async () =>
-    onSession(await resetPassword(code, user, password.input.value));
+  const action = async () => onSession(await resetPassword(code, user, password.input.value));
   return card(
-    heading(t("Choose a new password"),
-            by ? t("{name} made this link for you. It works once.", { name: h("strong", {}, h("bdi", {}, by)) })
-              : t("The operator of this server made this link for you. It works once.")),
-    actionForm({ button: t("Save and log in"), action },
-               field(t("Username"), h("input", {
-                 id: "user", autocomplete: "username", readonly: true,
-                 value: user })),
-               password.element));
+    heading(
+      t("Choose a new password"),
+      by
+        ? t("{name} made this link for you. It works once.", { name: h("strong", {}, h("bdi", {}, by)) })
+        : t("The operator of this server made this link for you. It works once."),
+    ),
+    actionForm(
+      { button: t("Save and log in"), action },
+      field(
+        t("Username"),
+        h("input", {
+          id: "user",
+          autocomplete: "username",
+          readonly: true,
+          value: user,
+        }),
+      ),
+      password.element,
+    ),
+  );
 }

@@ -10,15 +10,18 @@ const SEEN_KEY = keyOf("reset-seen");
 
 /** `reset`: `password_reset` of the node's greeting, if it has one. */
 export function showResetNotice(reset) {
-  if (!reset || localStorage.getItem(SEEN_KEY) === String(reset.ts)
-      || document.getElementById("reset-notice"))
-    return;
+  if (!reset || localStorage.getItem(SEEN_KEY) === String(reset.ts) || document.getElementById("reset-notice")) return;
   const time = formatTime(reset.ts, { dateStyle: "long", timeStyle: "short" });
   const text = reset.by
-    ? t("{name} reset it on {time}. If you did not ask for this, tell whoever runs this server.",
-        { name: h("strong", {}, h("bdi", {}, reset.by)), time })
-    : t("The operator of this server reset it on {time}. If you did not ask for this, tell "
-        + "whoever runs this server.", { time });
+    ? t("{name} reset it on {time}. If you did not ask for this, tell whoever runs this server.", {
+        name: h("strong", {}, h("bdi", {}, reset.by)),
+        time,
+      })
+    : t(
+        "The operator of this server reset it on {time}. If you did not ask for this, tell " +
+          "whoever runs this server.",
+        { time },
+      );
   const dialog = showPrompt(t("Your password was reset"), text, h("button", { class: "primary" }, t("OK")));
   dialog.id = "reset-notice";
   dialog.addEventListener("close", () => localStorage.setItem(SEEN_KEY, reset.ts));

@@ -9,8 +9,7 @@ const ATTEMPT_KEY = keyOf("sign-on");
 
 export async function goToProvider() {
   const { url, attempt } = await startSignOn(`${BASE}/`);
-  sessionStorage.setItem(ATTEMPT_KEY,
-                         JSON.stringify({ attempt, from: location.href }));
+  sessionStorage.setItem(ATTEMPT_KEY, JSON.stringify({ attempt, from: location.href }));
   location.assign(url);
 }
 
@@ -23,12 +22,14 @@ export function isBackFromProvider() {
  * throws an error with a text for people. */
 export function takeProviderAnswer() {
   const url = location.href;
-  const { attempt, from = `${BASE}/` }
-    = JSON.parse(sessionStorage.getItem(ATTEMPT_KEY)) ?? {};
+  const { attempt, from = `${BASE}/` } = JSON.parse(sessionStorage.getItem(ATTEMPT_KEY)) ?? {};
   sessionStorage.removeItem(ATTEMPT_KEY);
   history.replaceState(null, "", from);
   const link = entryLinkIn(location.hash);
   return finishSignOn({
-    attempt, url, invite: link?.kind === "invite" ? link.code : undefined,
-    activation: activationOf(location.hash) || undefined });
+    attempt,
+    url,
+    invite: link?.kind === "invite" ? link.code : undefined,
+    activation: activationOf(location.hash) || undefined,
+  });
 }

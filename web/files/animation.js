@@ -3,22 +3,34 @@
 
 const CHUNKS_MAX = 100_000;
 /** The chunks that affect the pixels. */
-const PNG_CHUNKS = ["IHDR", "PLTE", "tRNS", "cHRM", "gAMA", "iCCP", "sBIT", "sRGB", "cICP",
-                    "acTL", "fcTL", "IDAT", "fdAT", "IEND"];
+const PNG_CHUNKS = [
+  "IHDR",
+  "PLTE",
+  "tRNS",
+  "cHRM",
+  "gAMA",
+  "iCCP",
+  "sBIT",
+  "sRGB",
+  "cICP",
+  "acTL",
+  "fcTL",
+  "IDAT",
+  "fdAT",
+  "IEND",
+];
 const WEBP_CHUNKS = ["VP8X", "ICCP", "ANIM", "ANMF"];
 /** In the chunk VP8X (RFC 9649, section 2.7). */
 const WEBP_FLAGS = { offset: 20, animation: 0x02, metadata: 0x0c };
 
-const textAt = (view, start, size = 4) =>
-  new TextDecoder("latin1").decode(view.buffer.slice(start, start + size));
+const textAt = (view, start, size = 4) => new TextDecoder("latin1").decode(view.buffer.slice(start, start + size));
 
 /** `readHeader(offset)` returns a chunk's type, and its size with header and padding. */
 function readChunks(view, offset, readHeader) {
   const chunks = [];
   while (offset + 8 <= view.byteLength && chunks.length < CHUNKS_MAX) {
     const [type, size] = readHeader(offset);
-    if (offset + size > view.byteLength)
-      break;
+    if (offset + size > view.byteLength) break;
     chunks.push({ type, bytes: new Uint8Array(view.buffer, offset, size) });
     offset += size;
   }
@@ -30,21 +42,21 @@ const keepChunks = (chunks, types) =>
 
 function readPng(view) {
   const chunks = readChunks(view, 8, at => [textAt(view, at + 4), 12 + view.getUint32(at)]);
-  if (!chunks.some(({ type }) => type === "acTL"))
-    return null;
-  return { type: "image/png",
-           cleaned: new Blob([view.buffer.slice(0, 8), keepChunks(chunks, PNG_CHUNKS)]) };
+  if (!chunks.some(({ type }) => type === "acTL")) return null;
+  return { type: "image/png", cleaned: new Blob([view.buffer.slice(0, 8), keepChunks(chunks, PNG_CHUNKS)]) };
 }
 
 function readWebp(view) {
   const flags = view.getUint8(WEBP_FLAGS.offset);
-  if (!(flags & WEBP_FLAGS.animation))
-    return null;
+  if (!(flags & WEBP_FLAGS.animation)) return null;
   view.setUint8(WEBP_FLAGS.offset, flags & ~WEBP_FLAGS.metadata);
-  const content = keepChunks(readChunks(view, 12, at => {
-    const size = view.getUint32(at + 4, true);
-    return [textAt(view, at), 8 + size + size % 2];
-  }), WEBP_CHUNKS);
+  const content = keepChunks(
+    readChunks(view, 12, at => {
+      const size = view.getUint32(at + 4, true);
+      return [textAt(view, at), 8 + size + (size % 2)];
+    }),
+    WEBP_CHUNKS,
+  );
   view.setUint32(4, 4 + content.size, true);
   return { type: "image/webp", cleaned: new Blob([view.buffer.slice(0, 12), content]) };
 }
@@ -60,10 +72,13 @@ function readAvif(view) {
  * or null if they cannot be removed. Cameras write no GIFs, so those stay as they are. */
 export async function readAnimation(file) {
   const start = textAt(new DataView(await file.slice(0, 32).arrayBuffer()), 0, 32);
-  if (/^GIF8[79]a/.test(start))
-    return { type: "image/gif", cleaned: file };
-  const read = /^.PNG/s.test(start) ? readPng
-    : /^RIFF.{4}WEBPVP8X.{5}/s.test(start) ? readWebp
-    : /^.{4}ftyp.*avis/s.test(start) ? readAvif : null;
+  if (/^GIF8[79]a/.test(start)) return { type: "image/gif", cleaned: file };
+  const read = /^.PNG/s.test(start)
+    ? readPng
+    : /^RIFF.{4}WEBPVP8X.{5}/s.test(start)
+      ? readWebp
+      : /^.{4}ftyp.*avis/s.test(start)
+        ? readAvif
+        : null;
   return read && read(new DataView(await file.arrayBuffer()));
 }

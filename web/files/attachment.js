@@ -33,13 +33,13 @@ export class Attachment {
   /** Begins the upload, and drops an earlier one. */
   async start(isOriginal) {
     this.cancel();
-    const { signal } = this.#attempt = new AbortController();
+    const { signal } = (this.#attempt = new AbortController());
     try {
       this.uploaded = await this.#upload(isOriginal, signal);
     } catch (error) {
-      if (signal.aborted)
-        return;
-      if (error.retry && this.#options.client.state !== "online") // a long tunnel
+      if (signal.aborted) return;
+      if (error.retry && this.#options.client.state !== "online")
+        // a long tunnel
         return this.start(isOriginal);
       this.error = error;
     }
@@ -73,38 +73,50 @@ export class Attachment {
       signal.throwIfAborted();
       return prepareFile(this.source, { isOriginal });
     });
-    lastPreparation = preparation.then(() => {}, () => {});
+    lastPreparation = preparation.then(
+      () => {},
+      () => {},
+    );
     const { file, thumbnail, miniature = null, ...measured } = await preparation;
     this.miniature = miniature;
     onChange();
     await this.#waitForConnection(signal);
     const { max_file, thumbnails } = client.hello.uploads;
-    if (file.size > max_file)
-      throw new Error(t("Too large. The limit is {size}.", { size: sizeText(max_file) }));
-    const uploaded = { ...measured, ...await client.upload(conv, file, {
-      signal,
-      onProgress: (sent, size) => {
-        const progress = sent / (size || 1);
-        this.isStalled &&= progress === this.progress;
-        this.progress = progress;
-        onChange();
-      },
-      onRetry: () => {
-        this.isStalled = true;
-        onChange();
-      } }) };
-    if (thumbnail && thumbnails) // if it fails, the picture goes without it
-      uploaded.thumbnail = await client.upload(conv, thumbnail, {
-        signal, name: `thumbnail-${file.name}` }).then(({ id }) => id, () => undefined);
-    if (signal.aborted)
-      this.#discard(uploaded);
+    if (file.size > max_file) throw new Error(t("Too large. The limit is {size}.", { size: sizeText(max_file) }));
+    const uploaded = {
+      ...measured,
+      ...(await client.upload(conv, file, {
+        signal,
+        onProgress: (sent, size) => {
+          const progress = sent / (size || 1);
+          this.isStalled &&= progress === this.progress;
+          this.progress = progress;
+          onChange();
+        },
+        onRetry: () => {
+          this.isStalled = true;
+          onChange();
+        },
+      })),
+    };
+    if (thumbnail && thumbnails)
+      // if it fails, the picture goes without it
+      uploaded.thumbnail = await client
+        .upload(conv, thumbnail, {
+          signal,
+          name: `thumbnail-${file.name}`,
+        })
+        .then(
+          ({ id }) => id,
+          () => undefined,
+        );
+    if (signal.aborted) this.#discard(uploaded);
     signal.throwIfAborted();
     return uploaded;
   }
 
   /** If this fails, the node deletes them after a day. */
   #discard({ id, thumbnail }) {
-    for (const upload of [id, thumbnail].filter(Boolean))
-      this.#options.client.cancelUpload(upload).catch(() => {});
+    for (const upload of [id, thumbnail].filter(Boolean)) this.#options.client.cancelUpload(upload).catch(() => {});
   }
 }

@@ -13,18 +13,14 @@ export function avatarField(store, { conv, face, findId, save }) {
   const problem = problemLine();
   const input = fileInput({ accept: "image/*" }, async ([file]) => {
     Object.assign(choose, { disabled: true, textContent: t("Uploading…") });
-    await problem.attempt(async () => save(
-      (await store.client.upload(conv, await prepareAvatar(file))).id));
+    await problem.attempt(async () => save((await store.client.upload(conv, await prepareAvatar(file))).id));
     Object.assign(choose, { disabled: false, textContent: t("Choose a picture") });
   });
   const choose = textButton(t("Choose a picture"), () => input.click());
-  const remove = iconButton("trash", t("Remove picture"),
-                            () => problem.attempt(() => save("")));
-  const element = h("div", { class: "avatar-field" },
-                    face, choose, remove, input, problem.element);
+  const remove = iconButton("trash", t("Remove picture"), () => problem.attempt(() => save("")));
+  const element = h("div", { class: "avatar-field" }, face, choose, remove, input, problem.element);
   return keepDrawn(element, store, () => {
-    choose.hidden = !knowsUploads(store.client)
-      || (conv !== null && !store.mayHere("upload"));
+    choose.hidden = !knowsUploads(store.client) || (conv !== null && !store.mayHere("upload"));
     remove.hidden = !findId();
     element.hidden = choose.hidden && remove.hidden;
   });

@@ -25,8 +25,7 @@ export const isAvif = ({ type = "" }) => /^image\/avif(;|$)/i.test(type);
 /** The size on the screen. It depends only on the message, so nothing moves when
  * the file arrives. */
 export function boxOf(file) {
-  const { width, height } = file.width > 0 && file.height > 0 ? file
-    : { width: 320, height: 240 };
+  const { width, height } = file.width > 0 && file.height > 0 ? file : { width: 320, height: 240 };
   const scale = Math.min(1, BOX.width / width, BOX.height / height);
   const fit = length => Math.max(BOX.least, Math.round(length * scale));
   return { width: fit(width), height: fit(height) };
@@ -42,8 +41,7 @@ export function sizeText(bytes) {
   const units = ["KB", "MB", "GB", "TB"];
   const power = Math.min(4, Math.floor(Math.log2(bytes || 1) / 10));
   const size = Number((bytes / 1024 ** power).toFixed(1));
-  return power > 0 ? isolate(`${numberText(size)} ${units[power - 1]}`)
-    : tn("{count} byte", "{count} bytes", size);
+  return power > 0 ? isolate(`${numberText(size)} ${units[power - 1]}`) : tn("{count} byte", "{count} bytes", size);
 }
 
 /** For example "PDF · 1.2 MB". The ending counts, because it decides what a
@@ -57,7 +55,8 @@ export function factsOf(file) {
 export function filesText(files) {
   const arePictures = files.every(file => kindOf(file) === "picture");
   if (files.length > 1)
-    return arePictures ? tn("{count} picture", "{count} pictures", files.length)
+    return arePictures
+      ? tn("{count} picture", "{count} pictures", files.length)
       : tn("{count} file", "{count} files", files.length);
   return arePictures ? t("Picture") : fileNameOf(files[0]);
 }

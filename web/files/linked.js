@@ -14,8 +14,9 @@ const drawings = new WeakMap();
 export function keepDrawn(element, store, draw) {
   if (!drawings.has(store)) {
     drawings.set(store, new WeakMap());
-    store.on("change", () => document.querySelectorAll("[data-linked]")
-      .forEach(linked => drawings.get(store).get(linked)?.()));
+    store.on("change", () =>
+      document.querySelectorAll("[data-linked]").forEach(linked => drawings.get(store).get(linked)?.()),
+    );
   }
   drawings.get(store).set(element, draw);
   element.dataset.linked = "";
@@ -29,12 +30,18 @@ export function linkedImage(id, store, alt = "", { isUnchecked = false } = {}) {
   let failures = 0;
   let retryAt = Infinity;
   const image = h("img", {
-    alt, loading: "lazy", draggable: "false", "data-state": "loading",
-    onLoad: () => { image.dataset.state = "loaded"; },
+    alt,
+    loading: "lazy",
+    draggable: "false",
+    "data-state": "loading",
+    onLoad: () => {
+      image.dataset.state = "loaded";
+    },
     onError: () => {
       image.dataset.state = "failed";
       retryAt = performance.now() + RETRY_MS * 2 ** failures++;
-    } });
+    },
+  });
   return keepDrawn(image, store, () => {
     const link = image.dataset.state !== "loaded" && store.links.urlOf(id);
     const url = link && (isUnchecked ? link : `${link}?image`);
@@ -47,17 +54,14 @@ export function linkedImage(id, store, alt = "", { isUnchecked = false } = {}) {
 
 /** `tag`: "video" or "audio". With a new address it goes on where it was. */
 export function linkedPlayer(tag, id, store, label) {
-  const player = h(tag, { controls: true, playsinline: true, preload: "metadata",
-                          "aria-label": label });
+  const player = h(tag, { controls: true, playsinline: true, preload: "metadata", "aria-label": label });
   return keepDrawn(player, store, () => {
     const url = store.links.urlOf(id);
     // Without a connection the client tries all nodes in turn.
-    if (!url || url === player.src || (player.src && store.client.state !== "online"))
-      return;
+    if (!url || url === player.src || (player.src && store.client.state !== "online")) return;
     const { currentTime, paused, playbackRate } = player;
     Object.assign(player, { src: url, currentTime, playbackRate });
-    if (!paused)
-      player.play().catch(() => {}); // its controls show that it has stopped
+    if (!paused) player.play().catch(() => {}); // its controls show that it has stopped
   });
 }
 
@@ -66,9 +70,7 @@ export function downloadLink(id, store, attributes, ...children) {
   const link = h("a", { download: true, target: "_blank", ...attributes }, ...children);
   return keepDrawn(link, store, () => {
     const url = store.links.urlOf(id);
-    if (!url)
-      link.removeAttribute("href");
-    else if (link.href !== `${url}?download`)
-      link.href = `${url}?download`;
+    if (!url) link.removeAttribute("href");
+    else if (link.href !== `${url}?download`) link.href = `${url}?download`;
   });
 }

@@ -32,15 +32,13 @@ export class FileLinks {
   urlOf(id) {
     const now = this.#client.nodeTime();
     const { path, expires, askAt = 0 } = this.#links.get(id) ?? {};
-    if (askAt <= now && this.#client.state === "online")
-      this.#want(id);
+    if (askAt <= now && this.#client.state === "online") this.#want(id);
     return expires > now ? baseOf(this.#client.url) + path : undefined;
   }
 
   #want(id) {
     this.#wanted.add(id);
-    if (!this.#isLoading)
-      queueMicrotask(() => this.#loadWanted());
+    if (!this.#isLoading) queueMicrotask(() => this.#loadWanted());
     this.#isLoading = true;
   }
 
@@ -67,8 +65,7 @@ export class FileLinks {
     for (const id of ids) {
       const { misses = 0, ...link } = this.#links.get(id) ?? {};
       const waitMs = Math.min(RETRY_MAX_MS, RETRY_MS * 2 ** misses);
-      this.#links.set(
-        id, { ...link, misses: misses + 1, askAt: this.#client.nodeTime() + waitMs });
+      this.#links.set(id, { ...link, misses: misses + 1, askAt: this.#client.nodeTime() + waitMs });
       waits.add(waitMs);
     }
     waits.forEach(waitMs => this.#timers.set(this.#onChange, waitMs));
@@ -76,8 +73,6 @@ export class FileLinks {
 
   #trim() {
     if (this.#links.size > KEPT_MAX)
-      for (const [id, { askAt }] of this.#links)
-        if (askAt <= this.#client.nodeTime())
-          this.#links.delete(id);
+      for (const [id, { askAt }] of this.#links) if (askAt <= this.#client.nodeTime()) this.#links.delete(id);
   }
 }

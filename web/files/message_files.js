@@ -17,44 +17,69 @@ function reserveBox(element, file) {
 
 function picture(file, message, store) {
   const name = fileNameOf(file);
-  return reserveBox(h("button", {
-    type: "button", class: "picture", "aria-label": t("Picture: {name}", { name }),
-    disabled: !message.seq, onClick: () => showViewer(store, message, file.id),
-  }, message.seq && linkedImage(file.thumbnail ?? file.id, store), icon("warning")), file);
+  return reserveBox(
+    h(
+      "button",
+      {
+        type: "button",
+        class: "picture",
+        "aria-label": t("Picture: {name}", { name }),
+        disabled: !message.seq,
+        onClick: () => showViewer(store, message, file.id),
+      },
+      message.seq && linkedImage(file.thumbnail ?? file.id, store),
+      icon("warning"),
+    ),
+    file,
+  );
 }
 
 function cardParts(file, face = icon("file")) {
-  return [face, h("span", { class: "file-text" },
-    h("strong", {}, fileNameOf(file)), h("span", {}, factsOf(file)))];
+  return [face, h("span", { class: "file-text" }, h("strong", {}, fileNameOf(file)), h("span", {}, factsOf(file)))];
 }
 
 export function fileCard(file, store, face) {
-  return downloadLink(file.id, store, { class: "file-card", title: fileNameOf(file) },
-                      cardParts(file, face), icon("download"));
+  return downloadLink(
+    file.id,
+    store,
+    { class: "file-card", title: fileNameOf(file) },
+    cardParts(file, face),
+    icon("download"),
+  );
 }
 
 /** A player has a card too, because the browser may lack the codec. */
 function playerAndCard(file, message, store) {
   const kind = kindOf(file);
   if (!message.seq)
-    return [kind !== "file" && reserveBox(h(kind, { controls: true }), file),
-            h("span", { class: "file-card" }, cardParts(file))];
-  return [kind !== "file"
-            && reserveBox(linkedPlayer(kind, file.id, store, fileNameOf(file)), file),
-          fileCard(file, store)];
+    return [
+      kind !== "file" && reserveBox(h(kind, { controls: true }), file),
+      h("span", { class: "file-card" }, cardParts(file)),
+    ];
+  return [
+    kind !== "file" && reserveBox(linkedPlayer(kind, file.id, store, fileNameOf(file)), file),
+    fileCard(file, store),
+  ];
 }
 
 /** `oldRow`: the row that showed the message so far, if any. Its files move over,
  * so that a reaction does not stop a video. */
 export function filesOf(message, store, oldRow) {
-  if (!message.files?.length || store.blocks.folds(message))
-    return null;
+  if (!message.files?.length || store.blocks.folds(message)) return null;
   const isPicture = file => kindOf(file) === "picture";
   const pictures = message.files.filter(isPicture);
-  return oldRow?.querySelector(".files.stored")
-    ?? h("div", { class: message.seq ? "files stored" : "files" },
-      pictures.length > 0 && h("div", { class: pictures.length > 1 && "gallery" },
-        pictures.map(file => picture(file, message, store))),
-      message.files.filter(file => !isPicture(file))
-        .flatMap(file => playerAndCard(file, message, store)));
+  return (
+    oldRow?.querySelector(".files.stored") ??
+    h(
+      "div",
+      { class: message.seq ? "files stored" : "files" },
+      pictures.length > 0 &&
+        h(
+          "div",
+          { class: pictures.length > 1 && "gallery" },
+          pictures.map(file => picture(file, message, store)),
+        ),
+      message.files.filter(file => !isPicture(file)).flatMap(file => playerAndCard(file, message, store)),
+    )
+  );
 }

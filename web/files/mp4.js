@@ -13,10 +13,8 @@ async function readBox(blob, start, end) {
   const shortSize = view.getUint32(0); // 0: up to the end; 1: 64 bits follow
   const size = shortSize === 1 ? Number(view.getBigUint64(8)) : shortSize || end - start;
   const content = start + HEADER_BYTES * (shortSize === 1 ? 2 : 1);
-  if (start + size < content || start + size > end)
-    throw new RangeError("a box has a wrong size");
-  return { type: String.fromCharCode(...new Uint8Array(bytes, 4, 4)),
-           start, content, end: start + size };
+  if (start + size < content || start + size > end) throw new RangeError("a box has a wrong size");
+  return { type: String.fromCharCode(...new Uint8Array(bytes, 4, 4)), start, content, end: start + size };
 }
 
 async function findMetadata(blob) {
@@ -24,14 +22,11 @@ async function findMetadata(blob) {
   const parents = [{ content: 0, end: blob.size }];
   let count = 0;
   for (const { content, end } of parents)
-    for (let offset = content; offset + HEADER_BYTES <= end;) {
-      if (++count > BOXES_MAX)
-        throw new RangeError("too many boxes");
+    for (let offset = content; offset + HEADER_BYTES <= end; ) {
+      if (++count > BOXES_MAX) throw new RangeError("too many boxes");
       const box = await readBox(blob, offset, end);
-      if (PARENTS.includes(box.type))
-        parents.push(box);
-      if (METADATA.includes(box.type))
-        found.push(box);
+      if (PARENTS.includes(box.type)) parents.push(box);
+      if (METADATA.includes(box.type)) found.push(box);
       offset = box.end;
     }
   return found.sort((a, b) => a.start - b.start);
@@ -42,8 +37,12 @@ export async function removeMp4Metadata(blob) {
   const parts = [];
   let copied = 0;
   for (const { start, content, end } of await findMetadata(blob)) {
-    parts.push(blob.slice(copied, start + 4), "free",
-               blob.slice(start + HEADER_BYTES, content), new Uint8Array(end - content));
+    parts.push(
+      blob.slice(copied, start + 4),
+      "free",
+      blob.slice(start + HEADER_BYTES, content),
+      new Uint8Array(end - content),
+    );
     copied = end;
   }
   return new Blob([...parts, blob.slice(copied)], { type: blob.type });

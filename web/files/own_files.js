@@ -10,17 +10,20 @@ import { PagedList, recordText } from "../ui/paged_list.js";
 import { sizeText } from "./kinds.js";
 
 function placeOf({ conv, expires }, conversation) {
-  if (expires)
-    return t("not sent");
-  if (!conv)
-    return t("your picture");
+  if (expires) return t("not sent");
+  if (!conv) return t("your picture");
   return conversation ? nameOf(conversation) : t("in a group that you have left");
 }
 
 export function showOwnFiles({ client }) {
   async function remove({ id }, name) {
-    if (!await ask({ title: t("Delete “{name}”?", { name }), button: t("Delete"),
-                     text: t("Nobody can download it afterwards.") }))
+    if (
+      !(await ask({
+        title: t("Delete “{name}”?", { name }),
+        button: t("Delete"),
+        text: t("Nobody can download it afterwards."),
+      }))
+    )
       return;
     await client.cancelUpload(id).catch(error => {
       throw error.code === "conflict" ? new Error(t("You may not delete this file.")) : error;
@@ -35,21 +38,34 @@ export function showOwnFiles({ client }) {
     const name = file.name ?? t("Unnamed file");
     const conversation = client.conversations.get(file.conv);
     const isVisible = file.seq >= conversation?.log.firstSeq;
-    return h("li", {}, recordText(name, sizeText(file.size), placeOf(file, conversation)),
-      isVisible ? textButton(t("Show"), () => show(file))
-        : (file.conv || file.expires)
-          && textButton(t("Delete"), () => list.attempt(() => remove(file, name)), "quiet danger"));
+    return h(
+      "li",
+      {},
+      recordText(name, sizeText(file.size), placeOf(file, conversation)),
+      isVisible
+        ? textButton(t("Show"), () => show(file))
+        : (file.conv || file.expires) &&
+            textButton(t("Delete"), () => list.attempt(() => remove(file, name)), "quiet danger"),
+    );
   }
   const list = new PagedList({
-    label: t("Files"), empty: t("You have no files."), rowOf,
+    label: t("Files"),
+    empty: t("You have no files."),
+    rowOf,
     load: async after => {
       await client.loadAllConversations(); // a missing one counts as left
       const { files, next } = await client.listUploads({ after });
       return { items: files, next };
     },
   });
-  const dialog = showDialog(t("Your files"), h("div", { class: "stacked" },
-    h("p", { class: "hint" }, t("To delete a file in one of your conversations, delete its message.")),
-    list.element));
+  const dialog = showDialog(
+    t("Your files"),
+    h(
+      "div",
+      { class: "stacked" },
+      h("p", { class: "hint" }, t("To delete a file in one of your conversations, delete its message.")),
+      list.element,
+    ),
+  );
   list.reload();
 }

@@ -14,8 +14,7 @@ const PHOTO_NAME = /\.(jpe?g|hei[cf]|tiff?|jxl|dng|cr[23]|nef|arw|orf|raf|rw2)$/
 const PHOTO_TYPE = /^image\/(jpeg|a?png|webp|avif|hei[cf]|tiff|jxl)$/;
 const MP4_TYPE = /^video\/(mp4|quicktime|x-m4v|3gpp)$/;
 /** These may be transparent. All others become JPEG. */
-const OUTPUT_TYPES = { "image/png": "image/png", "image/webp": "image/webp",
-                       "image/avif": "image/webp" };
+const OUTPUT_TYPES = { "image/png": "image/png", "image/webp": "image/webp", "image/avif": "image/webp" };
 const QUALITY = 0.86;
 const PHOTO_PIXELS_MAX = 6_000_000;
 /** Screenshots must stay sharp. This is the largest canvas of an iPhone. */
@@ -42,8 +41,7 @@ export function mayHaveCameraData(file) {
 }
 
 function refuseToClean() {
-  throw new Error(t("Its place and camera data cannot be removed. "
-                  + "Choose “Original” to send it as it is."));
+  throw new Error(t("Its place and camera data cannot be removed. " + "Choose “Original” to send it as it is."));
 }
 
 /** Draws the rectangle {x?, y?, width, height} of `source` on a new canvas. */
@@ -57,49 +55,44 @@ function drawScaled(source, { x = 0, y = 0, width, height }, scale) {
 }
 
 async function encode(canvas, file) {
-  const blob = await new Promise(resolve => canvas.toBlob(
-    resolve, OUTPUT_TYPES[file.type] ?? "image/jpeg", QUALITY)) ?? refuseToClean();
-  const name = blob.type === file.type ? file.name
-    : `${file.name.replace(/\.\w+$/, "")}.${blob.type.split("/")[1]}`;
+  const blob =
+    (await new Promise(resolve => canvas.toBlob(resolve, OUTPUT_TYPES[file.type] ?? "image/jpeg", QUALITY))) ??
+    refuseToClean();
+  const name = blob.type === file.type ? file.name : `${file.name.replace(/\.\w+$/, "")}.${blob.type.split("/")[1]}`;
   return new File([blob], name, { type: blob.type });
 }
 
 function measure(source, { width, height } = source) {
-  const miniature = drawScaled(source, { width, height },
-                               MINIATURE_SIDE / Math.max(width, height));
+  const miniature = drawScaled(source, { width, height }, MINIATURE_SIDE / Math.max(width, height));
   return { miniature, width, height, preview: encodePreview(miniature) };
 }
 
 /** Undefined if it would save little, or would hide an animation. */
 async function makeThumbnail(source, file, isAnimated = false) {
   const isOptional = !isAvif(file);
-  if (kindOf(file) !== "picture" || (isOptional && (isAnimated || file.size <= SMALL_BYTES_MAX)))
-    return undefined;
+  if (kindOf(file) !== "picture" || (isOptional && (isAnimated || file.size <= SMALL_BYTES_MAX))) return undefined;
   const { width, height } = boxOf(source);
-  const canvas = drawScaled(
-    source, source, THUMBNAIL_DENSITY * Math.max(width / source.width, height / source.height));
-  const blob = await new Promise(resolve => canvas.toBlob(
-    resolve, file.type in OUTPUT_TYPES ? "image/webp" : "image/jpeg", THUMBNAIL_QUALITY));
+  const canvas = drawScaled(source, source, THUMBNAIL_DENSITY * Math.max(width / source.width, height / source.height));
+  const blob = await new Promise(resolve =>
+    canvas.toBlob(resolve, file.type in OUTPUT_TYPES ? "image/webp" : "image/jpeg", THUMBNAIL_QUALITY),
+  );
   const bytesMax = Math.min(isOptional ? file.size / 2 : Infinity, THUMBNAIL_BYTES_MAX);
   return blob?.size <= bytesMax ? blob : undefined;
 }
 
 async function preparePicture(file, mustClean) {
   const bitmap = await createImageBitmap(file).catch(() => null);
-  if (!bitmap)
-    return mustClean ? refuseToClean() : { file };
+  if (!bitmap) return mustClean ? refuseToClean() : { file };
   try {
     const animation = await readAnimation(file);
     if (animation) {
-      const content = mustClean ? animation.cleaned ?? refuseToClean() : file;
+      const content = mustClean ? (animation.cleaned ?? refuseToClean()) : file;
       const kept = new File([content], file.name, { type: animation.type });
       return { file: kept, ...measure(bitmap), thumbnail: await makeThumbnail(bitmap, kept, true) };
     }
-    if (!mustClean)
-      return { file, ...measure(bitmap), thumbnail: await makeThumbnail(bitmap, file) };
+    if (!mustClean) return { file, ...measure(bitmap), thumbnail: await makeThumbnail(bitmap, file) };
     const pixels = file.type === "image/png" ? PNG_PIXELS_MAX : PHOTO_PIXELS_MAX;
-    const canvas = drawScaled(bitmap, bitmap,
-                              Math.sqrt(pixels / bitmap.width / bitmap.height));
+    const canvas = drawScaled(bitmap, bitmap, Math.sqrt(pixels / bitmap.width / bitmap.height));
     const cleaned = await encode(canvas, file);
     return { file: cleaned, ...measure(canvas), thumbnail: await makeThumbnail(canvas, cleaned) };
   } finally {
@@ -108,8 +101,7 @@ async function preparePicture(file, mustClean) {
 }
 
 async function measureVideo(file) {
-  const video = h("video", { ".muted": true, preload: "auto",
-                             src: URL.createObjectURL(file) });
+  const video = h("video", { ".muted": true, preload: "auto", src: URL.createObjectURL(file) });
   await new Promise(resolve => {
     video.onloadeddata = video.onerror = resolve;
     setTimeout(resolve, VIDEO_PATIENCE_MS);
@@ -125,11 +117,12 @@ async function measureVideo(file) {
  * Throws instead of sending camera data that the user has not agreed to. */
 export async function prepareFile(file, { isOriginal }) {
   const mustClean = !isOriginal && mayHaveCameraData(file);
-  if (isPhoto(file) || kindOf(file) === "picture")
-    return preparePicture(file, mustClean);
-  const cleaned = mustClean && await removeMp4Metadata(file).catch(refuseToClean);
-  return { file: cleaned ? new File([cleaned], file.name, { type: file.type }) : file,
-           ...(kindOf(file) === "video" && await measureVideo(file)) };
+  if (isPhoto(file) || kindOf(file) === "picture") return preparePicture(file, mustClean);
+  const cleaned = mustClean && (await removeMp4Metadata(file).catch(refuseToClean));
+  return {
+    file: cleaned ? new File([cleaned], file.name, { type: file.type }) : file,
+    ...(kindOf(file) === "video" && (await measureVideo(file))),
+  };
 }
 
 /** Returns the middle of a picture as a small square File. */
@@ -138,9 +131,16 @@ export async function prepareAvatar(file) {
     throw new Error(t("This browser cannot read the picture. Try a JPEG or a PNG."));
   });
   const side = Math.min(bitmap.width, bitmap.height);
-  const canvas = drawScaled(bitmap, {
-    x: (bitmap.width - side) / 2, y: (bitmap.height - side) / 2,
-    width: side, height: side }, AVATAR_SIDE / side);
+  const canvas = drawScaled(
+    bitmap,
+    {
+      x: (bitmap.width - side) / 2,
+      y: (bitmap.height - side) / 2,
+      width: side,
+      height: side,
+    },
+    AVATAR_SIDE / side,
+  );
   bitmap.close();
   // Strangers can read the name of this file.
   return encode(canvas, { type: file.type, name: "avatar" });

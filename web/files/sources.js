@@ -11,12 +11,16 @@ export function knowsUploads({ hello }) {
 
 /** A hidden input. Its `click()` opens the browser's dialog. */
 export function fileInput(attributes, onFiles) {
-  return h("input", { type: "file", hidden: true, ...attributes, onChange: ({ target }) => {
-    const files = [...target.files];
-    target.value = ""; // so that the same file can be chosen again
-    if (files.length > 0)
-      onFiles(files);
-  } });
+  return h("input", {
+    type: "file",
+    hidden: true,
+    ...attributes,
+    onChange: ({ target }) => {
+      const files = [...target.files];
+      target.value = ""; // so that the same file can be chosen again
+      if (files.length > 0) onFiles(files);
+    },
+  });
 }
 
 /** Takes the files that are pasted or dropped in `zone`. */
@@ -24,20 +28,19 @@ export function acceptFiles(zone, onFiles) {
   zone.addEventListener("paste", event => {
     const { files, types } = event.clipboardData;
     // Office programs add a picture of the text that was copied.
-    if (files.length === 0 || (types.includes("text/plain") && types.includes("text/rtf")))
-      return;
+    if (files.length === 0 || (types.includes("text/plain") && types.includes("text/rtf"))) return;
     event.preventDefault();
     onFiles([...files]);
   });
   for (const name of ["dragover", "dragleave", "drop"])
     zone.addEventListener(name, event => {
-      if (!event.dataTransfer.types.includes("Files"))
-        return;
+      if (!event.dataTransfer.types.includes("Files")) return;
       event.preventDefault();
       zone.dataset.dropText = t("Drop files to add them");
-      zone.classList.toggle("drop-target", name === "dragover"
-        || (name === "dragleave" && zone.contains(event.relatedTarget)));
-      if (name === "drop")
-        onFiles([...event.dataTransfer.files]);
+      zone.classList.toggle(
+        "drop-target",
+        name === "dragover" || (name === "dragleave" && zone.contains(event.relatedTarget)),
+      );
+      if (name === "drop") onFiles([...event.dataTransfer.files]);
     });
 }

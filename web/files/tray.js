@@ -38,7 +38,8 @@ export class Tray {
   /** Ends all uploads. Kept messages wait for the next `#adopt`, in any tab. */
   #stop = () => {
     for (const { attachments } of this.#batches.filter(({ isKept }) => isKept))
-      attachments.filter(({ source }) => source instanceof Blob) // the others have no second copy
+      attachments
+        .filter(({ source }) => source instanceof Blob) // the others have no second copy
         .forEach(attachment => attachment.cancel());
     this.#batches = this.#batches.filter(({ isKept }) => !isKept);
     this.#drop(() => true);
@@ -78,8 +79,13 @@ export class Tray {
     if (this.#batches.flatMap(batch => batch.attachments).length >= TRAY_FILES_MAX)
       throw new Error(t("Too many files are waiting to be sent."));
     if (!this.#draft)
-      this.#batches.push({ key: randomId(), conv: this.#conv, draftKey: this.#draftKey,
-                           attachments: [], isOriginal: false });
+      this.#batches.push({
+        key: randomId(),
+        conv: this.#conv,
+        draftKey: this.#draftKey,
+        attachments: [],
+        isOriginal: false,
+      });
     const room = FILES_MAX - this.#draft.attachments.length;
     this.#attach(this.#draft, sources.slice(0, room));
     if (sources.length > room)
@@ -88,11 +94,9 @@ export class Tray {
 
   #attach({ conv, attachments, isOriginal }, sources) {
     for (const source of sources) {
-      const attachment = new Attachment(
-        source, { client: this.#store.client, conv, onChange: () => this.#update() });
+      const attachment = new Attachment(source, { client: this.#store.client, conv, onChange: () => this.#update() });
       attachments.push(attachment);
-      if (!attachment.uploaded)
-        attachment.start(isOriginal);
+      if (!attachment.uploaded) attachment.start(isOriginal);
     }
     this.#update();
   }
@@ -106,11 +110,13 @@ export class Tray {
   /** Call this when the user has changed a batch. */
   async #onEdit(batch) {
     this.#update();
-    if (!batch.message || !this.#batches.includes(batch))
-      return;
+    if (!batch.message || !this.#batches.includes(batch)) return;
     const { attachments, hasFailed, ...fields } = batch;
     batch.isKept = await this.#store.waitingFiles.keep({
-      ...fields, composerId: this.#composerId, sources: attachments.map(({ source }) => source) });
+      ...fields,
+      composerId: this.#composerId,
+      sources: attachments.map(({ source }) => source),
+    });
     this.#update();
   }
 
@@ -129,20 +135,26 @@ export class Tray {
   }
 
   #update() {
-    const isOver = ({ attachments, message }) => attachments.length === 0
-      || (message && attachments.every(({ uploaded }) => uploaded));
+    const isOver = ({ attachments, message }) =>
+      attachments.length === 0 || (message && attachments.every(({ uploaded }) => uploaded));
     const over = this.#batches.filter(isOver);
     this.#batches = this.#batches.filter(batch => !isOver(batch));
     for (const { key, conv, draftKey, attachments, message } of over)
       if (attachments.length > 0)
-        this.#store.send(message.text, message.replyTo,
-                         { conv, cid: key, thread_only: message.thread_only,
-                           link_preview: message.link_preview,
-                           files: attachments.map(({ uploaded }) => uploaded) });
-      else if (message?.text)
-        this.#handlers.onReturn(draftKey, message.text);
+        this.#store.send(message.text, message.replyTo, {
+          conv,
+          cid: key,
+          thread_only: message.thread_only,
+          link_preview: message.link_preview,
+          files: attachments.map(({ uploaded }) => uploaded),
+        });
+      else if (message?.text) this.#handlers.onReturn(draftKey, message.text);
     over.forEach(({ key }) => this.#store.waitingFiles.remove(key));
-    listenIf(this.#batches.some(({ isKept }) => !isKept), "beforeunload", this.#warnBeforeUnload);
+    listenIf(
+      this.#batches.some(({ isKept }) => !isKept),
+      "beforeunload",
+      this.#warnBeforeUnload,
+    );
     listenIf(this.#batches.length > 0, "pagehide", this.#stop);
     this.#draw();
     this.#batches.forEach(batch => this.#reportFailure(batch));
@@ -157,23 +169,28 @@ export class Tray {
     const store = this.#store;
     const one = store.client.conversations.get(conv);
     if (error && !hasFailed && one && (draftKey !== this.#draftKey || conv !== store.openConv))
-      store.emit("problem",
-                 { text: t("Your files for “{title}” were not sent. {reason}",
-                           { title: store.titleOf(one), reason: errorText(error) }) });
+      store.emit("problem", {
+        text: t("Your files for “{title}” were not sent. {reason}", {
+          title: store.titleOf(one),
+          reason: errorText(error),
+        }),
+      });
   }
 
   #draw() {
     const batches = this.#batches.filter(batch => batch.draftKey === this.#draftKey);
     const focused = this.element.querySelector(":focus");
     this.element.hidden = batches.length === 0;
-    reconcile(this.element, batches.flatMap(batch => [
-      ...batch.attachments.map(attachment => this.#rowOf(attachment, batch)),
-      this.#footOf(batch)]));
+    reconcile(
+      this.element,
+      batches.flatMap(batch => [
+        ...batch.attachments.map(attachment => this.#rowOf(attachment, batch)),
+        this.#footOf(batch),
+      ]),
+    );
     for (const { key, progress } of batches.flatMap(batch => batch.attachments))
-      this.element.knownRows.get(key).node.querySelector("progress")
-        ?.setAttribute("value", progress);
-    if (focused && focused !== document.activeElement)
-      this.#handlers.onBlur();
+      this.element.knownRows.get(key).node.querySelector("progress")?.setAttribute("value", progress);
+    if (focused && focused !== document.activeElement) this.#handlers.onBlur();
   }
 
   #restart(batch, attachments) {
@@ -189,34 +206,56 @@ export class Tray {
       batch.attachments = batch.attachments.filter(other => other !== attachment);
       this.#onEdit(batch);
     };
-    const build = () => h("li", { class: "attachment" }, miniature ?? icon("file"),
-      h("span", { class: "file-text" }, h("strong", { title: name }, name),
-        error ? h("span", { class: "problem", role: "alert" }, errorText(error))
-          : uploaded ? h("span", {}, factsOf(uploaded))
-          : isStalled ? h("span", { role: "status" }, t("Waiting for the server…"))
-          : h("progress", { "aria-label": t("Upload of {name}", { name }) })),
-      error?.code && textButton(t("Try again"), () => this.#restart(batch, [attachment])),
-      iconButton("close", t("Remove {name}", { name }), remove));
+    const build = () =>
+      h(
+        "li",
+        { class: "attachment" },
+        miniature ?? icon("file"),
+        h(
+          "span",
+          { class: "file-text" },
+          h("strong", { title: name }, name),
+          error
+            ? h("span", { class: "problem", role: "alert" }, errorText(error))
+            : uploaded
+              ? h("span", {}, factsOf(uploaded))
+              : isStalled
+                ? h("span", { role: "status" }, t("Waiting for the server…"))
+                : h("progress", { "aria-label": t("Upload of {name}", { name }) }),
+        ),
+        error?.code && textButton(t("Try again"), () => this.#restart(batch, [attachment])),
+        iconButton("close", t("Remove {name}", { name }), remove),
+      );
     return { key, build, version: [!miniature, !uploaded, isStalled, error?.message].join() };
   }
 
   #footOf(batch) {
     const { key, message, attachments } = batch;
     const hasChoice = attachments.some(canBeOriginal);
-    const state = message
-      && (attachments.some(({ error }) => error) ? t("Not sent") : t("Sends after the upload"));
+    const state = message && (attachments.some(({ error }) => error) ? t("Not sent") : t("Sends after the upload"));
     const onChange = ({ target }) => {
       batch.isOriginal = target.checked;
       this.#restart(batch, batch.attachments.filter(canBeOriginal));
     };
-    const build = () => h("li", { class: "tray-foot" },
-      hasChoice && h("label", { class: "check-row" },
-        h("input", { type: "checkbox", ".checked": batch.isOriginal, onChange }),
-        t("Original, with place and camera data")),
-      message && h("div", { class: "tray-message" },
-        h("p", { role: "status" }, h("strong", {}, state), message.text && ": ",
-          h("bdi", {}, message.text)),
-        textButton(t("Cancel"), () => this.#drop(other => other === batch))));
+    const build = () =>
+      h(
+        "li",
+        { class: "tray-foot" },
+        hasChoice &&
+          h(
+            "label",
+            { class: "check-row" },
+            h("input", { type: "checkbox", ".checked": batch.isOriginal, onChange }),
+            t("Original, with place and camera data"),
+          ),
+        message &&
+          h(
+            "div",
+            { class: "tray-message" },
+            h("p", { role: "status" }, h("strong", {}, state), message.text && ": ", h("bdi", {}, message.text)),
+            textButton(t("Cancel"), () => this.#drop(other => other === batch)),
+          ),
+      );
     return { key, build, version: [hasChoice, state].join() };
   }
 }

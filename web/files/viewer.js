@@ -15,15 +15,12 @@ const KEY_STEPS = { ArrowLeft: -1, ArrowRight: 1 };
 
 /** Returns [{message, file}] of the list that has the message `seq`. */
 function picturesAround({ conv, seq }, { current, reading, pins, blocks }) {
-  if (current?.conv !== conv)
-    return [];
-  const lists = [(reading.excerpt ?? current.log).lines, reading.replies?.lines,
-                 pins.messages];
-  const lines = lists.find(list => list?.some(line => line.seq === seq))
-    ?? [reading.messageAt(seq)];
-  return lines.filter(line => line?.files && !blocks.folds(line)).flatMap(message =>
-    message.files.filter(file => kindOf(file) === "picture")
-      .map(file => ({ message, file })));
+  if (current?.conv !== conv) return [];
+  const lists = [(reading.excerpt ?? current.log).lines, reading.replies?.lines, pins.messages];
+  const lines = lists.find(list => list?.some(line => line.seq === seq)) ?? [reading.messageAt(seq)];
+  return lines
+    .filter(line => line?.files && !blocks.folds(line))
+    .flatMap(message => message.files.filter(file => kindOf(file) === "picture").map(file => ({ message, file })));
 }
 
 class Viewer {
@@ -48,13 +45,15 @@ class Viewer {
   }
 
   open() {
-    this.#dialog = showDialog(this.#title, h("div", { class: "viewer-frame" }, this.#stage),
-      h("div", { class: "viewer-bar" }, this.#previous, this.#caption, this.#next));
+    this.#dialog = showDialog(
+      this.#title,
+      h("div", { class: "viewer-frame" }, this.#stage),
+      h("div", { class: "viewer-bar" }, this.#previous, this.#caption, this.#next),
+    );
     this.#dialog.classList.add("viewer");
     this.#title.parentElement.after(this.#download);
     this.#addZoom();
-    this.#dialog.addEventListener("keydown", event =>
-      this.#zoom?.isZoomed || this.#walk(KEY_STEPS[logicalKey(event)]));
+    this.#dialog.addEventListener("keydown", event => this.#zoom?.isZoomed || this.#walk(KEY_STEPS[logicalKey(event)]));
     this.#followSwipes();
     closeOnBack(this.#dialog);
     drawWhileOpen(this.#dialog, this.#store, () => this.#draw());
@@ -63,8 +62,7 @@ class Viewer {
   /** Its library is too large for the first view. The viewer also works without it. */
   async #addZoom() {
     const { Zoom } = await import("./zoom.js").catch(() => ({}));
-    if (!Zoom || !this.#dialog.open)
-      return;
+    if (!Zoom || !this.#dialog.open) return;
     this.#zoom = new Zoom(this.#stage, this.#dialog);
     this.#download.before(...this.#zoom.buttons);
   }
@@ -87,8 +85,7 @@ class Viewer {
 
   #walk(step) {
     const next = this.#pictures[this.#index + step];
-    if (!next)
-      return;
+    if (!next) return;
     this.#message = next.message;
     this.#id = next.file.id;
     this.#draw();
@@ -98,19 +95,22 @@ class Viewer {
     const store = this.#store;
     this.#pictures = picturesAround(this.#message, store);
     const index = this.#index;
-    if (index < 0) // its message was deleted
+    if (index < 0)
+      // its message was deleted
       return this.#dialog.close();
     const { message, file } = this.#pictures[index];
-    const caption = [store.profiles.nameOf(message.from), shortTimeOf(message.ts),
-                     t("{number}\u00a0of\u00a0{total}", { number: index + 1, total: this.#pictures.length })]
-                       .map(isolate).join(" · ");
-    if (this.#caption.textContent !== caption)
-      this.#caption.textContent = caption;
+    const caption = [
+      store.profiles.nameOf(message.from),
+      shortTimeOf(message.ts),
+      t("{number}\u00a0of\u00a0{total}", { number: index + 1, total: this.#pictures.length }),
+    ]
+      .map(isolate)
+      .join(" · ");
+    if (this.#caption.textContent !== caption) this.#caption.textContent = caption;
     // `disabled` would take the focus away, and with it the arrow keys.
     this.#previous.ariaDisabled = String(index === 0);
     this.#next.ariaDisabled = String(index === this.#pictures.length - 1);
-    if (this.#drawnId !== file.id)
-      this.#drawFile(file);
+    if (this.#drawnId !== file.id) this.#drawFile(file);
   }
 
   #drawFile(file) {
@@ -120,11 +120,12 @@ class Viewer {
     this.#title.textContent = fileNameOf(file);
     this.#stage.replaceChildren(
       linkedImage(file.id, this.#store, fileNameOf(file), { isUnchecked: isAvif(file) }),
-      h("p", {}, t("This picture cannot be loaded.")));
-    this.#download.replaceChildren(downloadLink(
-      file.id, this.#store, { class: "icon-button", title: t("Download") }, icon("download")));
-    if (hadFocus)
-      this.#download.firstChild.focus();
+      h("p", {}, t("This picture cannot be loaded.")),
+    );
+    this.#download.replaceChildren(
+      downloadLink(file.id, this.#store, { class: "icon-button", title: t("Download") }, icon("download")),
+    );
+    if (hadFocus) this.#download.firstChild.focus();
   }
 }
 

@@ -57,26 +57,30 @@ export class WaitingFiles {
     for (const { key } of wanted.sort((a, b) => a.at - b.at))
       this.#lock(key, async signal => {
         const record = (await this.#update()).get(key); // the other tab may have sent it
-        if (!record)
-          this.release(key);
-        else if (!signal.aborted)
-          onRecord(record);
+        if (!record) this.release(key);
+        else if (!signal.aborted) onRecord(record);
       });
   }
 
   #lock(key, onLocked) {
-    if (!this.#storage || this.#locks.has(key))
-      return;
+    if (!this.#storage || this.#locks.has(key)) return;
     const { signal } = this.#locks.set(key, new AbortController()).get(key);
-    navigator.locks.request(`caucus ${key}`, { signal }, () => signal.aborted
-      || new Promise(resolve => {
-        signal.addEventListener("abort", resolve);
-        onLocked(signal);
-      })).catch(() => {}); // released while it waited
+    navigator.locks
+      .request(
+        `caucus ${key}`,
+        { signal },
+        () =>
+          signal.aborted ||
+          new Promise(resolve => {
+            signal.addEventListener("abort", resolve);
+            onLocked(signal);
+          }),
+      )
+      .catch(() => {}); // released while it waited
   }
 
   /** A storage that fails looks empty. */
   async #update(change = stored => stored) {
-    return await this.#storage?.update(change).catch(() => null) ?? new Map();
+    return (await this.#storage?.update(change).catch(() => null)) ?? new Map();
   }
 }

@@ -14,17 +14,25 @@ const PAN_PIXELS = 80;
 const KEY_PANS = { ArrowLeft: [1, 0], ArrowRight: [-1, 0], ArrowUp: [0, 1], ArrowDown: [0, -1] };
 
 export class Zoom {
-  buttons = [iconButton("zoom-out", t("Zoom out"), () => this.#panzoom.zoomOut(AT_ONCE)),
-             iconButton("zoom-in", t("Zoom in"), () => this.#panzoom.zoomIn(AT_ONCE))];
+  buttons = [
+    iconButton("zoom-out", t("Zoom out"), () => this.#panzoom.zoomOut(AT_ONCE)),
+    iconButton("zoom-in", t("Zoom in"), () => this.#panzoom.zoomIn(AT_ONCE)),
+  ];
   #panzoom;
 
   /** `stage` fills its parent in the open `dialog`. */
   constructor(stage, dialog) {
-    const panzoom = this.#panzoom = Panzoom(stage, {
-      minScale: 1, maxScale: SCALE_MAX, step: 0.5, contain: "outside", cursor: "" });
+    const panzoom = (this.#panzoom = Panzoom(stage, {
+      minScale: 1,
+      maxScale: SCALE_MAX,
+      step: 0.5,
+      contain: "outside",
+      cursor: "",
+    }));
     stage.addEventListener("wheel", panzoom.zoomWithWheel);
     stage.addEventListener("dblclick", event =>
-      this.isZoomed ? this.reset() : panzoom.zoomToPoint(DOUBLE_CLICK_SCALE, event));
+      this.isZoomed ? this.reset() : panzoom.zoomToPoint(DOUBLE_CLICK_SCALE, event),
+    );
     stage.addEventListener("panzoomchange", () => stage.classList.toggle("zoomed", this.isZoomed));
     dialog.addEventListener("keydown", event => this.#onKey(event));
     dialog.addEventListener("close", panzoom.destroy);
@@ -40,14 +48,10 @@ export class Zoom {
 
   #onKey({ key, ctrlKey, metaKey }) {
     const panzoom = this.#panzoom;
-    if (ctrlKey || metaKey)
-      return;
-    if (key === "+" || key === "=")
-      panzoom.zoomIn(AT_ONCE);
-    else if (key === "-")
-      panzoom.zoomOut(AT_ONCE);
+    if (ctrlKey || metaKey) return;
+    if (key === "+" || key === "=") panzoom.zoomIn(AT_ONCE);
+    else if (key === "-") panzoom.zoomOut(AT_ONCE);
     else if (key in KEY_PANS)
-      panzoom.pan(...KEY_PANS[key].map(sign => sign * PAN_PIXELS / panzoom.getScale()),
-                  { relative: true });
+      panzoom.pan(...KEY_PANS[key].map(sign => (sign * PAN_PIXELS) / panzoom.getScale()), { relative: true });
   }
 }

@@ -12,42 +12,65 @@ import { PagedList, recordText } from "../ui/paged_list.js";
 
 /** A product decides by itself which programs write in its frames. */
 export function mayManageHooks(group, client) {
-  return actingRole(group, client) !== "member" && parent === window
-    && client.knows("hook.list");
+  return actingRole(group, client) !== "member" && parent === window && client.knows("hook.list");
 }
 
 function showAddress({ name, path }) {
-  const input = h("input", { readonly: true, value: BASE + path, class: "secret",
-                             onFocus: () => input.select() });
-  showDialog(t("Hook “{name}”", { name }), h("div", { class: "card-form" },
-    field(t("Address"), input, t("Paste it where the tool asks for a Slack webhook URL. "
-      + "Keep it secret: anyone who has it can post here.")),
-    copyButton(t("Copy address"), input)));
+  const input = h("input", { readonly: true, value: BASE + path, class: "secret", onFocus: () => input.select() });
+  showDialog(
+    t("Hook “{name}”", { name }),
+    h(
+      "div",
+      { class: "card-form" },
+      field(
+        t("Address"),
+        input,
+        t(
+          "Paste it where the tool asks for a Slack webhook URL. " + "Keep it secret: anyone who has it can post here.",
+        ),
+      ),
+      copyButton(t("Copy address"), input),
+    ),
+  );
 }
 
 function rowOf(hook, { profiles, me }, onRevoke) {
   const { name, creator, created, active, path, refused, refusal } = hook;
-  return h("li", {},
-    recordText(name, shortTimeOf(created), creator !== me && t("by {name}",
-                                                               { name: profiles.nameOf(creator) }),
-               !active && t("stopped: its creator has lost the right"),
-               active && refused && t("refused a post ({time}): {reason}",
-                                      { time: shortTimeOf(refused), reason: refusal })),
-    h("span", { class: "record-actions" },
+  return h(
+    "li",
+    {},
+    recordText(
+      name,
+      shortTimeOf(created),
+      creator !== me && t("by {name}", { name: profiles.nameOf(creator) }),
+      !active && t("stopped: its creator has lost the right"),
+      active && refused && t("refused a post ({time}): {reason}", { time: shortTimeOf(refused), reason: refusal }),
+    ),
+    h(
+      "span",
+      { class: "record-actions" },
       active && path && textButton(t("Show"), () => showAddress(hook)),
-      textButton(t("Revoke"), onRevoke, "quiet danger")));
+      textButton(t("Revoke"), onRevoke, "quiet danger"),
+    ),
+  );
 }
 
 function hookList(store, conv) {
   const revoke = async ({ id, name }) => {
-    if (!await ask({ title: t("Revoke “{name}”?", { name }), button: t("Revoke"),
-                     text: t("Its address stops working. Its messages stay.") }))
+    if (
+      !(await ask({
+        title: t("Revoke “{name}”?", { name }),
+        button: t("Revoke"),
+        text: t("Its address stops working. Its messages stay."),
+      }))
+    )
       return;
     await store.client.revokeHook(conv, id);
     list.update(hooks => hooks.filter(other => other.id !== id));
   };
   const list = new PagedList({
-    label: t("Hooks"), empty: t("No hooks yet."),
+    label: t("Hooks"),
+    empty: t("No hooks yet."),
     rowOf: hook => rowOf(hook, store, () => list.attempt(() => revoke(hook))),
     load: async () => {
       const { hooks } = await store.client.hooks(conv);
@@ -61,17 +84,29 @@ function hookList(store, conv) {
 
 export function showHooks(store, group) {
   const list = hookList(store, group.conv);
-  const name = h("input", { required: true, maxlength: 64, autocomplete: "off",
-                            placeholder: t("Alerts") });
+  const name = h("input", { required: true, maxlength: 64, autocomplete: "off", placeholder: t("Alerts") });
   const create = async () => {
     showAddress(await store.client.createHook(group.conv, name.value));
     name.value = "";
     list.reload();
   };
-  showDialog(t("Hooks of “{name}”", { name: nameOf(group) }), h("div", { class: "stacked" },
-    h("p", { class: "hint" }, t("Tools that post to Slack or Mattermost can post here. "
-      + "A hook works as long as its creator is an admin of this group.")),
-    store.mayHere("invite") && store.mayHere("send")
-      && actionForm({ button: t("Create hook"), action: create }, field(t("Name"), name)),
-    list.element));
+  showDialog(
+    t("Hooks of “{name}”", { name: nameOf(group) }),
+    h(
+      "div",
+      { class: "stacked" },
+      h(
+        "p",
+        { class: "hint" },
+        t(
+          "Tools that post to Slack or Mattermost can post here. " +
+            "A hook works as long as its creator is an admin of this group.",
+        ),
+      ),
+      store.mayHere("invite") &&
+        store.mayHere("send") &&
+        actionForm({ button: t("Create hook"), action: create }, field(t("Name"), name)),
+      list.element,
+    ),
+  );
 }

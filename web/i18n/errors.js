@@ -17,7 +17,8 @@ function textsByCode(detail) {
     // The node has no code or reason for a mute.
     forbidden: detail.includes("you are muted") ? t("You are muted here.") : t("You may not do that."),
     bad_credentials: t("Unknown username or wrong password."),
-    otp_required: needsCode, bad_otp: needsCode,
+    otp_required: needsCode,
+    bad_otp: needsCode,
     second_factor_required: t("This server requires a second factor."),
     user_exists: t("This username is taken. Choose another one, or log in."),
     user_not_found: t("There is no such user."),
@@ -33,13 +34,24 @@ function textsByCode(detail) {
     closed: t("This message has ended already."),
     expired: t("It has waited too long for a connection."),
     discarded: t("It was discarded."),
-    unknown_op: fault, hello_required: fault, already_hello: fault, cursor_expired: fault,
-    gap: fault, bad_signature: fault,
-    bad_token: loggedOut, token_expired: loggedOut, no_token: loggedOut,
-    rate_limited: busy, too_many_in_flight: busy,
-    unavailable, shutting_down: unavailable,
-    disconnected: unreachable, cannot_connect: unreachable,
-    timeout: uncertain, internal: uncertain, no_answer: uncertain,
+    unknown_op: fault,
+    hello_required: fault,
+    already_hello: fault,
+    cursor_expired: fault,
+    gap: fault,
+    bad_signature: fault,
+    bad_token: loggedOut,
+    token_expired: loggedOut,
+    no_token: loggedOut,
+    rate_limited: busy,
+    too_many_in_flight: busy,
+    unavailable,
+    shutting_down: unavailable,
+    disconnected: unreachable,
+    cannot_connect: unreachable,
+    timeout: uncertain,
+    internal: uncertain,
+    no_answer: uncertain,
     // The reasons of `forbidden` and `bad_token`:
     login_too_old: t("This action needs a recent login."),
     password_reset: t("Your password was reset."),
@@ -51,8 +63,7 @@ function textsByCode(detail) {
 /** The text for people. The page's own errors are translated already, and English readers get
  * the node's text, which is more specific. */
 export function errorText({ name, code, reason, message }) {
-  if (name !== "CaucusError" || isEnglish())
-    return message;
+  if (name !== "CaucusError" || isEnglish()) return message;
   const texts = textsByCode(message);
   return texts[reason] ?? texts[code] ?? message;
 }

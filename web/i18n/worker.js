@@ -12,7 +12,7 @@ const ADDRESS = "language";
 /** For the page. */
 export async function shareLanguage() {
   try {
-    if (!isEnglish() || await caches.has(CACHE))
+    if (!isEnglish() || (await caches.has(CACHE)))
       await (await caches.open(CACHE)).put(ADDRESS, new Response(language()));
   } catch {
     // Without HTTPS there are no caches, and no worker either.

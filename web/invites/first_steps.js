@@ -10,27 +10,31 @@ import { mayInviteTo, showInvites } from "./invites.js";
 /** Stands in an empty list of conversations. Returns {element, draw}. */
 export function firstSteps(store, onNew) {
   const { client } = store;
-  const element = h("div", { class: "first-steps", hidden: true },
+  const element = h(
+    "div",
+    { class: "first-steps", hidden: true },
     h("h2", {}, t("Bring your people")),
     h("p", {}, t("Create a group, then invite everyone with one link.")),
-    textButton(t("Create a group"), () => onNew({ asGroup: true }), "primary"));
+    textButton(t("Create a group"), () => onNew({ asGroup: true }), "primary"),
+  );
   let isLoaded = false;
   function draw() {
     isLoaded ||= client.state === "online";
-    element.hidden = !isLoaded || client.hello.role !== "admin"
-      || client.conversations.size > 0;
+    element.hidden = !isLoaded || client.hello.role !== "admin" || client.conversations.size > 0;
   }
   return { element, draw };
 }
 
 /** Stands above a group with one member. Returns {element, draw}. */
 export function aloneBar(store) {
-  const element = h("div", { class: "alone-bar", hidden: true },
+  const element = h(
+    "div",
+    { class: "alone-bar", hidden: true },
     h("span", {}, t("Only you are here so far.")),
-    textButton(t("Invite people"), () => showInvites(store, store.current), "primary"));
+    textButton(t("Invite people"), () => showInvites(store, store.current), "primary"),
+  );
   function draw() {
-    element.hidden = store.current.members !== 1
-      || !mayInviteTo(store.current, store.client);
+    element.hidden = store.current.members !== 1 || !mayInviteTo(store.current, store.client);
   }
   return { element, draw };
 }
@@ -41,10 +45,8 @@ export function welcomeNewcomer(store, open) {
   const { client } = store;
   const off = store.on("change", () => {
     const all = client.state === "online" ? store.sorted() : [];
-    if (all.length === 0)
-      return;
+    if (all.length === 0) return;
     off();
-    if (!location.hash && all.every(({ conv }) => isDefaultGroup(conv, client)))
-      open(all[0]);
+    if (!location.hash && all.every(({ conv }) => isDefaultGroup(conv, client))) open(all[0]);
   });
 }

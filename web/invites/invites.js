@@ -11,8 +11,13 @@ import { PagedList, recordText } from "../ui/paged_list.js";
 import { linkBox } from "./link_box.js";
 
 const DAY_S = 86_400;
-const endChoices = () => [[3600, t("In an hour")], [DAY_S, t("In a day")], [7 * DAY_S, t("In a week")],
-                          [30 * DAY_S, t("In 30 days")], [0, t("Never")]];
+const endChoices = () => [
+  [3600, t("In an hour")],
+  [DAY_S, t("In a day")],
+  [7 * DAY_S, t("In a week")],
+  [30 * DAY_S, t("In 30 days")],
+  [0, t("Never")],
+];
 /** The node's limit. */
 const USES_MAX = 1_000_000;
 const endedTexts = () => ({ used: t("Used up"), expired: t("Expired"), revoked: t("Revoked") });
@@ -27,9 +32,14 @@ export function isJoinable(group) {
  * who is in the groups that it names or shows in a frame. */
 export function mayInviteTo(group, client) {
   const { kind, open } = group;
-  return kind === "group" && (actingRole(group, client) !== "member" || open) && parent === window
-    && isJoinable(group) && client.knows("invite.create")
-    && (group.rights ?? client.rights).includes("invite");
+  return (
+    kind === "group" &&
+    (actingRole(group, client) !== "member" || open) &&
+    parent === window &&
+    isJoinable(group) &&
+    client.knows("invite.create") &&
+    (group.rights ?? client.rights).includes("invite")
+  );
 }
 
 function targetText(invite) {
@@ -37,62 +47,96 @@ function targetText(invite) {
 }
 
 function termsOf({ uses, max_uses, expires, state }) {
-  return [max_uses ? t("{uses} of {limit} used", { uses, limit: max_uses }) : t("{uses} used", { uses }),
-          state === "active" && (expires ? t("until {time}",
-                                             { time: shortTimeOf(expires) }) : t("no end"))];
+  return [
+    max_uses ? t("{uses} of {limit} used", { uses, limit: max_uses }) : t("{uses} used", { uses }),
+    state === "active" && (expires ? t("until {time}", { time: shortTimeOf(expires) }) : t("no end")),
+  ];
 }
 
 function showLink(invite) {
-  showDialog(invite.conv ? t("Link to “{title}”", { title: nameOf(invite) }) : t("Link to this server"),
+  showDialog(
+    invite.conv ? t("Link to “{title}”", { title: nameOf(invite) }) : t("Link to this server"),
     linkBox(`${nodes.current}/#i=${invite.code}`),
-    h("p", { class: "hint centered" }, termsOf(invite).join(" · ")));
+    h("p", { class: "hint centered" }, termsOf(invite).join(" · ")),
+  );
 }
 
 async function revoke(invite, client, list) {
-  if (!await ask({ title: t("Revoke this link?"), button: t("Revoke"),
-                   text: t("It stops working. People who have used it stay.") }))
+  if (
+    !(await ask({
+      title: t("Revoke this link?"),
+      button: t("Revoke"),
+      text: t("It stops working. People who have used it stay."),
+    }))
+  )
     return;
   await client.revokeInvite(invite.id);
-  list.update(invites => invites.map(
-    other => other.id === invite.id ? { ...other, state: "revoked" } : other));
+  list.update(invites => invites.map(other => (other.id === invite.id ? { ...other, state: "revoked" } : other)));
 }
 
 function rowOf(invite, { client, profiles, me }, list) {
   const { creator, state } = invite;
-  return h("li", { "data-id": invite.id },
-    recordText(targetText(invite), ...termsOf(invite),
-               creator !== me && t("by {name}", { name: profiles.nameOf(creator) })),
-    h("span", { class: "record-actions" }, state === "active"
-      ? [invite.code && textButton(t("Show"), () => showLink(invite)),
-         textButton(t("Revoke"), () => list.attempt(() => revoke(invite, client, list)),
-                    "quiet danger")]
-      : h("span", { class: "role" }, endedTexts()[state])));
+  return h(
+    "li",
+    { "data-id": invite.id },
+    recordText(
+      targetText(invite),
+      ...termsOf(invite),
+      creator !== me && t("by {name}", { name: profiles.nameOf(creator) }),
+    ),
+    h(
+      "span",
+      { class: "record-actions" },
+      state === "active"
+        ? [
+            invite.code && textButton(t("Show"), () => showLink(invite)),
+            textButton(t("Revoke"), () => list.attempt(() => revoke(invite, client, list)), "quiet danger"),
+          ]
+        : h("span", { class: "role" }, endedTexts()[state]),
+    ),
+  );
 }
 
 function inviteForm(client, conv, onCreated) {
-  const groups = [...client.conversations.values()]
-    .filter(group => mayInviteTo(group, client));
-  const target = h("select", {}, h("option", { value: "" }, t("This server")),
-    groups.map(group => h("option", { value: group.conv }, nameOf(group))));
-  const end = h("select", {}, endChoices().map(([value, label]) =>
-    h("option", { value, selected: value === 7 * DAY_S }, label)));
-  const uses = h("input", { type: "number", min: 1, max: USES_MAX,
-                            placeholder: t("No limit") });
-  const create = async () => onCreated(await client.createInvite({
-    conv: conv ?? (target.value || undefined),
-    expires_s: Number(end.value) || undefined,
-    max_uses: Number(uses.value) || undefined }));
-  return actionForm({ button: t("Create link"), action: create },
-    h("div", { class: "field-row" },
+  const groups = [...client.conversations.values()].filter(group => mayInviteTo(group, client));
+  const target = h(
+    "select",
+    {},
+    h("option", { value: "" }, t("This server")),
+    groups.map(group => h("option", { value: group.conv }, nameOf(group))),
+  );
+  const end = h(
+    "select",
+    {},
+    endChoices().map(([value, label]) => h("option", { value, selected: value === 7 * DAY_S }, label)),
+  );
+  const uses = h("input", { type: "number", min: 1, max: USES_MAX, placeholder: t("No limit") });
+  const create = async () =>
+    onCreated(
+      await client.createInvite({
+        conv: conv ?? (target.value || undefined),
+        expires_s: Number(end.value) || undefined,
+        max_uses: Number(uses.value) || undefined,
+      }),
+    );
+  return actionForm(
+    { button: t("Create link"), action: create },
+    h(
+      "div",
+      { class: "field-row" },
       !conv && groups.length > 0 && field(t("Leads to"), target),
-      field(t("Ends"), end), field(t("Number of uses"), uses)));
+      field(t("Ends"), end),
+      field(t("Number of uses"), uses),
+    ),
+  );
 }
 
 /** The form and the list. Without `conv`: all links that the user may see. */
 export function invitesPanel(store, conv) {
   const { client, profiles } = store;
   const list = new PagedList({
-    label: t("Invite links"), empty: t("No links yet."),
+    label: t("Invite links"),
+    empty: t("No links yet."),
     rowOf: invite => rowOf(invite, store, list),
     load: async after => {
       const { invites, next } = await client.invites({ conv, after });
@@ -101,18 +145,28 @@ export function invitesPanel(store, conv) {
     },
   });
   list.reload();
-  return h("div", { class: "stacked" },
-    h("p", { class: "hint" }, client.hello.may_invite
-      ? t("Anyone with a link can create an account and join.")
-      : t("Anyone with a link can join, if they have an account here.")),
+  return h(
+    "div",
+    { class: "stacked" },
+    h(
+      "p",
+      { class: "hint" },
+      client.hello.may_invite
+        ? t("Anyone with a link can create an account and join.")
+        : t("Anyone with a link can join, if they have an account here."),
+    ),
     inviteForm(client, conv, invite => {
       list.reload();
       showLink(invite);
-    }), list.element);
+    }),
+    list.element,
+  );
 }
 
 /** `group`: where the links lead; undefined lets the user choose. */
 export function showInvites(store, group) {
-  showDialog(group ? t("Invite to “{title}”", { title: nameOf(group) }) : t("Invite people"),
-             invitesPanel(store, group?.conv));
+  showDialog(
+    group ? t("Invite to “{title}”", { title: nameOf(group) }) : t("Invite people"),
+    invitesPanel(store, group?.conv),
+  );
 }

@@ -25,9 +25,21 @@ const listKeys = () => [
 ];
 
 export function showKeys() {
-  showDialog(t("Keyboard shortcuts"),
-    h("dl", { class: "shortcuts" }, listKeys().flatMap(([text, ...keys]) => [
-      h("dt", {}, text), h("dd", {}, keys.map(key => h("kbd", {}, key)))])));
+  showDialog(
+    t("Keyboard shortcuts"),
+    h(
+      "dl",
+      { class: "shortcuts" },
+      listKeys().flatMap(([text, ...keys]) => [
+        h("dt", {}, text),
+        h(
+          "dd",
+          {},
+          keys.map(key => h("kbd", {}, key)),
+        ),
+      ]),
+    ),
+  );
 }
 
 /** Listens until `signal` aborts. `list`: the ConversationList.
@@ -35,22 +47,22 @@ export function showKeys() {
 export function followKeys(store, { list, onOpen }, signal) {
   const actionOf = ({ key, ctrlKey, metaKey, altKey, shiftKey, target }) => {
     const hasCtrl = (ctrlKey || metaKey) && !altKey;
-    if (hasCtrl && !shiftKey && key.toLowerCase() === "k")
-      return () => new Switcher(store, onOpen).open();
+    if (hasCtrl && !shiftKey && key.toLowerCase() === "k") return () => new Switcher(store, onOpen).open();
     const step = { ArrowUp: -1, ArrowDown: 1 }[key];
-    if (altKey && step)
-      return () => shiftKey ? list.openNextUnread(step) : list.openNext(step);
+    if (altKey && step) return () => (shiftKey ? list.openNextUnread(step) : list.openNext(step));
     // In a box, "?" is text: it can be a whole message.
-    const asksForKeys = hasCtrl ? key === "/"
-      : key === "?" && !target.matches("input, textarea");
+    const asksForKeys = hasCtrl ? key === "/" : key === "?" && !target.matches("input, textarea");
     return asksForKeys ? showKeys : null;
   };
-  addEventListener("keydown", event => {
-    const action = !isComposing(event) && actionOf(event);
-    if (!action || document.querySelector("dialog[open]"))
-      return;
-    event.preventDefault();
-    event.stopPropagation(); // the arrows mean something else to the views
-    action();
-  }, { signal, capture: true });
+  addEventListener(
+    "keydown",
+    event => {
+      const action = !isComposing(event) && actionOf(event);
+      if (!action || document.querySelector("dialog[open]")) return;
+      event.preventDefault();
+      event.stopPropagation(); // the arrows mean something else to the views
+      action();
+    },
+    { signal, capture: true },
+  );
 }

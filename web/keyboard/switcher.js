@@ -20,13 +20,17 @@ export class Switcher {
   /** A key, because a new message may reorder the choices. */
   #chosen = null;
   #status = h("p", { role: "status" });
-  #list = h("ul", { id: "switcher-list", role: "listbox",
-                    "aria-label": t("Conversations and people") });
+  #list = h("ul", { id: "switcher-list", role: "listbox", "aria-label": t("Conversations and people") });
   #input = h("input", {
-    class: "filter", role: "combobox", autocomplete: "off", autofocus: true,
+    class: "filter",
+    role: "combobox",
+    autocomplete: "off",
+    autofocus: true,
     placeholder: t("Go to a conversation or a person"),
-    "aria-label": t("Conversation or person"), "aria-controls": "switcher-list",
-    onInput: () => this.#choose(null), onKeydown: event => this.#onKey(event),
+    "aria-label": t("Conversation or person"),
+    "aria-controls": "switcher-list",
+    onInput: () => this.#choose(null),
+    onKeydown: event => this.#onKey(event),
   });
   #dialog;
 
@@ -39,9 +43,12 @@ export class Switcher {
 
   open() {
     this.#store.loadAllConversations();
-    this.#dialog = showDialog(t("Go to"),
+    this.#dialog = showDialog(
+      t("Go to"),
       h("div", { class: "filter-box" }, icon("search"), this.#input),
-      this.#list, this.#status);
+      this.#list,
+      this.#status,
+    );
     this.#dialog.classList.add("switcher");
     this.#dialog.setAttribute("closedby", "any");
     drawWhileOpen(this.#dialog, this.#store, () => this.#draw());
@@ -52,43 +59,72 @@ export class Switcher {
     const wanted = foldName(text);
     const textOf = one => foldName(`${store.titleOf(one)} ${one.peer ?? ""}`);
     const begins = one => textOf(one).startsWith(wanted);
-    const found = store.sorted().filter(one => textOf(one).includes(wanted))
-      .sort((a, b) => begins(b) - begins(a)).slice(0, ROWS_MAX);
-    const people = !text || !store.may("start") ? [] : this.#search.find(text, {
-      limit: ROWS_MAX, skip: user => found.some(({ peer }) => peer === user) });
+    const found = store
+      .sorted()
+      .filter(one => textOf(one).includes(wanted))
+      .sort((a, b) => begins(b) - begins(a))
+      .slice(0, ROWS_MAX);
+    const people =
+      !text || !store.may("start")
+        ? []
+        : this.#search.find(text, {
+            limit: ROWS_MAX,
+            skip: user => found.some(({ peer }) => peer === user),
+          });
     return [
       ...found.map(one => ({
-        key: one.conv, name: store.titleOf(one),
+        key: one.conv,
+        name: store.titleOf(one),
         hint: one.unread > 0 ? tn("{count} unread", "{count} unread", one.unread) : "",
-        face: () => avatarOf(one, store, "small"), find: () => one })),
+        face: () => avatarOf(one, store, "small"),
+        find: () => one,
+      })),
       ...people.map(user => ({
-        key: `@${user}`, name: store.profiles.bareNameOf(user), hint: `@${user}`,
+        key: `@${user}`,
+        name: store.profiles.bareNameOf(user),
+        hint: `@${user}`,
         face: () => personAvatar(user, store, { size: "small" }),
-        find: () => store.client.create({ kind: "direct", members: [user] }) })),
+        find: () => store.client.create({ kind: "direct", members: [user] }),
+      })),
     ];
   }
 
   get #index() {
-    return Math.max(0, this.#choices.findIndex(({ key }) => key === this.#chosen));
+    return Math.max(
+      0,
+      this.#choices.findIndex(({ key }) => key === this.#chosen),
+    );
   }
 
   #draw() {
     this.#choices = this.#findChoices(this.#input.value.trim());
     const index = this.#index;
-    reconcile(this.#list, this.#choices.map((choice, i) => ({
-      key: choice.key, version: [choice.name, choice.hint, i, index].join(),
-      build: () => h("li", {
-        id: `switcher-${i}`, role: "option", class: "mention-option",
-        "aria-selected": String(i === index), onClick: () => this.#pick(choice),
-      }, choice.face(), h("bdi", {}, choice.name),
-         h("span", { class: "hint" }, choice.hint)),
-    })));
+    reconcile(
+      this.#list,
+      this.#choices.map((choice, i) => ({
+        key: choice.key,
+        version: [choice.name, choice.hint, i, index].join(),
+        build: () =>
+          h(
+            "li",
+            {
+              id: `switcher-${i}`,
+              role: "option",
+              class: "mention-option",
+              "aria-selected": String(i === index),
+              onClick: () => this.#pick(choice),
+            },
+            choice.face(),
+            h("bdi", {}, choice.name),
+            h("span", { class: "hint" }, choice.hint),
+          ),
+      })),
+    );
     const isEmpty = this.#choices.length === 0;
     this.#list.hidden = isEmpty;
     this.#status.textContent = isEmpty ? t("Nothing found.") : "";
     this.#input.ariaExpanded = String(!isEmpty);
-    this.#input.setAttribute("aria-activedescendant",
-                             isEmpty ? "" : `switcher-${index}`);
+    this.#input.setAttribute("aria-activedescendant", isEmpty ? "" : `switcher-${index}`);
   }
 
   #choose(key) {
@@ -100,14 +136,11 @@ export class Switcher {
   #onKey(event) {
     const step = { ArrowUp: -1, ArrowDown: 1, Enter: 0 }[event.key];
     const choices = this.#choices;
-    if (step === undefined || isComposing(event) || choices.length === 0)
-      return;
+    if (step === undefined || isComposing(event) || choices.length === 0) return;
     event.preventDefault();
     const choice = choices.at((this.#index + step) % choices.length);
-    if (step === 0)
-      this.#pick(choice);
-    else
-      this.#choose(choice.key);
+    if (step === 0) this.#pick(choice);
+    else this.#choose(choice.key);
   }
 
   #pick({ find }) {

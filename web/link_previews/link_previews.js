@@ -10,38 +10,47 @@ import "./link_previews.css";
 const TYPING_PAUSE_MS = 700;
 
 const withoutWww = host => host.replace(/^www\./, "");
-const normalized = url => URL.canParse(url) ? new URL(url).href : url;
+const normalized = url => (URL.canParse(url) ? new URL(url).href : url);
 
 /** A site may redirect the node elsewhere than it does people. So a card names both hosts. */
 function hostsOf({ url, host }) {
   const hosts = new Set([URL.canParse(url) ? new URL(url).host : url, host].map(withoutWww));
-  return h("span", { class: "link-hosts" },
-    [...hosts].map((name, i) => [i > 0 && "→", h("small", {}, h("bdi", {}, name))]).flat());
+  return h(
+    "span",
+    { class: "link-hosts" },
+    [...hosts].map((name, i) => [i > 0 && "→", h("small", {}, h("bdi", {}, name))]).flat(),
+  );
 }
 
 function cardOf(card, store) {
   const { url, title, description, picture } = card;
   // Not reached by Tab: the text has the same link.
-  return h("a", { class: "link-card", href: url, target: "_blank", rel: "noopener noreferrer",
-                  tabindex: -1 },
-    h("span", { class: "link-words" },
+  return h(
+    "a",
+    { class: "link-card", href: url, target: "_blank", rel: "noopener noreferrer", tabindex: -1 },
+    h(
+      "span",
+      { class: "link-words" },
       hostsOf(card),
       h("strong", { dir: "auto" }, title),
-      description && h("span", { dir: "auto" }, description)),
-    picture && h("span", { class: "link-picture" }, linkedImage(picture, store)));
+      description && h("span", { dir: "auto" }, description),
+    ),
+    picture && h("span", { class: "link-picture" }, linkedImage(picture, store)),
+  );
 }
 
 /** The addresses of web pages, outside of code. */
 function findLinks(text) {
   const linksIn = ({ href, children = [] }) => href ?? children.flatMap(linksIn);
-  return parseText(text).flatMap(linksIn).filter(href => /^https?:/.test(href));
+  return parseText(text)
+    .flatMap(linksIn)
+    .filter(href => /^https?:/.test(href));
 }
 
 /** The node knows no Markdown: it also keeps a card whose address is only another link's label. */
 export function drawCard(box, { link_preview: card, body }, store) {
   box.hidden = !findLinks(body.text).map(normalized).includes(normalized(card.url));
-  if (!box.firstChild)
-    box.append(cardOf(card, store));
+  if (!box.firstChild) box.append(cardOf(card, store));
 }
 
 /** Links to this server may have secrets. */
@@ -70,12 +79,10 @@ class DraftCard {
     const { conv, key, text } = this.#bar.draft;
     const before = this.#draft;
     const url = findFirstLink(text);
-    if (!text)
-      this.#removed.delete(key);
-    if (key === before.key && url === before.url)
-      return Object.assign(before, { text });
+    if (!text) this.#removed.delete(key);
+    if (key === before.key && url === before.url) return Object.assign(before, { text });
     this.#drop();
-    const draft = this.#draft = { conv, key, text, url };
+    const draft = (this.#draft = { conv, key, text, url });
     const isTyped = key === before.key && text.length - before.text.length < 4;
     if (url && url !== this.#removed.get(key) && this.#store.may("link_preview"))
       this.#timer = setTimeout(() => this.#fetch(draft), isTyped ? TYPING_PAUSE_MS : 0);
@@ -84,15 +91,14 @@ class DraftCard {
   /** A link without a card is no error. */
   async #fetch(draft) {
     const { client } = this.#store;
-    const answer = client.knows("link.preview")
-      && await client.previewLink(draft.conv, draft.url).catch(() => {});
-    if (!answer?.card)
-      return;
-    if (draft !== this.#draft)
-      return this.#deletePicture(answer);
+    const answer = client.knows("link.preview") && (await client.previewLink(draft.conv, draft.url).catch(() => {}));
+    if (!answer?.card) return;
+    if (draft !== this.#draft) return this.#deletePicture(answer);
     this.#answer = answer;
-    this.#bar.replaceChildren(cardOf(answer.card, this.#store),
-                              iconButton("close", t("Remove the preview"), () => this.#remove()));
+    this.#bar.replaceChildren(
+      cardOf(answer.card, this.#store),
+      iconButton("close", t("Remove the preview"), () => this.#remove()),
+    );
   }
 
   #remove() {
@@ -119,15 +125,13 @@ class DraftCard {
 
   /** If this fails, the picture expires within a day. */
   #deletePicture(answer) {
-    if (answer?.card.picture)
-      this.#store.client.cancelUpload(answer.card.picture).catch(() => {});
+    if (answer?.card.picture) this.#store.client.cancelUpload(answer.card.picture).catch(() => {});
   }
 }
 
 const draftCards = new WeakMap();
 
 export function updateBar(bar, store) {
-  if (!draftCards.has(bar))
-    draftCards.set(bar, new DraftCard(bar, store));
+  if (!draftCards.has(bar)) draftCards.set(bar, new DraftCard(bar, store));
   draftCards.get(bar).update();
 }

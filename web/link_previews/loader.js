@@ -7,10 +7,14 @@ const load = use => import("./link_previews.js").then(use, () => {});
 
 /** The card of a message. Its box has the final size at once, so that nothing jumps. */
 export function linkCardOf(message, store, oldRow) {
-  const box = message.link_preview && (oldRow?.querySelector(".link-box") ?? h("div", {
-    class: "link-box", ".style": "width:380px;max-width:100%;height:104px" }));
-  if (box)
-    load(({ drawCard }) => drawCard(box, message, store));
+  const box =
+    message.link_preview &&
+    (oldRow?.querySelector(".link-box") ??
+      h("div", {
+        class: "link-box",
+        ".style": "width:380px;max-width:100%;height:104px",
+      }));
+  if (box) load(({ drawCard }) => drawCard(box, message, store));
   return box;
 }
 
@@ -18,6 +22,5 @@ export function linkCardOf(message, store, oldRow) {
  * is here, `bar.takeCard()` returns the option `link_preview` for the message. */
 export function followDraft(bar, store, draft) {
   bar.draft = draft;
-  if (bar.takeCard || /:\/\/|www\./.test(draft.text))
-    load(({ updateBar }) => updateBar(bar, store));
+  if (bar.takeCard || /:\/\/|www\./.test(draft.text)) load(({ updateBar }) => updateBar(bar, store));
 }

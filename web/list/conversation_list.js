@@ -14,8 +14,7 @@ const listFilters = () => ({
   archive: { label: t("Archive"), empty: t("The archive is empty.") },
 });
 
-const headingRow = text =>
-  ({ version: text, build: () => h("li", { class: "list-heading" }, h("h2", {}, text)) });
+const headingRow = text => ({ version: text, build: () => h("li", { class: "list-heading" }, h("h2", {}, text)) });
 
 export class ConversationList {
   /** The conversations that pass the filter or the search, in their order. */
@@ -25,8 +24,18 @@ export class ConversationList {
   #sections;
   #rows;
   #filter = "all";
-  #buttons = Object.entries(listFilters()).map(([value, { label }]) => h("button", {
-    type: "button", class: "list-filter", value, onClick: () => this.#choose(value) }, label));
+  #buttons = Object.entries(listFilters()).map(([value, { label }]) =>
+    h(
+      "button",
+      {
+        type: "button",
+        class: "list-filter",
+        value,
+        onClick: () => this.#choose(value),
+      },
+      label,
+    ),
+  );
   #readAll = iconButton("checks", t("Mark all as read"), () => this.#markAllRead());
   #older = h("p", { class: "list-older", hidden: true }, t("Loading older conversations…"));
   #empty = h("p", { class: "list-empty", hidden: true });
@@ -40,10 +49,12 @@ export class ConversationList {
     const list = h("ul", { class: "rows" });
     this.#rows = new WindowedList(list, {
       keyOf: item => item.heading ?? item.conv,
-      rowOf: item => item.heading ? headingRow(item.heading) : rowOf(item, store) });
+      rowOf: item => (item.heading ? headingRow(item.heading) : rowOf(item, store)),
+    });
     this.element = h("div", {}, list, this.#older, this.#empty);
-    new IntersectionObserver(
-      entries => entries.at(-1).isIntersecting && store.loadAllConversations()).observe(this.#older);
+    new IntersectionObserver(entries => entries.at(-1).isIntersecting && store.loadAllConversations()).observe(
+      this.#older,
+    );
     store.client.loadImportantConversations();
   }
 
@@ -55,14 +66,12 @@ export class ConversationList {
   draw(wanted) {
     const store = this.#store;
     const { client } = store;
-    if (wanted)
-      store.loadAllConversations();
+    if (wanted) store.loadAllConversations();
     const isFound = one => foldName(`${store.titleOf(one)} ${one.peer ?? ""}`).includes(wanted);
     const items = wanted ? store.sorted().filter(isFound) : this.#sections.arrange(this.#filter);
     this.shown = items.filter(item => !item.heading);
     this.toolbar.hidden = wanted !== "" || client.conversations.size === 0;
-    for (const button of this.#buttons)
-      button.ariaPressed = String(button.value === this.#filter);
+    for (const button of this.#buttons) button.ariaPressed = String(button.value === this.#filter);
     this.#readAll.disabled = client.state !== "online";
     this.#older.hidden = client.hasAllConversations || client.state !== "online";
     this.#empty.hidden = items.length > 0 || this.toolbar.hidden || !this.#older.hidden;
@@ -81,10 +90,8 @@ export class ConversationList {
   }
 
   #open(one) {
-    if (!one)
-      return;
-    if (this.shown.includes(one))
-      this.#rows.drawAround(one.conv)?.scrollIntoView({ block: "nearest" });
+    if (!one) return;
+    if (this.shown.includes(one)) this.#rows.drawAround(one.conv)?.scrollIntoView({ block: "nearest" });
     this.#store.open(one.conv); // at once, because the key may repeat before the address has changed
     this.#onOpen(one);
   }
@@ -96,8 +103,13 @@ export class ConversationList {
   }
 
   async #markAllRead() {
-    if (await ask({ title: t("Mark all as read?"), button: t("Mark as read"),
-                    text: t("This covers all your conversations, with their mentions and threads.") }))
+    if (
+      await ask({
+        title: t("Mark all as read?"),
+        button: t("Mark as read"),
+        text: t("This covers all your conversations, with their mentions and threads."),
+      })
+    )
       await this.#store.attempt(() => this.#store.client.markAllRead());
   }
 }

@@ -13,36 +13,33 @@ const DRAFT_PREVIEW_MAX = 100;
 /** The second line of a row: who is typing, or the last message. */
 function previewOf(one, store) {
   const typing = typingText(store.typingIn(one.conv), one.kind);
-  if (typing)
-    return { text: `${typing}…`, live: true };
+  if (typing) return { text: `${typing}…`, live: true };
   const waiting = store.client.outbox.of(one.conv).at(-1);
-  if (waiting)
-    return { prefix: waiting.state === "failed" ? t("Not sent") : t("You"),
-             text: store.summaryOf(waiting) };
-  if (!one.last)
-    return { text: one.log.firstSeq > 1 ? t("No recent messages") : t("No messages yet"),
-             faint: true };
-  const prefix = one.last.from === store.me ? t("You")
-    : one.kind === "group" && store.profiles.authorOf(one.last);
+  if (waiting) return { prefix: waiting.state === "failed" ? t("Not sent") : t("You"), text: store.summaryOf(waiting) };
+  if (!one.last) return { text: one.log.firstSeq > 1 ? t("No recent messages") : t("No messages yet"), faint: true };
+  const prefix = one.last.from === store.me ? t("You") : one.kind === "group" && store.profiles.authorOf(one.last);
   return { prefix, text: store.summaryOf(one.last) };
 }
 
 function menuItems(one, store) {
   const { client } = store;
   const move = folder => store.attempt(() => client.moveConversation(one.conv, folder));
-  const { conv, log: { head } } = one;
+  const {
+    conv,
+    log: { head },
+  } = one;
   const hasUnread = store.hasUnread(one);
-  const markRead = () => { // only what was there when the menu opened
+  const markRead = () => {
+    // only what was there when the menu opened
     client.markRead(conv, head);
     client.markThreadRead(conv, null, head);
   };
   const archive = async () => {
-    if (!await move("archive"))
-      return;
-    if (hasUnread) // they would keep it in the main list
+    if (!(await move("archive"))) return;
+    if (hasUnread)
+      // they would keep it in the main list
       markRead();
-    if (one === store.current)
-      store.emit("navigate", "#/");
+    if (one === store.current) store.emit("navigate", "#/");
   };
   return [
     one.folder === "favourites"
@@ -51,14 +48,13 @@ function menuItems(one, store) {
     hasUnread && { icon: "checks", label: t("Mark as read"), run: markRead },
     one.folder === "archive"
       ? { icon: "archive", label: t("Take out of the archive"), run: () => move("main") }
-      : { icon: "archive", label: hasUnread ? t("Mark as read and archive") : tc("verb", "Archive"),
-          run: archive }];
+      : { icon: "archive", label: hasUnread ? t("Mark as read and archive") : tc("verb", "Archive"), run: archive },
+  ];
 }
 
 function withMenu(link, one, store) {
   const show = () => openMenu(button, t("Options"), menuItems(one, store));
-  const button = iconButton("more", t("Options"), show,
-                            { class: "icon-button row-options", "aria-haspopup": "menu" });
+  const button = iconButton("more", t("Options"), show, { class: "icon-button row-options", "aria-haspopup": "menu" });
   return h("li", { class: "conversation" }, link, button);
 }
 
@@ -67,7 +63,9 @@ function stateOf(one, store) {
   const isOpen = one === store.current;
   const draft = !isOpen && store.drafts.allIn(one.conv)[0]?.text.slice(0, DRAFT_PREVIEW_MAX);
   return {
-    name: store.titleOf(one), isOpen, hasDraft: Boolean(draft),
+    name: store.titleOf(one),
+    isOpen,
+    hasDraft: Boolean(draft),
     preview: draft ? { text: draft } : previewOf(one, store),
     when: one.activeAt ? listTime(one.activeAt, now) : "",
     unread: one.unread + store.unreadRepliesOf(one).length,
@@ -81,25 +79,45 @@ function stateOf(one, store) {
 export function rowOf(one, store) {
   const state = stateOf(one, store);
   const { name, preview, unread, silenced } = state;
-  const buildLink = () => h("a", {
-    class: `row${unread ? " unread" : ""}${silenced ? " silenced" : ""}`,
-    href: hashOf(one.conv), "aria-current": state.isOpen && "true", "data-conv": one.conv,
-  }, avatarOf(one, store),
-     h("span", { class: "row-main" },
-       h("span", { class: "row-top" },
-         h("span", { class: "row-name" }, name),
-         silenced && h("span", { class: "row-level", role: "img", title: silenced,
-                                 "aria-label": silenced }, icon("muted")),
-         h("time", { class: "row-time" }, state.when)),
-       h("span", { class: "row-bottom" },
-         state.hasDraft && h("span", { class: "row-draft" }, t("Draft")),
-         h("span", { class: `row-preview${preview.live ? " live" : ""}`
-                     + (preview.faint ? " faint" : "") },
-                       preview.prefix ? authoredText(preview.prefix, h("bdi", {}, preview.text))
-                         : h("bdi", {}, preview.text)),
-         state.isMentioned && h("span", { class: "badge at", role: "img",
-                                          "aria-label": t("You are mentioned") }, "@"),
-         unread > 0 && h("span", { class: "badge", "aria-label": tn("{count} unread", "{count} unread", unread) },
-                         unread > 99 ? "99+" : unread))));
+  const buildLink = () =>
+    h(
+      "a",
+      {
+        class: `row${unread ? " unread" : ""}${silenced ? " silenced" : ""}`,
+        href: hashOf(one.conv),
+        "aria-current": state.isOpen && "true",
+        "data-conv": one.conv,
+      },
+      avatarOf(one, store),
+      h(
+        "span",
+        { class: "row-main" },
+        h(
+          "span",
+          { class: "row-top" },
+          h("span", { class: "row-name" }, name),
+          silenced &&
+            h("span", { class: "row-level", role: "img", title: silenced, "aria-label": silenced }, icon("muted")),
+          h("time", { class: "row-time" }, state.when),
+        ),
+        h(
+          "span",
+          { class: "row-bottom" },
+          state.hasDraft && h("span", { class: "row-draft" }, t("Draft")),
+          h(
+            "span",
+            { class: `row-preview${preview.live ? " live" : ""}` + (preview.faint ? " faint" : "") },
+            preview.prefix ? authoredText(preview.prefix, h("bdi", {}, preview.text)) : h("bdi", {}, preview.text),
+          ),
+          state.isMentioned && h("span", { class: "badge at", role: "img", "aria-label": t("You are mentioned") }, "@"),
+          unread > 0 &&
+            h(
+              "span",
+              { class: "badge", "aria-label": tn("{count} unread", "{count} unread", unread) },
+              unread > 99 ? "99+" : unread,
+            ),
+        ),
+      ),
+    );
   return { version: JSON.stringify(state), build: () => withMenu(buildLink(), one, store) };
 }

@@ -19,29 +19,25 @@ export class Sections {
   arrange(filter) {
     const store = this.#store;
     const { current } = store;
-    if (filter === "archive")
-      return store.sorted().filter(one => one.folder === "archive");
+    if (filter === "archive") return store.sorted().filter(one => one.folder === "archive");
     const sections = { mentions: [], favourites: [], main: [] };
     for (const one of store.sorted())
-      if (filter === "all" || store.hasUnread(one) || one === current)
-        sections[this.#sectionOf(one)]?.push(one);
+      if (filter === "all" || store.hasUnread(one) || one === current) sections[this.#sectionOf(one)]?.push(one);
     this.#mentioned = sections.mentions;
-    if (sections.mentions.length + sections.favourites.length === 0)
-      return sections.main;
-    return Object.entries(sections).flatMap(
-      ([name, rows]) => rows.length > 0 ? [{ heading: headings()[name] }, ...rows] : []);
+    if (sections.mentions.length + sections.favourites.length === 0) return sections.main;
+    return Object.entries(sections).flatMap(([name, rows]) =>
+      rows.length > 0 ? [{ heading: headings()[name] }, ...rows] : [],
+    );
   }
 
   /** The next conversation with unread messages in this direction, 1 or -1. Those that are
    * meant for the user come first. */
   findUnread(step) {
     const rows = this.arrange("all").filter(item => !item.heading);
-    if (step < 0)
-      rows.reverse();
+    if (step < 0) rows.reverse();
     const index = rows.indexOf(this.#store.current);
     const others = [...rows.slice(index + 1), ...rows.slice(0, Math.max(0, index))];
-    return others.find(one => this.#store.badgeOf(one) > 0)
-      ?? others.find(one => this.#store.hasUnread(one));
+    return others.find(one => this.#store.badgeOf(one) > 0) ?? others.find(one => this.#store.hasUnread(one));
   }
 
   #hasMention(one) {
@@ -49,10 +45,8 @@ export class Sections {
   }
 
   #sectionOf(one) {
-    if (one === this.#store.current ? this.#mentioned.includes(one) : this.#hasMention(one))
-      return "mentions";
-    const leavesArchive = one.folder === "archive"
-      && (one === this.#store.current || this.#store.badgeOf(one) > 0);
+    if (one === this.#store.current ? this.#mentioned.includes(one) : this.#hasMention(one)) return "mentions";
+    const leavesArchive = one.folder === "archive" && (one === this.#store.current || this.#store.badgeOf(one) > 0);
     return leavesArchive ? "main" : one.folder;
   }
 }

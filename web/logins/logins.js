@@ -13,33 +13,55 @@ import { agentText } from "./agent.js";
 const EARLIER = "0";
 
 function detailsOf({ id, address, began_ms, renewed_ms, expires_ms, pushes }, now) {
-  const lines = id === EARLIER ? [t("There may be some from before this list existed.")] : [
-    address && h("bdi", {}, address),
-    began_ms && t("Logged in: {time}", { time: shortTimeOf(began_ms) }),
-    renewed_ms - (began_ms ?? 0) > 60_000 && t("Last renewed: {time}", { time: shortTimeOf(renewed_ms) })];
-  if (pushes)
-    lines.push(expires_ms > now ? t("Gets notifications") : t("Expired, but still gets notifications"));
+  const lines =
+    id === EARLIER
+      ? [t("There may be some from before this list existed.")]
+      : [
+          address && h("bdi", {}, address),
+          began_ms && t("Logged in: {time}", { time: shortTimeOf(began_ms) }),
+          renewed_ms - (began_ms ?? 0) > 60_000 && t("Last renewed: {time}", { time: shortTimeOf(renewed_ms) }),
+        ];
+  if (pushes) lines.push(expires_ms > now ? t("Gets notifications") : t("Expired, but still gets notifications"));
   return lines.filter(Boolean).map(line => h("span", {}, line));
 }
 
 export function showLogins({ client }, session) {
-  const end = id => list.attempt(async () => {
-    await endLogin(nodes, { token: session.token, id });
-    await list.reload();
-  });
+  const end = id =>
+    list.attempt(async () => {
+      await endLogin(nodes, { token: session.token, id });
+      await list.reload();
+    });
   function rowOf(login) {
     const name = login.id === EARLIER ? t("Earlier logins") : agentText(login.agent);
-    return h("li", {},
-      h("span", { class: "person-text" }, h("strong", { title: login.agent }, name),
-        detailsOf(login, client.nodeTime())),
-      login.current ? h("span", { class: "badge" }, t("This device"))
-        : h("button", { type: "button", class: "quiet danger", onClick: () => end(login.id),
-                        "aria-label": t("End login: {name}", { name }) }, t("End")));
+    return h(
+      "li",
+      {},
+      h(
+        "span",
+        { class: "person-text" },
+        h("strong", { title: login.agent }, name),
+        detailsOf(login, client.nodeTime()),
+      ),
+      login.current
+        ? h("span", { class: "badge" }, t("This device"))
+        : h(
+            "button",
+            {
+              type: "button",
+              class: "quiet danger",
+              onClick: () => end(login.id),
+              "aria-label": t("End login: {name}", { name }),
+            },
+            t("End"),
+          ),
+    );
   }
   const endOthers = textButton(t("End all others"), () => end("others"), "quiet danger");
   endOthers.hidden = true;
   const list = new PagedList({
-    label: t("Your logins"), empty: "", rowOf,
+    label: t("Your logins"),
+    empty: "",
+    rowOf,
     load: async () => {
       const { logins: all } = await logins(nodes, { token: session.token });
       endOthers.hidden = all.length < 2;
@@ -47,8 +69,14 @@ export function showLogins({ client }, session) {
     },
   });
   list.element.append(endOthers);
-  showDialog(t("Your logins"), h("div", { class: "stacked" },
-    h("p", { class: "hint" }, t("If you do not recognize a login, end it and change your password.")),
-    list.element));
+  showDialog(
+    t("Your logins"),
+    h(
+      "div",
+      { class: "stacked" },
+      h("p", { class: "hint" }, t("If you do not recognize a login, end it and change your password.")),
+      list.element,
+    ),
+  );
   list.reload();
 }

@@ -13,17 +13,16 @@ function readPending() {
 }
 
 function writePending(tokens) {
-  if (tokens.length > 0)
-    localStorage.setItem(PENDING_KEY, [...new Set(tokens)].join(" "));
-  else
-    localStorage.removeItem(PENDING_KEY);
+  if (tokens.length > 0) localStorage.setItem(PENDING_KEY, [...new Set(tokens)].join(" "));
+  else localStorage.removeItem(PENDING_KEY);
 }
 
 async function revokeAll(tokens) {
-  await Promise.all(tokens.map(async token => {
-    if (await revokeToken(token))
-      writePending(readPending().filter(other => other !== token));
-  }));
+  await Promise.all(
+    tokens.map(async token => {
+      if (await revokeToken(token)) writePending(readPending().filter(other => other !== token));
+    }),
+  );
   onAttempt(readPending().length > 0);
 }
 
@@ -40,8 +39,7 @@ export function retryLogouts(onChange) {
   let timer;
   onAttempt = isPending => {
     clearTimeout(timer);
-    if (isPending)
-      timer = setTimeout(retry, RETRY_MS);
+    if (isPending) timer = setTimeout(retry, RETRY_MS);
     onChange(isPending);
   };
   addEventListener("online", retry);

@@ -7,26 +7,29 @@ import { h } from "../ui/dom.js";
 
 /** Resolves with false if the user cancels. */
 function askToReauthenticate(session) {
-  const password = h("input", { type: "password", required: true, autofocus: true,
-                                autocomplete: "current-password" });
+  const password = h("input", { type: "password", required: true, autofocus: true, autocomplete: "current-password" });
   async function confirm() {
     await session.reauthenticate(password.value);
     dialog.close("confirmed");
   }
-  const dialog = showDialog(t("Confirm your identity"), actionForm(
-    { button: t("Continue"), action: session.hasPassword ? confirm : goToProvider },
-    h("p", {}, t("This action needs a recent login.")),
-    session.hasPassword ? field(t("Your password"), password)
-      : h("p", {}, t("Log in again with single sign-on, then repeat the action."))));
-  return new Promise(resolve => dialog.addEventListener(
-    "close", () => resolve(dialog.returnValue === "confirmed")));
+  const dialog = showDialog(
+    t("Confirm your identity"),
+    actionForm(
+      { button: t("Continue"), action: session.hasPassword ? confirm : goToProvider },
+      h("p", {}, t("This action needs a recent login.")),
+      session.hasPassword
+        ? field(t("Your password"), password)
+        : h("p", {}, t("Log in again with single sign-on, then repeat the action.")),
+    ),
+  );
+  return new Promise(resolve => dialog.addEventListener("close", () => resolve(dialog.returnValue === "confirmed")));
 }
 
 /** Wraps the function `send`. If the login is too old, it re-authenticates and sends again. */
 export function withReauthentication(session, send) {
-  return (...request) => send(...request).catch(async error => {
-    if (error.reason !== "login_too_old" || !await askToReauthenticate(session))
-      throw error;
-    return send(...request);
-  });
+  return (...request) =>
+    send(...request).catch(async error => {
+      if (error.reason !== "login_too_old" || !(await askToReauthenticate(session))) throw error;
+      return send(...request);
+    });
 }

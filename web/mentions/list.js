@@ -11,19 +11,18 @@ const listTitle = () => t("Mentions and replies");
 
 function isUnread({ conv, seq, thread_only }, store) {
   const one = store.client.conversations.get(conv);
-  return (!thread_only && seq >= one.firstUnread)
-    || unreadMentions(one).some(mention => messageSeqOf(mention) === seq);
+  return (!thread_only && seq >= one.firstUnread) || unreadMentions(one).some(mention => messageSeqOf(mention) === seq);
 }
 
 function showMentions(store) {
   const { client } = store;
   const isReadable = ({ conv, seq }) => client.conversations.get(conv)?.log.firstSeq <= seq;
   const list = new PagedList({
-    label: listTitle(), empty: t("Messages that mention you or reply to you appear here."),
+    label: listTitle(),
+    empty: t("Messages that mention you or reply to you appear here."),
     rowOf: message => {
       const row = resultOf(message, store).build();
-      if (isUnread(message, store))
-        row.querySelector("time").before(h("span", { class: "badge" }, t("New")));
+      if (isUnread(message, store)) row.querySelector("time").before(h("span", { class: "badge" }, t("New")));
       row.querySelector("a").addEventListener("click", () => dialog.close());
       return row;
     },
@@ -31,28 +30,29 @@ function showMentions(store) {
       const { messages, next } = await client.listMentions({ before });
       await Promise.allSettled(messages.map(({ conv }) => client.known(conv)));
       await store.profiles.load(messages.flatMap(({ from, mentions = [] }) => [from, ...mentions]));
-      return { items: messages.filter(message => isReadable(message) && !store.blocks.folds(message)),
-               next };
+      return { items: messages.filter(message => isReadable(message) && !store.blocks.folds(message)), next };
     },
   });
   const dialog = showDialog(listTitle(), list.element);
   dialog.classList.add("mentions");
   // Text that was deleted or replaced must leave the screen.
   const follow = ({ conversation, entries, changed }) => {
-    const seqs = [...changed.map(({ seq }) => seq), ...entries.flatMap(
-      ({ ev, target }) => ["message.edited", "message.deleted"].includes(ev) ? target : [])];
-    if (list.items.some(({ conv, seq }) => conv === conversation.conv && seqs.includes(seq)))
-      list.reloadSoon();
+    const seqs = [
+      ...changed.map(({ seq }) => seq),
+      ...entries.flatMap(({ ev, target }) => (["message.edited", "message.deleted"].includes(ev) ? target : [])),
+    ];
+    if (list.items.some(({ conv, seq }) => conv === conversation.conv && seqs.includes(seq))) list.reloadSoon();
   };
   const dropGone = () => list.update(items => items.filter(isReadable));
-  for (const stop of [client.on("entries", follow), client.on("removed", dropGone),
-                      client.on("expired", dropGone)])
+  for (const stop of [client.on("entries", follow), client.on("removed", dropGone), client.on("expired", dropGone)])
     dialog.addEventListener("close", stop);
   list.reload();
 }
 
 export function mentionsButton(store) {
   const button = iconButton("mention", listTitle(), () => showMentions(store));
-  store.on("change", () => { button.hidden = !store.client.knows("mention.list"); });
+  store.on("change", () => {
+    button.hidden = !store.client.knows("mention.list");
+  });
   return button;
 }

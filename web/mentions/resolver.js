@@ -12,15 +12,19 @@ const SEARCHES_MAX = 10;
 
 /** `names`: [{start, length}], in order. Replaces each with `write(name, index)`. */
 function replaceNames(text, names, write) {
-  return names.reduceRight((result, name, i) =>
-    result.slice(0, name.start) + write(name, i) + result.slice(name.start + name.length), text);
+  return names.reduceRight(
+    (result, name, i) => result.slice(0, name.start) + write(name, i) + result.slice(name.start + name.length),
+    text,
+  );
 }
 
 /** Leaves out the names in code and in links, which only the parser knows. */
 function inProse(text, names) {
   const probe = i => `probe${i}x`;
-  const found = mentionsIn(replaceNames(text, names, (_, i) => probe(i)),
-                           id => /^probe\d+x$/.test(id));
+  const found = mentionsIn(
+    replaceNames(text, names, (_, i) => probe(i)),
+    id => /^probe\d+x$/.test(id),
+  );
   return names.filter((_, i) => found.includes(probe(i)));
 }
 
@@ -30,11 +34,18 @@ export function withIds(text, people) {
   const find = nameFinder(people);
   const found = nameStarts(text).map(({ start, rest }) => ({ start, ...find(rest) }));
   const typed = ({ start, length }) => text.slice(start, start + length);
-  const names = inProse(text, found.filter((name, i) => name.users
-    && name.start + name.length < (found[i + 1]?.start ?? Infinity)));
-  return { text: replaceNames(text, names.filter(({ users }) => users.length === 1),
-                              ({ users }) => users[0]),
-           ambiguous: names.filter(({ users }) => users.length > 1).map(typed)[0] };
+  const names = inProse(
+    text,
+    found.filter((name, i) => name.users && name.start + name.length < (found[i + 1]?.start ?? Infinity)),
+  );
+  return {
+    text: replaceNames(
+      text,
+      names.filter(({ users }) => users.length === 1),
+      ({ users }) => users[0],
+    ),
+    ambiguous: names.filter(({ users }) => users.length > 1).map(typed)[0],
+  };
 }
 
 export class MentionResolver {
@@ -48,20 +59,21 @@ export class MentionResolver {
 
   mayMentionAll(conv) {
     const one = this.#store.client.conversations.get(conv);
-    return one?.kind === "group" && (one.rights?.includes("mention_all")
-      ?? (this.#store.may("mention_all") && !(isLargeGroup(one) && one.role === "member")));
+    return (
+      one?.kind === "group" &&
+      (one.rights?.includes("mention_all") ??
+        (this.#store.may("mention_all") && !(isLargeGroup(one) && one.role === "member")))
+    );
   }
 
   /** Returns `use({text, mentions, mentions_all})`. It runs at once, unless the node must
    * be asked for names. */
   resolve(conv, text, use) {
     const lookup = this.#lookUp(conv, text);
-    if (!lookup && !this.#waiting)
-      return use(this.#read(conv, text, lookup));
-    const turn = this.#waiting = Promise.all([lookup, this.#waiting]);
+    if (!lookup && !this.#waiting) return use(this.#read(conv, text, lookup));
+    const turn = (this.#waiting = Promise.all([lookup, this.#waiting]));
     return turn.then(([found]) => {
-      if (this.#waiting === turn)
-        this.#waiting = null;
+      if (this.#waiting === turn) this.#waiting = null;
       return use(this.#read(conv, text, found));
     });
   }
@@ -72,8 +84,9 @@ export class MentionResolver {
 
   #knowsAllNames(conv) {
     const store = this.#store;
-    return this.#knowsAllMembers(conv)
-      && [...store.membersOf(conv).keys()].every(user => store.profiles.loadedNameOf(user));
+    return (
+      this.#knowsAllMembers(conv) && [...store.membersOf(conv).keys()].every(user => store.profiles.loadedNameOf(user))
+    );
   }
 
   /** Returns a promise of members' profiles, or nothing if the text needs none. Null, also
@@ -85,15 +98,18 @@ export class MentionResolver {
       const id = /^[!-~]*\w/.exec(rest)?.[0];
       return !members.has(id) && !MENTION_SCOPES.has(id);
     });
-    if (unknown.length === 0)
-      return undefined;
-    if (client.state !== "online")
-      return null;
-    const search = wanted => client.searchUsers({ text: wanted, conv })
-      .then(answer => answer.profiles, () => []);
-    const lookup = this.#knowsAllMembers(conv) ? profiles.load([...members.keys()])
-      : Promise.all([...new Set(unknown.flatMap(({ rest }) => searchTexts(rest)))]
-        .slice(0, SEARCHES_MAX).map(search)).then(pages => pages.flat());
+    if (unknown.length === 0) return undefined;
+    if (client.state !== "online") return null;
+    const search = wanted =>
+      client.searchUsers({ text: wanted, conv }).then(
+        answer => answer.profiles,
+        () => [],
+      );
+    const lookup = this.#knowsAllMembers(conv)
+      ? profiles.load([...members.keys()])
+      : Promise.all(
+          [...new Set(unknown.flatMap(({ rest }) => searchTexts(rest)))].slice(0, SEARCHES_MAX).map(search),
+        ).then(pages => pages.flat());
     return new Promise(resolve => {
       const done = new AbortController();
       const timer = setTimeout(resolve, LOOKUP_MS, null);
@@ -109,33 +125,40 @@ export class MentionResolver {
   }
 
   #read(conv, typed, found = []) {
-    if (!/[@＠]/.test(typed))
-      return { text: typed };
+    if (!/[@＠]/.test(typed)) return { text: typed };
     const store = this.#store;
     const people = new Map([
-      ...[...store.membersOf(conv)?.keys() ?? []]
-        .map(user => [user, store.profiles.loadedNameOf(user)]),
-      ...(found ?? []).map(({ user, name = "" }) => [user, name])]);
+      ...[...(store.membersOf(conv)?.keys() ?? [])].map(user => [user, store.profiles.loadedNameOf(user)]),
+      ...(found ?? []).map(({ user, name = "" }) => [user, name]),
+    ]);
     people.delete(store.me);
     const { text, ambiguous } = withIds(typed, people);
     // The node drops those who are not members.
-    const mayBeMember = id => people.has(id)
-      || (!this.#knowsAllMembers(conv) && isUserId(id) && /[a-z\d]$/i.test(id));
+    const mayBeMember = id => people.has(id) || (!this.#knowsAllMembers(conv) && isUserId(id) && /[a-z\d]$/i.test(id));
     const named = mentionsIn(text, id => MENTION_SCOPES.has(id) || mayBeMember(id));
-    const all = ["everyone", "here"].find(
-      scope => named.some(id => MENTION_SCOPES.get(id) === scope));
+    const all = ["everyone", "here"].find(scope => named.some(id => MENTION_SCOPES.get(id) === scope));
     const isAllowed = this.mayMentionAll(conv);
-    const unknown = mentionsIn(text, () => true)
-      .find(id => !people.has(id) && !MENTION_SCOPES.has(id) && id !== store.me);
+    const unknown = mentionsIn(text, () => true).find(
+      id => !people.has(id) && !MENTION_SCOPES.has(id) && id !== store.me,
+    );
     if (ambiguous)
-      store.emit("problem", { text: t("Several people are called {name}. "
-        + "Edit your message, and choose one from the list.", { name: ambiguous }) });
+      store.emit("problem", {
+        text: t("Several people are called {name}. " + "Edit your message, and choose one from the list.", {
+          name: ambiguous,
+        }),
+      });
     else if (found === null && !this.#knowsAllNames(conv) && unknown)
-      store.emit("problem", { text: t("Could not look up {username}, so this may tell nobody. "
-        + "Check your message when it is sent.", { username: `@${unknown}` }) });
+      store.emit("problem", {
+        text: t("Could not look up {username}, so this may tell nobody. " + "Check your message when it is sent.", {
+          username: `@${unknown}`,
+        }),
+      });
     else if (all && !isAllowed && !conv.startsWith("d:"))
       store.emit("problem", { text: t("You cannot mention all members of this group.") });
-    return { text, mentions: named.filter(id => people.has(id) || !MENTION_SCOPES.has(id)),
-             mentions_all: isAllowed ? all : undefined };
+    return {
+      text,
+      mentions: named.filter(id => people.has(id) || !MENTION_SCOPES.has(id)),
+      mentions_all: isAllowed ? all : undefined,
+    };
   }
 }

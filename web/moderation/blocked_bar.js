@@ -8,33 +8,26 @@ import { shortTimeOf } from "../ui/format.js";
 /** "" if the user can write in the open conversation. */
 function findReason(store) {
   const { peer, readOnly, role, mutedUntil } = store.current;
-  if (store.profiles.get(peer).removed)
-    return t("This account no longer exists.");
-  if (store.blocks.has(peer))
-    return t("You have blocked {title}.", { title: store.titleOf(store.current) });
-  if (store.mayHere("send"))
-    return "";
-  if (readOnly === "all" || (readOnly === "members" && peer))
-    return t("This conversation is read-only.");
-  if (readOnly === "members" && role === "member")
-    return t("Only admins can write here.");
-  return mutedUntil ? t("You are muted until {time}.",
-                        { time: shortTimeOf(mutedUntil) })
-    : t("You cannot write here.");
+  if (store.profiles.get(peer).removed) return t("This account no longer exists.");
+  if (store.blocks.has(peer)) return t("You have blocked {title}.", { title: store.titleOf(store.current) });
+  if (store.mayHere("send")) return "";
+  if (readOnly === "all" || (readOnly === "members" && peer)) return t("This conversation is read-only.");
+  if (readOnly === "members" && role === "member") return t("Only admins can write here.");
+  return mutedUntil ? t("You are muted until {time}.", { time: shortTimeOf(mutedUntil) }) : t("You cannot write here.");
 }
 
 /** Returns {element, draw}. */
 export function blockedBar(store) {
   const text = h("span", { role: "status" });
-  const unblock = textButton(t("Unblock"),
-    () => store.attempt(() => store.blocks.remove(store.current.peer)));
+  const unblock = textButton(t("Unblock"), () => store.attempt(() => store.blocks.remove(store.current.peer)));
   const element = h("div", { class: "blocked-bar", hidden: true }, text, unblock);
   function draw() {
     const { peer } = store.current;
     const reason = findReason(store);
     element.hidden = !reason;
     unblock.hidden = !store.blocks.has(peer) || store.profiles.isRemoved(peer);
-    if (text.textContent !== reason) // a screen reader would repeat it
+    if (text.textContent !== reason)
+      // a screen reader would repeat it
       text.textContent = reason;
   }
   return { element, draw };

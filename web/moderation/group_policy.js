@@ -8,24 +8,30 @@ import { actingRole } from "./remove_member.js";
 /** Returns {element, draw(conversation)}. `change(fields)` updates the group. */
 export function groupPolicy(client, change) {
   function selectFor(name, choices) {
-    const select = h("select", { onChange: () => change({ [name]: select.value }) },
-      Object.entries(choices).map(([value, text]) => h("option", { value }, text)));
+    const select = h(
+      "select",
+      { onChange: () => change({ [name]: select.value }) },
+      Object.entries(choices).map(([value, text]) => h("option", { value }, text)),
+    );
     return select;
   }
-  const writers = selectFor("read_only",
-    { off: t("Everyone"), members: t("Only admins"), all: t("Nobody") });
-  const history = selectFor("history",
-    { shared: t("All messages"), joined: t("Nothing earlier") });
-  const element = h("div", { class: "group-policy" },
-    field(t("Who can write"), writers), field(t("Newcomers see"), history));
+  const writers = selectFor("read_only", { off: t("Everyone"), members: t("Only admins"), all: t("Nobody") });
+  const history = selectFor("history", { shared: t("All messages"), joined: t("Nothing earlier") });
+  const element = h(
+    "div",
+    { class: "group-policy" },
+    field(t("Who can write"), writers),
+    field(t("Newcomers see"), history),
+  );
 
   function draw(group) {
-    element.hidden = actingRole(group, client) === "member" || group.mutedUntil > 0
-      || !client.knows("conv.mute");
+    element.hidden = actingRole(group, client) === "member" || group.mutedUntil > 0 || !client.knows("conv.mute");
     // Setting the same value would move the selection of an open list.
-    for (const [select, value] of [[writers, group.readOnly], [history, group.history]])
-      if (select.value !== value)
-        select.value = value;
+    for (const [select, value] of [
+      [writers, group.readOnly],
+      [history, group.history],
+    ])
+      if (select.value !== value) select.value = value;
   }
   return { element, draw };
 }

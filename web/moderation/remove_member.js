@@ -19,12 +19,13 @@ export function outranks(group, client, role = "member") {
 export async function removeMember({ client, profiles }, conv, user) {
   const name = profiles.nameOf(user);
   const isWanted = await ask({
-    title: t("Remove {name}?", { name }), button: t("Remove"),
-    text: t("{name} will not see new messages in this group, "
-      + "and cannot come back until an admin adds them.", { name }),
+    title: t("Remove {name}?", { name }),
+    button: t("Remove"),
+    text: t("{name} will not see new messages in this group, " + "and cannot come back until an admin adds them.", {
+      name,
+    }),
   });
-  if (isWanted)
-    await keepOut(client, conv, user);
+  if (isWanted) await keepOut(client, conv, user);
   return isWanted;
 }
 
@@ -33,8 +34,7 @@ async function keepOut(client, conv, user) {
   try {
     await client.removeMembers(conv, [user]);
   } catch (error) {
-    if (error.code !== "not_member")
-      throw error;
+    if (error.code !== "not_member") throw error;
     await client.request("conv.mute", { conv, user, until: Math.round(client.nodeTime()) });
     await client.removeMembers(conv, [user]);
   }
@@ -43,11 +43,18 @@ async function keepOut(client, conv, user) {
 /** The item for a message's menu, if the user may remove its author. */
 export function removeAuthorItem({ conv, from, hook }, store) {
   const group = store.client.conversations.get(conv);
-  const run = () => store.attempt(async () => {
-    if (await removeMember(store, conv, from))
-      store.emit("problem", { text: t("Removed from this group.") });
-  });
-  return !hook && from !== store.me && group?.kind === "group"
-    && outranks(group, store.client, store.membersOf(conv)?.get(from)?.role)
-    && { icon: "close", label: t("Remove the author"), run };
+  const run = () =>
+    store.attempt(async () => {
+      if (await removeMember(store, conv, from)) store.emit("problem", { text: t("Removed from this group.") });
+    });
+  return (
+    !hook &&
+    from !== store.me &&
+    group?.kind === "group" &&
+    outranks(group, store.client, store.membersOf(conv)?.get(from)?.role) && {
+      icon: "close",
+      label: t("Remove the author"),
+      run,
+    }
+  );
 }

@@ -3,8 +3,7 @@
 import { t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
 import { personAvatar } from "../ui/avatar.js";
-import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton }
-  from "../ui/dialog.js";
+import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { summaryOf } from "../ui/markdown.js";
 import { recordText } from "../ui/paged_list.js";
@@ -14,28 +13,33 @@ import { WindowedList } from "../ui/windowed_list.js";
 const REASON_MAX = 300;
 
 export async function toggleBlock({ blocks, profiles }, user) {
-  if (blocks.has(user))
-    return blocks.remove(user);
+  if (blocks.has(user)) return blocks.remove(user);
   const isWanted = await ask({
-    title: t("Block {name}?", { name: profiles.nameOf(user) }), button: t("Block"),
-    text: t("They can no longer write to you or add you to groups, and neither of "
-      + "you sees when the other is online. Their messages in groups are folded."),
+    title: t("Block {name}?", { name: profiles.nameOf(user) }),
+    button: t("Block"),
+    text: t(
+      "They can no longer write to you or add you to groups, and neither of " +
+        "you sees when the other is online. Their messages in groups are folded.",
+    ),
   });
-  if (isWanted)
-    await blocks.add(user);
+  if (isWanted) await blocks.add(user);
 }
 
 export function showBlocked(store) {
   const { blocks, profiles } = store;
   const { element: problem, attempt } = problemLine();
   const list = h("ul", { class: "records" });
-  const empty = h("p", { class: "hint" },
-    t("You have blocked nobody. To block someone, click their name."));
+  const empty = h("p", { class: "hint" }, t("You have blocked nobody. To block someone, click their name."));
   const rowOf = user => ({
     version: profiles.bareNameOf(user),
-    build: () => h("li", {}, personAvatar(user, store),
-      recordText(profiles.bareNameOf(user), `@${user}`),
-      textButton(t("Unblock"), () => attempt(() => blocks.remove(user)))),
+    build: () =>
+      h(
+        "li",
+        {},
+        personAvatar(user, store),
+        recordText(profiles.bareNameOf(user), `@${user}`),
+        textButton(t("Unblock"), () => attempt(() => blocks.remove(user))),
+      ),
   });
   const rows = new WindowedList(list, { rowOf });
   drawWhileOpen(showDialog(t("Blocked people"), problem, list, empty), store, () => {
@@ -45,18 +49,30 @@ export function showBlocked(store) {
 }
 
 export function reportMessage(store, message) {
-  const reason = h("input", { maxlength: REASON_MAX, autocomplete: "off",
-                              autofocus: true, dir: "auto" });
+  const reason = h("input", { maxlength: REASON_MAX, autocomplete: "off", autofocus: true, dir: "auto" });
   async function send() {
     await store.client.report(message.conv, message.seq, reason.value.trim(), { id: message.id });
     dialog.close();
     store.emit("problem", { text: t("Reported to the admins.") });
   }
-  const dialog = showDialog(t("Report this message"), actionForm(
-    { button: t("Report"), action: send },
-    h("blockquote", { class: "reported", dir: "auto" },
-      h("strong", {}, store.profiles.authorOf(message)), summaryOf(message)),
-    field(t("Reason (optional)"), reason,
-          t("The admins of this server will see your name and this one message, "
-          + "even if it is edited or deleted later."))));
+  const dialog = showDialog(
+    t("Report this message"),
+    actionForm(
+      { button: t("Report"), action: send },
+      h(
+        "blockquote",
+        { class: "reported", dir: "auto" },
+        h("strong", {}, store.profiles.authorOf(message)),
+        summaryOf(message),
+      ),
+      field(
+        t("Reason (optional)"),
+        reason,
+        t(
+          "The admins of this server will see your name and this one message, " +
+            "even if it is edited or deleted later.",
+        ),
+      ),
+    ),
+  );
 }

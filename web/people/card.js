@@ -3,8 +3,7 @@
 import { avatarField } from "../files/avatar_field.js";
 import { isolate, t, tc } from "../i18n/i18n.js";
 import { personAvatar } from "../ui/avatar.js";
-import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton }
-  from "../ui/dialog.js";
+import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { presenceText } from "../ui/format.js";
 import { toggleBlock } from "./blocking.js";
@@ -17,35 +16,47 @@ export async function editProfile(store) {
   const { profiles, me } = store;
   await profiles.reload(me);
   const inputs = {
-    name: h("input", { value: profiles.get(me).name, maxlength: NAME_MAX,
-                       required: true, pattern: ".*\\S.*", autofocus: true,
-                       autocomplete: "name", dir: "auto" }),
-    about: h("input", { value: profiles.get(me).about, maxlength: ABOUT_MAX,
-                        autocomplete: "off", dir: "auto" }),
+    name: h("input", {
+      value: profiles.get(me).name,
+      maxlength: NAME_MAX,
+      required: true,
+      pattern: ".*\\S.*",
+      autofocus: true,
+      autocomplete: "name",
+      dir: "auto",
+    }),
+    about: h("input", { value: profiles.get(me).about, maxlength: ABOUT_MAX, autocomplete: "off", dir: "auto" }),
   };
   async function save() {
     // A field that could not be loaded must not erase what the node has.
     const changes = Object.entries(inputs)
       .filter(([, input]) => input.value !== input.defaultValue)
       .map(([name, input]) => [name, input.value.trim()]);
-    if (changes.length > 0)
-      await profiles.setOwn(Object.fromEntries(changes));
+    if (changes.length > 0) await profiles.setOwn(Object.fromEntries(changes));
     dialog.close();
   }
-  const picture = me && avatarField(store, {
-    conv: null, face: personAvatar(me, store), findId: () => profiles.get(me).avatar,
-    save: avatar => profiles.setOwn({ avatar }) });
-  const dialog = showDialog(t("Your profile"), picture, actionForm(
-    { button: t("Save"), action: save },
-    field(t("Your name"), inputs.name, me && t("Your username stays {username}.", { username: `@${me}` })),
-    field(t("About you"), inputs.about, t("One line that everyone here can read."))));
+  const picture =
+    me &&
+    avatarField(store, {
+      conv: null,
+      face: personAvatar(me, store),
+      findId: () => profiles.get(me).avatar,
+      save: avatar => profiles.setOwn({ avatar }),
+    });
+  const dialog = showDialog(
+    t("Your profile"),
+    picture,
+    actionForm(
+      { button: t("Save"), action: save },
+      field(t("Your name"), inputs.name, me && t("Your username stays {username}.", { username: `@${me}` })),
+      field(t("About you"), inputs.about, t("One line that everyone here can read.")),
+    ),
+  );
 }
 
 async function talkTo(store, user, onTalk) {
-  const conversation = await store.client.create({ kind: "direct",
-                                                   members: [user] });
-  for (const dialog of document.querySelectorAll("dialog[open]"))
-    dialog.close();
+  const conversation = await store.client.create({ kind: "direct", members: [user] });
+  for (const dialog of document.querySelectorAll("dialog[open]")) dialog.close();
   onTalk(conversation);
 }
 
@@ -57,30 +68,42 @@ export function showCard(store, user, onTalk) {
   const { element: problem, attempt } = problemLine();
   const title = h("span");
   const facts = h("div", { class: "person-card" });
-  const talk = textButton(
-    tc("verb", "Message"), () => attempt(() => talkTo(store, user, onTalk)), "primary");
-  const block = textButton(
-    "", () => attempt(() => toggleBlock(store, user)), "quiet danger");
+  const talk = textButton(tc("verb", "Message"), () => attempt(() => talkTo(store, user, onTalk)), "primary");
+  const block = textButton("", () => attempt(() => toggleBlock(store, user)), "quiet danger");
   const about = h("p", { class: "person-about", dir: "auto" });
-  const dialog = showDialog(title, facts, about, problem,
-    h("div", { class: "card-buttons" }, isOwn
-      ? onTalk && client.knows("profile.set") && store.may("profile")
-        && textButton(t("Edit profile"), () => editProfile(store))
-      : [onTalk && store.may("start") && talk, client.knows("block.add") && block]));
+  const dialog = showDialog(
+    title,
+    facts,
+    about,
+    problem,
+    h(
+      "div",
+      { class: "card-buttons" },
+      isOwn
+        ? onTalk &&
+            client.knows("profile.set") &&
+            store.may("profile") &&
+            textButton(t("Edit profile"), () => editProfile(store))
+        : [onTalk && store.may("start") && talk, client.knows("block.add") && block],
+    ),
+  );
   let drawn;
   profiles.reload(user);
   drawWhileOpen(dialog, store, () => {
-    const status = blocks.has(user) ? t("Blocked") : profiles.get(user).disabled ? t("Account disabled")
-      : presenceText(store.presenceOf(user, { withLastSeen: true }), client.nodeTime());
+    const status = blocks.has(user)
+      ? t("Blocked")
+      : profiles.get(user).disabled
+        ? t("Account disabled")
+        : presenceText(store.presenceOf(user, { withLastSeen: true }), client.nodeTime());
     const version = JSON.stringify([profiles.get(user), status]);
-    if (version === drawn)
-      return;
+    if (version === drawn) return;
     drawn = version;
     title.textContent = profiles.bareNameOf(user);
     about.textContent = profiles.get(user).about;
-    facts.replaceChildren(personAvatar(user, store),
-      h("span", { class: "person-text" }, h("strong", {}, isolate(`@${user}`)),
-        h("span", {}, status)));
+    facts.replaceChildren(
+      personAvatar(user, store),
+      h("span", { class: "person-text" }, h("strong", {}, isolate(`@${user}`)), h("span", {}, status)),
+    );
     talk.hidden = blocks.has(user) || profiles.isRemoved(user);
     block.textContent = blocks.has(user) ? t("Unblock") : t("Block");
   });

@@ -13,22 +13,35 @@ export function showExport({ client, me }) {
   }
   async function action() {
     const { packOwnData } = await import("./own_data.js");
-    const { zip, missing } = await packOwnData(
-      client, { user: me, signal: closing.signal, onProgress })
-      .finally(() => status.replaceChildren());
+    const { zip, missing } = await packOwnData(client, { user: me, signal: closing.signal, onProgress }).finally(() =>
+      status.replaceChildren(),
+    );
     closing.signal.throwIfAborted();
     const name = `caucus-${me}.zip`;
     const link = h("a", { href: URL.createObjectURL(zip), download: name }, name);
     dialog.addEventListener("close", () => URL.revokeObjectURL(link.href));
-    status.append(...t("{file} is ready.", { file: link }),
-      missing > 0 ? ` ${t("The server no longer has {number} of your files.", { number: missing })}` : "");
+    status.append(
+      ...t("{file} is ready.", { file: link }),
+      missing > 0 ? ` ${t("The server no longer has {number} of your files.", { number: missing })}` : "",
+    );
     link.click();
   }
-  const dialog = showDialog(t("Download your data"), actionForm({ button: t("Download"), action },
-    h("p", {}, t("You get a zip file with your profile, your contacts, and the messages "
-               + "and files that you have sent.")),
-    h("p", { class: "hint" }, t("For your messages in groups that you have left, ask "
-                              + "whoever runs this server.")),
-    status));
+  const dialog = showDialog(
+    t("Download your data"),
+    actionForm(
+      { button: t("Download"), action },
+      h(
+        "p",
+        {},
+        t("You get a zip file with your profile, your contacts, and the messages " + "and files that you have sent."),
+      ),
+      h(
+        "p",
+        { class: "hint" },
+        t("For your messages in groups that you have left, ask " + "whoever runs this server."),
+      ),
+      status,
+    ),
+  );
   dialog.addEventListener("close", () => closing.abort());
 }

@@ -10,14 +10,25 @@ import { PeopleSearch } from "./search.js";
 export function foundPeople(store, { onTalk, redraw }) {
   const search = new PeopleSearch(store, redraw);
   const element = h("ul", { class: "rows found-people" });
-  const talkTo = user => store.attempt(async () => onTalk(
-    await store.client.create({ kind: "direct", members: [user] })));
+  const talkTo = user =>
+    store.attempt(async () => onTalk(await store.client.create({ kind: "direct", members: [user] })));
   const rowOf = user => ({
     key: user,
     version: [store.profiles.bareNameOf(user), store.presenceOf(user)?.status].join(),
-    build: () => h("li", {}, h("button", {
-      type: "button", class: "mention-option", onClick: () => talkTo(user),
-    }, personLabel(user, store))),
+    build: () =>
+      h(
+        "li",
+        {},
+        h(
+          "button",
+          {
+            type: "button",
+            class: "mention-option",
+            onClick: () => talkTo(user),
+          },
+          personLabel(user, store),
+        ),
+      ),
   });
 
   function draw(text, conversations) {

@@ -11,8 +11,10 @@ export function disabledBadge() {
 export function personLabel(user, store) {
   const name = store.profiles.bareNameOf(user);
   const status = store.presenceOf(user)?.status;
-  return [personAvatar(user, store, { size: "small", status }),
-          h("bdi", { class: "person-name" }, name),
-          ...name === user ? [] : [h("span", { class: "person-id" }, isolate(`@${user}`))],
-          ...store.profiles.get(user).disabled ? [disabledBadge()] : []];
+  return [
+    personAvatar(user, store, { size: "small", status }),
+    h("bdi", { class: "person-name" }, name),
+    ...(name === user ? [] : [h("span", { class: "person-id" }, isolate(`@${user}`))]),
+    ...(store.profiles.get(user).disabled ? [disabledBadge()] : []),
+  ];
 }

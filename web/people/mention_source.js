@@ -12,9 +12,10 @@ const scopeHints = () => ({ everyone: t("All members"), here: t("Those online") 
 function scopeOptions(begun) {
   return Object.entries(scopeHints())
     .filter(([word]) => begun.length > 1 && word.startsWith(begun))
-    .map(([word, hint]) => ({ text: `@${word}`, label: [
-      icon("people"), h("bdi", { class: "person-name" }, `@${word}`),
-      h("span", { class: "person-id" }, hint)] }));
+    .map(([word, hint]) => ({
+      text: `@${word}`,
+      label: [icon("people"), h("bdi", { class: "person-name" }, `@${word}`), h("span", { class: "person-id" }, hint)],
+    }));
 }
 
 /** `findConv()`: the conversation whose members can be mentioned, or null.
@@ -24,13 +25,16 @@ export function mentionSource(store, findConv, onChange) {
   return (text, caret) => {
     const conv = findConv();
     const mention = conv && begunAt(text, caret);
-    if (!mention)
-      return null;
-    const options = search.find(mention.begun, { conv }).map(
-      user => ({ text: `@${user}`, label: personLabel(user, store) }));
-    if (store.mentions.mayMentionAll(conv))
-      options.push(...scopeOptions(mention.begun));
-    return { start: mention.start, options, title: t("People to mention"),
-             summary: tn("{count} person to mention", "{count} people to mention", options.length) };
+    if (!mention) return null;
+    const options = search
+      .find(mention.begun, { conv })
+      .map(user => ({ text: `@${user}`, label: personLabel(user, store) }));
+    if (store.mentions.mayMentionAll(conv)) options.push(...scopeOptions(mention.begun));
+    return {
+      start: mention.start,
+      options,
+      title: t("People to mention"),
+      summary: tn("{count} person to mention", "{count} people to mention", options.length),
+    };
   };
 }

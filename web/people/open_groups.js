@@ -17,7 +17,8 @@ function listsGroups(client) {
 
 /** The label of the switch that makes a group open. */
 export function openText(client) {
-  return client.hello.directory === "all" ? t("Open: listed for everyone here to join")
+  return client.hello.directory === "all"
+    ? t("Open: listed for everyone here to join")
     : t("Open: anyone here who knows its address can join");
 }
 
@@ -26,39 +27,47 @@ export class OpenGroups {
   #client;
   #onJoined;
   #input = h("input", {
-    id: "join-link", autocomplete: "off", spellcheck: "false",
+    id: "join-link",
+    autocomplete: "off",
+    spellcheck: "false",
     onInput: () => this.#search(),
   });
   #list = new PagedList({
-    label: t("Groups to join"), empty: t("No open groups found."),
-    load: after => this.#loadPage(after), rowOf: group => this.#rowOf(group),
+    label: t("Groups to join"),
+    empty: t("No open groups found."),
+    load: after => this.#loadPage(after),
+    rowOf: group => this.#rowOf(group),
   });
 
   constructor(store, { onJoined }) {
     this.#store = store;
     this.#client = store.client;
     this.#onJoined = onJoined;
-    this.element = h("form", { class: "join-form", onSubmit: event => {
-      event.preventDefault();
-      if (this.#isLink)
-        this.#join(() => this.#followLink());
-    } }, field(t("Or join an open group"), this.#input), this.#list.element);
+    this.element = h(
+      "form",
+      {
+        class: "join-form",
+        onSubmit: event => {
+          event.preventDefault();
+          if (this.#isLink) this.#join(() => this.#followLink());
+        },
+      },
+      field(t("Or join an open group"), this.#input),
+      this.#list.element,
+    );
   }
 
   open() {
     this.#input.value = "";
-    this.#input.placeholder = listsGroups(this.#client)
-      ? t("Search, or paste a link") : t("Paste a link");
+    this.#input.placeholder = listsGroups(this.#client) ? t("Search, or paste a link") : t("Paste a link");
     this.#search();
   }
 
   #search() {
     const { element } = this.#list;
     element.hidden = !this.#isLink && !listsGroups(this.#client);
-    if (this.#isLink || !this.#input.value)
-      this.#list.reload();
-    else
-      this.#list.reloadSoon();
+    if (this.#isLink || !this.#input.value) this.#list.reload();
+    else this.#list.reloadSoon();
   }
 
   get #isLink() {
@@ -66,39 +75,47 @@ export class OpenGroups {
   }
 
   async #loadPage(after) {
-    if (this.#isLink)
-      return { items: [{ isLink: true }] };
-    if (!listsGroups(this.#client))
-      return { items: [] };
-    const { groups, next } = await this.#client.groups(
-      { text: this.#input.value.trim() || undefined, after, limit: PAGE });
+    if (this.#isLink) return { items: [{ isLink: true }] };
+    if (!listsGroups(this.#client)) return { items: [] };
+    const { groups, next } = await this.#client.groups({
+      text: this.#input.value.trim() || undefined,
+      after,
+      limit: PAGE,
+    });
     return { items: groups, next };
   }
 
   #rowOf(group) {
     if (group.isLink)
-      return h("li", {}, recordText(t("The group of this link")),
-               h("button", { type: "submit", class: "quiet" }, t("Join")));
+      return h(
+        "li",
+        {},
+        recordText(t("The group of this link")),
+        h("button", { type: "submit", class: "quiet" }, t("Join")),
+      );
     const isMember = this.#client.conversations.has(group.conv);
-    return h("li", {}, avatarOf(group, this.#store),
+    return h(
+      "li",
+      {},
+      avatarOf(group, this.#store),
       recordText(nameOf(group), membersText(group.members), plainTopic(group)),
-      textButton(isMember ? t("Open") : t("Join"),
-                 () => this.#join(() => this.#client.join(group.conv))));
+      textButton(isMember ? t("Open") : t("Join"), () => this.#join(() => this.#client.join(group.conv))),
+    );
   }
 
   async #followLink() {
     const link = this.#input.value;
     const [, code] = /#i=([\w-]+)/.exec(link) ?? [];
     const conv = code ? (await this.#client.acceptInvite(code)).conv : convOf(link);
-    if (!conv)
-      throw new Error(t("This is not a link to a group."));
+    if (!conv) throw new Error(t("This is not a link to a group."));
     return code ? this.#client.known(conv) : this.#client.join(conv);
   }
 
   #join(action) {
-    return this.#list.attempt(() => action().then(this.#onJoined, error => {
-      throw error.code === "conv_not_found"
-        ? new Error(t("This group does not exist or is not open.")) : error;
-    }));
+    return this.#list.attempt(() =>
+      action().then(this.#onJoined, error => {
+        throw error.code === "conv_not_found" ? new Error(t("This group does not exist or is not open.")) : error;
+      }),
+    );
   }
 }

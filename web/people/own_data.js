@@ -8,8 +8,7 @@ import { t } from "../i18n/i18n.js";
 
 const PAGE_MAX = 100;
 
-const linesFile = (name, rows) =>
-  ({ name, input: new Blob(rows.map(row => `${JSON.stringify(row)}\n`)) });
+const linesFile = (name, rows) => ({ name, input: new Blob(rows.map(row => `${JSON.stringify(row)}\n`)) });
 
 /** ".png" of "cat.png" or "image/png". Nothing else of a name reaches a path. */
 const extensionOf = name => /[./][a-z0-9]{1,8}$/i.exec(name)?.[0].replace("/", ".") ?? "";
@@ -33,8 +32,7 @@ class OwnData {
       onProgress(rows.length, all.length);
       const messages = `messages/${rows.length + 1}.jsonl`;
       yield linesFile(messages, yield* this.#messages(conv));
-      rows.push({ conv, title: title || undefined, members: role && [{ user, role }], messages,
-                  folder, draft });
+      rows.push({ conv, title: title || undefined, members: role && [{ user, role }], messages, folder, draft });
     }
     yield linesFile("conversations.jsonl", rows);
     yield linesFile("users.jsonl", [yield* this.#account()]);
@@ -61,32 +59,50 @@ class OwnData {
 
   async *#account() {
     const { user } = this.#options;
-    const { profiles: [{ name, about, avatar }] } =
-      await this.#ask("profile.get", { users: [user] });
-    return { user, name, about: about || undefined, role: this.#client.hello.role,
-             avatar: avatar && (yield* this.#file({ id: avatar })),
-             contacts: (await this.#rows("contact.list", "contacts")).map(row => row.user),
-             blocks: await this.#rows("block.list", "users") };
+    const {
+      profiles: [{ name, about, avatar }],
+    } = await this.#ask("profile.get", { users: [user] });
+    return {
+      user,
+      name,
+      about: about || undefined,
+      role: this.#client.hello.role,
+      avatar: avatar && (yield* this.#file({ id: avatar })),
+      contacts: (await this.#rows("contact.list", "contacts")).map(row => row.user),
+      blocks: await this.#rows("block.list", "users"),
+    };
   }
 
   async *#messages(conv) {
     const numbers = new Map(); // by seq
     const rows = [];
-    for (let page = { more: true, to_seq: 0 }; page.more;) {
+    for (let page = { more: true, to_seq: 0 }; page.more; ) {
       page = await this.#ask("msg.history", { conv, after: page.to_seq, limit: PAGE_MAX });
       for (const message of page.messages.filter(({ ev }) => !ev)) {
         const { seq, cid, from, ts, body, stream, mentions, mentions_all, edited, deleted } = message;
         numbers.set(seq, numbers.size + 1);
-        if (from !== this.#options.user)
-          continue;
+        if (from !== this.#options.user) continue;
         const files = [];
-        for (const file of message.files ?? [])
-          files.push(yield* this.#file(file));
-        rows.push({ number: numbers.size, cid, from, ts, body, stream, mentions, edited, deleted,
-                    reply_to: numbers.get(message.reply_to), thread_only: message.thread_only,
-                    mentions_all, actions: message.actions, once: message.once, for: message.for,
-                    decided_body: message.decided?.body,
-                    files: message.files && files.filter(Boolean) });
+        for (const file of message.files ?? []) files.push(yield* this.#file(file));
+        rows.push({
+          number: numbers.size,
+          cid,
+          from,
+          ts,
+          body,
+          stream,
+          mentions,
+          edited,
+          deleted,
+          reply_to: numbers.get(message.reply_to),
+          thread_only: message.thread_only,
+          mentions_all,
+          actions: message.actions,
+          once: message.once,
+          for: message.for,
+          decided_body: message.decided?.body,
+          files: message.files && files.filter(Boolean),
+        });
       }
     }
     return rows;
@@ -94,21 +110,20 @@ class OwnData {
 
   /** Returns nothing if the server no longer has the file. */
   async *#file({ id, sha256 = id, name, type, width, height, preview }) {
-    const { links: [link] } = await this.#ask("file.link", { ids: [id] });
-    const response = link && await fetch(baseOf(this.#client.url) + link.path,
-                                         { signal: this.#options.signal, cache: "no-store" });
+    const {
+      links: [link],
+    } = await this.#ask("file.link", { ids: [id] });
+    const response =
+      link && (await fetch(baseOf(this.#client.url) + link.path, { signal: this.#options.signal, cache: "no-store" }));
     if (!response || response.status === 404) {
       this.missing += 1;
       return undefined;
     }
-    if (!response.ok)
-      throw new Error(t("The server cannot read your files now. Try again later."));
+    if (!response.ok) throw new Error(t("The server cannot read your files now. Try again later."));
     type ??= response.headers.get("content-type");
     const path = `files/${sha256}${extensionOf(name ?? type)}`;
-    if (this.#paths.has(path))
-      await response.body.cancel();
-    else
-      yield { name: path, input: await response.blob() };
+    if (this.#paths.has(path)) await response.body.cancel();
+    else yield { name: path, input: await response.blob() };
     this.#paths.add(path);
     return { path, type, name, width, height, preview };
   }
@@ -120,7 +135,6 @@ export async function packOwnData(client, options) {
   const data = new OwnData(client, options);
   // First all entries, because a Response would hide the text of an error.
   const entries = [];
-  for await (const entry of data.entries())
-    entries.push(entry);
+  for await (const entry of data.entries()) entries.push(entry);
   return { zip: await downloadZip(entries).blob(), missing: data.missing };
 }

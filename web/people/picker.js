@@ -32,20 +32,28 @@ export class PeoplePicker {
     this.#store = store;
     this.#options = options;
     this.#search = new PeopleSearch(store, () => this.draw());
-    this.#list = h("ul", { id: `${id}-list`, role: "listbox", hidden: true,
-                           "aria-label": t("Suggestions") });
+    this.#list = h("ul", { id: `${id}-list`, role: "listbox", hidden: true, "aria-label": t("Suggestions") });
     this.input = h("input", {
-      id, role: "combobox", autocomplete: "off", spellcheck: "false",
-      autocapitalize: "none", "aria-autocomplete": "list",
+      id,
+      role: "combobox",
+      autocomplete: "off",
+      spellcheck: "false",
+      autocapitalize: "none",
+      "aria-autocomplete": "list",
       "aria-controls": this.#list.id,
-      onKeydown: event => this.#onKey(event), onInput: () => this.#onInput(),
+      onKeydown: event => this.#onKey(event),
+      onInput: () => this.#onInput(),
       onPaste: event => this.#onPaste(event),
     });
-    const box = h("div", { class: "chips", onClick: () => this.input.focus() },
-                  this.#chips, this.input);
-    this.element = h("div", { class: "field people-picker" },
-      h("label", { for: id }, label), h("div", { class: "input-row" }, box, button),
-      this.#list, this.#problem);
+    const box = h("div", { class: "chips", onClick: () => this.input.focus() }, this.#chips, this.input);
+    this.element = h(
+      "div",
+      { class: "field people-picker" },
+      h("label", { for: id }, label),
+      h("div", { class: "input-row" }, box, button),
+      this.#list,
+      this.#problem,
+    );
   }
 
   get isEmpty() {
@@ -58,18 +66,18 @@ export class PeoplePicker {
 
   /** "ann" leads to Anna only if it cannot be the id of somebody else. */
   get #highlighted() {
-    if (this.#suggested.includes(this.#pointedAt))
-      return this.#pointedAt;
+    if (this.#suggested.includes(this.#pointedAt)) return this.#pointedAt;
     const text = this.#text;
     const [first] = this.#suggested;
-    const isSafe = first === text || !isUserId(text) || this.#options.authorIn
-      || (this.#search.isComplete && !this.#isTaken(text));
+    const isSafe =
+      first === text || !isUserId(text) || this.#options.authorIn || (this.#search.isComplete && !this.#isTaken(text));
     return text && isSafe ? first : undefined;
   }
 
   #isTaken(user) {
-    return (user === this.#store.me && !this.#options.authorIn) || this.users.includes(user)
-      || this.#options.skip?.(user);
+    return (
+      (user === this.#store.me && !this.#options.authorIn) || this.users.includes(user) || this.#options.skip?.(user)
+    );
   }
 
   clear() {
@@ -82,17 +90,14 @@ export class PeoplePicker {
    * names nobody. */
   takeTyped() {
     const { good, bad } = namesIn(this.#highlighted ?? this.#text);
-    if (bad.length > 0)
-      this.#problem.textContent = t("Nobody found for “{text}”.", { text: this.#text });
-    else
-      this.#add(good);
+    if (bad.length > 0) this.#problem.textContent = t("Nobody found for “{text}”.", { text: this.#text });
+    else this.#add(good);
     return bad.length === 0;
   }
 
   #add(users) {
     this.users = [...new Set([...this.users, ...users])];
-    this.users = this.#options.authorIn ? this.users.slice(-1)
-      : this.users.filter(user => user !== this.#store.me);
+    this.users = this.#options.authorIn ? this.users.slice(-1) : this.users.filter(user => user !== this.#store.me);
     this.input.value = "";
     this.#onInput();
   }
@@ -107,31 +112,26 @@ export class PeoplePicker {
     this.#problem.textContent = "";
     // Phones do not report keys, only the new text of the field.
     const isFinished = this.input.value.endsWith(",");
-    if (isFinished)
-      this.input.value = this.input.value.slice(0, -1);
+    if (isFinished) this.input.value = this.input.value.slice(0, -1);
     this.draw();
-    if (isFinished)
-      this.takeTyped();
+    if (isFinished) this.takeTyped();
   }
 
   /** A pasted list of ids becomes chips at once. */
   #onPaste(event) {
     const text = this.input.value + event.clipboardData.getData("text");
     const { good, bad } = namesIn(text);
-    if (!/[,;\n]/.test(text) || bad.length > 0)
-      return;
+    if (!/[,;\n]/.test(text) || bad.length > 0) return;
     event.preventDefault();
     this.#add(good);
   }
 
   #onKey(event) {
-    if (isComposing(event))
-      return;
+    if (isComposing(event)) return;
     const { key } = event;
     if (key === "ArrowDown" || key === "ArrowUp") {
       const at = this.#suggested.indexOf(this.#highlighted);
-      this.#pointedAt = this.#suggested.at(key === "ArrowUp"
-        ? Math.max(at, 0) - 1 : (at + 1) % this.#suggested.length);
+      this.#pointedAt = this.#suggested.at(key === "ArrowUp" ? Math.max(at, 0) - 1 : (at + 1) % this.#suggested.length);
       this.draw();
     } else if (key === "Enter" && (this.#text || this.#highlighted)) {
       this.takeTyped();
@@ -148,42 +148,59 @@ export class PeoplePicker {
     const { client, profiles, blocks } = this.#store;
     const skip = user => this.#isTaken(user) || blocks.has(user);
     const conv = this.#options.authorIn?.();
-    this.#suggested = this.#text || this.#options.suggestsAtOnce?.()
-      ? this.#search.find(this.#text,
-                          { conv, asAuthors: Boolean(conv), skip, limit: SUGGESTIONS_MAX }) : [];
-    const rowsOf = (users, build) => users.map(user => (
-      { key: user, version: profiles.nameOf(user), build: () => build(user) }));
-    reconcile(this.#chips, rowsOf(this.users, user => this.#chipOf(user)));
-    reconcile(this.#list, rowsOf(this.#suggested, user => this.#optionOf(user)));
+    this.#suggested =
+      this.#text || this.#options.suggestsAtOnce?.()
+        ? this.#search.find(this.#text, { conv, asAuthors: Boolean(conv), skip, limit: SUGGESTIONS_MAX })
+        : [];
+    const rowsOf = (users, build) =>
+      users.map(user => ({ key: user, version: profiles.nameOf(user), build: () => build(user) }));
+    reconcile(
+      this.#chips,
+      rowsOf(this.users, user => this.#chipOf(user)),
+    );
+    reconcile(
+      this.#list,
+      rowsOf(this.#suggested, user => this.#optionOf(user)),
+    );
     this.#list.hidden = this.#suggested.length === 0;
-    input.placeholder = client.hello.directory === "all"
-      && this.#store.may("find") ? t("Search by name")
-      : t("Name or exact username");
+    input.placeholder =
+      client.hello.directory === "all" && this.#store.may("find") ? t("Search by name") : t("Name or exact username");
     input.ariaExpanded = String(!this.#list.hidden);
     input.removeAttribute("aria-activedescendant");
     for (const [user, { node }] of this.#list.knownRows) {
       node.ariaSelected = String(user === this.#highlighted);
-      if (user === this.#highlighted)
-        input.setAttribute("aria-activedescendant", node.id);
+      if (user === this.#highlighted) input.setAttribute("aria-activedescendant", node.id);
     }
     this.#options.onChange?.();
   }
 
   #chipOf(user) {
     const name = this.#store.profiles.nameOf(user);
-    return h("span", { class: "chip" },
+    return h(
+      "span",
+      { class: "chip" },
       personAvatar(user, this.#store, { size: "tiny" }),
       h("bdi", { class: "person-name" }, name),
-      h("button", { type: "button", "aria-label": t("Leave out {name}", { name }),
-                    onClick: () => this.#remove(user) }, icon("close")));
+      h(
+        "button",
+        { type: "button", "aria-label": t("Leave out {name}", { name }), onClick: () => this.#remove(user) },
+        icon("close"),
+      ),
+    );
   }
 
   #optionOf(user) {
-    return h("li", {
-      id: `${this.#list.id}-${user}`, role: "option", class: "mention-option",
-      // Keeps the focus in the field, and a phone's keyboard open.
-      onMousedown: event => event.preventDefault(),
-      onClick: () => this.#add([user]),
-    }, personLabel(user, this.#store));
+    return h(
+      "li",
+      {
+        id: `${this.#list.id}-${user}`,
+        role: "option",
+        class: "mention-option",
+        // Keeps the focus in the field, and a phone's keyboard open.
+        onMousedown: event => event.preventDefault(),
+        onClick: () => this.#add([user]),
+      },
+      personLabel(user, this.#store),
+    );
   }
 }

@@ -5,46 +5,52 @@ import { actionForm, field, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
 function option(value, title, text) {
-  return h("label", {},
+  return h(
+    "label",
+    {},
     h("input", { type: "radio", name: "messages", value, required: true }),
-    h("span", {}, h("strong", {}, title), h("span", { class: "hint" }, text)));
+    h("span", {}, h("strong", {}, title), h("span", { class: "hint" }, text)),
+  );
 }
 
 /** `remove({messages})` throws if the node refuses. `proof`: an optional
  * element at the end of the form. */
 export function showRemoval({ title, button, user, remove, proof }) {
-  const typed = h("input", { required: true, autocomplete: "off",
-                             autocapitalize: "none", spellcheck: "false" });
+  const typed = h("input", { required: true, autocomplete: "off", autocapitalize: "none", spellcheck: "false" });
   async function action() {
-    if (![user, `@${user}`].includes(typed.value.trim()))
-      throw new Error(t("Type {name} to confirm.", { name: user }));
+    if (![user, `@${user}`].includes(typed.value.trim())) throw new Error(t("Type {name} to confirm.", { name: user }));
     await remove({ messages: form.elements.messages.value });
     dialog.close();
   }
-  const form = actionForm({ button, action, style: "primary danger" },
+  const form = actionForm(
+    { button, action, style: "primary danger" },
     h("p", {}, t("This cannot be undone. Nobody can use {username} again.", { username: `@${user}` })),
-    h("fieldset", { class: "removal-ways" },
+    h(
+      "fieldset",
+      { class: "removal-ways" },
       h("legend", { class: "visually-hidden" }, t("Messages")),
       option("keep", t("Keep the messages"), t("Others see them under “Former member”.")),
-      option("erase", t("Erase the messages"),
-             t("They go from every conversation, with files and reactions. "
-             + "Admins may keep those that were reported."))),
-    field(t("Type {name} to confirm", { name: user }), typed), proof);
+      option(
+        "erase",
+        t("Erase the messages"),
+        t("They go from every conversation, with files and reactions. " + "Admins may keep those that were reported."),
+      ),
+    ),
+    field(t("Type {name} to confirm", { name: user }), typed),
+    proof,
+  );
   const dialog = showDialog(title, form);
 }
 
 /** The node wants a recent login for this, so a password logs in once more. */
 export function showOwnRemoval({ client, me }, session, onRemoved) {
   const { hasPassword } = session;
-  const password = h("input", { type: "password", required: true,
-                                autocomplete: "current-password" });
+  const password = h("input", { type: "password", required: true, autocomplete: "current-password" });
   async function remove(options) {
-    if (hasPassword)
-      await session.reauthenticate(password.value);
+    if (hasPassword) await session.reauthenticate(password.value);
     await client.removeAccount(options);
     onRemoved();
   }
   const proof = hasPassword && field(t("Your password"), password);
-  showRemoval({ title: t("Delete your account?"), button: t("Delete account"), user: me,
-                remove, proof });
+  showRemoval({ title: t("Delete your account?"), button: t("Delete account"), user: me, remove, proof });
 }

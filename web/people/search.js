@@ -25,8 +25,7 @@ export class PeopleSearch {
 
   /** Whether the last `find` has seen everybody who matches. */
   get isComplete() {
-    return this.#query?.answer?.more === false
-      && this.#store.client.hello.directory === "all";
+    return this.#query?.answer?.more === false && this.#store.client.hello.directory === "all";
   }
 
   /** Returns the ids that are known now, the best first. With `conv`, only its
@@ -35,17 +34,12 @@ export class PeopleSearch {
     const store = this.#store;
     const text = typed.trim().replace(/^@/, "");
     this.#askSoon(text, conv, asAuthors);
-    const known = conv ? store.membersOf(conv)?.keys() ?? []
-      : store.knownPeople();
+    const known = conv ? (store.membersOf(conv)?.keys() ?? []) : store.knownPeople();
     const isWanted = user => (asAuthors || user !== store.me) && !skip(user);
-    const matching = users => suggestions(
-      text, [...users].filter(isWanted), user => store.profiles.get(user).name);
-    const found = this.#query.answer ? this.#found.filter(isWanted)
-      : matching(this.#found);
-    const familiar = matching(known)
-      .filter(user => !this.isComplete || found.includes(user));
-    return [...new Set([...found.filter(user => user === text),
-                        ...familiar, ...found])].slice(0, limit);
+    const matching = users => suggestions(text, [...users].filter(isWanted), user => store.profiles.get(user).name);
+    const found = this.#query.answer ? this.#found.filter(isWanted) : matching(this.#found);
+    const familiar = matching(known).filter(user => !this.isComplete || found.includes(user));
+    return [...new Set([...found.filter(user => user === text), ...familiar, ...found])].slice(0, limit);
   }
 
   /** Forgets the node's answer. */
@@ -57,14 +51,11 @@ export class PeopleSearch {
 
   #askSoon(text, conv, asAuthors) {
     const at = performance.now();
-    if (conv !== this.#query?.conv)
-      this.reset();
-    if (text === this.#query?.text && at - this.#query.at < FRESH_MS)
-      return;
-    const query = this.#query = { text, conv, at, asAuthors };
+    if (conv !== this.#query?.conv) this.reset();
+    if (text === this.#query?.text && at - this.#query.at < FRESH_MS) return;
+    const query = (this.#query = { text, conv, at, asAuthors });
     const { directory } = this.#store.client.hello;
-    const knowsMore = conv ? this.#store.hasMoreMembers(conv)
-      : directory !== "off" && this.#store.may("find");
+    const knowsMore = conv ? this.#store.hasMoreMembers(conv) : directory !== "off" && this.#store.may("find");
     clearTimeout(this.#timer);
     if (directory && knowsMore && text.length <= TEXT_MAX)
       this.#timer = setTimeout(() => this.#ask(query), TYPING_PAUSE_MS);
@@ -73,11 +64,10 @@ export class PeopleSearch {
   async #ask(query) {
     const takeRows = this.#store.profiles.expectRows();
     // After an error, known people and exact ids still work.
-    const answer = await this.#store.client.searchUsers(
-      { text: query.text || undefined, conv: query.conv,
-        with_disabled: query.asAuthors || undefined }).catch(() => null);
-    if (!answer || query !== this.#query)
-      return;
+    const answer = await this.#store.client
+      .searchUsers({ text: query.text || undefined, conv: query.conv, with_disabled: query.asAuthors || undefined })
+      .catch(() => null);
+    if (!answer || query !== this.#query) return;
     query.answer = answer;
     this.#found = answer.profiles.map(({ user }) => user);
     takeRows(answer.profiles);

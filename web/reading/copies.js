@@ -22,28 +22,27 @@ export class Copies {
     this.#missed?.push(...entries);
     for (const entry of entries)
       for (const seq of [entry.target ?? entry.seq, entry.thread])
-        if (this.bySeq.get(seq))
-          this.bySeq.set(seq, changed(this.bySeq.get(seq), entry, this.store.me));
+        if (this.bySeq.get(seq)) this.bySeq.set(seq, changed(this.bySeq.get(seq), entry, this.store.me));
   }
 
   /** Adds the messages of a page, and calls `onPage(page)`. Does nothing during
    * another load. Returns whether it has loaded the page. */
   async load(op, fields, onPage) {
-    if (this.isLoading)
-      return false;
-    const { conv, store: { client } } = this;
+    if (this.isLoading) return false;
+    const {
+      conv,
+      store: { client },
+    } = this;
     const seen = client.conversations.get(conv)?.log.head;
-    const missed = this.#missed = [];
+    const missed = (this.#missed = []);
     this.#setLoading(true);
-    const page = await client.persist(op, { conv, seen, ...fields })
-      .catch(() => null);
+    const page = await client.persist(op, { conv, seen, ...fields }).catch(() => null);
     this.#missed = null;
     if (!page) {
       setTimeout(() => this.#setLoading(false), RETRY_MS);
       return false;
     }
-    for (const line of page.messages)
-      this.bySeq.set(line.seq, line);
+    for (const line of page.messages) this.bySeq.set(line.seq, line);
     onPage(page);
     this.follow(missed); // events may have overtaken the page
     this.#setLoading(false);

@@ -33,15 +33,19 @@ export class Excerpt extends Copies {
     const lines = one.log.lines.filter(line => !thread || line.thread === thread);
     const hasOlder = one.log.hasOlder && !(base <= thread);
     const excerpt = Object.assign(new Excerpt(store, one, Infinity, thread), {
-      base, seen, hasOlder, place, bySeq: new Map(lines.map(line => [line.seq, line])) });
+      base,
+      seen,
+      hasOlder,
+      place,
+      bySeq: new Map(lines.map(line => [line.seq, line])),
+    });
     excerpt.#trim();
     return excerpt;
   }
 
   get lines() {
     const firstSeq = this.store.client.conversations.get(this.conv)?.log.firstSeq ?? 1;
-    return [...this.bySeq.values()].filter(({ seq }) => seq >= firstSeq)
-      .sort((a, b) => a.seq - b.seq);
+    return [...this.bySeq.values()].filter(({ seq }) => seq >= firstSeq).sort((a, b) => a.seq - b.seq);
   }
 
   loadOlder() {
@@ -64,26 +68,24 @@ export class Excerpt extends Copies {
     for (const entry of entries)
       if (!this.hasNewer && entry.seq > this.seen) {
         this.seen = entry.seq;
-        if (this.thread ? entry.thread === this.thread : isLine(entry))
-          this.bySeq.set(entry.seq, entry);
+        if (this.thread ? entry.thread === this.thread : isLine(entry)) this.bySeq.set(entry.seq, entry);
       }
     super.follow(entries);
-    if (!this.isLoading) // an older page must still fit when it arrives
+    if (!this.isLoading)
+      // an older page must still fit when it arrives
       this.#trim();
   }
 
   #loadPage(range, onPage) {
     const { thread } = this;
-    return this.load("msg.history",
-                     { ...range, limit: PAGE, ...(thread && { thread }) }, onPage);
+    return this.load("msg.history", { ...range, limit: PAGE, ...(thread && { thread }) }, onPage);
   }
 
   /** Keeps the lines around the seq `middle`. */
   #trim(middle = this.place) {
     // A long thread must not push out the room's lines. A jump may lead to a reply.
     for (const { seq, thread_only } of this.thread ? [] : this.bySeq.values())
-      if (thread_only && seq !== this.place)
-        this.bySeq.delete(seq);
+      if (thread_only && seq !== this.place) this.bySeq.delete(seq);
     const { lines } = this;
     const before = lines.filter(({ seq }) => seq < middle).length;
     const start = Math.max(0, Math.min(before - LINES_MAX / 2, lines.length - LINES_MAX));

@@ -9,8 +9,7 @@ import { h, icon } from "../ui/dom.js";
 const MENTIONS_MAX = 100;
 
 function button(name, label, onClick, ...children) {
-  return h("button", { type: "button", class: name, "aria-label": label,
-                       title: label, onClick }, ...children);
+  return h("button", { type: "button", class: name, "aria-label": label, title: label, onClick }, ...children);
 }
 
 export class JumpButtons {
@@ -26,20 +25,22 @@ export class JumpButtons {
   constructor(store, list, onNewest) {
     this.#store = store;
     this.#list = list;
-    this.unread = button("to-unread", t("Go to the first unread message"),
-                         () => this.#goToUnread(), icon("up"), t("First unread"));
-    this.mention = button("to-mention", t("Go to the next mention"),
-                          () => this.#goToMention(), "@");
-    this.newest = button("jump", t("Go to the newest message"), onNewest,
-                         icon("down"), this.#count);
+    this.unread = button(
+      "to-unread",
+      t("Go to the first unread message"),
+      () => this.#goToUnread(),
+      icon("up"),
+      t("First unread"),
+    );
+    this.mention = button("to-mention", t("Go to the next mention"), () => this.#goToMention(), "@");
+    this.newest = button("jump", t("Go to the newest message"), onNewest, icon("down"), this.#count);
     this.elements = [this.unread, this.mention, this.newest];
   }
 
   clear() {
     this.#seenDivider = null;
     this.#mentions.clear();
-    for (const element of this.elements)
-      element.classList.remove("shown");
+    for (const element of this.elements) element.classList.remove("shown");
   }
 
   draw() {
@@ -51,9 +52,9 @@ export class JumpButtons {
     this.mention.classList.toggle("shown", this.#unseenMentions.length > 0);
     this.newest.classList.toggle("shown", !this.#list.position.follows);
     this.#count.textContent = one.unread || "";
-    this.newest.ariaLabel
-      = one.unread ? tn("Go to the newest message, {count} unread",
-                        "Go to the newest message, {count} unread", one.unread) : this.newest.title;
+    this.newest.ariaLabel = one.unread
+      ? tn("Go to the newest message, {count} unread", "Go to the newest message, {count} unread", one.unread)
+      : this.newest.title;
     this.#count.hidden = one.unread === 0;
   }
 
@@ -61,15 +62,11 @@ export class JumpButtons {
     const readUpTo = this.#store.dividerOf(one.conv);
     const divider = this.#list.dividerSeq;
     const { base, seen, hasOlder, hasNewer } = this.#store.reading.excerpt ?? one.log;
-    if (isSeen(divider))
-      this.#seenDivider = readUpTo;
-    const isAbove = divider ? divider < inView[0]
-      : hasOlder && readUpTo < base;
-    const isBelow = divider ? divider > inView.at(-1)
-      : hasNewer === true && readUpTo >= seen && one.unread > 0;
+    if (isSeen(divider)) this.#seenDivider = readUpTo;
+    const isAbove = divider ? divider < inView[0] : hasOlder && readUpTo < base;
+    const isBelow = divider ? divider > inView.at(-1) : hasNewer === true && readUpTo >= seen && one.unread > 0;
     this.unread.classList.toggle("below", isBelow);
-    this.unread.classList.toggle("shown", readUpTo !== null
-      && readUpTo !== this.#seenDivider && (isAbove || isBelow));
+    this.unread.classList.toggle("shown", readUpTo !== null && readUpTo !== this.#seenDivider && (isAbove || isBelow));
   }
 
   #goToUnread() {
@@ -79,13 +76,10 @@ export class JumpButtons {
 
   #noteMentions(one, isSeen) {
     for (const seq of this.#store.mentionsOf(one).map(messageSeqOf))
-      if (!this.#mentions.has(seq) && this.#mentions.size < MENTIONS_MAX)
-        this.#mentions.set(seq, false);
+      if (!this.#mentions.has(seq) && this.#mentions.size < MENTIONS_MAX) this.#mentions.set(seq, false);
     for (const [seq, wasSeen] of this.#mentions)
-      if (!wasSeen)
-        this.#mentions.set(seq, isSeen(seq));
-      else if (seq < one.firstUnread)
-        this.#mentions.delete(seq);
+      if (!wasSeen) this.#mentions.set(seq, isSeen(seq));
+      else if (seq < one.firstUnread) this.#mentions.delete(seq);
   }
 
   get #unseenMentions() {
@@ -94,8 +88,7 @@ export class JumpButtons {
 
   #goToMention() {
     const seq = Math.min(...this.#unseenMentions);
-    if (seq === Infinity)
-      return; // a second click, while the first one is loading
+    if (seq === Infinity) return; // a second click, while the first one is loading
     this.#mentions.set(seq, true);
     this.#store.reading.goTo(seq);
   }

@@ -21,10 +21,18 @@ function findNextThread(store) {
 export function newRepliesBar(store) {
   const label = h("strong");
   const subject = h("span", { dir: "auto" });
-  const element = h("button", {
-    type: "button", class: "new-replies", hidden: true,
-    onClick: () => store.reading.openThread(findNextThread(store).thread),
-  }, icon("thread"), label, subject);
+  const element = h(
+    "button",
+    {
+      type: "button",
+      class: "new-replies",
+      hidden: true,
+      onClick: () => store.reading.openThread(findNextThread(store).thread),
+    },
+    icon("thread"),
+    label,
+    subject,
+  );
 
   function draw() {
     const next = findNextThread(store);

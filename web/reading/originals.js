@@ -15,8 +15,7 @@ export class Originals extends Copies {
    * loaded. The next draw asks again for those that did not fit. */
   get(seq) {
     if (!this.bySeq.has(seq)) {
-      if (this.#wanted.size === 0)
-        queueMicrotask(() => this.#loadWanted());
+      if (this.#wanted.size === 0) queueMicrotask(() => this.#loadWanted());
       this.#wanted.add(seq);
     }
     return this.bySeq.get(seq);
@@ -26,14 +25,10 @@ export class Originals extends Copies {
     // An answer may have come since the draw.
     const seqs = [...this.#wanted].filter(seq => !this.bySeq.has(seq)).slice(-BATCH_MAX);
     this.#wanted.clear();
-    if (seqs.length === 0 || this.store.client.state !== "online")
-      return;
-    if (this.bySeq.size > ORIGINALS_MAX)
-      this.bySeq.clear();
+    if (seqs.length === 0 || this.store.client.state !== "online") return;
+    if (this.bySeq.size > ORIGINALS_MAX) this.bySeq.clear();
     this.load("msg.get", { seqs }, ({ more }) => {
-      for (const seq of seqs)
-        if (!more && !this.bySeq.has(seq))
-          this.bySeq.set(seq, null);
+      for (const seq of seqs) if (!more && !this.bySeq.has(seq)) this.bySeq.set(seq, null);
     });
   }
 }

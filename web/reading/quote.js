@@ -11,23 +11,42 @@ import { hueOf } from "../ui/format.js";
 export function quoteOf(seq, store) {
   const original = store.reading.messageAt(seq);
   if (!original)
-    return { from: "", name: t("Earlier message"),
-             text: seq < store.current?.log.firstSeq ? t("Not available")
-               : original === null ? t("Message deleted") : t("Loading…") };
+    return {
+      from: "",
+      name: t("Earlier message"),
+      text:
+        seq < store.current?.log.firstSeq
+          ? t("Not available")
+          : original === null
+            ? t("Message deleted")
+            : t("Loading…"),
+    };
   const { from } = original;
   const files = store.blocks.folds(original) ? [] : original.files;
-  return { from, name: store.profiles.authorOf(original), text: store.summaryOf(original),
-           picture: files?.find(file => kindOf(file) === "picture") };
+  return {
+    from,
+    name: store.profiles.authorOf(original),
+    text: store.summaryOf(original),
+    picture: files?.find(file => kindOf(file) === "picture"),
+  };
 }
 
 export function quoteButton(seq, store, onGoTo) {
   const { from, name, text, picture } = quoteOf(seq, store);
-  return h("button", {
-    // Not reached by Tab: from the keyboard, use the menu "More".
-    type: "button", class: `quote hue-text-${hueOf(from)}`, tabindex: -1,
-    title: t("Go to the original"), onClick: () => onGoTo(seq),
-  }, h("strong", {}, name), h("span", { dir: "auto" }, text),
-     picture && linkedImage(picture.thumbnail ?? picture.id, store));
+  return h(
+    "button",
+    {
+      // Not reached by Tab: from the keyboard, use the menu "More".
+      type: "button",
+      class: `quote hue-text-${hueOf(from)}`,
+      tabindex: -1,
+      title: t("Go to the original"),
+      onClick: () => onGoTo(seq),
+    },
+    h("strong", {}, name),
+    h("span", { dir: "auto" }, text),
+    picture && linkedImage(picture.thumbnail ?? picture.id, store),
+  );
 }
 
 export function repliesText(count) {
@@ -40,8 +59,11 @@ export function newRepliesText(count) {
 
 export function repliesButton({ seq, replies }, store, onOpen) {
   const unread = store.reading.unreadIn(seq).length;
-  return h("button", { type: "button", class: "replies",
-                       onClick: () => onOpen(seq) },
-           icon("thread"), repliesText(replies),
-           unread > 0 && h("span", { class: "badge" }, tn("{count} new", "{count} new", unread)));
+  return h(
+    "button",
+    { type: "button", class: "replies", onClick: () => onOpen(seq) },
+    icon("thread"),
+    repliesText(replies),
+    unread > 0 && h("span", { class: "badge" }, tn("{count} new", "{count} new", unread)),
+  );
 }

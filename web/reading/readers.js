@@ -17,25 +17,32 @@ export function receiptsOf(store) {
 }
 
 function personRow(user, store) {
-  return h("li", {}, personAvatar(user, store, { size: "tiny" }),
-           h("bdi", {}, store.profiles.nameOf(user)));
+  return h("li", {}, personAvatar(user, store, { size: "tiny" }), h("bdi", {}, store.profiles.nameOf(user)));
 }
 
 function peopleList(title, users, store) {
-  return users.length === 0 ? [] : [
-    h("h2", {}, title),
-    h("ul", { "aria-label": title }, users.map(user => personRow(user, store)))];
+  return users.length === 0
+    ? []
+    : [
+        h("h2", {}, title),
+        h(
+          "ul",
+          { "aria-label": title },
+          users.map(user => personRow(user, store)),
+        ),
+      ];
 }
 
 /** A large group sends no marks as events, but its pages of members have them. */
 function pagedReaders(seq, store) {
   const { client, profiles, me, openConv } = store;
   const list = new PagedList({
-    label: t("Read by"), empty: t("Nobody yet."), rowOf: user => personRow(user, store),
+    label: t("Read by"),
+    empty: t("Nobody yet."),
+    rowOf: user => personRow(user, store),
     load: async after => {
       const { members, next } = await client.members(openConv, { after, limit: PAGE });
-      const items = members.filter(({ user, read }) => user !== me && read >= seq)
-        .map(({ user }) => user);
+      const items = members.filter(({ user, read }) => user !== me && read >= seq).map(({ user }) => user);
       await profiles.load(items);
       return { items, next };
     },
@@ -46,19 +53,25 @@ function pagedReaders(seq, store) {
 
 function knownReaders(seq, store) {
   const receipts = receiptsOf(store);
-  const others = [...receipts?.keys() ?? []].filter(user => user !== store.me);
+  const others = [...(receipts?.keys() ?? [])].filter(user => user !== store.me);
   const hasRead = user => receipts.get(user).read >= seq;
-  if (others.length === 0)
-    return [h("p", {}, receipts ? t("Nobody else is here.") : t("Loading…"))];
-  return [...peopleList(t("Read by"), others.filter(hasRead), store),
-          ...peopleList(t("Not read yet"), others.filter(user => !hasRead(user)),
-                        store)];
+  if (others.length === 0) return [h("p", {}, receipts ? t("Nobody else is here.") : t("Loading…"))];
+  return [
+    ...peopleList(t("Read by"), others.filter(hasRead), store),
+    ...peopleList(
+      t("Not read yet"),
+      others.filter(user => !hasRead(user)),
+      store,
+    ),
+  ];
 }
 
 /** Opens the list at `anchor`. Except in a large group, it follows new receipts. */
 export function showReaders(anchor, seq, store) {
   const element = h("div", {
-    class: "menu readers", role: "dialog", tabindex: 0,
+    class: "menu readers",
+    role: "dialog",
+    tabindex: 0,
     "aria-label": t("Who has read this message"),
   });
   if (isLargeGroup(store.current)) {
@@ -66,8 +79,7 @@ export function showReaders(anchor, seq, store) {
   } else {
     const draw = () => element.replaceChildren(...knownReaders(seq, store));
     const stopDrawing = store.on("change", draw);
-    element.addEventListener(
-      "toggle", ({ newState }) => newState === "closed" && stopDrawing());
+    element.addEventListener("toggle", ({ newState }) => newState === "closed" && stopDrawing());
     draw();
   }
   openPopover(anchor, element);

@@ -32,10 +32,13 @@ export class Reading {
 
   /** Returns any message: null if it is gone, undefined while it is loading. */
   messageAt(seq) {
-    if (seq < this.#store.current?.log.firstSeq)
-      return null;
-    return this.#store.current?.log.at(seq) ?? this.excerpt?.bySeq.get(seq)
-      ?? this.replies?.bySeq.get(seq) ?? this.#originals.get(seq);
+    if (seq < this.#store.current?.log.firstSeq) return null;
+    return (
+      this.#store.current?.log.at(seq) ??
+      this.excerpt?.bySeq.get(seq) ??
+      this.replies?.bySeq.get(seq) ??
+      this.#originals.get(seq)
+    );
   }
 
   /** Shows a message among those around it. Without `isExact`, any later line
@@ -50,8 +53,7 @@ export class Reading {
   limitLines(place) {
     const one = this.#store.current;
     if (!this.excerpt && one.log.lines.length > LINES_MAX)
-      this.excerpt = Excerpt.ofLog(
-        this.#store, one, this.target?.state === "loaded" ? this.target.seq : place);
+      this.excerpt = Excerpt.ofLog(this.#store, one, this.target?.state === "loaded" ? this.target.seq : place);
   }
 
   goToNewest() {
@@ -63,22 +65,17 @@ export class Reading {
   async loadTarget() {
     const { target } = this;
     const { current: one, client } = this.#store;
-    if (!one || target?.state !== "wanted")
-      return;
-    if (covers(one.log, target.seq))
-      return this.#arrive(null);
+    if (!one || target?.state !== "wanted") return;
+    if (covers(one.log, target.seq)) return this.#arrive(null);
     if (target.isExact ? this.excerpt?.bySeq.has(target.seq) : covers(this.excerpt, target.seq))
       return this.#arrive(this.excerpt);
-    if (client.state !== "online")
-      return;
+    if (client.state !== "online") return;
     const excerpt = new Excerpt(this.#store, one, target.seq - 1);
     excerpt.place = target.seq;
     Object.assign(target, { state: "loading", excerpt });
-    const isLoaded = await excerpt.loadNewer() && await excerpt.loadOlder();
-    if (target !== this.target)
-      return;
-    if (isLoaded)
-      return this.#arrive(excerpt);
+    const isLoaded = (await excerpt.loadNewer()) && (await excerpt.loadOlder());
+    if (target !== this.target) return;
+    if (isLoaded) return this.#arrive(excerpt);
     this.target = null;
     this.#store.emit("problem", { text: t("Could not load the message.") });
   }
@@ -98,8 +95,7 @@ export class Reading {
   /** Returns the target once, as soon as it is loaded; otherwise null. */
   takeTarget() {
     const { target } = this;
-    if (target?.state !== "loaded")
-      return null;
+    if (target?.state !== "loaded") return null;
     this.target = null;
     this.#store.emit("reached");
     return target;
@@ -117,17 +113,16 @@ export class Reading {
   prepareReplies() {
     const store = this.#store;
     const { current: one } = store;
-    if (!this.thread || !one || one.unknown)
-      return null;
+    if (!this.thread || !one || one.unknown) return null;
     const place = this.reply ?? this.firstUnreadReply ?? Infinity;
-    return this.replies ??= place > one.log.base
-      ? Excerpt.ofLog(store, one, place, this.thread)
-      : new Excerpt(store, one, place - 1, this.thread);
+    return (this.replies ??=
+      place > one.log.base
+        ? Excerpt.ofLog(store, one, place, this.thread)
+        : new Excerpt(store, one, place - 1, this.thread));
   }
 
   unreadIn(thread) {
-    return this.#store.unreadRepliesOf(this.#store.current)
-      .filter(reply => reply.thread === thread);
+    return this.#store.unreadRepliesOf(this.#store.current).filter(reply => reply.thread === thread);
   }
 
   /** Its seq, or undefined. */
@@ -138,9 +133,7 @@ export class Reading {
 
   /** Takes new entries, and older messages as they are now. */
   follow(entries) {
-    for (const copies of [this.excerpt, this.target?.excerpt, this.replies,
-                          this.#originals])
-      copies?.follow(entries);
+    for (const copies of [this.excerpt, this.target?.excerpt, this.replies, this.#originals]) copies?.follow(entries);
   }
 
   /** The client has skipped entries, so every copy may be out of date. */
@@ -148,9 +141,7 @@ export class Reading {
     const { target, excerpt } = this;
     this.#originals = new Originals(this.#store, this.#store.openConv);
     this.excerpt = this.replies = null;
-    if (target)
-      this.goTo(target.seq, target);
-    else if (excerpt?.hasNewer)
-      this.goTo(Math.min(excerpt.place, excerpt.seen), { isExact: false, isQuiet: true });
+    if (target) this.goTo(target.seq, target);
+    else if (excerpt?.hasNewer) this.goTo(Math.min(excerpt.place, excerpt.seen), { isExact: false, isQuiet: true });
   }
 }

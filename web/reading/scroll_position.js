@@ -17,19 +17,15 @@ export class ScrollPosition {
   constructor(scroller, content, onMove) {
     this.#scroller = scroller;
     scroller.addEventListener("scroll", () => {
-      if (this.follows && !this.#hasNewer)
-        this.#noticeScroll();
-      else
-        this.#measure();
+      if (this.follows && !this.#hasNewer) this.#noticeScroll();
+      else this.#measure();
       onMove();
     });
     const sizes = new ResizeObserver(() => {
       this.#noticeScroll();
-      if (this.follows)
-        this.toEnd();
+      if (this.follows) this.toEnd();
     });
-    for (const element of [scroller, content])
-      sizes.observe(element, { box: "border-box" });
+    for (const element of [scroller, content]) sizes.observe(element, { box: "border-box" });
   }
 
   get isNearStart() {
@@ -58,8 +54,7 @@ export class ScrollPosition {
 
   /** Whether the lower edge of `node` is in view, or above it. */
   hasPassed(node) {
-    return node.getBoundingClientRect().bottom
-      <= this.#scroller.getBoundingClientRect().bottom + 1;
+    return node.getBoundingClientRect().bottom <= this.#scroller.getBoundingClientRect().bottom + 1;
   }
 
   /** Calls `draw`, which changes the rows. `hasNewer`: the last row will not be the
@@ -69,8 +64,7 @@ export class ScrollPosition {
     this.#hasNewer = hasNewer;
     this.follows &&= !hasNewer;
     draw();
-    if (this.follows)
-      return this.toEnd();
+    if (this.follows) return this.toEnd();
     this.#measure();
   }
 
@@ -93,12 +87,9 @@ export class ScrollPosition {
    * readers back who have just left the end. But the browser also scrolls when the list
    * changes its height, by less than the height of the window. */
   #noticeScroll() {
-    if (!this.follows)
-      return;
+    if (!this.follows) return;
     const movedUp = this.#knownTop - this.#scroller.scrollTop;
-    if (this.#scroller.clientHeight !== this.#knownHeight && movedUp < innerHeight)
-      this.toEnd();
-    else if (movedUp > 1)
-      this.#measure();
+    if (this.#scroller.clientHeight !== this.#knownHeight && movedUp < innerHeight) this.toEnd();
+    else if (movedUp > 1) this.#measure();
   }
 }

@@ -31,46 +31,57 @@ export class ThreadPanel {
     this.#store = store;
     this.#onClosed = onClosed;
     this.composer = new Composer(store, {
-      written, id: "thread-composer", label: t("Reply in the thread"),
+      written,
+      id: "thread-composer",
+      label: t("Reply in the thread"),
       placeholder: t("Write a reply"),
-      onSent: () => store.reading.firstUnreadReply ? store.emit("problem", { text: sentBelowText() })
-        : this.#goToNewest(),
-      onLeave: () => this.#close() });
+      onSent: () =>
+        store.reading.firstUnreadReply ? store.emit("problem", { text: sentBelowText() }) : this.#goToNewest(),
+      onLeave: () => this.#close(),
+    });
     this.#list = new MessageList(store, {
-      label: t("Replies"), composer: this.composer,
+      label: t("Replies"),
+      composer: this.composer,
       onMove: () => this.#afterMove(),
       onEnd: () => this.#goToNewest(),
-      onGoTo: seq => this.#list.findFrom(seq) === seq ? this.#list.reveal(seq)
-        : store.reading.goTo(seq) });
+      onGoTo: seq => (this.#list.findFrom(seq) === seq ? this.#list.reveal(seq) : store.reading.goTo(seq)),
+    });
     this.element = h("section", {
-      class: "thread", "aria-label": t("Thread"), hidden: true,
+      class: "thread",
+      "aria-label": t("Thread"),
+      hidden: true,
       onKeydown: event => this.#onKey(event),
     });
     this.composer.acceptFilesIn(this.element);
     store.on("unsentReply", entry => this.#takeBack(entry));
-    this.head = h("header", { class: "chat-head" },
+    this.head = h(
+      "header",
+      { class: "chat-head" },
       h("div", { class: "chat-names" }, h("h2", {}, t("Thread")), this.#count),
       parent === window && iconButton("link", t("Copy the link to the thread"), () => this.#copyLink()),
-      iconButton("close", t("Close the thread"), () => this.#close()));
+      iconButton("close", t("Close the thread"), () => this.#close()),
+    );
   }
 
   draw() {
     const { current: one, reading, client } = this.#store;
     const replies = reading.prepareReplies();
-    if (replies !== this.#replies)
-      this.#begin(replies);
-    if (!replies)
-      return;
+    if (replies !== this.#replies) this.#begin(replies);
+    if (!replies) return;
     const { thread, lines, hasOlder, hasNewer, isLoading } = replies;
     const first = reading.messageAt(thread);
     this.#count.textContent = first ? repliesText(first.replies ?? 0) : "";
     this.composer.open(one.conv, thread);
     this.#returnToUnseen();
     this.#list.draw({
-      thread, hasNewer, isLoading, start: "", readUpTo: this.#readUpTo, base: 0,
+      thread,
+      hasNewer,
+      isLoading,
+      start: "",
+      readUpTo: this.#readUpTo,
+      base: 0,
       lines: first && !hasOlder ? [first, ...lines] : lines,
-      pending: client.outbox.of(one.conv).filter(({ reply_to }) =>
-        reply_to === thread || replies.bySeq.has(reply_to)),
+      pending: client.outbox.of(one.conv).filter(({ reply_to }) => reply_to === thread || replies.bySeq.has(reply_to)),
     });
     this.#scrollToTarget();
     this.#afterMove();
@@ -94,21 +105,16 @@ export class ThreadPanel {
 
   #scrollToTarget() {
     const seq = this.#list.findFrom(this.#target);
-    if (seq || !this.#replies.hasNewer)
-      this.#target = undefined;
-    if (seq === this.#store.reading.reply)
-      this.#list.reveal(seq);
-    else if (seq)
-      this.#list.scrollTo(seq);
+    if (seq || !this.#replies.hasNewer) this.#target = undefined;
+    if (seq === this.#store.reading.reply) this.#list.reveal(seq);
+    else if (seq) this.#list.scrollTo(seq);
   }
 
   #afterMove() {
     const { current: one, reading, isLooking } = this.#store;
-    if (!one || !this.#replies || this.#replies !== reading.replies)
-      return;
+    if (!one || !this.#replies || this.#replies !== reading.replies) return;
     this.#list.extend(this.#replies);
-    if (!this.#target && isLooking && this.#wasLooking)
-      this.#markSeen(one);
+    if (!this.#target && isLooking && this.#wasLooking) this.#markSeen(one);
   }
 
   #markSeen({ conv }) {
@@ -116,15 +122,15 @@ export class ThreadPanel {
     const { inView, lastSeen = 0, position } = this.#list;
     const unread = reading.unreadIn(reading.thread);
     const hasSkipped = unread.some(({ seq, target }) => !target && seq < inView[0]?.seq);
-    if (hasSkipped && this.#wasAtEnd && position.follows) { // all at once after a reconnect
+    if (hasSkipped && this.#wasAtEnd && position.follows) {
+      // all at once after a reconnect
       this.#aimAt();
       return this.#store.changed();
     }
     this.#isReadingOn ||= !hasSkipped;
     this.#wasAtEnd = this.#isReadingOn && position.follows;
     const unseen = unread.find(reply => messageSeqOf(reply) > lastSeen);
-    if (this.#isReadingOn)
-      client.markThreadRead(conv, reading.thread, unseen && unseen.seq - 1);
+    if (this.#isReadingOn) client.markThreadRead(conv, reading.thread, unseen && unseen.seq - 1);
   }
 
   /** The room also shows a reply that was not sent, but its composer would send it to all. */
@@ -150,8 +156,7 @@ export class ThreadPanel {
       this.#list.clear();
       return this.element.replaceChildren();
     }
-    if (!wasOpen)
-      this.element.append(this.head, this.#list.element, this.composer.element);
+    if (!wasOpen) this.element.append(this.head, this.#list.element, this.composer.element);
     this.#list.clear();
     this.#aimAt(this.#store.reading.reply);
   }
@@ -159,14 +164,17 @@ export class ThreadPanel {
   #goToNewest() {
     this.#isReadingOn = true;
     this.#wasAtEnd = false;
-    if (this.#replies.hasNewer)
-      this.#store.reading.openThread(this.#replies.thread, Infinity);
+    if (this.#replies.hasNewer) this.#store.reading.openThread(this.#replies.thread, Infinity);
     this.#list.position.toEnd();
   }
 
   #onKey(event) {
-    if (event.key === "Escape" && !event.defaultPrevented && !isComposing(event)
-        && !event.target.closest("[popover], dialog, [role=toolbar]"))
+    if (
+      event.key === "Escape" &&
+      !event.defaultPrevented &&
+      !isComposing(event) &&
+      !event.target.closest("[popover], dialog, [role=toolbar]")
+    )
       this.#close();
   }
 

@@ -9,10 +9,10 @@ import { JumpButtons } from "./jump_buttons.js";
 
 /** The text above the oldest line that the user can read. */
 function startText(first, { current: { log }, me }) {
-  if (log.firstSeq <= 1)
-    return first ? t("The beginning of the conversation") : t("No messages yet. Say hello.");
+  if (log.firstSeq <= 1) return first ? t("The beginning of the conversation") : t("No messages yet. Say hello.");
   return first?.ev === "conv.member_added" && first.members.includes(me)
-    ? t("You cannot see messages from before you joined") : t("Older messages were removed");
+    ? t("You cannot see messages from before you joined")
+    : t("Older messages were removed");
 }
 
 export class Timeline {
@@ -33,8 +33,12 @@ export class Timeline {
   constructor(store, composer) {
     this.#store = store;
     this.#list = new MessageList(store, {
-      label: t("Messages"), composer, onMove: () => this.#afterMove(),
-      onGoTo: seq => store.reading.goTo(seq), onEnd: () => this.goToNewest() });
+      label: t("Messages"),
+      composer,
+      onMove: () => this.#afterMove(),
+      onGoTo: seq => store.reading.goTo(seq),
+      onEnd: () => this.goToNewest(),
+    });
     this.#buttons = new JumpButtons(store, this.#list, () => this.goToNewest());
     this.#list.scroller.append(this.#typing);
     this.element = this.#list.element;
@@ -43,8 +47,7 @@ export class Timeline {
 
   /** The settings take the place of the list, and on a narrow screen so does a thread. */
   get isCovered() {
-    return this.element.getClientRects().length === 0
-      || getComputedStyle(this.element).visibility === "hidden";
+    return this.element.getClientRects().length === 0 || getComputedStyle(this.element).visibility === "hidden";
   }
 
   get isAtEnd() {
@@ -71,15 +74,26 @@ export class Timeline {
       this.#buttons.clear();
     }
     reading.limitLines(this.#list.place);
-    const { lines, base, hasOlder, hasNewer = false,
-            isLoading = store.isLoading(one.conv) } = reading.excerpt ?? one.log;
+    const {
+      lines,
+      base,
+      hasOlder,
+      hasNewer = false,
+      isLoading = store.isLoading(one.conv),
+    } = reading.excerpt ?? one.log;
     this.#drawTyping(hasNewer ? [] : store.typingIn(one.conv));
     this.#list.draw({
-      lines, hasNewer, isLoading: isLoading && hasOlder,
-      base: hasOlder ? base : 0, readUpTo: store.dividerOf(one.conv),
+      lines,
+      hasNewer,
+      isLoading: isLoading && hasOlder,
+      base: hasOlder ? base : 0,
+      readUpTo: store.dividerOf(one.conv),
       pending: store.client.outbox.of(one.conv),
-      start: !hasOlder ? startText(lines[0], store)
-        : store.client.state === "waiting" ? t("Older messages need a connection") : "",
+      start: !hasOlder
+        ? startText(lines[0], store)
+        : store.client.state === "waiting"
+          ? t("Older messages need a connection")
+          : "",
     });
     this.#scrollToTarget();
     this.#scrollOnce(one);
@@ -90,40 +104,37 @@ export class Timeline {
     this.#typing.hidden = users.length === 0;
     if (users.length > 0)
       this.#typing.replaceChildren(
-        h("span", { class: "typing-bubble", role: "status",
-                    "aria-label": typingText(users, "group") },
-          h("i"), h("i"), h("i")));
+        h(
+          "span",
+          { class: "typing-bubble", role: "status", "aria-label": typingText(users, "group") },
+          h("i"),
+          h("i"),
+          h("i"),
+        ),
+      );
   }
 
   #scrollToTarget() {
-    if (this.#reading.target && this.#reading.replies && this.isCovered)
-      return this.#reading.openThread(null); // the next draw scrolls
+    if (this.#reading.target && this.#reading.replies && this.isCovered) return this.#reading.openThread(null); // the next draw scrolls
     const target = this.#reading.takeTarget();
-    if (!target)
-      return;
+    if (!target) return;
     this.#hasScrolled = true;
     this.#isReadingOn = this.#isGoingBack = false;
     const seq = this.#list.findFrom(target.seq);
-    if (target.isExact && seq !== target.seq)
-      this.#store.emit("problem", { text: t("This message does not exist.") });
-    if (seq && target.isQuiet)
-      this.#list.scrollTo(seq);
-    else if (seq)
-      this.#list.reveal(seq);
+    if (target.isExact && seq !== target.seq) this.#store.emit("problem", { text: t("This message does not exist.") });
+    if (seq && target.isQuiet) this.#list.scrollTo(seq);
+    else if (seq) this.#list.reveal(seq);
   }
 
   /** Once per opened conversation: scrolls to where the new messages begin, or else
    * to where the reader has left it. */
   #scrollOnce(one) {
     // Going to a message would close the thread that covers the list.
-    if (this.#hasScrolled || !this.#store.isPrepared(one.conv) || this.isCovered)
-      return;
+    if (this.#hasScrolled || !this.#store.isPrepared(one.conv) || this.isCovered) return;
     this.#hasScrolled = true;
-    if (this.#list.dividerSeq)
-      return this.#list.scrollTo(this.#list.dividerSeq);
+    if (this.#list.dividerSeq) return this.#list.scrollTo(this.#list.dividerSeq);
     const seq = this.#findOlderUnread(one) ?? this.#places.get(one);
-    if (!this.#reading.target && Number.isFinite(seq))
-      this.#goBackTo(seq);
+    if (!this.#reading.target && Number.isFinite(seq)) this.#goBackTo(seq);
   }
 
   #goBackTo(seq) {
@@ -138,8 +149,7 @@ export class Timeline {
     const readUpTo = this.#store.dividerOf(conv);
     const { hasOlder, base, lines } = this.#reading.excerpt ?? log;
     // Imported messages may follow the read mark, but they are not unread.
-    return readUpTo === null || !hasOlder || readUpTo >= base || lines[0]?.imported
-      ? null : readUpTo + 1;
+    return readUpTo === null || !hasOlder || readUpTo >= base || lines[0]?.imported ? null : readUpTo + 1;
   }
 
   #markSeen(one) {
@@ -148,8 +158,7 @@ export class Timeline {
     const firstNew = list.findFrom(one.firstUnread) ?? Infinity;
     this.#isReadingOn ||= (!hasOlder || base < one.firstUnread) && list.inView[0]?.seq <= firstNew;
     if (!list.position.follows) {
-      if (this.#isReadingOn && list.lastSeen > one.read)
-        this.#store.markSeen(list.lastSeen);
+      if (this.#isReadingOn && list.lastSeen > one.read) this.#store.markSeen(list.lastSeen);
     } else if (this.#wasAtEnd && one.unreadFrom === null && one.unread > list.inView.length) {
       // They have passed unseen: while nobody looked, or all at once after a reconnect.
       this.#store.lookAway();
@@ -163,21 +172,14 @@ export class Timeline {
     const store = this.#store;
     const { current: one, reading } = store;
     // On the way to a message, the user does not read what the list shows.
-    if (!one || reading !== this.#reading || reading.target
-        || !this.#hasScrolled || this.isCovered)
-      return;
+    if (!one || reading !== this.#reading || reading.target || !this.#hasScrolled || this.isCovered) return;
     const { position } = this.#list;
     this.#buttons.draw();
     this.#places.set(one, this.#list.place);
-    if (store.isPrepared(one.conv) && store.isLooking)
-      this.#markSeen(one);
+    if (store.isPrepared(one.conv) && store.isLooking) this.#markSeen(one);
     this.#wasAtEnd = position.follows && !reading.target;
-    if (reading.target)
-      return;
-    if (reading.excerpt)
-      this.#list.extend(reading.excerpt);
-    else if (one.log.hasOlder && position.isNearStart
-             && store.client.state === "online")
-      store.loadOlder(one.conv);
+    if (reading.target) return;
+    if (reading.excerpt) this.#list.extend(reading.excerpt);
+    else if (one.log.hasOlder && position.isNearStart && store.client.state === "online") store.loadOlder(one.conv);
   }
 }

@@ -12,8 +12,12 @@ const PARTS_MAX = 101;
 /** The last words of a text, without half a character. */
 function endOf(text) {
   const characters = [...text];
-  return characters.length <= BEFORE_MAX ? text
-    : `…${characters.slice(-BEFORE_MAX).join("").replace(/^\S*\s(?=\S)/, "")}`;
+  return characters.length <= BEFORE_MAX
+    ? text
+    : `…${characters
+        .slice(-BEFORE_MAX)
+        .join("")
+        .replace(/^\S*\s(?=\S)/, "")}`;
 }
 
 const LETTER = "[\\p{Cased}\\d]";
@@ -23,10 +27,11 @@ const isLetter = character => new RegExp(LETTER, "u").test(character ?? "");
  * "party", but "Art" is in "PopArt" if the node found it there. */
 function patternOf(match, before) {
   const characters = [...match].slice(0, MATCH_MAX);
-  const words = characters.join("").split(/[*_~`]{0,3}\s+[*_~`]{0,3}/)
+  const words = characters
+    .join("")
+    .split(/[*_~`]{0,3}\s+[*_~`]{0,3}/)
     .map(word => word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
-  const start = !isLetter(characters[0]) ? ""
-    : isLetter(before) ? `(?<=${before})` : `(?<!${LETTER})`;
+  const start = !isLetter(characters[0]) ? "" : isLetter(before) ? `(?<=${before})` : `(?<!${LETTER})`;
   const endsWord = characters.length < MATCH_MAX && isLetter(characters.at(-1));
   return start + words.join("[*_~`]{0,3}\\s[*_~`]{0,3}") + (endsWord ? `(?!${LETTER})` : "");
 }
@@ -36,19 +41,18 @@ function patternOf(match, before) {
  * that matches. `nameOf(id)` names the people whom it mentions. */
 export function contextOf(message, nameOf) {
   const { files, matches } = message;
-  if (!matches?.length)
-    return [summaryOf(message, PART_MAX, nameOf)];
+  if (!matches?.length) return [summaryOf(message, PART_MAX, nameOf)];
   const { file } = matches[0];
   const source = file === undefined ? textOf(message) : files[file].name;
   const text = file === undefined ? plainText(parseMessage(message), nameOf) : source;
   // The node's places count the formatting too, so find their words again.
   const bytes = new TextEncoder().encode(source);
   const read = (start, end) => new TextDecoder().decode(bytes.subarray(Math.max(start, 0), end));
-  const patterns = matches.filter(place => place.file === file)
-    .sort((a, b) => (b.end - b.start) - (a.end - a.start))
+  const patterns = matches
+    .filter(place => place.file === file)
+    .sort((a, b) => b.end - b.start - (a.end - a.start))
     .map(({ start, end }) => patternOf(read(start, end), [...read(start - 4, start)].at(-1)));
   const parts = text.split(new RegExp(`(${patterns.join("|")})`, "iu"), PARTS_MAX);
   // The only match may be hidden, such as the address of a link.
-  return parts.map((part, i) =>
-    i === 0 && parts.length > 1 ? endOf(part) : beginningOf(part, PART_MAX));
+  return parts.map((part, i) => (i === 0 && parts.length > 1 ? endOf(part) : beginningOf(part, PART_MAX)));
 }

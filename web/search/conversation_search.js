@@ -28,8 +28,7 @@ export class ConversationSearch {
   /** The conversation's head when the dialog was last opened. */
   #head = 0;
   #showsFiles = false;
-  #text = h("input", { type: "search", maxlength: 80, autocomplete: "off", dir: "auto",
-                       autofocus: true });
+  #text = h("input", { type: "search", maxlength: 80, autocomplete: "off", dir: "auto", autofocus: true });
   #since = dateInput();
   #until = dateInput();
   #messagesButton = textButton(t("Messages"), () => this.#showFiles(false));
@@ -42,29 +41,42 @@ export class ConversationSearch {
     this.#store = store;
     this.#results = resultList(store, message => this.#rowOf(message));
     this.#author = new PeoplePicker(store, {
-      id: uniqueId(), label: tc("author", "From"), authorIn: () => this.#conv, onChange: () => this.#draw() });
-    this.#form = h("div", { class: "search-filters", onInput: () => this.#draw() },
-      this.#messagesButton, this.#filesButton, field(t("Words"), this.#text), this.#author.element,
-      field(t("First day"), this.#since), field(t("Last day"), this.#until));
+      id: uniqueId(),
+      label: tc("author", "From"),
+      authorIn: () => this.#conv,
+      onChange: () => this.#draw(),
+    });
+    this.#form = h(
+      "div",
+      { class: "search-filters", onInput: () => this.#draw() },
+      this.#messagesButton,
+      this.#filesButton,
+      field(t("Words"), this.#text),
+      this.#author.element,
+      field(t("First day"), this.#since),
+      field(t("Last day"), this.#until),
+    );
   }
 
   open() {
     const one = this.#store.current;
-    if (one.conv !== this.#conv || one.log.seen !== this.#head)
-      this.#results.draw(null);
+    if (one.conv !== this.#conv || one.log.seen !== this.#head) this.#results.draw(null);
     this.#head = one.log.seen;
     if (one.conv !== this.#conv) {
       this.#conv = one.conv;
       this.#text.value = this.#since.value = this.#until.value = "";
       this.#author.clear();
     }
-    this.#dialog = showDialog(t("Find in {title}",
-                                { title: this.#store.titleOf(one) }), this.#form,
-                              this.#results.element);
+    this.#dialog = showDialog(
+      t("Find in {title}", { title: this.#store.titleOf(one) }),
+      this.#form,
+      this.#results.element,
+    );
     this.#dialog.classList.add("search-dialog");
     closeOnBack(this.#dialog);
     drawWhileOpen(this.#dialog, this.#store, () =>
-      this.#store.current?.conv === this.#conv ? this.#author.draw() : this.#dialog.close());
+      this.#store.current?.conv === this.#conv ? this.#author.draw() : this.#dialog.close(),
+    );
   }
 
   #showFiles(showsFiles) {
@@ -76,11 +88,14 @@ export class ConversationSearch {
   #draw() {
     this.#messagesButton.ariaPressed = String(!this.#showsFiles);
     this.#filesButton.ariaPressed = String(this.#showsFiles);
-    const filter = { text: this.#text.value.trim(), from: this.#author.users[0],
-                     since: midnightOf(this.#since), until: midnightOf(this.#until, 1),
-                     has_files: this.#showsFiles };
-    this.#results.draw(
-      Object.values(filter).some(Boolean) ? { conv: this.#conv, ...filter } : null);
+    const filter = {
+      text: this.#text.value.trim(),
+      from: this.#author.users[0],
+      since: midnightOf(this.#since),
+      until: midnightOf(this.#until, 1),
+      has_files: this.#showsFiles,
+    };
+    this.#results.draw(Object.values(filter).some(Boolean) ? { conv: this.#conv, ...filter } : null);
   }
 
   #rowOf(message) {
@@ -92,17 +107,29 @@ export class ConversationSearch {
       this.#dialog.close();
       store.reading.goTo(seq);
     };
-    const build = () => h("li", {},
-      h("button", { type: "button", class: "row result", onClick },
-        authorAvatar(message, store),
-        h("span", { class: "row-main" },
-          h("span", { class: "row-top" },
-            h("bdi", { class: "row-name" }, author),
-            h("time", { class: "row-time", title: fullTimeOf(ts) },
-              timeOf(ts, store.client.nodeTime()))),
-          h("span", { class: "result-text" }, markedText(message, nameOf)))),
-      this.#showsFiles && files.map(
-        file => fileCard(file, store, file.thumbnail && linkedImage(file.thumbnail, store))));
+    const build = () =>
+      h(
+        "li",
+        {},
+        h(
+          "button",
+          { type: "button", class: "row result", onClick },
+          authorAvatar(message, store),
+          h(
+            "span",
+            { class: "row-main" },
+            h(
+              "span",
+              { class: "row-top" },
+              h("bdi", { class: "row-name" }, author),
+              h("time", { class: "row-time", title: fullTimeOf(ts) }, timeOf(ts, store.client.nodeTime())),
+            ),
+            h("span", { class: "result-text" }, markedText(message, nameOf)),
+          ),
+        ),
+        this.#showsFiles &&
+          files.map(file => fileCard(file, store, file.thumbnail && linkedImage(file.thumbnail, store))),
+      );
     return { build, version: [author, hasCodes(), ...mentions.map(nameOf)].join("\n") };
   }
 }

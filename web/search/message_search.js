@@ -34,12 +34,9 @@ export class MessageSearch {
   find(query) {
     clearTimeout(this.#timer);
     ++this.#turn;
-    Object.assign(this, { query, next: undefined, isLoading: query !== null,
-                          isIncomplete: false, problem: "" });
-    if (query)
-      this.#timer = setTimeout(() => this.loadMore(), TYPING_PAUSE_MS);
-    else
-      this.messages = [];
+    Object.assign(this, { query, next: undefined, isLoading: query !== null, isIncomplete: false, problem: "" });
+    if (query) this.#timer = setTimeout(() => this.loadMore(), TYPING_PAUSE_MS);
+    else this.messages = [];
   }
 
   async loadMore() {
@@ -50,16 +47,19 @@ export class MessageSearch {
     let page = { messages: [], next: this.next };
     for (let i = 0; i < EMPTY_PAGES_MAX; ++i) {
       const before = page.next;
-      page = await this.#client.searchMessages({ ...this.query, before }).catch(
-        error => ({ messages: [], next: before, problem: errorText(error) }));
-      if (turn !== this.#turn)
-        return;
+      page = await this.#client
+        .searchMessages({ ...this.query, before })
+        .catch(error => ({ messages: [], next: before, problem: errorText(error) }));
+      if (turn !== this.#turn) return;
       this.isIncomplete ||= page.incomplete === true;
-      if (page.messages.length > 0 || !page.next || page.problem)
-        break;
+      if (page.messages.length > 0 || !page.next || page.problem) break;
     }
-    Object.assign(this, { messages: [...earlier, ...page.messages], next: page.next,
-                          isLoading: false, problem: page.problem ?? "" });
+    Object.assign(this, {
+      messages: [...earlier, ...page.messages],
+      next: page.next,
+      isLoading: false,
+      problem: page.problem ?? "",
+    });
     this.#onChange();
   }
 
@@ -67,12 +67,10 @@ export class MessageSearch {
   #follow({ conversation, entries, changed }) {
     const seqs = new Set([
       ...changed.map(({ seq }) => seq),
-      ...entries.filter(({ ev }) => ["message.edited", "message.deleted"].includes(ev))
-        .map(({ target }) => target)]);
-    const kept = this.messages.filter(
-      ({ conv, seq }) => conv !== conversation.conv || !seqs.has(seq));
-    if (kept.length === this.messages.length)
-      return;
+      ...entries.filter(({ ev }) => ["message.edited", "message.deleted"].includes(ev)).map(({ target }) => target),
+    ]);
+    const kept = this.messages.filter(({ conv, seq }) => conv !== conversation.conv || !seqs.has(seq));
+    if (kept.length === this.messages.length) return;
     this.messages = kept;
     this.find(this.query);
     this.#onChange();

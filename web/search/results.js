@@ -14,13 +14,17 @@ import { MessageSearch } from "./message_search.js";
 /** Unlike conversations, results are often years old. */
 export function timeOf(ms, now) {
   const date = new Date(ms);
-  return date.getFullYear() === new Date(now).getFullYear() ? listTime(ms, now)
+  return date.getFullYear() === new Date(now).getFullYear()
+    ? listTime(ms, now)
     : formatTime(ms, { dateStyle: "medium" });
 }
 
 export function markedText(message, nameOf) {
-  return h("bdi", {}, contextOf(message, nameOf).map(
-    (part, i) => i % 2 ? h("mark", {}, part) : part));
+  return h(
+    "bdi",
+    {},
+    contextOf(message, nameOf).map((part, i) => (i % 2 ? h("mark", {}, part) : part)),
+  );
 }
 
 /** A message as a row that leads to it: {version, build}. */
@@ -30,29 +34,37 @@ export function resultOf(message, store) {
   const conversation = store.client.conversations.get(conv);
   const title = store.titleOf(conversation);
   const author = from === store.me ? t("You") : store.profiles.authorOf(message);
-  const build = () => h("li", {}, h("a", { class: "row result", href: hashOf(conv, seq) },
-    avatarOf(conversation, store),
-    h("span", { class: "row-main" },
-      h("span", { class: "row-top" },
-        h("span", { class: "row-name" }, title),
-        h("time", { class: "row-time", title: fullTimeOf(ts) },
-          timeOf(ts, store.client.nodeTime()))),
-      h("span", { class: "result-text" },
-        authoredText(h("bdi", {}, author), markedText(message, nameOf))))));
+  const build = () =>
+    h(
+      "li",
+      {},
+      h(
+        "a",
+        { class: "row result", href: hashOf(conv, seq) },
+        avatarOf(conversation, store),
+        h(
+          "span",
+          { class: "row-main" },
+          h(
+            "span",
+            { class: "row-top" },
+            h("span", { class: "row-name" }, title),
+            h("time", { class: "row-time", title: fullTimeOf(ts) }, timeOf(ts, store.client.nodeTime())),
+          ),
+          h("span", { class: "result-text" }, authoredText(h("bdi", {}, author), markedText(message, nameOf))),
+        ),
+      ),
+    );
   const status = store.presenceOf(conversation.peer)?.status;
   const version = [title, author, status, hasCodes(), ...mentions.map(nameOf)].join("\n");
   return { version, build };
 }
 
 function statusOf(search, count) {
-  if (search.isLoading)
-    return count > 0 ? "" : t("Searching…");
-  if (search.problem)
-    return t("Could not search: {reason}", { reason: search.problem });
-  if (search.isIncomplete)
-    return t("Some messages may be missing. Try again in a moment.");
-  if (count > 0 || search.next)
-    return "";
+  if (search.isLoading) return count > 0 ? "" : t("Searching…");
+  if (search.problem) return t("Could not search: {reason}", { reason: search.problem });
+  if (search.isIncomplete) return t("Some messages may be missing. Try again in a moment.");
+  if (count > 0 || search.next) return "";
   return search.query.has_files ? t("No files found.") : t("No messages found.");
 }
 
@@ -69,18 +81,25 @@ export function resultList(store, rowOf, heading) {
     search.find(search.query);
     store.changed();
   });
-  const element = h("section", { class: "results", "aria-label": t("Search results") },
-                    heading, list, status, again, more);
+  const element = h(
+    "section",
+    { class: "results", "aria-label": t("Search results") },
+    heading,
+    list,
+    status,
+    again,
+    more,
+  );
 
   function draw(query) {
-    if (JSON.stringify(query) !== JSON.stringify(search.query))
-      search.find(query);
-    const shown = search.messages.filter(message =>
-      client.conversations.get(message.conv)?.log.firstSeq <= message.seq
-      && !store.blocks.folds(message));
+    if (JSON.stringify(query) !== JSON.stringify(search.query)) search.find(query);
+    const shown = search.messages.filter(
+      message => client.conversations.get(message.conv)?.log.firstSeq <= message.seq && !store.blocks.folds(message),
+    );
     rows.draw(shown);
     const statusText = query ? statusOf(search, shown.length) : "";
-    if (status.textContent !== statusText) // screen readers would repeat it
+    if (status.textContent !== statusText)
+      // screen readers would repeat it
       status.textContent = statusText;
     element.hidden = !query;
     more.hidden = !search.next;
@@ -91,8 +110,6 @@ export function resultList(store, rowOf, heading) {
 
 /** The results in all conversations, below their list. Returns {element, draw(text)}. */
 export function searchResults(store) {
-  const { element, draw } = resultList(
-    store, message => resultOf(message, store), h("h2", {}, t("Messages")));
-  return { element, draw: typed =>
-    draw(store.client.hello.search && typed.trim() ? { text: typed.trim() } : null) };
+  const { element, draw } = resultList(store, message => resultOf(message, store), h("h2", {}, t("Messages")));
+  return { element, draw: typed => draw(store.client.hello.search && typed.trim() ? { text: typed.trim() } : null) };
 }

@@ -7,16 +7,14 @@ import { otpField, showEnrollment, showForm, showRecoveryCodes } from "./parts.j
 
 function askForCode(repeat) {
   const otp = otpField(t("Code from your authenticator app"), { autofocus: true });
-  return showForm(t("Enter your code"),
-                  { button: t("Continue"), action: () => repeat(otp.value()) }, otp.element);
+  return showForm(t("Enter your code"), { button: t("Continue"), action: () => repeat(otp.value()) }, otp.element);
 }
 
 async function enroll({ user, password }) {
-  const answer = await showEnrollment(
-    user, fields => enableSecondFactor(nodes, { user, password, ...fields }),
-    { lead: t("This server requires a second factor.") });
-  if (!answer)
-    return null;
+  const answer = await showEnrollment(user, fields => enableSecondFactor(nodes, { user, password, ...fields }), {
+    lead: t("This server requires a second factor."),
+  });
+  if (!answer) return null;
   const { recovery_codes, ...session } = answer;
   await showRecoveryCodes(recovery_codes);
   return session;
@@ -26,7 +24,6 @@ async function enroll({ user, password }) {
  * person gives up. */
 export async function finishLogin(refusal, account, repeat) {
   const session = await (refusal.code === "otp_required" ? askForCode(repeat) : enroll(account));
-  if (!session)
-    throw refusal;
+  if (!session) throw refusal;
   return session;
 }

@@ -13,18 +13,27 @@ function explain(error) {
   // `bad_otp` covers both fields. The node's text says which one has failed.
   if (error.code === "bad_otp" && error.message.includes("new_otp"))
     return t("This code is wrong. Check that the clock of your phone is right.");
-  return {
-    bad_credentials: t("This is not your password."),
-    bad_otp: t("This code is wrong or used up. Each code works once, also a recovery code."),
-    rate_limited: t("Too many attempts. Wait a while, or use a recovery code."),
-  }[error.code] ?? errorText(error);
+  return (
+    {
+      bad_credentials: t("This is not your password."),
+      bad_otp: t("This code is wrong or used up. Each code works once, also a recovery code."),
+      rate_limited: t("Too many attempts. Wait a while, or use a recovery code."),
+    }[error.code] ?? errorText(error)
+  );
 }
 
 /** Returns {element, value}. `value()` converts the wide digits of Japanese keyboards. */
 function codeField(label, hint, attributes) {
   const input = h("input", {
-    class: "secret", dir: "ltr", required: true, maxlength: 64, autocomplete: "one-time-code",
-    autocapitalize: "none", spellcheck: "false", ...attributes });
+    class: "secret",
+    dir: "ltr",
+    required: true,
+    maxlength: 64,
+    autocomplete: "one-time-code",
+    autocapitalize: "none",
+    spellcheck: "false",
+    ...attributes,
+  });
   return { element: field(label, input, hint), value: () => input.value.normalize("NFKC").trim() };
 }
 
@@ -35,14 +44,24 @@ export function otpField(label, attributes) {
 /** Shows a form. Resolves with the result of `action()`, or with null if the person closes it. */
 export function showForm(title, { action, ...options }, ...children) {
   let work = null;
-  const dialog = showDialog(title, actionForm({ ...options, action: async () => {
-    work = action();
-    await work.catch(error => { throw new Error(explain(error)); });
-    dialog.close();
-  } }, ...children));
+  const dialog = showDialog(
+    title,
+    actionForm(
+      {
+        ...options,
+        action: async () => {
+          work = action();
+          await work.catch(error => {
+            throw new Error(explain(error));
+          });
+          dialog.close();
+        },
+      },
+      ...children,
+    ),
+  );
   // A request that is under way may still succeed, and bring codes that nobody can show again.
-  return new Promise(resolve => dialog.addEventListener(
-    "close", () => resolve(work?.catch(() => null) ?? null)));
+  return new Promise(resolve => dialog.addEventListener("close", () => resolve(work?.catch(() => null) ?? null)));
 }
 
 /** By user. An app may have scanned a secret before its dialog was closed. */
@@ -52,28 +71,37 @@ const unusedSecrets = new Map();
 function secretBox({ secret, url }) {
   const copy = copyButton(t("Copy"), { value: secret });
   copy.className = "quiet";
-  return h("div", { class: "field totp-secret" }, qrCode(url),
+  return h(
+    "div",
+    { class: "field totp-secret" },
+    qrCode(url),
     h("code", { dir: "ltr" }, secret.match(/.{4}/g).join(" ")),
-    h("div", {}, h("a", { href: url }, t("Open in an app")), copy));
+    h("div", {}, h("a", { href: url }, t("Open in an app")), copy),
+  );
 }
 
 /** `enable({secret, new_otp})` sends the request. `lead`: a text to show first. `proof`: more
  * elements. `replaces`: the user has a second factor. Resolves as `showForm` does. */
 export async function showEnrollment(user, enable, { lead, proof = [], replaces }) {
-  const start = unusedSecrets.get(user) ?? await startSecondFactor(nodes, { user });
+  const start = unusedSecrets.get(user) ?? (await startSecondFactor(nodes, { user }));
   unusedSecrets.set(user, start);
-  const code = codeField(replaces ? t("Code from the new app") : t("Code that the app shows"), "",
-                         { inputmode: "numeric" });
+  const code = codeField(replaces ? t("Code from the new app") : t("Code that the app shows"), "", {
+    inputmode: "numeric",
+  });
   async function action() {
     const answer = await enable({ secret: start.secret, new_otp: code.value() });
     unusedSecrets.delete(user);
     return answer;
   }
-  return showForm(replaces ? t("Use another app") : t("Set up a second factor"),
+  return showForm(
+    replaces ? t("Use another app") : t("Set up a second factor"),
     { button: replaces ? t("Continue") : t("Turn on"), action },
     lead && h("p", {}, lead),
     h("p", {}, t("Scan the QR code with an authenticator app, or type the key below it.")),
-    secretBox(start), code.element, ...proof);
+    secretBox(start),
+    code.element,
+    ...proof,
+  );
 }
 
 /** Resolves when the person closes it. */
@@ -81,8 +109,15 @@ export function showRecoveryCodes(codes) {
   const value = codes.join("\n");
   const copy = copyButton(t("Copy"), { value });
   copy.className = "quiet";
-  return showForm(t("Your recovery codes"), { button: t("I have saved them"), action: async () => {} },
-    h("p", {}, t("Each code logs you in once without your app. Keep them in a safe place: "
-      + "nobody can show them again.")),
-    h("pre", { class: "recovery-codes", dir: "ltr" }, value), copy);
+  return showForm(
+    t("Your recovery codes"),
+    { button: t("I have saved them"), action: async () => {} },
+    h(
+      "p",
+      {},
+      t("Each code logs you in once without your app. Keep them in a safe place: " + "nobody can show them again."),
+    ),
+    h("pre", { class: "recovery-codes", dir: "ltr" }, value),
+    copy,
+  );
 }

@@ -1,8 +1,7 @@
 // The dialog in which people manage their second factor.
 
 import { remember } from "../api.js";
-import { disableSecondFactor, enableSecondFactor, renewRecoveryCodes, secondFactor }
-  from "../client/second_factor.js";
+import { disableSecondFactor, enableSecondFactor, renewRecoveryCodes, secondFactor } from "../client/second_factor.js";
 import { t } from "../i18n/i18n.js";
 import { nodes } from "../nodes.js";
 import { field, showDialog, textButton } from "../ui/dialog.js";
@@ -11,29 +10,38 @@ import { otpField, showEnrollment, showForm, showRecoveryCodes } from "./parts.j
 
 /** Each change needs the same proof as a login. Returns {elements, value}. */
 function proofFields(user, { hasFactor, autofocus }) {
-  const password = h("input", { type: "password", required: true, maxlength: 256,
-                                autocomplete: "current-password", autofocus });
+  const password = h("input", {
+    type: "password",
+    required: true,
+    maxlength: 256,
+    autocomplete: "current-password",
+    autofocus,
+  });
   const otp = hasFactor && otpField(t("Code from your current app"));
-  return { elements: [field(t("Your password"), password), otp && otp.element],
-           value: () => ({ user, password: password.value, ...otp && { otp: otp.value() } }) };
+  return {
+    elements: [field(t("Your password"), password), otp && otp.element],
+    value: () => ({ user, password: password.value, ...(otp && { otp: otp.value() }) }),
+  };
 }
 
 async function setUp({ store, session, onNewToken }, hasFactor) {
   const proof = proofFields(store.me, { hasFactor });
   async function enable(fields) {
     let codes;
-    await session.replaceToken(enableSecondFactor(nodes, { ...proof.value(), ...fields })
-      .then(({ recovery_codes, ...login }) => {
+    await session.replaceToken(
+      enableSecondFactor(nodes, { ...proof.value(), ...fields }).then(({ recovery_codes, ...login }) => {
         codes = recovery_codes;
         return remember(login);
-      }));
+      }),
+    );
     onNewToken();
     return codes;
   }
-  const codes = await showEnrollment(store.me, enable, { replaces: hasFactor, proof: [
-    ...proof.elements, h("p", { class: "hint" }, t("Your other devices have to log in again."))] });
-  if (codes)
-    await showRecoveryCodes(codes);
+  const codes = await showEnrollment(store.me, enable, {
+    replaces: hasFactor,
+    proof: [...proof.elements, h("p", { class: "hint" }, t("Your other devices have to log in again."))],
+  });
+  if (codes) await showRecoveryCodes(codes);
 }
 
 function prove(title, button, request, user) {
@@ -43,8 +51,7 @@ function prove(title, button, request, user) {
 
 async function renewCodes({ store }) {
   const answer = await prove(t("New recovery codes"), t("Continue"), renewRecoveryCodes, store.me);
-  if (answer)
-    await showRecoveryCodes(answer.recovery_codes);
+  if (answer) await showRecoveryCodes(answer.recovery_codes);
 }
 
 async function turnOff({ store }) {
@@ -55,18 +62,29 @@ async function turnOff({ store }) {
 /** `page`: {store, session, onNewToken}. */
 export async function showSecondFactor(page) {
   const state = await secondFactor(nodes, { token: page.session.token });
-  if (!state.available)
-    throw new Error(t("Only an account with a password can have a second factor."));
-  if (!state.enabled)
-    return setUp(page, false);
-  const choice = (label, run, style) => textButton(label, () => {
-    dialog.close();
-    page.store.attempt(() => run(page, true));
-  }, style);
-  const dialog = showDialog(t("Second factor"), h("div", { class: "card-form" },
-    h("p", {}, t("Each login needs a code from your authenticator app.")),
-    h("p", { class: "hint" }, t("Recovery codes left: {number}", { number: state.recovery_codes_left })),
-    choice(t("New recovery codes"), renewCodes), choice(t("Use another app"), setUp),
-    state.required ? h("p", { class: "hint" }, t("This server requires a second factor."))
-      : choice(t("Turn off"), turnOff, "quiet danger")));
+  if (!state.available) throw new Error(t("Only an account with a password can have a second factor."));
+  if (!state.enabled) return setUp(page, false);
+  const choice = (label, run, style) =>
+    textButton(
+      label,
+      () => {
+        dialog.close();
+        page.store.attempt(() => run(page, true));
+      },
+      style,
+    );
+  const dialog = showDialog(
+    t("Second factor"),
+    h(
+      "div",
+      { class: "card-form" },
+      h("p", {}, t("Each login needs a code from your authenticator app.")),
+      h("p", { class: "hint" }, t("Recovery codes left: {number}", { number: state.recovery_codes_left })),
+      choice(t("New recovery codes"), renewCodes),
+      choice(t("Use another app"), setUp),
+      state.required
+        ? h("p", { class: "hint" }, t("This server requires a second factor."))
+        : choice(t("Turn off"), turnOff, "quiet danger"),
+    ),
+  );
 }

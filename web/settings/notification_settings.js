@@ -19,10 +19,13 @@ export function deviceSettings(store, alerts) {
     test.disabled = !isOn.checked;
   }
   draw();
-  return h("div", { class: "settings-fields" },
-    store.client.knows("push.register")
-      && h("div", { class: "settings-line" }, checkRow(isOn, t("Notifications")), test),
-    checkRow(sound, t("Sound")));
+  return h(
+    "div",
+    { class: "settings-fields" },
+    store.client.knows("push.register") &&
+      h("div", { class: "settings-line" }, checkRow(isOn, t("Notifications")), test),
+    checkRow(sound, t("Sound")),
+  );
 }
 
 /** Returns {element, read}. */
@@ -30,39 +33,58 @@ function quietHoursFields(hours) {
   const ownZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   const chosen = hours.time_zone ?? ownZone;
   const [from, to] = [hours.from, hours.to].map(minute =>
-    h("input", { type: "time", ".valueAsNumber": minute * MINUTE_MS }));
-  const zone = h("select", {}, [...new Set([chosen, ownZone, ...Intl.supportedValuesOf("timeZone")])]
-    .map(value => h("option", { value }, value.replaceAll("_", " "))));
+    h("input", { type: "time", ".valueAsNumber": minute * MINUTE_MS }),
+  );
+  const zone = h(
+    "select",
+    {},
+    [...new Set([chosen, ownZone, ...Intl.supportedValuesOf("timeZone")])].map(value =>
+      h("option", { value }, value.replaceAll("_", " ")),
+    ),
+  );
   function read() {
     if (!from.value || !to.value || from.value === to.value)
       throw new Error(t("Quiet hours need two different times."));
-    return { from: from.valueAsNumber / MINUTE_MS, to: to.valueAsNumber / MINUTE_MS,
-             time_zone: zone.value };
+    return { from: from.valueAsNumber / MINUTE_MS, to: to.valueAsNumber / MINUTE_MS, time_zone: zone.value };
   }
-  return { read, element: h("div", { class: "field-row" },
-    field(t("Time zone"), zone), field(tc("time", "From"), from), field(t("Until"), to)) };
+  return {
+    read,
+    element: h(
+      "div",
+      { class: "field-row" },
+      field(t("Time zone"), zone),
+      field(tc("time", "From"), from),
+      field(t("Until"), to),
+    ),
+  };
 }
 
 export function sharedSettings({ client }, alerts) {
   const problem = problemLine();
   const element = h("div", { class: "settings-fields" }, problem.element);
   problem.attempt(async () => {
-    if (client.state !== "online")
-      throw new Error(t("These settings need a connection."));
+    if (client.state !== "online") throw new Error(t("These settings need a connection."));
     const { quiet_hours, hide_text } = await client.notifications();
     const showsText = checkbox({ ".checked": !hide_text });
     const isQuiet = checkbox({ ".checked": Boolean(quiet_hours) });
     const hours = quietHoursFields(quiet_hours ?? NIGHT);
     hours.element.hidden = !isQuiet.checked;
-    element.prepend(checkRow(showsText, t("Show the text of messages")),
-      checkRow(isQuiet, t("Quiet hours")), hours.element,
-      h("p", { class: "hint" }, t("Notifications wait during quiet hours and “Do not disturb”.")));
-    element.addEventListener("change", () => problem.attempt(async () => {
-      hours.element.hidden = !isQuiet.checked;
-      await client.request("notifications.set", {
-        hide_text: !showsText.checked, ...(isQuiet.checked && { quiet_hours: hours.read() }) });
-      alerts.forgetSettings();
-    }));
+    element.prepend(
+      checkRow(showsText, t("Show the text of messages")),
+      checkRow(isQuiet, t("Quiet hours")),
+      hours.element,
+      h("p", { class: "hint" }, t("Notifications wait during quiet hours and “Do not disturb”.")),
+    );
+    element.addEventListener("change", () =>
+      problem.attempt(async () => {
+        hours.element.hidden = !isQuiet.checked;
+        await client.request("notifications.set", {
+          hide_text: !showsText.checked,
+          ...(isQuiet.checked && { quiet_hours: hours.read() }),
+        });
+        alerts.forgetSettings();
+      }),
+    );
   });
   return element;
 }

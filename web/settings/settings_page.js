@@ -13,21 +13,28 @@ import { isTouchScreen } from "../ui/keys.js";
 import { deviceSettings, sharedSettings } from "./notification_settings.js";
 
 function section(title, ...rows) {
-  return rows.some(Boolean) && h("section", {}, h("h3", {}, title),
-    h("div", { class: "settings-card" }, ...rows));
+  return rows.some(Boolean) && h("section", {}, h("h3", {}, title), h("div", { class: "settings-card" }, ...rows));
 }
 
 function link(name, label, onClick) {
-  return h("button", { type: "button", class: "menu-item", onClick },
-           icon(name), label, icon("forward"));
+  return h("button", { type: "button", class: "menu-item", onClick }, icon(name), label, icon("forward"));
 }
 
 /** Each language has its own name, so that people find theirs on a page that they cannot read. */
 function languageField() {
-  const options = LANGUAGES.map(tag => h("option", { value: tag, lang: tag, selected: tag === chosenLanguage() },
-    new Intl.DisplayNames(tag, { type: "language" }).of(tag)));
-  const select = h("select", { onChange: () => chooseLanguage(select.value) },
-    h("option", { value: "" }, t("Same as the browser")), options);
+  const options = LANGUAGES.map(tag =>
+    h(
+      "option",
+      { value: tag, lang: tag, selected: tag === chosenLanguage() },
+      new Intl.DisplayNames(tag, { type: "language" }).of(tag),
+    ),
+  );
+  const select = h(
+    "select",
+    { onChange: () => chooseLanguage(select.value) },
+    h("option", { value: "" }, t("Same as the browser")),
+    options,
+  );
   return h("div", { class: "settings-fields" }, field(t("Language"), select));
 }
 
@@ -36,22 +43,27 @@ function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLog
   const endsTokens = knows("token.renew");
   return [
     section(t("Notifications on this device"), deviceSettings(store, alerts)),
-    section(t("Notifications on all devices"),
-      knows("notifications.set") && sharedSettings(store, alerts)),
-    section(t("General"), languageField(),
-      knows("profile.set") && store.may("profile")
-        && link("person", t("Your profile"), () => editProfile(store)),
+    section(t("Notifications on all devices"), knows("notifications.set") && sharedSettings(store, alerts)),
+    section(
+      t("General"),
+      languageField(),
+      knows("profile.set") && store.may("profile") && link("person", t("Your profile"), () => editProfile(store)),
       knows("block.add") && link("block", t("Blocked people"), () => showBlocked(store)),
-      !isTouchScreen() && link("keyboard", t("Keyboard shortcuts"), showKeys)),
-    section(t("Security"),
+      !isTouchScreen() && link("keyboard", t("Keyboard shortcuts"), showKeys),
+    ),
+    section(
+      t("Security"),
       endsTokens && onPassword && link("key", t("Change password"), onPassword),
       endsTokens && onPassword && link("lock", t("Second factor"), onSecondFactor),
       endsTokens && link("devices", t("Your logins"), onLogins),
-      endsTokens && link("logout", t("Log out everywhere"), onLogoutEverywhere)),
-    section(t("Your data"),
+      endsTokens && link("logout", t("Log out everywhere"), onLogoutEverywhere),
+    ),
+    section(
+      t("Your data"),
       knows("file.list") && link("file", t("Your files"), () => showOwnFiles(store)),
       knows("file.link") && link("download", t("Download my data"), () => showExport(store)),
-      knows("account.remove") && store.may("account") && link("trash", t("Delete account"), onRemove)),
+      knows("account.remove") && store.may("account") && link("trash", t("Delete account"), onRemove),
+    ),
   ].filter(Boolean);
 }
 
@@ -59,17 +71,19 @@ function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLog
 export function settingsPage(store, { isOpen, onBack, ...actions }) {
   const heading = h("h2", { tabindex: -1 }, t("Settings"));
   const body = h("div", { class: "settings-body" });
-  const element = h("section", { class: "settings-page", "aria-label": t("Settings"), hidden: true },
-    h("header", {}, heading, iconButton("close", t("Close the settings"), onBack)), body);
+  const element = h(
+    "section",
+    { class: "settings-page", "aria-label": t("Settings"), hidden: true },
+    h("header", {}, heading, iconButton("close", t("Close the settings"), onBack)),
+    body,
+  );
   let drawn = false;
   function draw() {
     const version = isOpen() && `${store.client.state === "online"} ${store.client.rights}`;
-    if (version === drawn)
-      return;
+    if (version === drawn) return;
     element.hidden = !version;
-    body.replaceChildren(...version ? sectionsOf(store, actions) : []);
-    if (!drawn)
-      heading.focus();
+    body.replaceChildren(...(version ? sectionsOf(store, actions) : []));
+    if (!drawn) heading.focus();
     drawn = version;
   }
   return { element, draw };

@@ -49,9 +49,12 @@ export class Blocks {
   /** Whether the page hides the words of this message. */
   folds(message) {
     const { conv, seq, deleted } = message;
-    return this.hasAuthorOf(message) && deleted === undefined
-      && this.#client.conversations.get(conv)?.kind !== "direct"
-      && !this.#unfolded.has(`${conv} ${seq}`);
+    return (
+      this.hasAuthorOf(message) &&
+      deleted === undefined &&
+      this.#client.conversations.get(conv)?.kind !== "direct" &&
+      !this.#unfolded.has(`${conv} ${seq}`)
+    );
   }
 
   /** Returns [[reaction, users]] without blocked people: a reaction can be a word. */
@@ -77,35 +80,30 @@ export class Blocks {
   /** An event that comes before the answer may be newer. */
   async #takeAnswer(answer, user, on) {
     let isOvertaken = false;
-    const stopListening = this.#client.on("block", event => isOvertaken ||= event.user === user);
+    const stopListening = this.#client.on("block", event => (isOvertaken ||= event.user === user));
     await answer.finally(stopListening);
-    if (!isOvertaken)
-      this.#takeChange(user, on);
+    if (!isOvertaken) this.#takeChange(user, on);
   }
 
   #takeChange(user, on) {
     this.#changes.set(user, on);
-    if (on)
-      this.#users.add(user);
-    else
-      this.#users.delete(user);
+    if (on) this.#users.add(user);
+    else this.#users.delete(user);
     this.#onChange();
   }
 
   async #load() {
-    const changes = this.#changes = new Map();
+    const changes = (this.#changes = new Map());
     const isNewest = () => changes === this.#changes;
     try {
       const users = await this.#loadPages();
-      if (!isNewest())
-        return;
+      if (!isNewest()) return;
       this.#users = new Set(users);
       changes.forEach((on, user) => this.#takeChange(user, on));
       this.#onChange();
     } catch ({ code, retry, retry_after_ms }) {
       if (retry && code !== "disconnected")
-        this.#timers.set(() => isNewest() && this.#load(),
-                         Math.max(RETRY_MS, retry_after_ms));
+        this.#timers.set(() => isNewest() && this.#load(), Math.max(RETRY_MS, retry_after_ms));
     }
   }
 

@@ -31,7 +31,9 @@ export class Contacts {
 
   /** Loads all contacts. If a load is already running, waits for that one. */
   load() {
-    this.#loading ??= this.#load().finally(() => { this.#loading = null; });
+    this.#loading ??= this.#load().finally(() => {
+      this.#loading = null;
+    });
     return this.#loading;
   }
 
@@ -63,10 +65,8 @@ export class Contacts {
    * lack the change. */
   async #change(next) {
     await this.#loading?.catch(() => {});
-    if (this.loaded)
-      this.#set(next(this.#names));
-    else
-      await this.load();
+    if (this.loaded) this.#set(next(this.#names));
+    else await this.load();
   }
 
   #set(names) {

@@ -15,9 +15,14 @@ const versionOf = ({ text = "", replyTo = 0 } = {}) => `${replyTo} ${text}`;
 /** Returns key -> {text, replyTo}. Another program may have stored anything. */
 function unpack(conv, draft) {
   const threads = Object.entries(draft?.threads ?? {}).map(([seq, part]) => [`${conv}/${seq}`, part]);
-  return new Map([[conv, draft], ...threads].filter(([, part]) => typeof part?.text === "string")
-    .map(([key, { text, reply_to }]) =>
-      [key, { text, replyTo: Number.isInteger(reply_to) && reply_to > 0 ? reply_to : undefined }]));
+  return new Map(
+    [[conv, draft], ...threads]
+      .filter(([, part]) => typeof part?.text === "string")
+      .map(([key, { text, reply_to }]) => [
+        key,
+        { text, replyTo: Number.isInteger(reply_to) && reply_to > 0 ? reply_to : undefined },
+      ]),
+  );
 }
 
 function pack(parts) {
@@ -25,8 +30,7 @@ function pack(parts) {
   for (const [key, { text, replyTo }] of parts) {
     const [, thread] = key.split("/");
     const part = { text, reply_to: replyTo };
-    if (text || replyTo)
-      draft = { ...draft, ...thread ? { threads: { ...draft?.threads, [thread]: part } } : part };
+    if (text || replyTo) draft = { ...draft, ...(thread ? { threads: { ...draft?.threads, [thread]: part } } : part) };
   }
   return draft;
 }
@@ -76,11 +80,9 @@ export class Drafts {
   /** Sends all changes now. Call this when the user turns to something else. */
   upload() {
     clearTimeout(this.#timer);
-    if (this.#client.state !== "online" || !this.#client.knows("conv.draft"))
-      return;
+    if (this.#client.state !== "online" || !this.#client.knows("conv.draft")) return;
     for (const conv of new Set(this.#changes().map(([key]) => convIn(key))))
-      if (this.#client.conversations.get(conv)?.unknown === false && !this.#uploading.has(conv))
-        this.#uploadOne(conv);
+      if (this.#client.conversations.get(conv)?.unknown === false && !this.#uploading.has(conv)) this.#uploadOne(conv);
   }
 
   async #uploadOne(conv) {
@@ -88,23 +90,23 @@ export class Drafts {
     const all = this.#changes().filter(([key]) => convIn(key) === conv);
     // Other devices must still stop offering what was sent.
     const changes = fitsNode(packWith(all)) ? all : all.filter(([, { text }]) => !text);
-    if (changes.length === 0)
-      return;
+    if (changes.length === 0) return;
     const draft = packWith(changes);
     for (const [key, change] of changes)
-      this.#written.keepDraft(
-        key, { ...change, mayBeStored: true, sentOver: versionOf(this.#storedPart(key)) });
+      this.#written.keepDraft(key, { ...change, mayBeStored: true, sentOver: versionOf(this.#storedPart(key)) });
     this.#uploading.add(conv);
-    const isDone = await this.#client.setDraft(conv, draft).then(() => true, () => false);
+    const isDone = await this.#client.setDraft(conv, draft).then(
+      () => true,
+      () => false,
+    );
     this.#uploading.delete(conv);
-    if (!isDone) { // the next `upload` tries again, whatever the node has by then
-      for (const [key] of changes)
-        this.#written.keepDraft(key, { ...this.#written.draft(key), sentOver: undefined });
+    if (!isDone) {
+      // the next `upload` tries again, whatever the node has by then
+      for (const [key] of changes) this.#written.keepDraft(key, { ...this.#written.draft(key), sentOver: undefined });
       return;
     }
     for (const [key, change] of changes)
-      if (versionOf(this.#written.draft(key)) === versionOf(change))
-        this.#dropChange(key);
+      if (versionOf(this.#written.draft(key)) === versionOf(change)) this.#dropChange(key);
     if (this.#changes().some(([key]) => convIn(key) === conv)) {
       clearTimeout(this.#timer);
       this.#timer = setTimeout(() => this.upload(), PAUSE_MS);
@@ -115,8 +117,11 @@ export class Drafts {
    * what the user has made of them on another device. */
   #dropOvertaken() {
     for (const [key, { sentOver }] of this.#changes())
-      if (sentOver && this.#client.conversations.get(convIn(key))?.unknown === false
-          && sentOver !== versionOf(this.#storedPart(key))) {
+      if (
+        sentOver &&
+        this.#client.conversations.get(convIn(key))?.unknown === false &&
+        sentOver !== versionOf(this.#storedPart(key))
+      ) {
         this.#dropChange(key);
         this.#onChange(key);
       }
@@ -127,18 +132,18 @@ export class Drafts {
   }
 
   #report({ conv, draft }) {
-    if (!draft && !this.#reported.has(conv))
-      return;
+    if (!draft && !this.#reported.has(conv)) return;
     const [before, now] = [unpack(conv, this.#reported.get(conv)), unpack(conv, draft)];
     this.#reported.set(conv, draft);
     for (const key of new Set([...before.keys(), ...now.keys()]))
-      if (versionOf(before.get(key)) !== versionOf(now.get(key))
-          && !isChange(this.#written.draft(key)))
+      if (versionOf(before.get(key)) !== versionOf(now.get(key)) && !isChange(this.#written.draft(key)))
         this.#onChange(key);
   }
 
   #changes() {
-    return this.#written.draftKeys().map(key => [key, this.#written.draft(key)])
+    return this.#written
+      .draftKeys()
+      .map(key => [key, this.#written.draft(key)])
       .filter(([, draft]) => isChange(draft));
   }
 

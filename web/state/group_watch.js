@@ -36,11 +36,10 @@ export class GroupWatch {
     const { kind, peer, last } = conversation ?? {};
     const needsWatch = kind === "group" || (peer && (!last || conversation.conv === this.#conv));
     const conv = needsWatch && this.#client.knows("presence.watch") ? conversation.conv : null;
-    if (conv === this.#conv)
-      return;
-    if (this.#conv) // at the latest, the watch ends with the connection
-      (this.#peer ? this.#client.unwatch([this.#peer]) : this.#client.unwatchGroup(this.#conv))
-        .catch(() => {});
+    if (conv === this.#conv) return;
+    if (this.#conv)
+      // at the latest, the watch ends with the connection
+      (this.#peer ? this.#client.unwatch([this.#peer]) : this.#client.unwatchGroup(this.#conv)).catch(() => {});
     this.#conv = conv;
     this.#peer = peer;
     this.#isNew = true;
@@ -51,19 +50,16 @@ export class GroupWatch {
     const conv = this.#conv;
     this.#timers.clear(this.#timer);
     this.isActive = false;
-    if (!conv || this.#client.state !== "online")
-      return;
+    if (!conv || this.#client.state !== "online") return;
     try {
       await (this.#peer ? this.#client.watch([this.#peer]) : this.#client.watchGroup(conv));
-      if (conv !== this.#conv)
-        return;
+      if (conv !== this.#conv) return;
       this.isActive = true;
       this.#onStarted(conv, this.#isNew);
       this.#isNew = false;
     } catch ({ retry, retry_after_ms = 0 }) {
       if (retry && conv === this.#conv)
-        this.#timer = this.#timers.set(() => this.#start(),
-                                       Math.max(RETRY_MS, retry_after_ms));
+        this.#timer = this.#timers.set(() => this.#start(), Math.max(RETRY_MS, retry_after_ms));
     }
   }
 }

@@ -44,16 +44,18 @@ export class People extends Emitter {
     this.#keepInCache();
     this.links = new FileLinks(client, () => this.changed());
     codesLoaded.then(() => this.changed());
-    this.#presence = new Presence(
-      client, { timers: realTimers, onChange: () => this.changed() });
+    this.#presence = new Presence(client, { timers: realTimers, onChange: () => this.changed() });
     const onRow = row => this.#presence.takeEvent(row);
-    this.contacts = new Contacts(
-      client, { expectRows: () => this.#presence.expectRows(), onChange: () => this.changed() });
+    this.contacts = new Contacts(client, {
+      expectRows: () => this.#presence.expectRows(),
+      onChange: () => this.changed(),
+    });
     this.groupWatch = new GroupWatch(client, {
-      onStarted: (conv, isNew) => this.#onWatchStarted(conv, isNew), timers: realTimers });
+      onStarted: (conv, isNew) => this.#onWatchStarted(conv, isNew),
+      timers: realTimers,
+    });
     for (const name of ["ready", "rights.changed"])
-      client.on(name, () => this.may("find") && !this.contacts.loaded
-        && this.contacts.load().catch(() => {}));
+      client.on(name, () => this.may("find") && !this.contacts.loaded && this.contacts.load().catch(() => {}));
     client.on("rights", () => this.changed());
     client.on("entries", event => this.#onEntries(event));
     client.on("mark", event => this.#onMark(event));
@@ -66,8 +68,7 @@ export class People extends Emitter {
     client.on("ready", () => this.#presence.doubt());
     client.on("heads", () => this.#presence.doubtSoon());
     client.on("state", ({ state }) => {
-      if (state === "connecting" && !client.knows("presence.get"))
-        this.#presence.clear();
+      if (state === "connecting" && !client.knows("presence.get")) this.#presence.clear();
     });
   }
 
@@ -86,13 +87,13 @@ export class People extends Emitter {
 
   /** The title of a group, or the name of the other person. */
   titleOf(conversation) {
-    return conversation.peer ? this.profiles.nameOf(conversation.peer)
-      : nameOf(conversation);
+    return conversation.peer ? this.profiles.nameOf(conversation.peer) : nameOf(conversation);
   }
 
   /** A message in one line, for previews and quotes. */
   summaryOf(message, length) {
-    return this.blocks.folds(message) ? t("Blocked message")
+    return this.blocks.folds(message)
+      ? t("Blocked message")
       : summaryOf(message, length, user => this.profiles.nameOf(user));
   }
 
@@ -104,24 +105,20 @@ export class People extends Emitter {
   /** {status, last_seen}; undefined if it is unknown, or if the page would not
    * hear of a change. `last_seen` may be old, unless the caller asks for it. */
   presenceOf(user, { withLastSeen = false } = {}) {
-    if (!user || this.blocks.has(user) || this.profiles.isRemoved(user))
-      return undefined;
-    if (user === this.me)
-      return { status: this.#client.status, last_seen: 0 };
-    if (this.#client.knows("presence.get")) { // caucus-redis tells everybody
+    if (!user || this.blocks.has(user) || this.profiles.isRemoved(user)) return undefined;
+    if (user === this.me) return { status: this.#client.status, last_seen: 0 };
+    if (this.#client.knows("presence.get")) {
+      // caucus-redis tells everybody
       const isFriend = this.#isFriend(user);
-      if (!isFriend && !this.membersOf(this.groupWatch.conv)?.has(user))
-        return undefined;
-      if (isFriend || this.groupWatch.isActive)
-        this.#presence.want(user, withLastSeen);
+      if (!isFriend && !this.membersOf(this.groupWatch.conv)?.has(user)) return undefined;
+      if (isFriend || this.groupWatch.isActive) this.#presence.want(user, withLastSeen);
     }
     return this.#presence.get(user);
   }
 
   /** Whether the node reports the user's presence without a watch. */
   #isFriend(user) {
-    return this.#client.conversations.has(`d:${[this.me, user].sort().join(":")}`)
-      || this.contacts.has(user);
+    return this.#client.conversations.has(`d:${[this.me, user].sort().join(":")}`) || this.contacts.has(user);
   }
 
   /** Map user -> {role, delivered, read, mutedUntil?}; undefined until it is loaded. */
@@ -136,7 +133,7 @@ export class People extends Emitter {
 
   /** The names of the people who are typing. */
   typingIn(conv) {
-    return [...this.#typing.get(conv)?.keys() ?? []]
+    return [...(this.#typing.get(conv)?.keys() ?? [])]
       .filter(user => !this.blocks.has(user))
       .map(user => this.profiles.nameOf(user));
   }
@@ -144,19 +141,15 @@ export class People extends Emitter {
   /** People to suggest: contacts, and members of the conversations. */
   knownPeople() {
     const people = new Set(this.contacts.names);
-    for (const { peer } of this.#client.conversations.values())
-      people.add(peer);
-    for (const { rows } of this.#members.values())
-      for (const user of rows.keys())
-        people.add(user);
+    for (const { peer } of this.#client.conversations.values()) people.add(peer);
+    for (const { rows } of this.#members.values()) for (const user of rows.keys()) people.add(user);
     return [...people].filter(user => user && user !== this.me);
   }
 
   /** Loads the first page of members, unless it is here and up to date. */
   async loadMembers(conv) {
     const isHere = this.#members.has(conv) && !this.#stale.has(conv);
-    if (isHere || this.#loadingMembers.has(conv))
-      return;
+    if (isHere || this.#loadingMembers.has(conv)) return;
     this.#loadingMembers.add(conv);
     this.#stale.delete(conv);
     try {
@@ -171,7 +164,8 @@ export class People extends Emitter {
     } finally {
       this.#loadingMembers.delete(conv);
     }
-    if (this.#stale.has(conv)) // it has changed during the request
+    if (this.#stale.has(conv))
+      // it has changed during the request
       await this.loadMembers(conv);
   }
 
@@ -191,21 +185,20 @@ export class People extends Emitter {
     const { profiles, more } = await this.#client.searchUsers({ conv, text, with_disabled: true });
     takeRows(profiles);
     const users = profiles.map(({ user }) => user);
-    if (users.length > 0)
-      await this.#addPage(conv, { users });
+    if (users.length > 0) await this.#addPage(conv, { users });
     return { users, more };
   }
 
   async #addPage(conv, wanted) {
     const known = this.#members.get(conv);
     const overtaking = [];
-    const stopListening = this.#client.on("entries", ({ conversation, entries }) =>
-      conversation.conv === conv && overtaking.push(...entries));
+    const stopListening = this.#client.on(
+      "entries",
+      ({ conversation, entries }) => conversation.conv === conv && overtaking.push(...entries),
+    );
     const page = await this.#loadPage(conv, wanted).finally(stopListening);
-    if (known !== this.#members.get(conv))
-      return; // the list has begun again, or the user has left
-    if (!wanted.users)
-      known.next = page.next;
+    if (known !== this.#members.get(conv)) return; // the list has begun again, or the user has left
+    if (!wanted.users) known.next = page.next;
     this.#takePage(conv, page, known.rows);
     overtaking.forEach(entry => this.#onPeople(conv, entry));
   }
@@ -222,7 +215,8 @@ export class People extends Emitter {
     for (const { user, role, delivered, read, muted_until } of page.members) {
       const known = before?.get(user);
       rows.set(user, {
-        role, ...muted_until && { mutedUntil: muted_until },
+        role,
+        ...(muted_until && { mutedUntil: muted_until }),
         delivered: Math.max(delivered ?? 0, known?.delivered ?? 0),
         read: Math.max(read ?? 0, known?.read ?? 0),
       });
@@ -234,8 +228,7 @@ export class People extends Emitter {
 
   /** Marks only rise, but after a restored backup they are lower. */
   #forgetMarks(conv) {
-    for (const marks of this.membersOf(conv)?.values() ?? [])
-      Object.assign(marks, { delivered: 0, read: 0 });
+    for (const marks of this.membersOf(conv)?.values() ?? []) Object.assign(marks, { delivered: 0, read: 0 });
     this.#stale.add(conv);
   }
 
@@ -243,8 +236,7 @@ export class People extends Emitter {
    * animation frame: a hidden tab has none, and its title must show the unread
    * count. */
   changed() {
-    if (this.#notified)
-      return;
+    if (this.#notified) return;
     this.#notified = true;
     queueMicrotask(() => {
       this.#notified = false;
@@ -259,13 +251,20 @@ export class People extends Emitter {
     cache.keep("profiles", this.profiles);
     cache.keep("blocks", this.blocks);
     cache.keep("members", {
-      save: () => [...this.#members].slice(-CACHED_LISTS_MAX).map(([conv, { rows, next }]) =>
-        ({ conv, rows: [...rows].slice(0, MEMBERS_PAGE),
-           next: rows.size > MEMBERS_PAGE ? [...rows.keys()][MEMBERS_PAGE - 1] : next })),
-      restore: lists => lists.forEach(({ conv, rows, next }) => {
-        this.#members.set(conv, { rows: new Map(rows), next });
-        this.#stale.add(conv);
-      }) });
+      save: () =>
+        [...this.#members]
+          .slice(-CACHED_LISTS_MAX)
+          .map(([conv, { rows, next }]) => ({
+            conv,
+            rows: [...rows].slice(0, MEMBERS_PAGE),
+            next: rows.size > MEMBERS_PAGE ? [...rows.keys()][MEMBERS_PAGE - 1] : next,
+          })),
+      restore: lists =>
+        lists.forEach(({ conv, rows, next }) => {
+          this.#members.set(conv, { rows: new Map(rows), next });
+          this.#stale.add(conv);
+        }),
+    });
   }
 
   #onCachedChange() {
@@ -277,12 +276,10 @@ export class People extends Emitter {
 
   #onWatchStarted(conv, isNew) {
     const peer = this.#client.conversations.get(conv)?.peer;
-    if (peer)
-      return this.#presence.doubt([peer]);
+    if (peer) return this.#presence.doubt([peer]);
     const needsWatch = user => user !== this.me && !this.#isFriend(user);
-    if (isNew)
-      this.profiles.doubt(needsWatch);
-    this.#presence.doubt([...this.membersOf(conv)?.keys() ?? []].filter(needsWatch));
+    if (isNew) this.profiles.doubt(needsWatch);
+    this.#presence.doubt([...(this.membersOf(conv)?.keys() ?? [])].filter(needsWatch));
     if (isNew && this.membersOf(conv) && isLargeGroup(this.#client.conversations.get(conv))) {
       this.#stale.add(conv); // no entry says who has joined
       this.loadMembers(conv).catch(() => {}); // the next entry tries again
@@ -290,50 +287,43 @@ export class People extends Emitter {
   }
 
   #onEntries({ conversation: { conv, peer }, entries }) {
-    if (peer && entries[0]?.seq === 1) // events about a partner begin only now
+    if (peer && entries[0]?.seq === 1)
+      // events about a partner begin only now
       this.#presence.doubt([peer]);
     for (const entry of entries)
-      if (isMessage(entry))
-        this.#typing.get(conv)?.delete(entry.from);
-      else
-        this.#onPeople(conv, entry);
+      if (isMessage(entry)) this.#typing.get(conv)?.delete(entry.from);
+      else this.#onPeople(conv, entry);
     this.changed();
   }
 
   #onPeople(conv, { ev, members, role, seq, until }) {
-    if (members && this.#loadingMembers.has(conv)) // the page may be older
+    if (members && this.#loadingMembers.has(conv))
+      // the page may be older
       this.#stale.add(conv);
     const known = this.#members.get(conv);
-    if (!known || !members)
-      return;
+    if (!known || !members) return;
     for (const user of members)
-      if (ev === "conv.member_removed")
-        known.rows.delete(user);
-      else if (ev === "conv.member_added")
-        known.rows.set(user, { role: "member", delivered: seq, read: seq });
-      else if (known.rows.has(user))
-        Object.assign(known.rows.get(user), role ? { role } : { mutedUntil: until });
+      if (ev === "conv.member_removed") known.rows.delete(user);
+      else if (ev === "conv.member_added") known.rows.set(user, { role: "member", delivered: seq, read: seq });
+      else if (known.rows.has(user)) Object.assign(known.rows.get(user), role ? { role } : { mutedUntil: until });
     // Only a page of members says whether a new member is online.
-    if (ev === "conv.member_added" && known.next === undefined)
-      this.#stale.add(conv);
+    if (ev === "conv.member_added" && known.next === undefined) this.#stale.add(conv);
   }
 
   #onMark({ conv, user, delivered, read }) {
-    if (!this.#members.has(conv) && this.#loadingMembers.has(conv)) // likewise
+    if (!this.#members.has(conv) && this.#loadingMembers.has(conv))
+      // likewise
       this.#stale.add(conv);
     const marks = this.membersOf(conv)?.get(user);
-    if (!marks)
-      return;
+    if (!marks) return;
     marks.delivered = Math.max(marks.delivered, delivered ?? 0);
     marks.read = Math.max(marks.read, read ?? 0);
     this.changed();
   }
 
   #onTyping({ conv, user, on }) {
-    if (on && user !== this.me)
-      this.#typing.set(conv, (this.#typing.get(conv) ?? new Set()).add(user));
-    else
-      this.#typing.get(conv)?.delete(user);
+    if (on && user !== this.me) this.#typing.set(conv, (this.#typing.get(conv) ?? new Set()).add(user));
+    else this.#typing.get(conv)?.delete(user);
     this.changed();
   }
 }

@@ -16,18 +16,14 @@ export class Pins {
     client.on("ready", () => this.#loading && this.#load());
     client.on("restarted", ({ conv }) => conv === this.#conv && this.#load());
     client.on("expired", ({ conv, log }) => {
-      if (conv === this.#conv && this.messages.some(({ seq }) => seq < log.firstSeq))
-        this.#load();
+      if (conv === this.#conv && this.messages.some(({ seq }) => seq < log.firstSeq)) this.#load();
     });
     client.on("entries", ({ conversation, entries, changed }) => {
-      const isAboutPin = ({ ev, pinned, seq, target = seq }) =>
-        ev === "message.pinned" || pinned || this.has(target);
-      if (conversation.conv !== this.#conv)
-        return;
+      const isAboutPin = ({ ev, pinned, seq, target = seq }) => ev === "message.pinned" || pinned || this.has(target);
+      if (conversation.conv !== this.#conv) return;
       const news = [...changed, ...entries];
       news.forEach(({ seq, target = seq }) => this.#loading?.changed.add(target));
-      if (news.some(isAboutPin))
-        this.#load();
+      if (news.some(isAboutPin)) this.#load();
     });
   }
 
@@ -38,8 +34,7 @@ export class Pins {
 
   /** Call this with the conversation that the user has opened, or null. */
   open(conv) {
-    if (conv === this.#conv)
-      return;
+    if (conv === this.#conv) return;
     this.#conv = conv;
     this.messages = [];
     this.#load();
@@ -48,23 +43,19 @@ export class Pins {
   async #load() {
     const loading = { changed: new Set() };
     this.#loading = loading;
-    if (this.#conv === null || this.#client.state !== "online")
-      return; // `ready` loads them
+    if (this.#conv === null || this.#client.state !== "online") return; // `ready` loads them
     const messages = [];
     try {
       let page;
       do {
-        page = await this.#client.pins(this.#conv,
-                                       { before: messages.at(-1)?.seq });
+        page = await this.#client.pins(this.#conv, { before: messages.at(-1)?.seq });
         messages.push(...page.messages);
       } while (page.more);
     } catch {
       return; // the next change or connection loads them
     }
-    if (this.#loading !== loading)
-      return; // a newer load is under way
-    if (messages.some(({ seq }) => loading.changed.has(seq)))
-      return this.#load(); // the answer may be older than that change
+    if (this.#loading !== loading) return; // a newer load is under way
+    if (messages.some(({ seq }) => loading.changed.has(seq))) return this.#load(); // the answer may be older than that change
     this.#loading = null;
     this.messages = messages;
     this.#onChange();

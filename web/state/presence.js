@@ -41,9 +41,7 @@ export class Presence {
   expectRows() {
     const asked = this.#changes;
     return rows => {
-      for (const row of rows)
-        if ((this.#entries.get(row.user)?.changed ?? 0) <= asked)
-          this.#store(row, asked);
+      for (const row of rows) if ((this.#entries.get(row.user)?.changed ?? 0) <= asked) this.#store(row, asked);
       this.#onChange();
     };
   }
@@ -78,12 +76,10 @@ export class Presence {
   want(user, withLastSeen) {
     const { row, fresh = NOTHING, changed } = this.#entries.get(user) ?? {};
     const needed = !row || (withLastSeen && row.status === "offline") ? LAST_SEEN : STATUS;
-    if (fresh >= needed || this.#client.state !== "online")
-      return;
+    if (fresh >= needed || this.#client.state !== "online") return;
     this.#entries.set(user, { row, fresh: needed, changed });
     this.#wanted.add(user);
-    if (!this.#isLoading)
-      queueMicrotask(() => this.#loadWanted());
+    if (!this.#isLoading) queueMicrotask(() => this.#loadWanted());
     this.#isLoading = true;
   }
 
@@ -91,8 +87,7 @@ export class Presence {
     while (this.#wanted.size > 0) {
       const wanted = [...this.#wanted];
       const unless = this.#statusToConfirm(wanted[0]);
-      const users = wanted.filter(user => this.#statusToConfirm(user) === unless)
-        .slice(0, BATCH_MAX);
+      const users = wanted.filter(user => this.#statusToConfirm(user) === unless).slice(0, BATCH_MAX);
       users.forEach(user => this.#wanted.delete(user));
       await this.#load(users, unless);
     }
@@ -111,7 +106,8 @@ export class Presence {
       const { presence } = await this.#client.presence(users, { unless });
       takeRows(presence);
     } catch ({ retry, retry_after_ms = 0 }) {
-      if (retry && this.#client.state === "online") // `ready` doubts them anyway
+      if (retry && this.#client.state === "online")
+        // `ready` doubts them anyway
         this.#timers.set(() => this.doubt(users), Math.max(RETRY_MS, retry_after_ms));
     }
   }

@@ -24,8 +24,10 @@ export const formerMember = () => t("Former member");
 
 /** Like IMITATION, for the words of the reader's language. */
 function imitatesTranslation(folded) {
-  return !isEnglish() && (folded.includes(foldName(`(${t("program")}`))
-    || [t("You"), formerMember()].map(foldName).includes(folded));
+  return (
+    !isEnglish() &&
+    (folded.includes(foldName(`(${t("program")}`)) || [t("You"), formerMember()].map(foldName).includes(folded))
+  );
 }
 
 export class Profiles {
@@ -49,12 +51,10 @@ export class Profiles {
     client.on("profile", profile => this.#store([profile], ++this.#changes));
     // In a large group, this is the only sign that somebody was removed.
     client.on("entries", ({ entries }) => {
-      for (const { ev, from } of entries)
-        if (ev === "conv.member_removed")
-          this.#askedAt.delete(from);
+      for (const { ev, from } of entries) if (ev === "conv.member_removed") this.#askedAt.delete(from);
     });
     // A phone reconnects too often to load all names each time.
-    client.on("ready", ({ resumed }) => resumed ? onChange() : this.doubt());
+    client.on("ready", ({ resumed }) => (resumed ? onChange() : this.doubt()));
     client.on("heads", () => this.doubt());
   }
 
@@ -80,12 +80,13 @@ export class Profiles {
    * this name or id. */
   #uniqueNameOf(user) {
     const { name, folded, removed } = this.get(user);
-    if (removed)
-      return formerMember();
-    if (!name || name === user)
-      return user;
-    const isAmbiguous = this.#holders.get(folded).size > 1
-      || IMITATION.test(folded) || imitatesTranslation(folded) || MIXED_SCRIPTS.test(folded);
+    if (removed) return formerMember();
+    if (!name || name === user) return user;
+    const isAmbiguous =
+      this.#holders.get(folded).size > 1 ||
+      IMITATION.test(folded) ||
+      imitatesTranslation(folded) ||
+      MIXED_SCRIPTS.test(folded);
     return isAmbiguous ? `${isolate(name)} (${isolate(`@${user}`)})` : name;
   }
 
@@ -126,8 +127,11 @@ export class Profiles {
    * that takes them, except those that a change has overtaken. */
   expectRows() {
     const asked = this.#changes;
-    return profiles => this.#store(
-      profiles.filter(({ user }) => (this.#profiles.get(user)?.changed ?? 0) <= asked), asked);
+    return profiles =>
+      this.#store(
+        profiles.filter(({ user }) => (this.#profiles.get(user)?.changed ?? 0) <= asked),
+        asked,
+      );
   }
 
   #store(profiles, changed) {
@@ -144,7 +148,8 @@ export class Profiles {
   }
 
   save() {
-    return [...this.#profiles].slice(-CACHED_MAX)
+    return [...this.#profiles]
+      .slice(-CACHED_MAX)
       .map(([user, { folded, changed, ...profile }]) => ({ ...profile, user, about: "" }));
   }
 
@@ -164,8 +169,13 @@ export class Profiles {
   }
 
   #want(user) {
-    if (!user || this.#isFresh(user) || this.#isPaused
-        || this.#client.state !== "online" || !this.#client.knows("profile.get"))
+    if (
+      !user ||
+      this.#isFresh(user) ||
+      this.#isPaused ||
+      this.#client.state !== "online" ||
+      !this.#client.knows("profile.get")
+    )
       return;
     this.#askedAt.set(user, this.#timers.now());
     this.#wanted.add(user);
@@ -182,17 +192,15 @@ export class Profiles {
       try {
         const { profiles } = await this.#client.profiles(users);
         takeRows(profiles);
-      } catch (error) { // the ids stay on the screen
-        if (error.code === "disconnected")
-          users.forEach(user => this.#askedAt.delete(user));
-        else if (error.retry)
-          failed.push(...users);
+      } catch (error) {
+        // the ids stay on the screen
+        if (error.code === "disconnected") users.forEach(user => this.#askedAt.delete(user));
+        else if (error.retry) failed.push(...users);
         pauseMs = Math.max(pauseMs, error.retry_after_ms ?? 0);
       }
     }
     this.#loading = null;
-    if (failed.length > 0)
-      this.#askAgain(failed, pauseMs);
+    if (failed.length > 0) this.#askAgain(failed, pauseMs);
   }
 
   #askAgain(users, pauseMs) {
@@ -205,18 +213,14 @@ export class Profiles {
   }
 
   #trim() {
-    if (this.#profiles.size <= KEPT_MAX)
-      return;
-    for (const user of this.#profiles.keys())
-      if (!this.#isFresh(user))
-        this.#forget(user);
+    if (this.#profiles.size <= KEPT_MAX) return;
+    for (const user of this.#profiles.keys()) if (!this.#isFresh(user)) this.#forget(user);
   }
 
   #forget(user) {
     for (const key of [this.#profiles.get(user)?.folded, foldName(user)]) {
       const holders = this.#holders.get(key);
-      if (holders?.delete(user) && holders.size === 0)
-        this.#holders.delete(key);
+      if (holders?.delete(user) && holders.size === 0) this.#holders.delete(key);
     }
     this.#profiles.delete(user);
     this.#askedAt.delete(user);

@@ -10,8 +10,8 @@ const LOGGED_OUT_KEY = keyOf("logged-out");
 /** The client's cache. All users share it, so a login replaces the last user's.
  * After a logout it stays empty, even if this tab has not heard of that yet. */
 export const cacheStorage = {
-  update: change => indexedDbStorage(keyOf("cache"))
-    .update(records => rememberedSession() ? change(records) : new Map()),
+  update: change =>
+    indexedDbStorage(keyOf("cache")).update(records => (rememberedSession() ? change(records) : new Map())),
 };
 
 /** For WaitingFiles. Like unsent texts, they outlast a session that has expired. */
@@ -33,8 +33,6 @@ export async function forgetFilesOf(user) {
 /** Call this at each start: a tab may have closed before its databases were empty. */
 export function finishLogout() {
   const user = localStorage.getItem(LOGGED_OUT_KEY);
-  if (user)
-    forgetFilesOf(user);
-  if (!rememberedSession())
-    emptyStorage(cacheStorage);
+  if (user) forgetFilesOf(user);
+  if (!rememberedSession()) emptyStorage(cacheStorage);
 }

@@ -58,20 +58,18 @@ export class Store extends People {
     client.on("outbox", () => this.changed());
     client.on("restarted", one => this.#onRestarted(one));
     client.on("removed", one => this.#onRemoved(one));
-    client.on("messages", ({ conversation, messages }) => this.emit("messages",
-      { conversation, messages: messages.filter(message => !isOpen(message)) }));
+    client.on("messages", ({ conversation, messages }) =>
+      this.emit("messages", { conversation, messages: messages.filter(message => !isOpen(message)) }),
+    );
     client.on("stream", event => this.#onStream(event));
     client.on("entries", ({ conversation, entries, changed }) => {
-      if (conversation.conv === this.openConv)
-        this.reading.follow([...changed, ...entries]);
+      if (conversation.conv === this.openConv) this.reading.follow([...changed, ...entries]);
       this.#prepareCurrent();
     });
-    for (const name of ["ready", "marks.changed"])
-      client.on(name, () => this.#prepareCurrent());
+    for (const name of ["ready", "marks.changed"]) client.on(name, () => this.#prepareCurrent());
     client.on("state", state => {
       this.connection = state;
-      if (state.state === "waiting")
-        this.#prepareCurrent();
+      if (state.state === "waiting") this.#prepareCurrent();
       this.changed();
     });
   }
@@ -99,9 +97,14 @@ export class Store extends People {
 
   /** An edit needs the composer, and keeps the other fields of the body. */
   mayEdit({ from, body, stream }) {
-    return from === this.me && body !== undefined && stream !== "open"
-      && this.mayHere("send") && this.mayHere("edit")
-      && (this.mayHere("custom") || Object.keys(body).every(key => key === "text"));
+    return (
+      from === this.me &&
+      body !== undefined &&
+      stream !== "open" &&
+      this.mayHere("send") &&
+      this.mayHere("edit") &&
+      (this.mayHere("custom") || Object.keys(body).every(key => key === "text"))
+    );
   }
 
   /** The unread messages that notify. */
@@ -112,8 +115,9 @@ export class Store extends People {
   /** How many unread messages are meant for the user. An edit can mention them in a read one. */
   badgeOf(one) {
     const mentions = this.countMentions(one);
-    return { all: Math.max(mentions, one.unread + this.unreadRepliesOf(one).length),
-             mentions, nothing: 0 }[this.levelOf(one)];
+    return { all: Math.max(mentions, one.unread + this.unreadRepliesOf(one).length), mentions, nothing: 0 }[
+      this.levelOf(one)
+    ];
   }
 
   levelOf(one) {
@@ -142,9 +146,7 @@ export class Store extends People {
 
   /** The loaded conversations, the most recently active one first. */
   sorted() {
-    return [...this.client.conversations.values()]
-      .filter(one => !one.unknown)
-      .sort((a, b) => b.activeAt - a.activeAt);
+    return [...this.client.conversations.values()].filter(one => !one.unknown).sort((a, b) => b.activeAt - a.activeAt);
   }
 
   /** Messages above this seq are new; null if there are none. */
@@ -173,8 +175,7 @@ export class Store extends People {
       this.pins.open(conv);
       this.reading = new Reading(this);
     }
-    if (seq)
-      this.reading.goTo(seq);
+    if (seq) this.reading.goTo(seq);
     this.#prepareCurrent();
     this.changed();
   }
@@ -182,17 +183,23 @@ export class Store extends People {
   /** Call this when the newest conversations are not enough. */
   loadAllConversations() {
     if (!this.client.hasAllConversations)
-      this.#listing ??= this.client.loadAllConversations()
-        .then(() => this.changed(), () => {}).finally(() => { this.#listing = null; });
+      this.#listing ??= this.client
+        .loadAllConversations()
+        .then(
+          () => this.changed(),
+          () => {},
+        )
+        .finally(() => {
+          this.#listing = null;
+        });
   }
 
   /** Call this when the user has seen the messages up to `seq`, by default all. */
   markSeen(seq = this.current?.log.last?.seq) {
     const one = this.current;
     // An edit that mentions the user may follow the newest message.
-    const edit = seq >= one?.last?.seq && one.mentioned.at(-1)?.seq || 0;
-    if (!seq || this.#staysUnread(one) || !(one.unread || one.unreadFrom || edit || one.unreadClose))
-      return;
+    const edit = (seq >= one?.last?.seq && one.mentioned.at(-1)?.seq) || 0;
+    if (!seq || this.#staysUnread(one) || !(one.unread || one.unreadFrom || edit || one.unreadClose)) return;
     this.#markAtOpen = null;
     this.client.markRead(one.conv, Math.max(seq, edit));
   }
@@ -206,21 +213,20 @@ export class Store extends People {
   /** Call this when the user leaves the page: later messages count as new. */
   lookAway() {
     const one = this.current;
-    if (one)
-      this.#dividers.set(one.conv, one.firstUnread - 1);
+    if (one) this.#dividers.set(one.conv, one.firstUnread - 1);
   }
 
   /** `reply_to`: the seq of the message that it answers, if any. */
   send(typed, reply_to, { conv = this.openConv, ...options } = {}) {
     const { thread_only } = options;
     const one = this.client.conversations.get(conv);
-    if (!thread_only)
-      one?.clearUnreadMark(); // the node does the same
-    if (!one?.unread && !thread_only)
-      this.#dividers.set(conv, null);
+    if (!thread_only) one?.clearUnreadMark(); // the node does the same
+    if (!one?.unread && !thread_only) this.#dividers.set(conv, null);
     // The list shows an error at the message itself.
-    this.mentions.resolve(conv, typed, ({ text, mentions, mentions_all }) => this.client.send(
-      conv, text ? { text } : {}, mentions, { mentions_all, reply_to, ...options }))
+    this.mentions
+      .resolve(conv, typed, ({ text, mentions, mentions_all }) =>
+        this.client.send(conv, text ? { text } : {}, mentions, { mentions_all, reply_to, ...options }),
+      )
       .catch(() => {});
   }
 
@@ -232,8 +238,7 @@ export class Store extends People {
 
   /** Loads a page of older messages, unless a load is already running. */
   async loadOlder(conv, limit = PAGE) {
-    if (this.#loading.has(conv))
-      return;
+    if (this.#loading.has(conv)) return;
     this.#loading.add(conv);
     this.changed();
     try {
@@ -242,11 +247,14 @@ export class Store extends People {
       this.#loading.delete(conv);
     } catch ({ retry_after_ms = 0 }) {
       // The view asks again at each draw, so wait before the next attempt.
-      setTimeout(() => {
-        this.#loading.delete(conv);
-        this.#prepareCurrent();
-        this.changed();
-      }, Math.max(RETRY_MS, retry_after_ms));
+      setTimeout(
+        () => {
+          this.#loading.delete(conv);
+          this.#prepareCurrent();
+          this.changed();
+        },
+        Math.max(RETRY_MS, retry_after_ms),
+      );
     }
     this.changed();
   }
@@ -264,11 +272,12 @@ export class Store extends People {
 
   /** Replaces the text of a message and keeps all other fields of its body. */
   edit({ conv, seq, id, body }, typed) {
-    return this.attempt(() => this.mentions.resolve(conv, typed, ({ text, ...named }) => {
-      const edit = options => this.client.edit(conv, seq, { ...body, text }, { id, ...options });
-      return edit(named).catch(
-        error => error.code === "upgrade_pending" ? edit() : Promise.reject(error));
-    }));
+    return this.attempt(() =>
+      this.mentions.resolve(conv, typed, ({ text, ...named }) => {
+        const edit = options => this.client.edit(conv, seq, { ...body, text }, { id, ...options });
+        return edit(named).catch(error => (error.code === "upgrade_pending" ? edit() : Promise.reject(error)));
+      }),
+    );
   }
 
   deleteMessage({ conv, seq, id }) {
@@ -283,12 +292,10 @@ export class Store extends People {
    * one has finished, because its outcome is not known before. */
   async toggleReaction({ conv, seq, id, reactions = {} }, reaction) {
     const key = `${conv} ${seq} ${reaction}`;
-    if (this.#reacting.has(key))
-      return;
+    if (this.#reacting.has(key)) return;
     const users = usersOf(reactions, reaction);
     this.#reacting.add(key);
-    await this.attempt(() => this.client.react(
-      conv, seq, reaction, !users.includes(this.me), { id }));
+    await this.attempt(() => this.client.react(conv, seq, reaction, !users.includes(this.me), { id }));
     this.#reacting.delete(key);
   }
 
@@ -299,8 +306,7 @@ export class Store extends People {
   }
 
   togglePin({ conv, seq, id }) {
-    return this.attempt(
-      () => this.client.pin(conv, seq, !this.pins.has(seq), { id }));
+    return this.attempt(() => this.client.pin(conv, seq, !this.pins.has(seq), { id }));
   }
 
   toggleContact(user) {
@@ -317,10 +323,8 @@ export class Store extends People {
   // -- events from the client -------------------------------------------------
 
   #onStream({ conversation, message }) {
-    if (conversation.conv === this.openConv)
-      this.reading.follow([textChangeOf(message)]);
-    if (!isOpen(message) && message.deleted === undefined)
-      this.emit("messages", { conversation, messages: [message] });
+    if (conversation.conv === this.openConv) this.reading.follow([textChangeOf(message)]);
+    if (!isOpen(message) && message.deleted === undefined) this.emit("messages", { conversation, messages: [message] });
     this.#growthTimer ??= setTimeout(() => {
       this.#growthTimer = null;
       this.changed();
@@ -329,37 +333,31 @@ export class Store extends People {
 
   #placeDivider(one) {
     const isNew = !this.#dividers.has(one.conv);
-    if (isNew)
-      this.#markAtOpen = one.unreadFrom;
-    if (isNew || this.#staysUnread(one))
-      this.#dividers.set(one.conv, one.unread > 0 ? one.firstUnread - 1 : null);
+    if (isNew) this.#markAtOpen = one.unreadFrom;
+    if (isNew || this.#staysUnread(one)) this.#dividers.set(one.conv, one.unread > 0 ? one.firstUnread - 1 : null);
   }
 
   /** Without a connection, the lines that are here must do. */
   #prepareOffline(one) {
     this.#placeDivider(one);
-    if (one.firstUnread > one.log.base || !one.log.hasOlder)
-      this.#prepared.add(one.conv);
+    if (one.firstUnread > one.log.base || !one.log.hasOlder) this.#prepared.add(one.conv);
     this.reading.loadTarget();
   }
 
   #prepareCurrent() {
     const one = this.current;
-    if (one && this.client.state === "waiting")
-      return this.#prepareOffline(one);
-    if (this.openConv === null || this.client.state !== "online")
-      return;
-    if (!one)
-      return this.loadAllConversations(); // it may be an older one
+    if (one && this.client.state === "waiting") return this.#prepareOffline(one);
+    if (this.openConv === null || this.client.state !== "online") return;
+    if (!one) return this.loadAllConversations(); // it may be an older one
     this.groupWatch.follow(one); // first, so that no change falls before it
     this.#placeDivider(one);
-    if (one.log.hasOlder && one.log.lines.length < PAGE)
-      this.loadNewest(one.conv);
-    else
-      this.#prepared.add(one.conv);
+    if (one.log.hasOlder && one.log.lines.length < PAGE) this.loadNewest(one.conv);
+    else this.#prepared.add(one.conv);
     this.reading.loadTarget();
-    this.loadMembers(one.conv).catch(({ retry, retry_after_ms }) => retry
-      && setTimeout(() => this.#prepareCurrent(), Math.max(RETRY_MS, retry_after_ms)));
+    this.loadMembers(one.conv).catch(
+      ({ retry, retry_after_ms }) =>
+        retry && setTimeout(() => this.#prepareCurrent(), Math.max(RETRY_MS, retry_after_ms)),
+    );
     if (this.client.hello.rights && !this.#withRights.has(one)) {
       this.#withRights.add(one);
       this.client.loadRights(one.conv).catch(() => {}); // the client tries again
@@ -380,11 +378,9 @@ export class Store extends People {
     const { conv } = one;
     this.#dividers.delete(conv);
     this.#prepared.delete(conv);
-    if (conv === this.openConv)
-      this.reading = new Reading(this);
+    if (conv === this.openConv) this.reading = new Reading(this);
     if (!one.unknown && conv !== this.#leaving)
-      this.emit("problem",
-                { text: t("You are no longer in “{title}”.", { title: this.titleOf(one) }) });
+      this.emit("problem", { text: t("You are no longer in “{title}”.", { title: this.titleOf(one) }) });
     this.#leaving = null;
     this.changed();
   }

@@ -46,7 +46,8 @@ export class Written {
   }
 
   #adopt(isWanted) {
-    const wanted = this.#readAll(this.#unsent).map(([, entry]) => entry)
+    const wanted = this.#readAll(this.#unsent)
+      .map(([, entry]) => entry)
       .filter(entry => !this.#own.has(entry.cid) && isWanted(entry))
       .sort((a, b) => a.order - b.order);
     for (const { cid, order, refusal } of wanted) {
@@ -71,17 +72,14 @@ export class Written {
   #saveOne(entry) {
     const refused = entry.refusal !== undefined;
     const known = this.#own.get(entry.cid);
-    if (known?.refused === refused)
-      return;
-    const order = known?.order
-      ?? (this.#lastOrder = Math.max(Date.now(), this.#lastOrder + 1));
+    if (known?.refused === refused) return;
+    const order = known?.order ?? (this.#lastOrder = Math.max(Date.now(), this.#lastOrder + 1));
     this.#own.set(entry.cid, { order, refused });
     this.#write(this.#unsent + entry.cid, { ...entry, order });
   }
 
   get isFull() {
-    return this.#keys(this.#unsent).reduce(
-      (sum, key) => sum + this.#storage.getItem(key).length, 0) > UNSENT_MAX;
+    return this.#keys(this.#unsent).reduce((sum, key) => sum + this.#storage.getItem(key).length, 0) > UNSENT_MAX;
   }
 
   // -- drafts -----------------------------------------------------------------
@@ -101,58 +99,61 @@ export class Written {
    * the node had when this text was sent to it. */
   keepDraft(conv, { text, edited, replyTo, mayBeStored, sentOver }) {
     const key = this.#drafts + conv;
-    if (!text && !edited && !replyTo && !mayBeStored)
-      return this.#storage.removeItem(key);
-    if (this.#storage.getItem(key) === null)
-      this.#dropDrafts(DRAFTS_MAX - 1);
+    if (!text && !edited && !replyTo && !mayBeStored) return this.#storage.removeItem(key);
+    if (this.#storage.getItem(key) === null) this.#dropDrafts(DRAFTS_MAX - 1);
     const cut = whole => whole.slice(0, DRAFT_MAX);
     this.#write(key, {
-      text: cut(text), replyTo, mayBeStored, sentOver, at: Date.now(),
-      ...(edited && { edited: { ...edited, text: cut(edited.text) } }) });
+      text: cut(text),
+      replyTo,
+      mayBeStored,
+      sentOver,
+      at: Date.now(),
+      ...(edited && { edited: { ...edited, text: cut(edited.text) } }),
+    });
   }
 
   /** Deletes all drafts but the newest `kept`. Returns how many are left. */
   #dropDrafts(kept) {
     const all = this.#readAll(this.#drafts).sort(([, a], [, b]) => b.at - a.at);
-    for (const [key] of all.slice(kept))
-      this.#storage.removeItem(key);
+    for (const [key] of all.slice(kept)) this.#storage.removeItem(key);
     return Math.min(all.length, kept);
   }
 
   // -- drafts and messages ----------------------------------------------------
 
   get isEmpty() {
-    return this.#keys(this.#unsent).length + this.#keys(this.#drafts).length
-      === 0;
+    return this.#keys(this.#unsent).length + this.#keys(this.#drafts).length === 0;
   }
 
   /** Deletes everything that the user has written here, and stores nothing
    * more: an edit under way may still fail. Called at logout. */
   forget() {
     this.#forgotten = true;
-    for (const key of [...this.#keys(this.#unsent), ...this.#keys(this.#drafts)])
-      this.#storage.removeItem(key);
+    for (const key of [...this.#keys(this.#unsent), ...this.#keys(this.#drafts)]) this.#storage.removeItem(key);
   }
 
   /** Reports what other tabs do, until `signal` aborts. `onGone(cid)`: a
    * message was sent or discarded. `onDraft(conv)`: a draft has changed. */
   follow({ onGone, onDraft }, signal) {
-    addEventListener("storage", ({ key, newValue }) => {
-      if (key?.startsWith(this.#unsent) && newValue === null)
-        onGone(key.slice(this.#unsent.length));
-      if (key?.startsWith(this.#drafts))
-        onDraft(key.slice(this.#drafts.length));
-    }, { signal });
+    addEventListener(
+      "storage",
+      ({ key, newValue }) => {
+        if (key?.startsWith(this.#unsent) && newValue === null) onGone(key.slice(this.#unsent.length));
+        if (key?.startsWith(this.#drafts)) onDraft(key.slice(this.#drafts.length));
+      },
+      { signal },
+    );
   }
 
   #keys(prefix) {
-    return Array.from({ length: this.#storage.length },
-                      (_, i) => this.#storage.key(i))
-      .filter(key => key?.startsWith(prefix));
+    return Array.from({ length: this.#storage.length }, (_, i) => this.#storage.key(i)).filter(key =>
+      key?.startsWith(prefix),
+    );
   }
 
   #readAll(prefix) {
-    return this.#keys(prefix).map(key => [key, this.#read(key)])
+    return this.#keys(prefix)
+      .map(key => [key, this.#read(key)])
       .filter(([, value]) => value !== null);
   }
 
@@ -167,14 +168,12 @@ export class Written {
   /** Deletes old drafts if the storage is full. If that does not help, the
    * value is not stored and lasts only as long as the page. */
   #write(key, value) {
-    if (this.#forgotten)
-      return;
+    if (this.#forgotten) return;
     for (let drafts = DRAFTS_MAX; ; drafts = this.#dropDrafts(drafts - 1))
       try {
         return this.#storage.setItem(key, JSON.stringify(value));
       } catch {
-        if (drafts === 0)
-          return;
+        if (drafts === 0) return;
       }
   }
 }

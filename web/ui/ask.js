@@ -8,8 +8,7 @@ import { h } from "./dom.js";
 export function showPrompt(title, text, ...buttons) {
   const words = h("p", { id: uniqueId() }, text);
   buttons[0].autofocus = true;
-  const dialog = showDialog(title, words,
-    h("form", { method: "dialog", class: "ask-buttons" }, buttons));
+  const dialog = showDialog(title, words, h("form", { method: "dialog", class: "ask-buttons" }, buttons));
   dialog.classList.add("ask");
   dialog.setAttribute("aria-describedby", words.id);
   return dialog;
@@ -17,9 +16,11 @@ export function showPrompt(title, text, ...buttons) {
 
 /** Resolves with true if the person confirms. */
 export function ask({ title, text, button }) {
-  const dialog = showPrompt(title, text,
+  const dialog = showPrompt(
+    title,
+    text,
     h("button", { class: "quiet", value: "no" }, t("Cancel")),
-    h("button", { class: "primary danger", value: "yes" }, button));
-  return new Promise(resolve => dialog.addEventListener(
-    "close", () => resolve(dialog.returnValue === "yes")));
+    h("button", { class: "primary danger", value: "yes" }, button),
+  );
+  return new Promise(resolve => dialog.addEventListener("close", () => resolve(dialog.returnValue === "yes")));
 }

@@ -7,10 +7,15 @@ import { hueOf, initialsOf, nameOf } from "./format.js";
 /** `status`: the presence that the dot shows; undefined for no dot. `id`
  * chooses the colour. */
 function avatar(name, { shape = "person", size = "", status, id = name } = {}) {
-  return h("span", {
-    class: `avatar ${shape} hue-${hueOf(id)} ${size}`, "aria-hidden": "true",
-  }, h("span", { class: "initials", "data-letters": initialsOf(name) }),
-     status && h("span", { class: `dot ${status}` }));
+  return h(
+    "span",
+    {
+      class: `avatar ${shape} hue-${hueOf(id)} ${size}`,
+      "aria-hidden": "true",
+    },
+    h("span", { class: "initials", "data-letters": initialsOf(name) }),
+    status && h("span", { class: `dot ${status}` }),
+  );
 }
 
 /** Covers the initials with the file `findId()`, whenever there is one. */
@@ -18,33 +23,36 @@ function withPicture(face, store, findId) {
   let drawnId = null;
   return keepDrawn(face, store, () => {
     const id = findId() || null;
-    if (id === drawnId)
-      return;
+    if (id === drawnId) return;
     drawnId = id;
     face.querySelector("img")?.remove();
-    if (id)
-      face.firstChild.after(linkedImage(id, store));
+    if (id) face.firstChild.after(linkedImage(id, store));
   });
 }
 
 /** A person keeps their colour when their name changes. */
 export function personAvatar(user, store, options = {}) {
   const { profiles, blocks } = store;
-  return withPicture(avatar(profiles.bareNameOf(user), { ...options, id: user }), store,
-                     () => !blocks.has(user) && profiles.get(user).avatar);
+  return withPicture(
+    avatar(profiles.bareNameOf(user), { ...options, id: user }),
+    store,
+    () => !blocks.has(user) && profiles.get(user).avatar,
+  );
 }
 
 export function authorAvatar({ from, hook }, store, options) {
-  return hook ? avatar(hook, { ...options, shape: "group", id: from })
-    : personAvatar(from, store, options);
+  return hook ? avatar(hook, { ...options, shape: "group", id: from }) : personAvatar(from, store, options);
 }
 
 /** Only members may load a group's picture. Others see its initials. */
 export function avatarOf(conversation, store, size = "") {
   const name = nameOf(conversation);
   if (!conversation.peer)
-    return withPicture(avatar(name, { shape: "group", size }), store,
-                       () => store.client.conversations.get(conversation.conv)?.avatar);
+    return withPicture(
+      avatar(name, { shape: "group", size }),
+      store,
+      () => store.client.conversations.get(conversation.conv)?.avatar,
+    );
   const status = store.presenceOf(conversation.peer)?.status;
   return personAvatar(conversation.peer, store, { size, status });
 }

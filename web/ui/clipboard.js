@@ -23,9 +23,9 @@ export async function copyText(text) {
   try {
     await navigator.clipboard.writeText(text);
     return true;
-  } catch { // over plain HTTP, and in most frames
-    if (copyBySelection(text))
-      return true;
+  } catch {
+    // over plain HTTP, and in most frames
+    if (copyBySelection(text)) return true;
     prompt(t("Copy this:"), text);
     return false;
   }

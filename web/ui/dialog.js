@@ -14,11 +14,21 @@ export function uniqueId() {
 /** Opens a dialog and returns it. It also ends when the user is logged out. */
 export function showDialog(title, ...children) {
   const heading = h("h2", { id: uniqueId(), tabindex: -1 }, title);
-  const dialog = h("dialog", {
-    class: "dialog stacked", "aria-labelledby": heading.id,
-    onClose: () => dialog.remove(),
-  }, h("header", {}, heading, iconButton("close", t("Close"), () => dialog.close())),
-     ...children);
+  const dialog = h(
+    "dialog",
+    {
+      class: "dialog stacked",
+      "aria-labelledby": heading.id,
+      onClose: () => dialog.remove(),
+    },
+    h(
+      "header",
+      {},
+      heading,
+      iconButton("close", t("Close"), () => dialog.close()),
+    ),
+    ...children,
+  );
   document.getElementById("app").append(dialog);
   dialog.showModal();
   (dialog.querySelector("[autofocus]") ?? heading).focus();
@@ -34,10 +44,14 @@ export function drawWhileOpen(dialog, store, draw) {
 /** `control`: an element around the input, if it has one. */
 export function field(label, input, hint, control = input) {
   input.id ||= uniqueId();
-  if (hint)
-    input.setAttribute("aria-describedby", `${input.id}-hint`);
-  return h("div", { class: "field" }, h("label", { for: input.id }, label), control,
-           hint && h("span", { class: "hint", id: `${input.id}-hint` }, hint));
+  if (hint) input.setAttribute("aria-describedby", `${input.id}-hint`);
+  return h(
+    "div",
+    { class: "field" },
+    h("label", { for: input.id }, label),
+    control,
+    hint && h("span", { class: "hint", id: `${input.id}-hint` }, hint),
+  );
 }
 
 export function textButton(label, onClick, style = "quiet") {
@@ -62,15 +76,23 @@ export function problemLine() {
 
 /** A form with one button, which runs `action()` and shows its error. `notice`:
  * a text to show until then. */
-export function actionForm({ button, action, notice = "", style = "primary" },
-                           ...children) {
+export function actionForm({ button, action, notice = "", style = "primary" }, ...children) {
   const problem = problemLine();
   problem.element.textContent = notice;
   const submit = h("button", { type: "submit", class: style }, button);
-  return h("form", { class: "card-form", onSubmit: async event => {
-    event.preventDefault();
-    submit.disabled = true;
-    await problem.attempt(action);
-    submit.disabled = false;
-  } }, ...children, problem.element, submit);
+  return h(
+    "form",
+    {
+      class: "card-form",
+      onSubmit: async event => {
+        event.preventDefault();
+        submit.disabled = true;
+        await problem.attempt(action);
+        submit.disabled = false;
+      },
+    },
+    ...children,
+    problem.element,
+    submit,
+  );
 }

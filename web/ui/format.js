@@ -44,22 +44,17 @@ function dateOf(ms, now) {
 
 export function dayLabel(ms, now) {
   const days = daysBetween(ms, now);
-  if (days === 0)
-    return t("Today");
-  if (days === 1)
-    return t("Yesterday");
-  if (days > 1 && days < 7)
-    return formatTime(ms, { weekday: "long" });
+  if (days === 0) return t("Today");
+  if (days === 1) return t("Yesterday");
+  if (days > 1 && days < 7) return formatTime(ms, { weekday: "long" });
   return dateOf(ms, now);
 }
 
 /** A short form for the right edge of a list row. */
 export function listTime(ms, now) {
   const days = daysBetween(ms, now);
-  if (days <= 0)
-    return clockOf(ms);
-  if (days === 1)
-    return t("Yesterday");
+  if (days <= 0) return clockOf(ms);
+  if (days === 1) return t("Yesterday");
   return formatTime(ms, days < 7 ? { weekday: "short" } : { day: "numeric", month: "short" });
 }
 
@@ -67,27 +62,23 @@ const statusText = () => ({ online: t("Online"), away: t("Away"), busy: t("Do no
 
 /** `presence`: {status, last_seen}, or undefined if it is not known. */
 export function presenceText(presence, now) {
-  if (!presence)
-    return "";
-  if (statusText()[presence.status])
-    return statusText()[presence.status];
-  if (!presence.last_seen)
-    return t("Offline");
+  if (!presence) return "";
+  if (statusText()[presence.status]) return statusText()[presence.status];
+  if (!presence.last_seen) return t("Offline");
   const minutes = Math.floor((now - presence.last_seen) / 60_000);
-  if (minutes < 1)
-    return t("Last seen just now");
-  if (minutes < 60)
-    return t("Last seen {minutesAgo}", { minutesAgo: relativeTimeText(-minutes, "minute") });
+  if (minutes < 1) return t("Last seen just now");
+  if (minutes < 60) return t("Last seen {minutesAgo}", { minutesAgo: relativeTimeText(-minutes, "minute") });
   const days = daysBetween(presence.last_seen, now);
   const time = clockOf(presence.last_seen);
-  return days === 0 ? t("Last seen today at {time}", { time })
-    : days === 1 ? t("Last seen yesterday at {time}", { time })
-    : t("Last seen {date}", { date: dateOf(presence.last_seen, now) });
+  return days === 0
+    ? t("Last seen today at {time}", { time })
+    : days === 1
+      ? t("Last seen yesterday at {time}", { time })
+      : t("Last seen {date}", { date: dateOf(presence.last_seen, now) });
 }
 
 export function nameOf(conversation) {
-  if (conversation.kind === "direct")
-    return conversation.peer ?? t("Direct conversation");
+  if (conversation.kind === "direct") return conversation.peer ?? t("Direct conversation");
   return conversation.title || t("Untitled group");
 }
 
@@ -95,10 +86,8 @@ export const unsupportedText = () => t("Unsupported message");
 
 /** The text of a message. Messages of other clients may have none. */
 export function textOf({ body, files, deleted }) {
-  if (deleted !== undefined)
-    return t("Message deleted");
-  if (typeof body?.text === "string")
-    return body.text;
+  if (deleted !== undefined) return t("Message deleted");
+  if (typeof body?.text === "string") return body.text;
   return files?.length ? "" : unsupportedText();
 }
 
@@ -109,8 +98,7 @@ export function authoredText(name, text) {
 
 /** Shortens a text for a single line, without cutting a character in half. */
 export function beginningOf(text, length = 200) {
-  if (text.length <= length)
-    return text;
+  if (text.length <= length) return text;
   const cut = /[\ud800-\udbff]/.test(text[length - 1]) ? length - 1 : length;
   return `${text.slice(0, cut)}…`;
 }
@@ -127,36 +115,30 @@ export function membersText(count) {
 }
 
 export function typingText(users, kind) {
-  if (users.length === 0)
-    return "";
-  if (kind === "direct")
-    return t("typing");
-  if (users.length === 1)
-    return t("{name} is typing", { name: users[0] });
-  if (users.length === 2)
-    return t("{first} and {second} are typing", { first: users[0], second: users[1] });
+  if (users.length === 0) return "";
+  if (kind === "direct") return t("typing");
+  if (users.length === 1) return t("{name} is typing", { name: users[0] });
+  if (users.length === 2) return t("{first} and {second} are typing", { first: users[0], second: users[1] });
   return t("Several people are typing");
 }
 
 /** A number from 0 to 9 for a colour. A name has the same one everywhere. */
 export function hueOf(name) {
   let hash = 0x811c9dc5;
-  for (const byte of new TextEncoder().encode(name))
-    hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;
+  for (const byte of new TextEncoder().encode(name)) hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;
   return ((hash ^ (hash >>> 15)) >>> 0) % 10;
 }
 
 export function initialsOf(name) {
   const words = name.split(/[\s._-]+/).filter(Boolean);
-  const letters = words.length > 1 ? [...words[0]][0] + [...words[1]][0]
-    : [...(words[0] ?? "?")].slice(0, 1).join("");
+  const letters = words.length > 1 ? [...words[0]][0] + [...words[1]][0] : [...(words[0] ?? "?")].slice(0, 1).join("");
   return letters.toUpperCase();
 }
 
 /** 86400 gives "1 day", in the largest unit that fits exactly. */
 export function durationText(seconds) {
-  const [unit, size] = Object.entries(
-    { year: 365 * 86_400, day: 86_400, hour: 3600, minute: 60, second: 1 })
-    .find(([, length]) => seconds % length === 0);
+  const [unit, size] = Object.entries({ year: 365 * 86_400, day: 86_400, hour: 3600, minute: 60, second: 1 }).find(
+    ([, length]) => seconds % length === 0,
+  );
   return intl(Intl.NumberFormat, { style: "unit", unit, unitDisplay: "long" }).format(seconds / size);
 }

@@ -16,15 +16,18 @@ export function goBack() {
 }
 
 export function closeOnBack(dialog) {
-  if (parent !== window) // the history belongs to the page around the frame
+  if (parent !== window)
+    // the history belongs to the page around the frame
     return;
   const close = () => dialog.close();
   changeHistory(() => {
     history.pushState({ ...history.state, hasDialog: true }, "");
     addEventListener("popstate", close);
   });
-  dialog.addEventListener("close", () => changeHistory(() => {
-    removeEventListener("popstate", close);
-    return history.state?.hasDialog && goBack();
-  }));
+  dialog.addEventListener("close", () =>
+    changeHistory(() => {
+      removeEventListener("popstate", close);
+      return history.state?.hasDialog && goBack();
+    }),
+  );
 }

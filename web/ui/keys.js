@@ -12,7 +12,7 @@ export function isComposing({ isComposing, keyCode }) {
 /** The event's key. In a mirrored layout, the left and the right arrow change places. */
 export function logicalKey({ key }) {
   const mirrored = { ArrowLeft: "ArrowRight", ArrowRight: "ArrowLeft" }[key];
-  return direction() === "rtl" && mirrored || key;
+  return (direction() === "rtl" && mirrored) || key;
 }
 
 /** On touch screens Enter makes a new line, and a button sends. */

@@ -59,8 +59,7 @@ class TreeBuilder {
     this.#blocks = blocks;
     this.#hasPlusItem = tokens.some(({ markup }) => markup === "+");
     tokens.forEach(token => this.#add(token));
-    if (this.#labelledLinks.size > 0)
-      this.#showTargets();
+    if (this.#labelledLinks.size > 0) this.#showTargets();
   }
 
   #add(token) {
@@ -68,8 +67,7 @@ class TreeBuilder {
     if (token.tag === "p") {
       // Paragraphs are no elements, so that the time fits into the last line.
       const previous = this.#siblings.at(-1);
-      if (nesting > 0 && previous && !BLOCKS.has(previous.tag) && previous.tag !== "marker")
-        this.#addText("\n\n");
+      if (nesting > 0 && previous && !BLOCKS.has(previous.tag) && previous.tag !== "marker") this.#addText("\n\n");
     } else if (nesting > 0) {
       this.#openElement(token);
     } else if (nesting < 0) {
@@ -93,27 +91,25 @@ class TreeBuilder {
   #openElement(token) {
     const tag = token.type === "heading_open" ? "heading" : token.tag;
     const element = { tag, children: [], href: token.attrGet("href") };
-    if (tag === "li") // the browser's own numbers would replace the typed ones
-      element.children.push(
-        { tag: "marker", children: [{ text: `${token.info}${token.markup} ` }] });
+    if (tag === "li")
+      // the browser's own numbers would replace the typed ones
+      element.children.push({ tag: "marker", children: [{ text: `${token.info}${token.markup} ` }] });
     this.#siblings.push(element);
     this.#open.push(element);
   }
 
   #closeElement({ markup }) {
     const { tag, href, children } = this.#open.pop();
-    if (tag === "a" && !href) // handlers[0]()
+    if (tag === "a" && !href)
+      // handlers[0]()
       this.#undoElement("[", "]()");
-    else if (tag === "a" && children.length === 0)
-      children.push({ text: href }, ...targetNodes(hostAfterLogin(href)));
-    else if (markup === "autolink") // the label is the whole address
+    else if (tag === "a" && children.length === 0) children.push({ text: href }, ...targetNodes(hostAfterLogin(href)));
+    else if (markup === "autolink")
+      // the label is the whole address
       children.push(...targetNodes(hiddenTargetOf(href, visibleForm(flatten(children)))));
-    else if (tag === "a")
-      this.#labelledLinks.add(this.#siblings.at(-1));
-    else if (EMPHASES.has(tag) && !isEmphasis(children, markup))
-      this.#undoElement(markup, markup);
-    else if (tag === "ul" && children.length > 1 && !this.#hasPlusItem
-             && !children.some(beginsWithNumber))
+    else if (tag === "a") this.#labelledLinks.add(this.#siblings.at(-1));
+    else if (EMPHASES.has(tag) && !isEmphasis(children, markup)) this.#undoElement(markup, markup);
+    else if (tag === "ul" && children.length > 1 && !this.#hasPlusItem && !children.some(beginsWithNumber))
       children.forEach(item => item.children.shift()); // clearly bullets
   }
 
@@ -133,12 +129,14 @@ class TreeBuilder {
       shown += edge + visibleForm(node.text ?? "");
       node.children?.forEach(read);
       shown += edge;
-      if (this.#labelledLinks.has(node))
-        links.push({ ...node, start, end: shown.length });
+      if (this.#labelledLinks.has(node)) links.push({ ...node, start, end: shown.length });
     };
     this.roots.forEach(read);
     for (const { href, children, start, end } of links) {
-      const before = shown.substring(start - LABEL_CONTEXT_MAX, start).split(/\s/).at(-1);
+      const before = shown
+        .substring(start - LABEL_CONTEXT_MAX, start)
+        .split(/\s/)
+        .at(-1);
       const [after] = shown.slice(end, end + LABEL_CONTEXT_MAX).split(/\s/);
       const label = shown.slice(start, end);
       children.push(...targetNodes(hiddenTargetOf(href, `${label} ${before}${label}${after}`)));
@@ -147,38 +145,35 @@ class TreeBuilder {
 
   #addCodeBlock() {
     const previous = this.#siblings.at(-1);
-    if (previous?.text)
-      previous.text = previous.text.trimEnd();
+    if (previous?.text) previous.text = previous.text.trimEnd();
     this.#siblings.push({ tag: "pre", children: [{ text: this.#blocks.shift() }] });
   }
 
   #addWords(words) {
-    if (this.#open.some(({ tag }) => tag === "a"))
-      return this.#addText(words);
+    if (this.#open.some(({ tag }) => tag === "a")) return this.#addText(words);
     for (const { text, href, user } of findMarks(words, this.#isUser)) {
-      if (!(href || user))
-        this.#addText(replaceEmojiCodes(text));
-      else if (++this.#marks > MARKS_MAX)
-        this.#addText(text);
+      if (!(href || user)) this.#addText(replaceEmojiCodes(text));
+      else if (++this.#marks > MARKS_MAX) this.#addText(text);
       else
-        this.#siblings.push(user ? { text, user }
-          : { tag: "a", href, children: [{ text }, ...targetNodes(hostAfterLogin(href))] });
+        this.#siblings.push(
+          user ? { text, user } : { tag: "a", href, children: [{ text }, ...targetNodes(hostAfterLogin(href))] },
+        );
     }
   }
 
   #addText(text) {
     const previous = this.#siblings.at(-1);
-    if (previous?.text && !previous.user)
-      previous.text += text;
-    else if (text)
-      this.#siblings.push({ text });
+    if (previous?.text && !previous.user) previous.text += text;
+    else if (text) this.#siblings.push({ text });
   }
 }
 
 /** Returns the nodes of a text. `isUser(id)`: whether "@id" is a mention. */
 export function parseText(text, isUser = () => false, isTranslated = false) {
-  const read = readTokens(text, { isUser, isTranslated })
-    ?? { tokens: [{ content: text.replaceAll(BLOCK_MARK, "\ufffd") }], blocks: [] };
+  const read = readTokens(text, { isUser, isTranslated }) ?? {
+    tokens: [{ content: text.replaceAll(BLOCK_MARK, "\ufffd") }],
+    blocks: [],
+  };
   return new TreeBuilder(read, isUser).roots;
 }
 
@@ -190,25 +185,23 @@ function isTranslated({ hook, imported, cid }) {
 
 /** Returns the nodes of a message's text, or of a part of it. */
 export function parseMessage(message, text = textOf(message)) {
-  const isUser = id => message.mentions?.includes(id)
-    || (message.mentions_all && MENTION_SCOPES.has(id));
+  const isUser = id => message.mentions?.includes(id) || (message.mentions_all && MENTION_SCOPES.has(id));
   return parseText(text, isUser, isTranslated(message));
 }
 
 /** All users that a text mentions, without duplicates. Code mentions nobody. */
 export function mentionsIn(text, isUser) {
-  const findUsers = ({ user, children = [] }) =>
-    user ?? children.flatMap(findUsers);
-  return [...new Set(parseText(text, isUser).flatMap(findUsers))]
-    .slice(0, MENTIONS_MAX);
+  const findUsers = ({ user, children = [] }) => user ?? children.flatMap(findUsers);
+  return [...new Set(parseText(text, isUser).flatMap(findUsers))].slice(0, MENTIONS_MAX);
 }
 
 function flatten(nodes, nameOf = id => id) {
-  return nodes.map(({ text, user, tag, children }) => {
-    const inner = user && !MENTION_SCOPES.has(user) ? `@${nameOf(user)}`
-      : text ?? flatten(children, nameOf);
-    return BLOCKS.has(tag) ? ` ${inner} ` : inner;
-  }).join("");
+  return nodes
+    .map(({ text, user, tag, children }) => {
+      const inner = user && !MENTION_SCOPES.has(user) ? `@${nameOf(user)}` : (text ?? flatten(children, nameOf));
+      return BLOCKS.has(tag) ? ` ${inner} ` : inner;
+    })
+    .join("");
 }
 
 /** Nodes in one line, without formatting. `nameOf(id)` names mentioned people. */
@@ -218,11 +211,16 @@ export function plainText(nodes, nameOf) {
 
 /** The beginning of a message in plain text, for lists, quotes and the like. */
 export function summaryOf(message, length, nameOf) {
-  return orElse(() => {
-    const source = beginningOf(textOf(message), SUMMARY_SOURCE_MAX);
-    return beginningOf(!source && message.files?.length ? filesText(message.files)
-      : plainText(parseMessage(message, source), nameOf), length);
-  }, () => unsupportedText());
+  return orElse(
+    () => {
+      const source = beginningOf(textOf(message), SUMMARY_SOURCE_MAX);
+      return beginningOf(
+        !source && message.files?.length ? filesText(message.files) : plainText(parseMessage(message, source), nameOf),
+        length,
+      );
+    },
+    () => unsupportedText(),
+  );
 }
 
 /** A group's topic without its formatting. */

@@ -9,11 +9,15 @@ const NAME_MAX = 64;
 
 /** The words that mention all members, and their `mentions_all`. */
 export const MENTION_SCOPES = new Map([
-  ["everyone", "everyone"], ["channel", "everyone"], ["all", "everyone"], ["here", "here"]]);
+  ["everyone", "everyone"],
+  ["channel", "everyone"],
+  ["all", "everyone"],
+  ["here", "here"],
+]);
 
 /** Scripts that need no blank before or after a name. */
-const UNSPACED = "[\\p{sc=Han}\\p{sc=Hira}\\p{sc=Kana}ー\\p{sc=Hang}\\p{sc=Thai}\\p{sc=Laoo}"
-  + "\\p{sc=Khmr}\\p{sc=Mymr}]";
+const UNSPACED =
+  "[\\p{sc=Han}\\p{sc=Hira}\\p{sc=Kana}ー\\p{sc=Hang}\\p{sc=Thai}\\p{sc=Laoo}" + "\\p{sc=Khmr}\\p{sc=Mymr}]";
 const LETTER = `(?!${UNSPACED})[\\p{L}\\p{M}\\p{N}](?<!\\ufe0f)`;
 /** An @ inside a word does not count: mail and web addresses mention nobody. */
 const BEGIN = `(?<!(?:${LETTER})[_.|+=~-]?|[@/])[@＠]`;
@@ -31,12 +35,10 @@ const BEHIND = /[._-]*(?:[@|+=~]|$)/y;
 function userOf(text, isUser) {
   for (let end = Math.min(text.length, NAME_MAX); end > 0; --end) {
     BEHIND.lastIndex = end;
-    if (!BEHIND.test(text))
-      continue;
+    if (!BEHIND.test(text)) continue;
     const typed = text.slice(0, end);
     const name = [typed, typed.toLowerCase()].find(isUser);
-    if (name !== undefined)
-      return name;
+    if (name !== undefined) return name;
   }
   return null;
 }
@@ -47,22 +49,20 @@ export function mentionParts(text, isUser) {
   let end = 0;
   for (const { index, 1: word } of text.matchAll(NAMED)) {
     const user = userOf(word, isUser);
-    if (user === null)
-      continue;
-    if (index > end)
-      parts.push({ text: text.slice(end, index) });
+    if (user === null) continue;
+    if (index > end) parts.push({ text: text.slice(end, index) });
     end = index + 1 + user.length;
     parts.push({ text: text.slice(index, end), user });
   }
-  if (end < text.length)
-    parts.push({ text: text.slice(end) });
+  if (end < text.length) parts.push({ text: text.slice(end) });
   return parts;
 }
 
 /** Returns [{start, rest}]: where a name may follow an @, and the text from there on. */
 export function nameStarts(text) {
-  return [...text.matchAll(SIGN)].slice(0, MENTIONS_MAX).map(({ index }) => (
-    { start: index + 1, rest: text.slice(index + 1, index + 2 + NAME_MAX).split("\n")[0] }));
+  return [...text.matchAll(SIGN)]
+    .slice(0, MENTIONS_MAX)
+    .map(({ index }) => ({ start: index + 1, rest: text.slice(index + 1, index + 2 + NAME_MAX).split("\n")[0] }));
 }
 
 /** The texts with which the directory finds the name that `rest` begins with. */
@@ -83,13 +83,13 @@ export function nameFinder(people) {
     const [first] = mentionParts(`@${rest}`, id => people.has(id) || MENTION_SCOPES.has(id));
     const byId = first.user ? { length: first.user.length, users: [first.user] } : null;
     // Otherwise the name "ann please" would take mentions from ann.
-    if (byId && (rest.startsWith(first.user) || MENTION_SCOPES.has(first.user)))
-      return byId;
+    if (byId && (rest.startsWith(first.user) || MENTION_SCOPES.has(first.user))) return byId;
     for (let length = rest.length; length > (byId?.length ?? 0); --length) {
-      const users = /\S/.test(rest[length - 1]) && !STARTS_WITH_LETTER.test(rest.slice(length))
-        && holders.get(foldName(rest.slice(0, length)));
-      if (users)
-        return { length, users: [...users] };
+      const users =
+        /\S/.test(rest[length - 1]) &&
+        !STARTS_WITH_LETTER.test(rest.slice(length)) &&
+        holders.get(foldName(rest.slice(0, length)));
+      if (users) return { length, users: [...users] };
     }
     return byId;
   };
@@ -108,14 +108,17 @@ export function begunAt(text, caret) {
 export function suggestions(begun, users, nameOf = () => "") {
   const wanted = foldName(begun.slice(0, NAME_MAX + 1));
   const joined = text => text.replaceAll(" ", "");
-  const rankOf = user => [
-    user === begun,
-    ` ${foldName(`${user} ${nameOf(user)}`)}`.includes(` ${wanted}`),
-    user.toLowerCase().includes(wanted),
-    /^\p{Lo}/u.test(wanted) && joined(foldName(nameOf(user) ?? "")).includes(joined(wanted)),
-  ].indexOf(true);
-  return users.map(user => ({ user, rank: rankOf(user) }))
+  const rankOf = user =>
+    [
+      user === begun,
+      ` ${foldName(`${user} ${nameOf(user)}`)}`.includes(` ${wanted}`),
+      user.toLowerCase().includes(wanted),
+      /^\p{Lo}/u.test(wanted) && joined(foldName(nameOf(user) ?? "")).includes(joined(wanted)),
+    ].indexOf(true);
+  return users
+    .map(user => ({ user, rank: rankOf(user) }))
     .filter(({ rank }) => rank >= 0)
     .sort((a, b) => a.rank - b.rank || (a.user < b.user ? -1 : 1))
-    .slice(0, SUGGESTIONS_MAX).map(({ user }) => user);
+    .slice(0, SUGGESTIONS_MAX)
+    .map(({ user }) => user);
 }

@@ -13,8 +13,7 @@ function place(element, { top, left, right, bottom }) {
   const end = Math.min(direction() === "rtl" ? left + width : right, innerWidth - GAP);
   element.style.right = "auto"; // in a mirrored layout, it would win over `left`
   element.style.left = `${Math.max(GAP, end - width)}px`;
-  element.style.top
-    = `${fitsBelow ? bottom + GAP : Math.max(GAP, top - height - GAP)}px`;
+  element.style.top = `${fitsBelow ? bottom + GAP : Math.max(GAP, top - height - GAP)}px`;
 }
 
 /** Shows `element` below `anchor`, or above it if there is no room. */
@@ -22,14 +21,14 @@ export function openPopover(anchor, element) {
   let edges = anchor.getBoundingClientRect();
   // The content may grow, and a phone's keyboard may close.
   const observer = new ResizeObserver(() => {
-    if (anchor.offsetParent) // a redraw may have replaced or hidden it
+    if (anchor.offsetParent)
+      // a redraw may have replaced or hidden it
       edges = anchor.getBoundingClientRect();
     place(element, edges);
   });
   element.popover = "auto";
   element.addEventListener("toggle", ({ newState }) => {
-    if (newState !== "closed")
-      return;
+    if (newState !== "closed") return;
     observer.disconnect();
     element.remove();
   });
@@ -43,27 +42,42 @@ export function openPopover(anchor, element) {
 
 function menuItem({ icon: name, label, checked, run }) {
   const isChoice = checked !== undefined;
-  return h("button", {
-    type: "button", class: "menu-item",
-    role: isChoice ? "menuitemradio" : "menuitem",
-    "aria-checked": isChoice && String(checked),
-    onClick: ({ currentTarget }) => {
-      currentTarget.parentElement.hidePopover();
-      run();
+  return h(
+    "button",
+    {
+      type: "button",
+      class: "menu-item",
+      role: isChoice ? "menuitemradio" : "menuitem",
+      "aria-checked": isChoice && String(checked),
+      onClick: ({ currentTarget }) => {
+        currentTarget.parentElement.hidePopover();
+        run();
+      },
     },
-  }, name && icon(name), label, isChoice && icon("check"));
+    name && icon(name),
+    label,
+    isChoice && icon("check"),
+  );
 }
 
 /** Opens a menu at the button `anchor`. An item is {label, run, icon?,
  * checked?}, "-" for a line, or false to leave it out. */
 export function openMenu(anchor, label, items) {
-  const menu = arrowKeys(h("div", {
-    class: "menu", role: "menu", "aria-label": label,
-    onBeforetoggle: ({ newState }) => {
-      anchor.ariaExpanded = String(newState === "open");
-    },
-    onKeydown: ({ key }) => key === "Tab" && menu.hidePopover(),
-  }, items.map(item => item === "-" ? h("hr") : item && menuItem(item))));
+  const menu = arrowKeys(
+    h(
+      "div",
+      {
+        class: "menu",
+        role: "menu",
+        "aria-label": label,
+        onBeforetoggle: ({ newState }) => {
+          anchor.ariaExpanded = String(newState === "open");
+        },
+        onKeydown: ({ key }) => key === "Tab" && menu.hidePopover(),
+      },
+      items.map(item => (item === "-" ? h("hr") : item && menuItem(item))),
+    ),
+  );
   openPopover(anchor, menu);
   menu.querySelector("button").focus();
 }

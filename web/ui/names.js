@@ -8,24 +8,44 @@ const USER = /^(?!\.{1,2}$)[a-z0-9._@|+=~-]{1,64}$/i;
 const LINK = /#\/c\/([^\s/]+)(?:\/(\d{1,15})|\/thread\/(\d{1,15}))?$/;
 /** Unicode does not split these into a letter and an accent. The node's directory
  * treats them alike (support/folding.cpp). */
-const PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ð: "d",
-                        þ: "th", ħ: "h", ı: "i", ς: "σ",
-                        // Arabic and Persian, as in support/scripts.cpp
-                        "\u0640": "", "\u0671": "\u0627", "\u06A9": "\u0643", "\u0649": "\u064A",
-                        "\u06CC": "\u064A", "\u0629": "\u0647", "\u06BE": "\u0647", "\u06C1": "\u0647",
-                        "\u06C3": "\u0647", "\u06D5": "\u0647" }; // NFKD makes U+06D5 of U+06C0
+const PLAIN_LETTERS = {
+  ß: "ss",
+  æ: "ae",
+  œ: "oe",
+  ø: "o",
+  ł: "l",
+  đ: "d",
+  ð: "d",
+  þ: "th",
+  ħ: "h",
+  ı: "i",
+  ς: "σ",
+  // Arabic and Persian, as in support/scripts.cpp
+  "\u0640": "",
+  "\u0671": "\u0627",
+  "\u06A9": "\u0643",
+  "\u0649": "\u064A",
+  "\u06CC": "\u064A",
+  "\u0629": "\u0647",
+  "\u06BE": "\u0647",
+  "\u06C1": "\u0647",
+  "\u06C3": "\u0647",
+  "\u06D5": "\u0647",
+}; // NFKD makes U+06D5 of U+06C0
 
-export const nameRules = () =>
-  t("Usernames can only have letters, digits and these characters: . _ - + = ~ @ |");
+export const nameRules = () => t("Usernames can only have letters, digits and these characters: . _ - + = ~ @ |");
 
 export const isUserId = text => USER.test(text);
 
 /** A name without case, accents, invisible characters and repeated blanks. */
 export function foldName(name) {
-  return name.normalize("NFKD").toLowerCase()
+  return name
+    .normalize("NFKD")
+    .toLowerCase()
     .replace(/[\p{M}\p{Default_Ignorable_Code_Point}]/gu, "")
     .replace(/\P{ASCII}/gu, letter => PLAIN_LETTERS[letter] ?? letter)
-    .replace(/\s+/g, " ").trim();
+    .replace(/\s+/g, " ")
+    .trim();
 }
 
 /** Runs `action(names)` with the names as they were typed, because `Bob` and
@@ -35,11 +55,10 @@ export async function withNames(names, action) {
   try {
     return await action(names);
   } catch (error) {
-    const unknown = error.code === "user_not_found" && names.find(
-      name => names.length === 1 || error.message.endsWith(`: ${name}`));
-    if (!unknown || !/^[A-Z][^A-Z]*$/.test(unknown))
-      throw error;
-    const next = names.map(name => name === unknown ? name.toLowerCase() : name);
+    const unknown =
+      error.code === "user_not_found" && names.find(name => names.length === 1 || error.message.endsWith(`: ${name}`));
+    if (!unknown || !/^[A-Z][^A-Z]*$/.test(unknown)) throw error;
+    const next = names.map(name => (name === unknown ? name.toLowerCase() : name));
     return withNames([...new Set(next)], action);
   }
 }
@@ -48,8 +67,7 @@ export async function withNames(names, action) {
  * [text]}. */
 export function namesIn(text) {
   const words = text.split(/[\s,;]+/).filter(Boolean);
-  return { good: words.filter(isUserId),
-           bad: words.filter(word => !isUserId(word)) };
+  return { good: words.filter(isUserId), bad: words.filter(word => !isUserId(word)) };
 }
 
 /** The address of a conversation within the page, or of a message in it. */
@@ -80,8 +98,7 @@ export function threadOf(text) {
 export function convOf(text) {
   const trimmed = text.trim();
   const link = LINK.exec(trimmed);
-  if (!link)
-    return /[\s/#]/.test(trimmed) || !trimmed ? null : trimmed;
+  if (!link) return /[\s/#]/.test(trimmed) || !trimmed ? null : trimmed;
   try {
     return decodeURIComponent(link[1]);
   } catch {

@@ -7,84 +7,91 @@ import { plainTopic } from "./markdown.js";
 // Each notice has a sentence of its own for the reader's own action, because the verb
 // changes in many languages. `name` is null then.
 
-const writersTexts = () => ({ off: t("everyone can write"), members: t("only admins can write"),
-                              all: t("nobody can write") });
-const historyTexts = () => ({ shared: t("people who join see all messages"),
-                              joined: t("people who join see only new messages") });
+const writersTexts = () => ({
+  off: t("everyone can write"),
+  members: t("only admins can write"),
+  all: t("nobody can write"),
+});
+const historyTexts = () => ({
+  shared: t("people who join see all messages"),
+  joined: t("people who join see only new messages"),
+});
 
 function namesOf({ members, from }, me, nameOf) {
   const you = from === me ? tc("object", "yourself") : tc("object", "you");
-  return listNames(members.map(user => user === me ? you : nameOf(user)));
+  return listNames(members.map(user => (user === me ? you : nameOf(user))));
 }
 
 function peopleText({ ev, from, members }, name, people, me) {
   const isOnly = user => members.length === 1 && members[0] === user;
   if (ev !== "conv.member_added") {
-    if (isOnly(from))
-      return name ? t("{name} left", { name }) : t("You left");
+    if (isOnly(from)) return name ? t("{name} left", { name }) : t("You left");
     return name ? t("{name} removed {people}", { name, people }) : t("You removed {people}", { people });
   }
-  if (isOnly(from))
-    return name ? t("{name} joined", { name }) : t("You joined");
-  if (isOnly(me))
-    return t("{name} added you", { name });
+  if (isOnly(from)) return name ? t("{name} joined", { name }) : t("You joined");
+  if (isOnly(me)) return t("{name} added you", { name });
   return name ? t("{name} added {people}", { name, people }) : t("You added {people}", { people });
 }
 
 function muteText({ until }, name, people) {
-  if (!until)
-    return name ? t("{name} unmuted {people}", { name, people }) : t("You unmuted {people}", { people });
+  if (!until) return name ? t("{name} unmuted {people}", { name, people }) : t("You unmuted {people}", { people });
   const time = shortTimeOf(until);
-  return name ? t("{name} muted {people} until {time}", { name, people, time })
+  return name
+    ? t("{name} muted {people} until {time}", { name, people, time })
     : t("You muted {people} until {time}", { people, time });
 }
 
 function roleText({ role, members: { length } }, name, people) {
   const values = { name, people };
   if (role === "owner")
-    return name ? tn("{name} made {people} an owner", "{name} made {people} owners", length, values)
+    return name
+      ? tn("{name} made {people} an owner", "{name} made {people} owners", length, values)
       : tn("You made {people} an owner", "You made {people} owners", length, values);
   if (role === "admin")
-    return name ? tn("{name} made {people} an admin", "{name} made {people} admins", length, values)
+    return name
+      ? tn("{name} made {people} an admin", "{name} made {people} admins", length, values)
       : tn("You made {people} an admin", "You made {people} admins", length, values);
-  return name ? tn("{name} made {people} a member", "{name} made {people} members", length, values)
+  return name
+    ? tn("{name} made {people} a member", "{name} made {people} members", length, values)
     : tn("You made {people} a member", "You made {people} members", length, values);
 }
 
 function pictureText({ avatar }, name) {
-  if (avatar)
-    return name ? t("{name} changed the group's picture", { name }) : t("You changed the group's picture");
+  if (avatar) return name ? t("{name} changed the group's picture", { name }) : t("You changed the group's picture");
   return name ? t("{name} removed the group's picture", { name }) : t("You removed the group's picture");
 }
 
 function topicText(entry, name) {
-  if (!entry.topic)
-    return name ? t("{name} removed the topic", { name }) : t("You removed the topic");
+  if (!entry.topic) return name ? t("{name} removed the topic", { name }) : t("You removed the topic");
   const topic = plainTopic(entry);
-  return name ? t("{name} set the topic: {topic}", { name, topic })
-    : t("You set the topic: {topic}", { topic });
+  return name ? t("{name} set the topic: {topic}", { name, topic }) : t("You set the topic: {topic}", { topic });
 }
 
 /** Whether an entry changes only what a back end sets for its own use: rights, the check or
  * `data`. A customer learns nothing from a line about that. */
 export function isSilent(entry, earlier) {
-  return earlier !== null && entry.avatar === undefined && entry.topic === undefined
-    && ["title", "open", "keep_messages_s", "read_only", "history"]
-      .every(name => entry[name] === earlier[name]);
+  return (
+    earlier !== null &&
+    entry.avatar === undefined &&
+    entry.topic === undefined &&
+    ["title", "open", "keep_messages_s", "read_only", "history"].every(name => entry[name] === earlier[name])
+  );
 }
 
 /** Null if the entry has changed no rule that a notice describes. */
 function policyText(entry, name, earlier) {
   // Without an earlier entry, either of the two may be the news.
-  const tells = field => earlier ? entry[field] !== earlier[field] : entry.read_only || entry.history;
-  const [first, second] = [tells("read_only") && writersTexts()[entry.read_only ?? "off"],
-                           tells("history") && historyTexts()[entry.history ?? "shared"]].filter(Boolean);
+  const tells = field => (earlier ? entry[field] !== earlier[field] : entry.read_only || entry.history);
+  const [first, second] = [
+    tells("read_only") && writersTexts()[entry.read_only ?? "off"],
+    tells("history") && historyTexts()[entry.history ?? "shared"],
+  ].filter(Boolean);
   const rules = second ? t("{first}, and {second}", { first, second }) : first;
   if (rules)
-    return name ? t("{name} changed the settings: {rules}", { name, rules })
+    return name
+      ? t("{name} changed the settings: {rules}", { name, rules })
       : t("You changed the settings: {rules}", { rules });
-  if (earlier || !(entry.right_overrides || entry.check))
-    return null;
+  if (earlier || !(entry.right_overrides || entry.check)) return null;
   return name ? t("{name} changed the settings", { name }) : t("You changed the settings");
 }
 
@@ -94,21 +101,22 @@ function stateText({ title, open, keep_messages_s }, earlier) {
     return keep_messages_s
       ? t("messages are removed after {duration}", { duration: durationText(keep_messages_s) })
       : t("it no longer limits the age of messages");
-  if (earlier)
-    return null;
-  if (!title)
-    return open ? t("open to everyone") : t("closed to others");
+  if (earlier) return null;
+  if (!title) return open ? t("open to everyone") : t("closed to others");
   return open ? t("“{title}”, open to everyone", { title }) : t("“{title}”, closed to others", { title });
 }
 
 function renamingText({ title, open }, name, earlier) {
   if (earlier.open === open)
-    return name ? t("{name} named the group “{title}”", { name, title })
+    return name
+      ? t("{name} named the group “{title}”", { name, title })
       : t("You named the group “{title}”", { title });
   if (open)
-    return name ? t("{name} named the group “{title}” and opened the group to everyone", { name, title })
+    return name
+      ? t("{name} named the group “{title}” and opened the group to everyone", { name, title })
       : t("You named the group “{title}” and opened the group to everyone", { title });
-  return name ? t("{name} named the group “{title}” and closed the group to others", { name, title })
+  return name
+    ? t("{name} named the group “{title}” and closed the group to others", { name, title })
     : t("You named the group “{title}” and closed the group to others", { title });
 }
 
@@ -117,10 +125,10 @@ function renamingText({ title, open }, name, earlier) {
 function groupText(entry, name, earlier) {
   const state = stateText(entry, earlier);
   if (state)
-    return name ? t("{name} changed the group: {state}", { name, state })
+    return name
+      ? t("{name} changed the group: {state}", { name, state })
       : t("You changed the group: {state}", { state });
-  if (earlier.open === entry.open || earlier.title !== entry.title)
-    return renamingText(entry, name, earlier);
+  if (earlier.open === entry.open || earlier.title !== entry.title) return renamingText(entry, name, earlier);
   if (entry.open)
     return name ? t("{name} opened the group to everyone", { name }) : t("You opened the group to everyone");
   return name ? t("{name} closed the group to others", { name }) : t("You closed the group to others");
@@ -130,15 +138,10 @@ function groupText(entry, name, earlier) {
 export function noticeText(entry, me, earlier, nameOf = id => id) {
   const name = entry.from === me ? null : nameOf(entry.from);
   const people = entry.members && namesOf(entry, me, nameOf);
-  if (entry.ev === "conv.member_muted")
-    return muteText(entry, name, people);
-  if (entry.ev !== "conv.updated")
-    return peopleText(entry, name, people, me);
-  if (entry.avatar !== undefined)
-    return pictureText(entry, name);
-  if (entry.topic !== undefined)
-    return topicText(entry, name);
-  if (entry.role === undefined)
-    return policyText(entry, name, earlier) ?? groupText(entry, name, earlier);
+  if (entry.ev === "conv.member_muted") return muteText(entry, name, people);
+  if (entry.ev !== "conv.updated") return peopleText(entry, name, people, me);
+  if (entry.avatar !== undefined) return pictureText(entry, name);
+  if (entry.topic !== undefined) return topicText(entry, name);
+  if (entry.role === undefined) return policyText(entry, name, earlier) ?? groupText(entry, name, earlier);
   return roleText(entry, name, people);
 }

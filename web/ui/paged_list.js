@@ -26,10 +26,17 @@ export class PagedList {
     this.#options = options;
     const list = h("ul", { class: "records", "aria-label": options.label });
     this.#list = new WindowedList(list, {
-      rowOf: item => ({ version: "", build: () => options.rowOf(item) }) });
+      rowOf: item => ({ version: "", build: () => options.rowOf(item) }),
+    });
     this.#more.hidden = true;
-    this.element = h("div", { class: "paged-list", tabindex: -1 },
-      this.#problem.element, list, this.#status, this.#more);
+    this.element = h(
+      "div",
+      { class: "paged-list", tabindex: -1 },
+      this.#problem.element,
+      list,
+      this.#status,
+      this.#more,
+    );
   }
 
   get items() {
@@ -57,10 +64,8 @@ export class PagedList {
     const hadFocus = hasFocus();
     this.#list.draw(change(this.#list.items));
     this.#more.hidden = this.#next === undefined;
-    this.#status.textContent = this.#list.items.length === 0 && this.#more.hidden
-      ? this.#options.empty : "";
-    if (hadFocus && !hasFocus())
-      this.element.focus({ preventScroll: true });
+    this.#status.textContent = this.#list.items.length === 0 && this.#more.hidden ? this.#options.empty : "";
+    if (hadFocus && !hasFocus()) this.element.focus({ preventScroll: true });
   }
 
   #load(after) {
@@ -69,19 +74,21 @@ export class PagedList {
       let page = { items: [], next: after };
       for (let i = 0; i < EMPTY_PAGES_MAX; ++i) {
         page = await this.#options.load(page.next);
-        if (turn !== this.#turn)
-          return;
-        if (page.items.length > 0 || page.next === undefined)
-          break;
+        if (turn !== this.#turn) return;
+        if (page.items.length > 0 || page.next === undefined) break;
       }
       this.#next = page.next;
-      this.update(items => after ? [...items, ...page.items] : page.items);
+      this.update(items => (after ? [...items, ...page.items] : page.items));
     });
   }
 }
 
 /** The two lines of a row. `details` are joined; empty ones are left out. */
 export function recordText(title, ...details) {
-  return h("span", { class: "person-text" }, h("strong", {}, title),
-           h("span", {}, details.filter(Boolean).map(isolate).join(" · ")));
+  return h(
+    "span",
+    { class: "person-text" },
+    h("strong", {}, title),
+    h("span", {}, details.filter(Boolean).map(isolate).join(" · ")),
+  );
 }

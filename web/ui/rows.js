@@ -17,16 +17,22 @@ const GROUP_MS = 5 * 60_000;
  * `thread`: the thread that the rows show; without it, they show the room.
  * `nodeTime(at)`: the node's time for a time of this device.
  */
-export function rowsOf({ lines, pending, me, readUpTo, base, nameOf, thread,
-                         nodeTime = at => at }) {
+export function rowsOf({ lines, pending, me, readUpTo, base, nameOf, thread, nodeTime = at => at }) {
   const items = [
     ...lines,
-    ...pending.map(entry => (
-      { from: me, ts: nodeTime(entry.at), body: entry.body, cid: entry.cid,
-        mentions: entry.mentions, mentions_all: entry.mentions_all,
-        reply_to: entry.reply_to, thread_only: entry.thread_only,
-        link_preview: entry.link_preview?.card,
-        ...(entry.files && { files: entry.files }), entry })),
+    ...pending.map(entry => ({
+      from: me,
+      ts: nodeTime(entry.at),
+      body: entry.body,
+      cid: entry.cid,
+      mentions: entry.mentions,
+      mentions_all: entry.mentions_all,
+      reply_to: entry.reply_to,
+      thread_only: entry.thread_only,
+      link_preview: entry.link_preview?.card,
+      ...(entry.files && { files: entry.files }),
+      entry,
+    })),
   ];
   const rows = [];
   let divided = readUpTo === null || readUpTo < base;
@@ -34,24 +40,27 @@ export function rowsOf({ lines, pending, me, readUpTo, base, nameOf, thread,
   let earlier = null; // the last notice that had the title
   let day = null;
   for (const { entry, ...line } of items) {
-    if (isNotice(line) ? isSilent(line, earlier) : !thread && staysInThread(line, entry))
-      continue;
+    if (isNotice(line) ? isSilent(line, earlier) : !thread && staysInThread(line, entry)) continue;
     if (day === null || !sameDay(day, line.ts)) {
       rows.push({ type: "day", ts: line.ts });
       previous = null;
     }
     day = line.ts;
     if (isNotice(line)) {
-      rows.push({ type: "notice", seq: line.seq,
-                  text: noticeText(line, me, earlier, nameOf) });
+      rows.push({ type: "notice", seq: line.seq, text: noticeText(line, me, earlier, nameOf) });
       earlier = line.title === undefined ? earlier : line;
       previous = null;
       continue;
     }
-    const row = { type: "message", message: line, own: line.from === me,
-                  first: true, last: true, ...(entry ? { entry } : {}) };
-    if (!divided && line.seq > readUpTo && !row.own
-        && line.deleted === undefined) {
+    const row = {
+      type: "message",
+      message: line,
+      own: line.from === me,
+      first: true,
+      last: true,
+      ...(entry ? { entry } : {}),
+    };
+    if (!divided && line.seq > readUpTo && !row.own && line.deleted === undefined) {
       rows.push({ type: "divider", seq: line.seq });
       divided = true;
       previous = null;
@@ -72,8 +81,7 @@ function staysInThread({ thread_only }, entry) {
 }
 
 function joins(earlier, later) {
-  return earlier.from === later.from && earlier.hook === later.hook
-    && later.ts - earlier.ts < GROUP_MS;
+  return earlier.from === later.from && earlier.hook === later.hook && later.ts - earlier.ts < GROUP_MS;
 }
 
 /**
@@ -82,13 +90,9 @@ function joins(earlier, later) {
  * group, all others must have received or read the message.
  */
 export function tickOf(seq, members, me) {
-  const others = [...(members ?? [])].filter(([user]) => user !== me)
-    .map(([, marks]) => marks);
-  if (others.length === 0)
-    return "sent";
-  if (others.every(marks => marks.read >= seq))
-    return "read";
-  if (others.every(marks => Math.max(marks.delivered, marks.read) >= seq))
-    return "delivered";
+  const others = [...(members ?? [])].filter(([user]) => user !== me).map(([, marks]) => marks);
+  if (others.length === 0) return "sent";
+  if (others.every(marks => marks.read >= seq)) return "read";
+  if (others.every(marks => Math.max(marks.delivered, marks.read) >= seq)) return "delivered";
   return "sent";
 }

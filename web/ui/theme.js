@@ -10,13 +10,13 @@ const CONTRAST_MIN = 4.5;
 /** option -> the variable of css/base.css that takes it as it is */
 const VARIABLES = { background: "--canvas", panel: "--panel", text: "--text", font: "--font" };
 
-const mix = (from, to, share) =>
-  from.map((value, i) => Math.round(value + (to[i] - value) * share));
+const mix = (from, to, share) => from.map((value, i) => Math.round(value + (to[i] - value) * share));
 const toCss = colour => `rgb(${colour.join(" ")})`;
 
 function luminanceOf(colour) {
-  const [red, green, blue] = colour.map(value => value / 255).map(value =>
-    value <= 0.04045 ? value / 12.92 : ((value + 0.055) / 1.055) ** 2.4);
+  const [red, green, blue] = colour
+    .map(value => value / 255)
+    .map(value => (value <= 0.04045 ? value / 12.92 : ((value + 0.055) / 1.055) ** 2.4));
   return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
 }
 
@@ -29,8 +29,7 @@ function contrastOf(one, other) {
 function shadesOf(accent, ground, ink) {
   const soft = mix(ground, accent, 0.1);
   let text = accent;
-  while ([soft, ground].some(back => contrastOf(text, back) < CONTRAST_MIN))
-    text = mix(text, ink, 0.05);
+  while ([soft, ground].some(back => contrastOf(text, back) < CONTRAST_MIN)) text = mix(text, ink, 0.05);
   return { text, deep: mix(text, ink, 0.2), soft };
 }
 
@@ -39,10 +38,8 @@ function channelsOf(colour) {
   const { style } = document.documentElement;
   style.accentColor = "";
   style.accentColor = `color-mix(in srgb, ${colour}, ${colour})`;
-  const channels = /^color\(srgb (\S+) (\S+) ([^\s)]+)/
-    .exec(getComputedStyle(document.documentElement).accentColor);
-  return channels && channels.slice(1)
-    .map(share => Math.round(255 * Math.min(1, Math.max(0, parseFloat(share) || 0))));
+  const channels = /^color\(srgb (\S+) (\S+) ([^\s)]+)/.exec(getComputedStyle(document.documentElement).accentColor);
+  return channels && channels.slice(1).map(share => Math.round(255 * Math.min(1, Math.max(0, parseFloat(share) || 0))));
 }
 
 /** The CSS variables for an accent. Own bubbles get exactly this colour. */
@@ -50,12 +47,15 @@ function paletteOf(accent) {
   const light = shadesOf(accent, LIGHT_GROUND, BLACK);
   const dark = shadesOf(accent, DARK_GROUND, WHITE);
   const shade = name => `light-dark(${toCss(light[name])}, ${toCss(dark[name])})`;
-  const [ink, opposite] = contrastOf(accent, WHITE) >= CONTRAST_MIN
-    ? [WHITE, BLACK] : [BLACK, WHITE];
+  const [ink, opposite] = contrastOf(accent, WHITE) >= CONTRAST_MIN ? [WHITE, BLACK] : [BLACK, WHITE];
   return {
-    "--accent": shade("text"), "--accent-deep": shade("deep"),
-    "--accent-soft": shade("soft"), "--own": toCss(accent), "--own-text": toCss(ink),
-    "--own-soft": toCss(ink), "--own-shade": toCss(opposite),
+    "--accent": shade("text"),
+    "--accent-deep": shade("deep"),
+    "--accent-soft": shade("soft"),
+    "--own": toCss(accent),
+    "--own-text": toCss(ink),
+    "--own-soft": toCss(ink),
+    "--own-shade": toCss(opposite),
     "--own-read": ink === WHITE ? "" : "#0b2fd0",
   };
 }
@@ -66,8 +66,6 @@ export function applyTheme(options) {
   const { style } = document.documentElement;
   style.colorScheme = ["light", "dark"].includes(options.theme) ? options.theme : "";
   const accent = channelsOf(options.accent);
-  for (const [name, value] of Object.entries(paletteOf(accent ?? BLACK)))
-    style.setProperty(name, accent ? value : "");
-  for (const [option, name] of Object.entries(VARIABLES))
-    style.setProperty(name, options[option] ?? "");
+  for (const [name, value] of Object.entries(paletteOf(accent ?? BLACK))) style.setProperty(name, accent ? value : "");
+  for (const [option, name] of Object.entries(VARIABLES)) style.setProperty(name, options[option] ?? "");
 }

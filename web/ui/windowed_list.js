@@ -13,8 +13,7 @@ const clamp = (value, least, most) => Math.max(least, Math.min(most, value));
 /** The element that scrolls `node`, or else the document. */
 function scrollAreaOf(node) {
   const parent = node.parentElement ?? node.parentNode.host;
-  if (!parent)
-    return document;
+  if (!parent) return document;
   return /auto|scroll/.test(getComputedStyle(parent).overflowY) ? parent : scrollAreaOf(parent);
 }
 
@@ -61,11 +60,9 @@ export class WindowedList {
     const view = this.#measure();
     const anchor = view && this.#findAnchor(view, items);
     this.#items = items;
-    if (!view)
-      return this.#drawRange((this.#start + this.#end) >> 1, 0);
+    if (!view) return this.#drawRange((this.#start + this.#end) >> 1, 0);
     this.#drawRange(view.first + (anchor?.shift ?? 0), view.count, anchor);
-    if (view.isAtEnd && view.rows.length === 0)
-      this.#scroller.scrollTop = this.#scroller.scrollHeight;
+    if (view.isAtEnd && view.rows.length === 0) this.#scroller.scrollTop = this.#scroller.scrollHeight;
   }
 
   /** Returns the row's node, which the caller must scroll to. */
@@ -78,14 +75,14 @@ export class WindowedList {
 
   /** Draws other rows if the view has come near the edge of the drawn ones. */
   followView = () => {
-    if (!this.#list.isConnected)
-      return this.#area?.removeEventListener("scroll", this.followView);
+    if (!this.#list.isConnected) return this.#area?.removeEventListener("scroll", this.followView);
     const view = this.#measure();
-    if (!view)
-      return;
+    if (!view) return;
     const spare = Math.max(1, (this.#end - this.#start - view.count) >> 2);
-    if (Math.max(0, view.first - spare) < this.#start
-        || Math.min(this.#items.length, view.first + view.count + spare) > this.#end) {
+    if (
+      Math.max(0, view.first - spare) < this.#start ||
+      Math.min(this.#items.length, view.first + view.count + spare) > this.#end
+    ) {
       this.#size = Math.min(ROWS_MAX, 2 * this.#size);
       this.draw(this.#items);
     }
@@ -102,8 +99,7 @@ export class WindowedList {
   /** Null while the list is hidden. `rows`: the drawn ones in view. The view needs
    * `count` items from `first` on, which is a guess where it shows padding. */
   #measure() {
-    if (this.#list.getClientRects().length === 0)
-      return null;
+    if (this.#list.getClientRects().length === 0) return null;
     this.#area = scrollAreaOf(this.#list);
     this.#area.addEventListener("scroll", this.followView);
     const scroller = this.#scroller;
@@ -111,14 +107,15 @@ export class WindowedList {
     const rows = this.#items.slice(this.#start, this.#end).flatMap((item, i) => {
       const key = this.#options.keyOf(item);
       const { top, bottom } = this.nodeOf(key).getBoundingClientRect();
-      return bottom > view.top && top < view.bottom
-        ? { key, top, bottom, index: this.#start + i } : [];
+      return bottom > view.top && top < view.bottom ? { key, top, bottom, index: this.#start + i } : [];
     });
     const emptyHeight = Math.max(0, view.height - (rows.at(-1)?.bottom - rows[0]?.top || 0));
-    return { rows, first: rows[0]?.index ?? this.#guessIndexAt(view.top),
-             count: rows.length + Math.ceil(emptyHeight / this.#rowHeight),
-             isAtEnd: scroller.scrollTop > Math.max(
-               0, scroller.scrollHeight - scroller.clientHeight - 1) };
+    return {
+      rows,
+      first: rows[0]?.index ?? this.#guessIndexAt(view.top),
+      count: rows.length + Math.ceil(emptyHeight / this.#rowHeight),
+      isAtEnd: scroller.scrollTop > Math.max(0, scroller.scrollHeight - scroller.clientHeight - 1),
+    };
   }
 
   #guessIndexAt(y) {
@@ -129,16 +126,13 @@ export class WindowedList {
   /** The first row in view that keeps the row above it, so that the view does not
    * follow a row which moves away. Returns {key, top, shift of its index}. */
   #findAnchor({ rows, first }, items) {
-    if (first === 0 && !this.#options.isHistory)
-      return null;
+    if (first === 0 && !this.#options.isHistory) return null;
     let previous = null;
     for (const row of rows) {
       const index = this.#indexOf(row.key, items);
-      if (index < 0)
-        continue;
+      if (index < 0) continue;
       const anchor = { ...row, shift: index - row.index };
-      if (anchor.shift === previous?.shift)
-        return anchor;
+      if (anchor.shift === previous?.shift) return anchor;
       previous = anchor;
     }
     return previous;
@@ -146,23 +140,20 @@ export class WindowedList {
 
   #drawRange(first, count, anchor) {
     const { activeElement: focused } = this.#list.getRootNode();
-    const [focusedKey, focusedRow] = [...this.#list.knownRows ?? []]
-      .find(([, { node }]) => node.contains(focused)) ?? [];
-    if (this.#items.length === 0)
-      this.#size = ROWS_MAX;
+    const [focusedKey, focusedRow] =
+      [...(this.#list.knownRows ?? [])].find(([, { node }]) => node.contains(focused)) ?? [];
+    if (this.#items.length === 0) this.#size = ROWS_MAX;
     this.#drawRows(first, count);
-    while (this.#size > count + SPARE_ROWS_MIN
-           && this.#list.getElementsByTagName("*").length > ELEMENTS_MAX) {
+    while (this.#size > count + SPARE_ROWS_MIN && this.#list.getElementsByTagName("*").length > ELEMENTS_MAX) {
       this.#size = Math.floor(this.#size * 0.75);
       this.#drawRows(first, count);
     }
     this.#pad(this.#start * this.#rowHeight);
-    if (this.#start === 0 || anchor) // otherwise a new guess would move the view
+    if (this.#start === 0 || anchor)
+      // otherwise a new guess would move the view
       this.#guessRowHeight();
-    if (anchor && this.nodeOf(anchor.key))
-      this.#restore(anchor);
-    if (focusedRow && !focused.matches(":focus"))
-      this.#refocus(focused, focusedRow.node, this.nodeOf(focusedKey));
+    if (anchor && this.nodeOf(anchor.key)) this.#restore(anchor);
+    if (focusedRow && !focused.matches(":focus")) this.#refocus(focused, focusedRow.node, this.nodeOf(focusedKey));
     this.#options.onDraw?.();
   }
 
@@ -172,19 +163,20 @@ export class WindowedList {
     const size = Math.max(this.#size, Math.min(ROWS_MAX, count + SPARE_ROWS_MIN));
     this.#start = clamp(first - ((size - count) >> 1), 0, length - size);
     this.#end = Math.min(length, this.#start + size);
-    reconcile(this.#list, this.#items.slice(this.#start, this.#end)
-      .map(item => ({ ...rowOf(item), key: keyOf(item) })));
+    reconcile(
+      this.#list,
+      this.#items.slice(this.#start, this.#end).map(item => ({ ...rowOf(item), key: keyOf(item) })),
+    );
     if (!isHistory)
       [...this.#list.children].forEach((node, i) =>
-        Object.assign(node, { ariaPosInSet: this.#start + i + 1, ariaSetSize: length }));
+        Object.assign(node, { ariaPosInSet: this.#start + i + 1, ariaSetSize: length }),
+      );
   }
 
   #guessRowHeight() {
     const { firstChild, lastChild } = this.#list;
-    const height = lastChild?.getBoundingClientRect().bottom
-      - firstChild?.getBoundingClientRect().top;
-    if (height > 0)
-      this.#rowHeight = height / (this.#end - this.#start);
+    const height = lastChild?.getBoundingClientRect().bottom - firstChild?.getBoundingClientRect().top;
+    if (height > 0) this.#rowHeight = height / (this.#end - this.#start);
     this.#pad(this.#start * this.#rowHeight);
   }
 
@@ -198,20 +190,16 @@ export class WindowedList {
   #restore({ key, top }) {
     const findDrift = () => this.nodeOf(key).getBoundingClientRect().top - top;
     const drift = findDrift();
-    if (Math.abs(drift) < this.#above / 2)
-      this.#pad(this.#above - drift);
-    if (Math.abs(findDrift()) >= 0.5)
-      this.#scroller.scrollTop += findDrift();
+    if (Math.abs(drift) < this.#above / 2) this.#pad(this.#above - drift);
+    if (Math.abs(findDrift()) >= 0.5) this.#scroller.scrollTop += findDrift();
   }
 
   /** The same control of a rebuilt row takes the focus, or else a row itself. */
   #refocus(focused, oldRow, newRow) {
-    const [before, after] = [oldRow, newRow].map(
-      row => [...row?.querySelectorAll(focused.localName) ?? []]);
+    const [before, after] = [oldRow, newRow].map(row => [...(row?.querySelectorAll(focused.localName) ?? [])]);
     const control = before.length === after.length && after[before.indexOf(focused)];
     const row = newRow ?? this.nodeOf(this.#measure()?.rows[0]?.key);
-    if (row && !control)
-      row.tabIndex = -1;
+    if (row && !control) row.tabIndex = -1;
     (control || row)?.focus({ preventScroll: true });
   }
 }

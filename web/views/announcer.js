@@ -12,20 +12,21 @@ export function announcer(store) {
   let announced;
   // A screen reader can still go to the region, so it must not keep deleted text.
   store.client.on("entries", ({ conversation }) => {
-    if (conversation.conv === announced?.conv && conversation.log.at(announced.seq)?.deleted)
-      region.textContent = "";
+    if (conversation.conv === announced?.conv && conversation.log.at(announced.seq)?.deleted) region.textContent = "";
   });
   store.on("messages", async ({ conversation, messages }) => {
     const isOpen = conversation.conv === store.openConv;
-    const message = isOpen ? messages.findLast(line => !line.thread_only
-        || line.thread === store.reading.thread || line.participants?.includes(store.me))
+    const message = isOpen
+      ? messages.findLast(
+          line => !line.thread_only || line.thread === store.reading.thread || line.participants?.includes(store.me),
+        )
       : messages.findLast(line => line.seq > conversation.read && mentionsUser(line, store.me));
-    if (!message || message.from === store.me || store.blocks.hasAuthorOf(message))
-      return;
+    if (!message || message.from === store.me || store.blocks.hasAuthorOf(message)) return;
     await store.profiles.load([message.from]);
     const [name, text] = [store.profiles.authorOf(message), store.summaryOf(message)];
     announced = { conv: conversation.conv, seq: message.seq };
-    region.textContent = isOpen ? authoredText(name, text)
+    region.textContent = isOpen
+      ? authoredText(name, text)
       : t("{name} mentions you in {title}: {text}", { name, title: store.titleOf(conversation), text });
   });
   return region;

@@ -10,8 +10,10 @@ const PROBE_TIMEOUT_MS = 5_000;
 const FAILURES_UNTIL_PROXY_HINT = 2;
 
 function isServerReady() {
-  return fetch(`${BASE}/readyz`, { cache: "no-store", signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) })
-    .then(response => response.ok, () => false);
+  return fetch(`${BASE}/readyz`, { cache: "no-store", signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) }).then(
+    response => response.ok,
+    () => false,
+  );
 }
 
 /** A connection also fails if the server rejects its `hello`, which is not a proxy's fault. */
@@ -26,14 +28,14 @@ function canOpenSocket() {
 /** Returns {element, draw}. */
 export function bannerView(store) {
   const text = h("span");
-  const now = h("button", { type: "button", onClick: () => {
-    if (store.connection.state === "stopped")
-      location.reload();
-    else
-      store.client.wake();
-  } });
-  const element = h("div", { class: "banner", role: "status" },
-                    h("span", { class: "spinner" }), text, now);
+  const now = h("button", {
+    type: "button",
+    onClick: () => {
+      if (store.connection.state === "stopped") location.reload();
+      else store.client.wake();
+    },
+  });
+  const element = h("div", { class: "banner", role: "status" }, h("span", { class: "spinner" }), text, now);
   let retryAt = 0;
   let drawn = null;
   let timer = null;
@@ -43,26 +45,27 @@ export function bannerView(store) {
   function showText(usual) {
     const blamesProxy = !hasConnected && failuresWhileReady >= FAILURES_UNTIL_PROXY_HINT;
     element.classList.toggle("long", blamesProxy);
-    text.textContent = !blamesProxy ? usual
-      : t("The server responds, but WebSocket connections fail. A reverse proxy must forward the "
-          + "Host, Upgrade and Connection headers.");
+    text.textContent = !blamesProxy
+      ? usual
+      : t(
+          "The server responds, but WebSocket connections fail. A reverse proxy must forward the " +
+            "Host, Upgrade and Connection headers.",
+        );
   }
 
   /** Browsers hide why a WebSocket handshake failed, so compare it with plain HTTP. */
   async function countFailure() {
-    failuresWhileReady = await isServerReady() && !await canOpenSocket() ? failuresWhileReady + 1 : 0;
+    failuresWhileReady = (await isServerReady()) && !(await canOpenSocket()) ? failuresWhileReady + 1 : 0;
   }
 
   function countDown() {
     const seconds = Math.ceil((retryAt - performance.now()) / 1000);
     const cause = navigator.onLine ? t("No connection.") : t("You are offline.");
-    showText(`${cause} ${
-      seconds > 1 ? t("Next try in {seconds} s.", { seconds }) : t("Trying again…")}`);
+    showText(`${cause} ${seconds > 1 ? t("Next try in {seconds} s.", { seconds }) : t("Trying again…")}`);
   }
 
   function draw() {
-    if (store.connection === drawn)
-      return;
+    if (store.connection === drawn) return;
     drawn = store.connection;
     const { state, retryMs } = drawn;
     hasConnected ||= state === "online";
@@ -71,14 +74,10 @@ export function bannerView(store) {
     element.classList.toggle("shown", state !== "online");
     now.hidden = state === "connecting" || state === "online";
     now.textContent = state === "stopped" ? t("Reload") : t("Try now");
-    if (state === "connecting")
-      showText(t("Connecting…"));
-    else if (state === "stopped")
-      text.textContent = t("The server has closed the connection.");
-    if (state !== "waiting")
-      return;
-    if (!hasConnected)
-      countFailure();
+    if (state === "connecting") showText(t("Connecting…"));
+    else if (state === "stopped") text.textContent = t("The server has closed the connection.");
+    if (state !== "waiting") return;
+    if (!hasConnected) countFailure();
     retryAt = performance.now() + retryMs;
     countDown();
     timer = setInterval(countDown, 500);

@@ -20,84 +20,101 @@ import { pinsView } from "./pins.js";
 
 function subtitleOf(one, store) {
   const typing = typingText(store.typingIn(one.conv), one.kind);
-  if (typing)
-    return { text: `${typing}…`, live: true };
+  if (typing) return { text: `${typing}…`, live: true };
   if (one.kind === "direct")
-    return { text: presenceText(store.presenceOf(one.peer, { withLastSeen: true }),
-                                store.client.nodeTime()),
-             live: store.presenceOf(one.peer)?.status === "online" };
-  if (one.topic)
-    return { text: plainTopic(one) };
-  const members = [...store.membersOf(one.conv)?.keys() ?? []];
-  const online = members.filter(
-    user => store.presenceOf(user)?.status === "online").length;
-  return { text: online === 0 ? membersText(one.members)
-    : tn("{count} member, {online} online", "{count} members, {online} online", one.members, { online }) };
+    return {
+      text: presenceText(store.presenceOf(one.peer, { withLastSeen: true }), store.client.nodeTime()),
+      live: store.presenceOf(one.peer)?.status === "online",
+    };
+  if (one.topic) return { text: plainTopic(one) };
+  const members = [...(store.membersOf(one.conv)?.keys() ?? [])];
+  const online = members.filter(user => store.presenceOf(user)?.status === "online").length;
+  return {
+    text:
+      online === 0
+        ? membersText(one.members)
+        : tn("{count} member, {online} online", "{count} members, {online} online", one.members, { online }),
+  };
 }
 
 function emptyView(startButton) {
-  return h("div", { class: "empty" },
+  return h(
+    "div",
+    { class: "empty" },
     logo(72),
     h("h2", {}, t("Your conversations")),
-    h("p", {}, t("Pick one from the list.")), startButton);
+    h("p", {}, t("Pick one from the list.")),
+    startButton,
+  );
 }
 
 /** Returns {element, draw, redrawDraft(key)}. */
 export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const composer = new Composer(store, {
-    written, onLeave: () => list.focus(),
-    onSent: () => store.current.unread > 0 && !list.isAtEnd
-      ? store.emit("problem", { text: sentBelowText() }) : list.goToNewest() });
+    written,
+    onLeave: () => list.focus(),
+    onSent: () =>
+      store.current.unread > 0 && !list.isAtEnd ? store.emit("problem", { text: sentBelowText() }) : list.goToNewest(),
+  });
   const list = new Timeline(store, composer);
   const thread = new ThreadPanel(store, {
-    written, onClosed: () => list.focus() });
+    written,
+    onClosed: () => list.focus(),
+  });
   const pins = pinsView(store);
   const replies = newRepliesBar(store);
   const alone = aloneBar(store);
   const blocked = blockedBar(store);
-  const onClick = () => store.current.peer ? store.showPerson(store.current.peer)
-    : onMembers();
-  const face = h("button", { type: "button", class: "chat-face", onClick,
-                             title: t("Details") });
+  const onClick = () => (store.current.peer ? store.showPerson(store.current.peer) : onMembers());
+  const face = h("button", { type: "button", class: "chat-face", onClick, title: t("Details") });
   const title = h("h2", { class: "chat-title" });
   const subtitle = h("p", { class: "chat-subtitle", role: "status" });
   const search = new ConversationSearch(store);
   const find = iconButton("search", t("Find messages and files"), () => search.open());
   const people = iconButton("people", t("Group and members"), onMembers);
-  const contact = iconButton("contacts", t("Keep as a contact"), () => store.attempt(
-    () => store.toggleContact(store.current.peer)));
-  const chat = h("section", { class: "chat", "aria-label": t("Conversation") },
-    h("header", { class: "chat-head" },
-      iconButton("back", t("Back to the list"), onBack,
-                 { class: "icon-button back" }),
-      face, h("div", { class: "chat-names", onClick }, title, subtitle), find,
-      bell, contact,
-      people),
-    alone.element, pins.element, replies.element, list.element,
-    composer.element, blocked.element);
+  const contact = iconButton("contacts", t("Keep as a contact"), () =>
+    store.attempt(() => store.toggleContact(store.current.peer)),
+  );
+  const chat = h(
+    "section",
+    { class: "chat", "aria-label": t("Conversation") },
+    h(
+      "header",
+      { class: "chat-head" },
+      iconButton("back", t("Back to the list"), onBack, { class: "icon-button back" }),
+      face,
+      h("div", { class: "chat-names", onClick }, title, subtitle),
+      find,
+      bell,
+      contact,
+      people,
+    ),
+    alone.element,
+    pins.element,
+    replies.element,
+    list.element,
+    composer.element,
+    blocked.element,
+  );
   composer.acceptFilesIn(chat);
   const start = textButton(t("New conversation"), onNew, "primary");
   const empty = emptyView(start);
   const missing = missingView(store, onBack);
-  const element = h("div", { class: "main" }, empty, missing.element, chat,
-                    thread.element);
+  const element = h("div", { class: "main" }, empty, missing.element, chat, thread.element);
   let drawnFace = "";
 
   function drawHead(one) {
     const status = store.presenceOf(one.peer)?.status;
     const version = [one.conv, store.titleOf(one), status].join("\n");
-    if (version !== drawnFace)
-      face.replaceChildren(avatarOf(one, store));
+    if (version !== drawnFace) face.replaceChildren(avatarOf(one, store));
     drawnFace = version;
     title.textContent = store.titleOf(one);
     const { text, live } = subtitleOf(one, store);
-    if (subtitle.textContent !== text)
-      subtitle.textContent = text;
+    if (subtitle.textContent !== text) subtitle.textContent = text;
     subtitle.classList.toggle("live", live === true);
     find.hidden = !store.client.hello.search;
     people.hidden = one.kind === "direct";
-    contact.hidden = one.kind !== "direct" || !store.contacts.loaded
-      || !store.may("find");
+    contact.hidden = one.kind !== "direct" || !store.contacts.loaded || !store.may("find");
     contact.ariaPressed = String(store.contacts.has(one.peer));
   }
 
@@ -108,8 +125,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     start.hidden = !store.may("start");
     missing.draw(one === null ? store.openConv : null);
     thread.draw();
-    if (!one)
-      return;
+    if (!one) return;
     drawHead(one);
     alone.draw();
     blocked.draw();
@@ -118,8 +134,12 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     composer.open(one.conv);
     list.draw();
   }
-  return { element, draw, redrawDraft: key => {
-    composer.redrawDraft(key);
-    thread.composer.redrawDraft(key);
-  } };
+  return {
+    element,
+    draw,
+    redrawDraft: key => {
+      composer.redrawDraft(key);
+      thread.composer.redrawDraft(key);
+    },
+  };
 }

@@ -8,49 +8,68 @@ const stateTexts = () => ({ active: t("active"), draining: t("draining"), remove
 
 /** One number with a bar that shows `value` of `max`. */
 function gauge(label, value, max, words) {
-  return h("div", { class: "gauge" },
-           h("span", { class: "gauge-label" }, label),
-           h("meter", { min: 0, max: Math.max(max, 1), value,
-                        "aria-label": `${label}: ${words}` }),
-           h("span", { class: "gauge-value" }, words));
+  return h(
+    "div",
+    { class: "gauge" },
+    h("span", { class: "gauge-label" }, label),
+    h("meter", { min: 0, max: Math.max(max, 1), value, "aria-label": `${label}: ${words}` }),
+    h("span", { class: "gauge-value" }, words),
+  );
 }
 
 function linkWords(node, cluster) {
-  if (node.node === cluster.controller)
-    return t("controller");
+  if (node.node === cluster.controller) return t("controller");
   return node.up ? t("link up") : t("link down");
 }
 
 function card(node, cluster, groups) {
   const health = node.state === "removed" ? "gone" : node.up ? "up" : "down";
-  return h("li", { class: `node ${health} ${node.state}`,
-                   "data-node": node.node },
-           h("h2", {}, t("Node {node}", { node: node.node })),
-           h("p", { class: "node-tags" },
-             h("span", { class: "tag state" }, stateTexts()[node.state]),
-             h("span", { class: "tag link" }, linkWords(node, cluster)),
-             node.zone && h("span", { class: "tag" }, t("zone {zone}", { zone: node.zone }))),
-           gauge(t("Leaders"), node.leaders, groups, String(node.leaders)),
-           gauge(t("Replicas"), node.replicas, groups,
-                 t("{number} of {total}", { number: node.replicas, total: node.placed })),
-           "controller" in cluster && h("p", { class: "node-facts" },
-             tn("{count} client, lag {lag}", "{count} clients, lag {lag}", node.connections, { lag: node.lag })),
-           h("p", { class: "node-address" }, node.client_url),
-           node.cluster_address !== "none" // a node without a cluster port
-             && h("p", { class: "node-address" }, node.cluster_address));
+  return h(
+    "li",
+    { class: `node ${health} ${node.state}`, "data-node": node.node },
+    h("h2", {}, t("Node {node}", { node: node.node })),
+    h(
+      "p",
+      { class: "node-tags" },
+      h("span", { class: "tag state" }, stateTexts()[node.state]),
+      h("span", { class: "tag link" }, linkWords(node, cluster)),
+      node.zone && h("span", { class: "tag" }, t("zone {zone}", { zone: node.zone })),
+    ),
+    gauge(t("Leaders"), node.leaders, groups, String(node.leaders)),
+    gauge(
+      t("Replicas"),
+      node.replicas,
+      groups,
+      t("{number} of {total}", { number: node.replicas, total: node.placed }),
+    ),
+    "controller" in cluster &&
+      h(
+        "p",
+        { class: "node-facts" },
+        tn("{count} client, lag {lag}", "{count} clients, lag {lag}", node.connections, { lag: node.lag }),
+      ),
+    h("p", { class: "node-address" }, node.client_url),
+    node.cluster_address !== "none" && // a node without a cluster port
+      h("p", { class: "node-address" }, node.cluster_address),
+  );
 }
 
 const levels = () => ({ ok: t("OK"), warning: t("Warning"), critical: t("Critical") });
 
 /** Like `caucus admin status`: the problems, then the fault tolerance, then what to do. */
 function verdict({ health, summary, problems, advice }) {
-  const items = texts => texts.map(text => h("li", { lang: "en", dir: "ltr" }, ...text.split("`").map(
-    (part, i) => i % 2 ? h("code", {}, part) : part)));
-  return h("section", { class: `cluster-health ${health}` },
-           h("h2", {}, problems.length > 0 ? levels()[health] : `${levels()[health]}: ${isolate(summary)}`),
-           problems.length > 0 && h("ul", {}, ...items([...problems, summary])),
-           advice.length > 0 && h("h3", {}, t("To do")),
-           advice.length > 0 && h("ol", {}, ...items(advice)));
+  const items = texts =>
+    texts.map(text =>
+      h("li", { lang: "en", dir: "ltr" }, ...text.split("`").map((part, i) => (i % 2 ? h("code", {}, part) : part))),
+    );
+  return h(
+    "section",
+    { class: `cluster-health ${health}` },
+    h("h2", {}, problems.length > 0 ? levels()[health] : `${levels()[health]}: ${isolate(summary)}`),
+    problems.length > 0 && h("ul", {}, ...items([...problems, summary])),
+    advice.length > 0 && h("h3", {}, t("To do")),
+    advice.length > 0 && h("ol", {}, ...items(advice)),
+  );
 }
 
 /** `draw(cluster)` takes the answer of /api/v1/admin/cluster. `stale(why)`:
@@ -61,24 +80,26 @@ export function clusterView() {
   const problem = h("p", { class: "problem", role: "alert" });
   const nodes = h("ul", { class: "nodes" });
   // It has no controls, so the keyboard needs something to focus for scrolling.
-  const element = h("div", { class: "cluster", tabindex: 0 },
-                    problem, health, summary, nodes);
+  const element = h("div", { class: "cluster", tabindex: 0 }, problem, health, summary, nodes);
   function draw(cluster) {
-    const groups = Math.max(...cluster.nodes.map(
-      node => Math.max(node.leaders, node.replicas, node.placed)), 1);
+    const groups = Math.max(...cluster.nodes.map(node => Math.max(node.leaders, node.replicas, node.placed)), 1);
     problem.textContent = "";
-    summary.textContent = t("{name}, version {version}",
-                            { name: cluster.cluster, version: cluster.cluster_version });
-    reconcile(health, [{
-      key: "health",
-      version: JSON.stringify([cluster.summary, cluster.problems, cluster.advice]),
-      build: () => verdict(cluster),
-    }]);
-    reconcile(nodes, cluster.nodes.map(node => ({
-      key: node.node,
-      version: JSON.stringify([node, cluster.controller, groups]),
-      build: () => card(node, cluster, groups),
-    })));
+    summary.textContent = t("{name}, version {version}", { name: cluster.cluster, version: cluster.cluster_version });
+    reconcile(health, [
+      {
+        key: "health",
+        version: JSON.stringify([cluster.summary, cluster.problems, cluster.advice]),
+        build: () => verdict(cluster),
+      },
+    ]);
+    reconcile(
+      nodes,
+      cluster.nodes.map(node => ({
+        key: node.node,
+        version: JSON.stringify([node, cluster.controller, groups]),
+        build: () => card(node, cluster, groups),
+      })),
+    );
     element.classList.remove("stale");
   }
   function stale(why) {

@@ -59,70 +59,119 @@ export class Composer {
   #buildReplyBar() {
     this.replyName = h("strong");
     this.replyText = h("span", { class: "edit-text", dir: "auto" });
-    this.replyBar = h("div", { class: "edit-bar reply-bar", hidden: true },
-      icon("reply"), this.replyName, this.replyText,
-      iconButton("close", t("Cancel the reply"), () => this.reply(null)));
+    this.replyBar = h(
+      "div",
+      { class: "edit-bar reply-bar", hidden: true },
+      icon("reply"),
+      this.replyName,
+      this.replyText,
+      iconButton("close", t("Cancel the reply"), () => this.reply(null)),
+    );
     this.toRoom = h("input", { type: "checkbox" });
-    this.toRoomRow = h("label", { class: "check-row to-room", hidden: true },
-                       this.toRoom, t("Also send to the conversation"));
+    this.toRoomRow = h(
+      "label",
+      { class: "check-row to-room", hidden: true },
+      this.toRoom,
+      t("Also send to the conversation"),
+    );
   }
 
   #buildFiles({ id }) {
     this.#tray = new Tray(this.#store, id, {
-      onChange: () => this.#drawSendButton(), onBlur: () => this.input.focus(),
-      onReturn: (draftKey, text) => this.#returnToDraft(draftKey, text) });
+      onChange: () => this.#drawSendButton(),
+      onBlur: () => this.input.focus(),
+      onReturn: (draftKey, text) => this.#returnToDraft(draftKey, text),
+    });
     this.fileInput = fileInput({ multiple: true }, files => this.#addFiles(files));
-    this.attachButton = iconButton(
-      "attach", t("Add files"), () => this.#checkUploads() && this.fileInput.click(),
-      { class: "icon-button attach" });
+    this.attachButton = iconButton("attach", t("Add files"), () => this.#checkUploads() && this.fileInput.click(), {
+      class: "icon-button attach",
+    });
   }
 
-  #build({ id = "composer", label = t("Message"),
-           placeholder = t("Write a message") }) {
+  #build({ id = "composer", label = t("Message"), placeholder = t("Write a message") }) {
     this.input = h("textarea", {
-      id, rows: 1, placeholder, "aria-label": label, dir: "auto",
+      id,
+      rows: 1,
+      placeholder,
+      "aria-label": label,
+      dir: "auto",
       enterkeyhint: isTouchScreen() ? "enter" : "send",
-      onInput: () => this.#onInput(), onKeydown: e => this.#onKey(e),
+      onInput: () => this.#onInput(),
+      onKeydown: e => this.#onKey(e),
     });
     this.#buildSuggestions();
     this.pollButton = iconButton("poll", t("New poll"), () => openPollDialog(this.#store));
-    this.sendButton = h("button", {
-      type: "submit", class: "send", "aria-label": t("Send"), disabled: true,
-      // Keeps the focus in the box, so that a phone's keyboard stays open.
-      onMousedown: event => event.preventDefault(),
-    }, icon("send"));
+    this.sendButton = h(
+      "button",
+      {
+        type: "submit",
+        class: "send",
+        "aria-label": t("Send"),
+        disabled: true,
+        // Keeps the focus in the box, so that a phone's keyboard stays open.
+        onMousedown: event => event.preventDefault(),
+      },
+      icon("send"),
+    );
     this.problem = h("p", { class: "problem", role: "alert" });
     this.cardBar = h("div");
     this.editedText = h("span", { class: "edit-text" });
-    this.editBar = h("div", { class: "edit-bar", hidden: true }, icon("edit"),
-      h("strong", {}, t("Editing")), this.editedText,
-      iconButton("close", t("Cancel editing"), () => this.#endEdit()));
-    this.element = h("form", {
-      class: "composer", onSubmit: event => {
-        event.preventDefault();
-        this.#send();
+    this.editBar = h(
+      "div",
+      { class: "edit-bar", hidden: true },
+      icon("edit"),
+      h("strong", {}, t("Editing")),
+      this.editedText,
+      iconButton("close", t("Cancel editing"), () => this.#endEdit()),
+    );
+    this.element = h(
+      "form",
+      {
+        class: "composer",
+        onSubmit: event => {
+          event.preventDefault();
+          this.#send();
+        },
       },
-    }, this.problem, this.#tray.element, this.cardBar, this.editBar, this.replyBar,
-       h("div", { class: "composer-box" }, this.#suggestions.element,
-         this.#suggestions.count, this.#buildEmojiPicker(), this.input,
-         this.fileInput, this.pollButton, this.attachButton, this.sendButton), this.toRoomRow);
+      this.problem,
+      this.#tray.element,
+      this.cardBar,
+      this.editBar,
+      this.replyBar,
+      h(
+        "div",
+        { class: "composer-box" },
+        this.#suggestions.element,
+        this.#suggestions.count,
+        this.#buildEmojiPicker(),
+        this.input,
+        this.fileInput,
+        this.pollButton,
+        this.attachButton,
+        this.sendButton,
+      ),
+      this.toRoomRow,
+    );
   }
 
   #buildSuggestions() {
     const update = () => this.#suggestions.update({ mayReplace: true });
     this.#suggestions = new SuggestionBox(this.input, {
       sources: [mentionSource(this.#store, () => this.#conv, update), emojiSource(update)],
-      onPick: () => this.#onInput() });
+      onPick: () => this.#onInput(),
+    });
   }
 
   #buildEmojiPicker() {
     const { input } = this;
     const button = iconButton("smile", t("Emoji"));
-    const picker = new EmojiPicker(button, { onPick: emoji => {
-      input.setRangeText(emoji, input.selectionStart, input.selectionEnd, "end");
-      input.focus();
-      this.#onInput();
-    } });
+    const picker = new EmojiPicker(button, {
+      onPick: emoji => {
+        input.setRangeText(emoji, input.selectionStart, input.selectionEnd, "end");
+        input.focus();
+        this.#onInput();
+      },
+    });
     return [button, picker.element];
   }
 
@@ -133,38 +182,36 @@ export class Composer {
 
   /** Returns whether the user can add files, or shows why not. */
   #checkUploads() {
-    const problem = this.#edited ? t("An edit cannot add files.")
-      : !this.#store.mayHere("upload") ? t("You cannot send files here.")
-      : knowsUploads(this.#store.client) ? "" : t("This server takes no files.");
+    const problem = this.#edited
+      ? t("An edit cannot add files.")
+      : !this.#store.mayHere("upload")
+        ? t("You cannot send files here.")
+        : knowsUploads(this.#store.client)
+          ? ""
+          : t("This server takes no files.");
     this.problem.textContent = problem;
     return !problem;
   }
 
   #addFiles(files) {
     const isHidden = this.element.offsetParent === null; // by `blockedBar`
-    if (isHidden || !this.#checkUploads())
-      return;
+    if (isHidden || !this.#checkUploads()) return;
     this.#store.attempt(() => this.#tray.add(files));
     this.input.focus();
   }
 
   #returnToDraft(draftKey, text) {
     const draft = this.#store.drafts.get(draftKey);
-    this.#store.drafts.keep(
-      draftKey, { ...draft, text: [text, draft.text].filter(Boolean).join("\n") });
-    if (draftKey === this.#draftKey)
-      this.#load();
+    this.#store.drafts.keep(draftKey, { ...draft, text: [text, draft.text].filter(Boolean).join("\n") });
+    if (draftKey === this.#draftKey) this.#load();
   }
 
   /** Opens a conversation, or a thread of it. Each has a draft of its own. */
   open(conv, thread) {
     const draftKey = thread ? `${conv}/${thread}` : conv;
-    this.attachButton.hidden = !knowsUploads(this.#store.client)
-      || !this.#store.mayHere("upload");
-    this.pollButton.hidden = Boolean(thread) || !this.#store.client.knows("msg.act")
-      || !this.#store.mayHere("custom");
-    if (draftKey === this.#draftKey)
-      return this.#drawReply();
+    this.attachButton.hidden = !knowsUploads(this.#store.client) || !this.#store.mayHere("upload");
+    this.pollButton.hidden = Boolean(thread) || !this.#store.client.knows("msg.act") || !this.#store.mayHere("custom");
+    if (draftKey === this.#draftKey) return this.#drawReply();
     // The first conversation may load while the user types a search.
     const isTypingElsewhere = this.#conv === null && document.activeElement?.matches("input");
     this.#stopTyping();
@@ -175,8 +222,7 @@ export class Composer {
     this.#tray.open(conv, draftKey);
     this.#load();
     // In a frame, this would take the focus from the page around it.
-    if (matchMedia("(hover: hover)").matches && parent === window && !isTypingElsewhere)
-      this.input.focus();
+    if (matchMedia("(hover: hover)").matches && parent === window && !isTypingElsewhere) this.input.focus();
   }
 
   close() {
@@ -187,8 +233,7 @@ export class Composer {
 
   /** Another tab has changed a draft. Ignored while the user writes here. */
   redrawDraft(draftKey) {
-    if (draftKey === this.#draftKey && !(document.hasFocus() && this.#hasTyped))
-      this.#load();
+    if (draftKey === this.#draftKey && !(document.hasFocus() && this.#hasTyped)) this.#load();
   }
 
   #load() {
@@ -205,21 +250,17 @@ export class Composer {
     this.#below = text;
     this.#edited = edited?.message ?? null;
     this.editBar.hidden = !edited;
-    this.editedText.textContent = edited
-      ? this.#store.summaryOf(edited.message) : "";
+    this.editedText.textContent = edited ? this.#store.summaryOf(edited.message) : "";
     this.input.value = edited?.text ?? text;
     this.#drawReply();
     this.#fit();
   }
 
   #drawReply() {
-    this.toRoomRow.hidden = !this.#thread || this.#edited !== null
-      || !this.#store.client.knows("mark.thread");
+    this.toRoomRow.hidden = !this.#thread || this.#edited !== null || !this.#store.client.knows("mark.thread");
     // The composer keeps its conversation after the user has closed it.
-    this.replyBar.hidden = !this.#replyTo || this.#edited !== null
-      || this.#store.current?.conv !== this.#conv;
-    if (this.replyBar.hidden)
-      return;
+    this.replyBar.hidden = !this.#replyTo || this.#edited !== null || this.#store.current?.conv !== this.#conv;
+    if (this.replyBar.hidden) return;
     const { name, text } = quoteOf(this.#replyTo, this.#store);
     this.replyName.textContent = name;
     this.replyText.textContent = text;
@@ -244,8 +285,7 @@ export class Composer {
   /** Starts to edit a message. The draft of a new one comes back afterwards. */
   edit({ conv, seq, id, body, files }) {
     const message = { conv, seq, id, body, files };
-    this.#show(this.#edited ? this.#below : this.input.value,
-               { message, text: textOf(message) });
+    this.#show(this.#edited ? this.#below : this.input.value, { message, text: textOf(message) });
     this.#keep();
     this.input.focus();
   }
@@ -261,8 +301,7 @@ export class Composer {
     const begun = this.#edited ? this.#below : this.input.value;
     this.#replyTo = entry.reply_to ?? this.#replyTo;
     this.#show([textOf(entry), begun].filter(Boolean).join("\n"));
-    if (entry.files)
-      this.#addFiles(entry.files);
+    if (entry.files) this.#addFiles(entry.files);
     this.#keep();
     this.input.focus();
   }
@@ -270,39 +309,32 @@ export class Composer {
   #editLast() {
     const { current, reading } = this.#store;
     const { lines } = this.#thread ? reading.replies : current.log;
-    const last = lines.findLast(line => isMessage(line) && this.#store.mayEdit(line)
-      && (this.#thread || !line.thread_only));
-    if (last)
-      this.edit(last);
+    const last = lines.findLast(
+      line => isMessage(line) && this.#store.mayEdit(line) && (this.#thread || !line.thread_only),
+    );
+    if (last) this.edit(last);
     return last !== undefined;
   }
 
   #onKey(event) {
     // A key that an input method uses is not a command for this page.
-    if (isComposing(event) || this.#suggestions.onKey(event))
-      return;
+    if (isComposing(event) || this.#suggestions.onKey(event)) return;
     if (event.key === "Escape") {
       event.preventDefault();
       this.#cancel();
-    } else if (event.key === "ArrowUp" && !this.input.value
-               && this.#editLast()) {
+    } else if (event.key === "ArrowUp" && !this.input.value && this.#editLast()) {
       event.preventDefault();
     }
-    const sends = !event.shiftKey && !event.altKey
-      && (!isTouchScreen() || event.ctrlKey || event.metaKey);
-    if (event.key !== "Enter" || !sends)
-      return;
+    const sends = !event.shiftKey && !event.altKey && (!isTouchScreen() || event.ctrlKey || event.metaKey);
+    if (event.key !== "Enter" || !sends) return;
     event.preventDefault();
     this.#send();
   }
 
   #cancel() {
-    if (this.#edited)
-      this.#endEdit();
-    else if (this.#replyTo)
-      this.reply(null);
-    else
-      this.#onLeave();
+    if (this.#edited) this.#endEdit();
+    else if (this.#replyTo) this.reply(null);
+    else this.#onLeave();
   }
 
   #onInput() {
@@ -310,42 +342,37 @@ export class Composer {
     this.#fit();
     this.#keep();
     this.#suggestions.update({ mayReplace: true });
-    if (this.#edited || !this.input.value.trim())
-      return this.#stopTyping();
+    if (this.#edited || !this.input.value.trim()) return this.#stopTyping();
     clearTimeout(this.#pauseTimer);
     this.#pauseTimer = setTimeout(() => this.#stopTyping(), TYPING_PAUSE_MS);
-    if (performance.now() - this.#toldAt < TYPING_EVERY_MS)
-      return;
+    if (performance.now() - this.#toldAt < TYPING_EVERY_MS) return;
     this.#toldAt = performance.now();
     this.#store.client.typing(this.#conv, true);
   }
 
   #stopTyping() {
     clearTimeout(this.#pauseTimer);
-    if (this.#toldAt === -Infinity)
-      return;
+    if (this.#toldAt === -Infinity) return;
     this.#toldAt = -Infinity;
     this.#store.client.typing(this.#conv, false);
   }
 
   #send() {
     const text = this.input.value.trim();
-    if (this.sendButton.disabled)
-      return;
-    if (this.#edited)
-      return this.#saveEdit(text);
+    if (this.sendButton.disabled) return;
+    if (this.#edited) return this.#saveEdit(text);
     if (this.#written.isFull) {
-      this.problem.textContent = t("Too many messages are waiting to be sent. "
-        + "Please wait for the connection.");
+      this.problem.textContent = t("Too many messages are waiting to be sent. " + "Please wait for the connection.");
       return;
     }
     this.#stopTyping();
     this.#suggestions.close();
     // Send before the draft is deleted, so that an error does not lose the text.
     const sender = this.#tray.hasFiles ? this.#tray : this.#store;
-    sender.send(text, this.#replyTo ?? this.#findThreadMessage(),
-                { thread_only: !this.toRoomRow.hidden && !this.toRoom.checked,
-                  link_preview: this.cardBar.takeCard?.() });
+    sender.send(text, this.#replyTo ?? this.#findThreadMessage(), {
+      thread_only: !this.toRoomRow.hidden && !this.toRoom.checked,
+      link_preview: this.cardBar.takeCard?.(),
+    });
     this.toRoom.checked = false;
     this.#replyTo = undefined;
     this.#show("");
@@ -357,8 +384,7 @@ export class Composer {
    * have expired. */
   #findThreadMessage() {
     const { current, reading } = this.#store;
-    return this.#thread < current.log.firstSeq ? reading.replies.lines.at(-1)?.seq
-      : this.#thread;
+    return this.#thread < current.log.firstSeq ? reading.replies.lines.at(-1)?.seq : this.#thread;
   }
 
   async #saveEdit(text) {
@@ -366,18 +392,14 @@ export class Composer {
     const key = this.#draftKey;
     const edited = { message, text };
     this.#endEdit();
-    if (text === textOf(message))
-      return;
+    if (text === textOf(message)) return;
     // Keep the edit until the node has it: no reload and no error may lose it.
-    this.#store.drafts.keep(key, { text: this.input.value, edited,
-                                   replyTo: this.#replyTo });
+    this.#store.drafts.keep(key, { text: this.input.value, edited, replyTo: this.#replyTo });
     const done = await this.#store.edit(message, text);
     const { edited: kept, ...draft } = this.#store.drafts.get(key);
-    if (kept && kept.message.seq !== message.seq)
-      return; // another edit has begun
+    if (kept && kept.message.seq !== message.seq) return; // another edit has begun
     this.#store.drafts.keep(key, { ...draft, ...(!done && { edited }) });
-    if (key === this.#draftKey && (!done || this.#edited))
-      this.#load();
+    if (key === this.#draftKey && (!done || this.#edited)) this.#load();
   }
 
   /** Fits the box, the button and the card of a link to the text. */
@@ -390,22 +412,22 @@ export class Composer {
     input.style.height = `${input.scrollHeight}px`;
     box.style.minHeight = "";
     const excess = this.#excessBytes;
-    this.problem.textContent = excess > 0
-      ? tn("Too long by {count} byte.", "Too long by {count} bytes.", excess) : "";
+    this.problem.textContent = excess > 0 ? tn("Too long by {count} byte.", "Too long by {count} bytes.", excess) : "";
     this.#drawSendButton();
-    followDraft(this.cardBar, this.#store,
-                { conv: this.#conv, key: this.#draftKey, text: this.#edited ? "" : input.value });
+    followDraft(this.cardBar, this.#store, {
+      conv: this.#conv,
+      key: this.#draftKey,
+      text: this.#edited ? "" : input.value,
+    });
   }
 
   get #excessBytes() {
-    return new TextEncoder().encode(JSON.stringify(this.input.value)).length
-      - TEXT_BYTES_MAX;
+    return new TextEncoder().encode(JSON.stringify(this.input.value)).length - TEXT_BYTES_MAX;
   }
 
   #drawSendButton() {
     const hasFiles = this.#edited ? this.#edited.files : this.#tray.hasFiles;
     this.sendButton.ariaLabel = this.#edited ? t("Save") : t("Send");
-    this.sendButton.disabled = this.#excessBytes > 0
-      || !(hasFiles || this.input.value.trim());
+    this.sendButton.disabled = this.#excessBytes > 0 || !(hasFiles || this.input.value.trim());
   }
 }

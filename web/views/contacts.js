@@ -12,10 +12,8 @@ import { isUserId, nameRules, namesIn, withNames } from "../ui/names.js";
 import { WindowedList } from "../ui/windowed_list.js";
 
 function textOf(error, user) {
-  if (error.code === "user_not_found")
-    return t("Nobody here is called {name}.", { name: user });
-  if (error.code === "too_large")
-    return t("Your list of contacts is full.");
+  if (error.code === "user_not_found") return t("Nobody here is called {name}.", { name: user });
+  if (error.code === "too_large") return t("Your list of contacts is full.");
   return errorText(error);
 }
 
@@ -32,22 +30,30 @@ export class ContactsDialog {
     this.#search = new PeopleSearch(store, () => this.#draw());
     this.#build();
     store.on("change", () => this.#draw());
-    for (const name of ["ready", "heads"])
-      store.client.on(name, () => this.#dialog?.open && this.#load());
+    for (const name of ["ready", "heads"]) store.client.on(name, () => this.#dialog?.open && this.#load());
   }
 
   #build() {
     this.input = h("input", {
-      id: "add-contact", autocomplete: "off", spellcheck: "false",
-      autocapitalize: "none", placeholder: t("Name"),
+      id: "add-contact",
+      autocomplete: "off",
+      spellcheck: "false",
+      autocapitalize: "none",
+      placeholder: t("Name"),
       onInput: () => this.#draw(),
     });
-    this.form = h("form", { class: "field", onSubmit: event => {
-      event.preventDefault();
-      this.#addTyped();
-    } }, h("label", { for: "add-contact" }, t("Add a contact")),
-       h("div", { class: "input-row" }, this.input,
-         h("button", { type: "submit", class: "quiet" }, t("Add"))));
+    this.form = h(
+      "form",
+      {
+        class: "field",
+        onSubmit: event => {
+          event.preventDefault();
+          this.#addTyped();
+        },
+      },
+      h("label", { for: "add-contact" }, t("Add a contact")),
+      h("div", { class: "input-row" }, this.input, h("button", { type: "submit", class: "quiet" }, t("Add"))),
+    );
     this.suggestions = h("div", { class: "suggestions" });
     this.problem = h("p", { class: "problem", role: "alert" });
     this.list = h("ul", { class: "people", "aria-label": t("Contacts") });
@@ -60,8 +66,7 @@ export class ContactsDialog {
     this.input.value = "";
     this.problem.textContent = "";
     // The input gets no focus: a phone's keyboard would hide the list.
-    this.#dialog = showDialog(t("Contacts"), this.form, this.suggestions, this.problem,
-                              this.empty, this.list);
+    this.#dialog = showDialog(t("Contacts"), this.form, this.suggestions, this.problem, this.empty, this.list);
     this.#dialog.classList.add("contacts-dialog");
     this.#draw();
     this.#load();
@@ -84,8 +89,7 @@ export class ContactsDialog {
   }
 
   #add(user) {
-    return this.#attempt(
-      () => withNames([user], ([id]) => this.#store.contacts.add(id)), user);
+    return this.#attempt(() => withNames([user], ([id]) => this.#store.contacts.add(id)), user);
   }
 
   /** "Ann Lee" is one person, not two ids. But "ann" leads to her only if it
@@ -93,8 +97,7 @@ export class ContactsDialog {
   #findTyped() {
     const text = this.input.value.trim();
     const isName = !isUserId(text) || this.#search.isComplete;
-    const [best] = text && text !== this.#store.me && isName
-      ? this.#search.find(text) : [];
+    const [best] = text && text !== this.#store.me && isName ? this.#search.find(text) : [];
     return namesIn(best ?? text);
   }
 
@@ -104,9 +107,7 @@ export class ContactsDialog {
       this.problem.textContent = bad.length > 0 ? nameRules() : t("That is you.");
       return;
     }
-    for (const user of good)
-      if (!await this.#add(user))
-        return;
+    for (const user of good) if (!(await this.#add(user))) return;
     this.input.value = "";
     this.input.focus();
     this.#draw();
@@ -115,60 +116,73 @@ export class ContactsDialog {
   async #remove(user) {
     const { names } = this.#store.contacts;
     const next = names[names.indexOf(user) + 1];
-    const done = await this.#attempt(
-      () => this.#store.contacts.remove(user), user);
-    if (!done)
-      return;
+    const done = await this.#attempt(() => this.#store.contacts.remove(user), user);
+    if (!done) return;
     this.#draw();
     const row = this.list.knownRows.get(next)?.node;
     (row?.querySelector(".icon-button") ?? this.input).focus();
   }
 
   async #talk(user) {
-    if (!this.#store.may("start"))
-      return this.#store.showPerson(user);
+    if (!this.#store.may("start")) return this.#store.showPerson(user);
     await this.#attempt(async () => {
-      const one = await this.#store.client.create({ kind: "direct",
-                                                    members: [user] });
+      const one = await this.#store.client.create({ kind: "direct", members: [user] });
       this.#dialog.close();
       this.#onTalk(one);
     }, user);
   }
 
   #draw() {
-    if (!this.#dialog?.open)
-      return;
+    if (!this.#dialog?.open) return;
     const { contacts } = this.#store;
     this.rows.draw(contacts.names);
     this.empty.hidden = contacts.names.length > 0;
-    this.empty.textContent = !contacts.loaded ? t("Loading…")
-      : t("No contacts yet. Add people to see when they are online. Nobody is "
-        + "told about it.");
-    const others = this.#search.find(this.input.value,
-                                     { skip: user => contacts.has(user) });
-    reconcile(this.suggestions, others.map(user => this.#suggestionOf(user)));
+    this.empty.textContent = !contacts.loaded
+      ? t("Loading…")
+      : t("No contacts yet. Add people to see when they are online. Nobody is " + "told about it.");
+    const others = this.#search.find(this.input.value, { skip: user => contacts.has(user) });
+    reconcile(
+      this.suggestions,
+      others.map(user => this.#suggestionOf(user)),
+    );
   }
 
   #suggestionOf(user) {
     const name = this.#store.profiles.nameOf(user);
-    return { key: user, version: name, build: () => h("button", {
-      type: "button", class: "suggestion",
-      "aria-label": t("Add {name} to your contacts", { name }),
-      onClick: () => this.#add(user).then(() => this.input.select()),
-    }, personAvatar(user, this.#store, { size: "tiny" }), name) };
+    return {
+      key: user,
+      version: name,
+      build: () =>
+        h(
+          "button",
+          {
+            type: "button",
+            class: "suggestion",
+            "aria-label": t("Add {name} to your contacts", { name }),
+            onClick: () => this.#add(user).then(() => this.input.select()),
+          },
+          personAvatar(user, this.#store, { size: "tiny" }),
+          name,
+        ),
+    };
   }
 
   #rowOf(user) {
     const name = this.#store.profiles.nameOf(user);
     const presence = this.#store.presenceOf(user, { withLastSeen: true });
     const text = presenceText(presence, this.#store.client.nodeTime());
-    const build = () => h("li", { "data-user": user },
-      h("button", { type: "button", class: "talk",
-                    title: t("Talk to {name}", { name }), onClick: () => this.#talk(user),
-      }, personAvatar(user, this.#store, { status: presence?.status }),
-         h("span", { class: "person-text" },
-           h("strong", {}, name), h("span", {}, text))),
-      iconButton("close", t("Remove {name}", { name }), () => this.#remove(user)));
+    const build = () =>
+      h(
+        "li",
+        { "data-user": user },
+        h(
+          "button",
+          { type: "button", class: "talk", title: t("Talk to {name}", { name }), onClick: () => this.#talk(user) },
+          personAvatar(user, this.#store, { status: presence?.status }),
+          h("span", { class: "person-text" }, h("strong", {}, name), h("span", {}, text)),
+        ),
+        iconButton("close", t("Remove {name}", { name }), () => this.#remove(user)),
+      );
     return { key: user, build, version: `${name} ${presence?.status} ${text}` };
   }
 }

@@ -31,25 +31,25 @@ function codeBlock(children) {
     button.title = button.ariaLabel = label;
   };
   const button = iconButton("copy", t("Copy code"), async () => {
-    if (!await copyText(code.textContent))
-      return;
+    if (!(await copyText(code.textContent))) return;
     showState("check", t("Copied"));
     setTimeout(showState, COPIED_MS, "copy", t("Copy code"));
   });
-  return h("div", { class: "code-block", dir: "ltr" }, h("pre", {}, code),
-           button);
+  return h("div", { class: "code-block", dir: "ltr" }, h("pre", {}, code), button);
 }
 
 function build(node, buildMention) {
   const { text, user, tag, href } = node;
   if (!tag)
-    return MENTION_SCOPES.has(user) ? h("bdi", { class: "mention mine all" }, text)
-      : user ? buildMention(user, text) : pieces(text);
+    return MENTION_SCOPES.has(user)
+      ? h("bdi", { class: "mention mine all" }, text)
+      : user
+        ? buildMention(user, text)
+        : pieces(text);
   const children = node.children.flatMap(child => build(child, buildMention));
   switch (tag) {
     case "a": // the title shows where it leads, whatever its text claims
-      return h("a", { href, title: href, target: "_blank",
-                      rel: "noopener noreferrer nofollow" }, children);
+      return h("a", { href, title: href, target: "_blank", rel: "noopener noreferrer nofollow" }, children);
     case "pre":
       return codeBlock(children);
     case "heading": // a real one would become part of the page's outline
@@ -64,6 +64,5 @@ function build(node, buildMention) {
 /** Returns the nodes of a message's text. `buildMention(id, typed)` returns the
  * element of a mention. */
 export function formattedText(message, buildMention) {
-  return parseMessage(message)
-    .flatMap(node => build(node, buildMention));
+  return parseMessage(message).flatMap(node => build(node, buildMention));
 }

@@ -20,26 +20,34 @@ import { groupRetention } from "./group_retention.js";
 function describeReturn(group) {
   if (group.members === 1 && !group.conv.startsWith("a:"))
     return t("You are its last member, so the group will be closed.");
-  if (!group.open || !isJoinable(group))
-    return t("You can only come back if someone in the group invites you.");
-  if (group.mutedUntil)
-    return t("You can join again when your mute has ended.");
-  return group.readOnly === "off" ? t("You can join again at any time.")
+  if (!group.open || !isJoinable(group)) return t("You can only come back if someone in the group invites you.");
+  if (group.mutedUntil) return t("You can join again when your mute has ended.");
+  return group.readOnly === "off"
+    ? t("You can join again at any time.")
     : t("You can join again, but only once a day.");
 }
 
 /** A form for the group's field `attributes.id`. Returns {element, draw}. */
 function textForm(label, button, attributes, change) {
   const input = h("input", { ...attributes, autocomplete: "off", dir: "auto" });
-  const element = h("form", { onSubmit: event => {
-    event.preventDefault();
-    change({ [input.id]: input.value.trim() });
-  } }, field(label, input, "", h("div", { class: "input-row" }, input,
-    h("button", { type: "submit", class: "quiet" }, button))));
+  const element = h(
+    "form",
+    {
+      onSubmit: event => {
+        event.preventDefault();
+        change({ [input.id]: input.value.trim() });
+      },
+    },
+    field(
+      label,
+      input,
+      "",
+      h("div", { class: "input-row" }, input, h("button", { type: "submit", class: "quiet" }, button)),
+    ),
+  );
   function draw(group, mayChange) {
     element.hidden = !mayChange;
-    if (!element.matches(":focus-within"))
-      input.value = group[input.id];
+    if (!element.matches(":focus-within")) input.value = group[input.id];
   }
   return { element, draw };
 }
@@ -67,36 +75,56 @@ export class GroupDialog {
     this.topic = h("div", { class: "group-topic" });
     this.problem = problemLine();
     this.#buildFacts();
-    this.leaveButton = h("button", {
-      type: "button", class: "quiet danger leave", onClick: () => this.#leave(),
-    }, icon("logout"), t("Leave group"));
+    this.leaveButton = h(
+      "button",
+      {
+        type: "button",
+        class: "quiet danger leave",
+        onClick: () => this.#leave(),
+      },
+      icon("logout"),
+      t("Leave group"),
+    );
   }
 
   #buildFacts() {
     const change = fields => this.#change(fields);
     this.textForms = [
       textForm(t("Title"), t("Save title"), { id: "title", maxlength: 80 }, change),
-      textForm(t("Topic"), t("Save topic"), { id: "topic", maxlength: 250 }, change)];
+      textForm(t("Topic"), t("Save topic"), { id: "topic", maxlength: 250 }, change),
+    ];
     this.openBox = h("input", {
-      type: "checkbox", id: "group-open",
+      type: "checkbox",
+      id: "group-open",
       onChange: () => this.#chooseOpen(this.openBox.checked),
     });
     this.openText = h("span");
-    this.openRow = h("label", { class: "check-row", for: "group-open" },
-                     this.openBox, this.openText);
-    this.link = h("button", { type: "button", class: "quiet", onClick: () =>
-      showInvites(this.#store, this.#store.current),
-    }, icon("link"), t("Invite with a link"));
-    this.hooks = h("button", { type: "button", class: "quiet", onClick: () =>
-      showHooks(this.#store, this.#store.current),
-    }, t("Incoming hooks"));
+    this.openRow = h("label", { class: "check-row", for: "group-open" }, this.openBox, this.openText);
+    this.link = h(
+      "button",
+      { type: "button", class: "quiet", onClick: () => showInvites(this.#store, this.#store.current) },
+      icon("link"),
+      t("Invite with a link"),
+    );
+    this.hooks = h(
+      "button",
+      { type: "button", class: "quiet", onClick: () => showHooks(this.#store, this.#store.current) },
+      t("Incoming hooks"),
+    );
     this.retention = groupRetention(this.#store.client, change);
     this.policy = groupPolicy(this.#store.client, change);
     this.picture = h("div");
-    this.facts = h("div", { class: "facts" }, this.link, this.picture,
-                   this.textForms.map(({ element }) => element),
-                   this.openRow, this.policy.element,
-                   this.retention.element, this.hooks);
+    this.facts = h(
+      "div",
+      { class: "facts" },
+      this.link,
+      this.picture,
+      this.textForms.map(({ element }) => element),
+      this.openRow,
+      this.policy.element,
+      this.retention.element,
+      this.hooks,
+    );
   }
 
   open() {
@@ -104,35 +132,52 @@ export class GroupDialog {
     this.#conv = one.conv;
     this.#choice = null;
     this.#members = new GroupMembers(this.#store);
-    this.picture.replaceChildren(avatarField(this.#store, {
-      conv: one.conv, face: avatarOf(one, this.#store), findId: () => one.avatar,
-      save: avatar => this.#store.client.update(one.conv, { avatar }) }));
+    this.picture.replaceChildren(
+      avatarField(this.#store, {
+        conv: one.conv,
+        face: avatarOf(one, this.#store),
+        findId: () => one.avatar,
+        save: avatar => this.#store.client.update(one.conv, { avatar }),
+      }),
+    );
     this.problem.element.textContent = "";
     this.heading.textContent = nameOf(one);
-    this.#dialog = showDialog(this.heading, this.topic, this.#members.element,
-      this.facts, this.problem.element, this.leaveButton);
+    this.#dialog = showDialog(
+      this.heading,
+      this.topic,
+      this.#members.element,
+      this.facts,
+      this.problem.element,
+      this.leaveButton,
+    );
     this.#dialog.classList.add("group-dialog");
     this.#draw();
   }
 
   #draw() {
-    if (!this.#dialog?.open)
-      return;
+    if (!this.#dialog?.open) return;
     const one = this.#store.current;
-    if (!one || one.conv !== this.#conv)
-      return this.#dialog.close();
+    if (!one || one.conv !== this.#conv) return this.#dialog.close();
     const mayChange = actingRole(one, this.#store.client) !== "member" && !one.mutedUntil;
     this.heading.textContent = nameOf(one);
     this.picture.hidden = !mayChange;
     this.textForms.forEach(form => form.draw(one, mayChange));
-    reconcile(this.topic, one.topic ? [{ key: one.topic, version: "", build: () =>
-      h("div", { dir: "auto" }, formattedText({ body: { text: one.topic } })) }] : []);
+    reconcile(
+      this.topic,
+      one.topic
+        ? [
+            {
+              key: one.topic,
+              version: "",
+              build: () => h("div", { dir: "auto" }, formattedText({ body: { text: one.topic } })),
+            },
+          ]
+        : [],
+    );
     this.openRow.hidden = !mayChange || !(one.open || this.#store.mayHere("invite"));
-    if (this.#choice?.seq <= one.log.seen)
-      this.#choice = null;
+    if (this.#choice?.seq <= one.log.seen) this.#choice = null;
     this.openBox.checked = this.#choice?.open ?? one.open;
-    this.openText.textContent = isJoinable(one) ? openText(this.#store.client)
-      : t("Every member can add people");
+    this.openText.textContent = isJoinable(one) ? openText(this.#store.client) : t("Every member can add people");
     this.retention.draw(one);
     this.policy.draw(one);
     this.link.hidden = !mayInviteTo(one, this.#store.client);
@@ -153,7 +198,8 @@ export class GroupDialog {
       const entry = await this.#store.client.update(this.#conv, { open });
       choice.seq = entry.seq ?? 0; // no seq: nothing has changed
     });
-    if (choice.seq === Infinity) // it has failed
+    if (choice.seq === Infinity)
+      // it has failed
       choice.seq = 0;
     this.#draw();
   }
@@ -161,12 +207,12 @@ export class GroupDialog {
   async #leave() {
     const one = this.#store.current;
     const wanted = await ask({
-      title: t("Leave “{name}”?", { name: nameOf(one) }), button: t("Leave"),
-      text: describeReturn(one)
-        + (one.history === "joined" ? ` ${t("You will not see the earlier messages again.")}` : ""),
+      title: t("Leave “{name}”?", { name: nameOf(one) }),
+      button: t("Leave"),
+      text:
+        describeReturn(one) + (one.history === "joined" ? ` ${t("You will not see the earlier messages again.")}` : ""),
     });
-    if (!wanted)
-      return;
+    if (!wanted) return;
     await this.problem.attempt(async () => {
       await this.#store.leave(one.conv).catch(explainConflict);
       this.#dialog.close();

@@ -17,8 +17,7 @@ const TYPING_PAUSE_MS = 150;
 
 /** Says in the page's words why the last owner cannot go. */
 export function explainConflict(error) {
-  throw error.code === "conflict"
-    ? new Error(t("A group needs an owner. First make somebody else an owner.")) : error;
+  throw error.code === "conflict" ? new Error(t("A group needs an owner. First make somebody else an owner.")) : error;
 }
 
 export class GroupMembers {
@@ -34,32 +33,50 @@ export class GroupMembers {
   #problem = problemLine();
   #count = h("h3", { class: "people-count" });
   #status = h("p", { class: "hint", role: "status" });
-  #filter = h("input", { type: "search", maxlength: 64, autocomplete: "off", dir: "auto",
-                         placeholder: t("Search members"), "aria-label": t("Search members"),
-                         onInput: () => this.draw() });
-  #more = textButton(t("Show more"),
-    () => this.#problem.attempt(() => this.#store.loadMoreMembers(this.#group.conv)));
+  #filter = h("input", {
+    type: "search",
+    maxlength: 64,
+    autocomplete: "off",
+    dir: "auto",
+    placeholder: t("Search members"),
+    "aria-label": t("Search members"),
+    onInput: () => this.draw(),
+  });
+  #more = textButton(t("Show more"), () => this.#problem.attempt(() => this.#store.loadMoreMembers(this.#group.conv)));
 
   /** `onChanged()`: the user has changed the members. */
   constructor(store, onChanged = () => {}) {
     this.#store = store;
     this.#onChanged = onChanged;
     this.#picker = new PeoplePicker(store, {
-      id: "add-people", label: t("Add people"),
+      id: "add-people",
+      label: t("Add people"),
       button: h("button", { type: "submit", class: "quiet" }, t("Add")),
       skip: user => store.membersOf(this.#group.conv)?.has(user),
     });
-    this.#addForm = h("form", { onSubmit: event => {
-      event.preventDefault();
-      this.#add();
-    } }, this.#picker.element);
+    this.#addForm = h(
+      "form",
+      {
+        onSubmit: event => {
+          event.preventDefault();
+          this.#add();
+        },
+      },
+      this.#picker.element,
+    );
     const list = h("ul", { class: "people", "aria-label": t("Members") });
-    this.#rows = new WindowedList(list, { keyOf: ([user]) => user,
-                                          rowOf: ([user, member]) => this.#rowOf(user, member) });
-    this.element = h("div", { class: "group-members" },
+    this.#rows = new WindowedList(list, {
+      keyOf: ([user]) => user,
+      rowOf: ([user, member]) => this.#rowOf(user, member),
+    });
+    this.element = h(
+      "div",
+      { class: "group-members" },
       h("div", { class: "field members-head" }, this.#count, this.#filter),
       h("div", { class: "members-scroller" }, list, this.#status, this.#more),
-      this.#addForm, this.#problem.element);
+      this.#addForm,
+      this.#problem.element,
+    );
   }
 
   /** `group`: a conversation, or for an admin a row of `group.list`. */
@@ -73,30 +90,38 @@ export class GroupMembers {
     // Only members may search at the node.
     const asksNode = text !== "" && isPartial && store.client.conversations.has(group.conv);
     const { users, more } = asksNode ? this.#searchSoon(text, members) : { users: [] };
-    const shown = [...members ?? []].filter(([user]) => !text || users?.includes(user)
-      || foldName(`${store.profiles.bareNameOf(user)} ${user}`).includes(wanted));
+    const shown = [...(members ?? [])].filter(
+      ([user]) =>
+        !text || users?.includes(user) || foldName(`${store.profiles.bareNameOf(user)} ${user}`).includes(wanted),
+    );
     this.#rows.draw(shown);
     this.#count.textContent = membersText(group.members);
     this.#more.hidden = !isPartial || asksNode;
-    const status = more ? t("Type more letters to find the others.")
-      : text && users && shown.length === 0 && this.#more.hidden ? t("No members found.") : "";
-    if (this.#status.textContent !== status) // a screen reader would repeat it
+    const status = more
+      ? t("Type more letters to find the others.")
+      : text && users && shown.length === 0 && this.#more.hidden
+        ? t("No members found.")
+        : "";
+    if (this.#status.textContent !== status)
+      // a screen reader would repeat it
       this.#status.textContent = status;
-    this.#addForm.hidden = (actingRole(group, store.client) === "member" && !group.open)
-      || !store.mayHere("invite");
+    this.#addForm.hidden = (actingRole(group, store.client) === "member" && !group.open) || !store.mayHere("invite");
     this.#picker.draw();
   }
 
   /** Also asks again if the list of `members` has begun anew. */
   #searchSoon(text, members) {
-    if (text === this.#query.text && members === this.#query.members)
-      return this.#query;
-    const query = this.#query = { text, members };
+    if (text === this.#query.text && members === this.#query.members) return this.#query;
+    const query = (this.#query = { text, members });
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#problem.attempt(async () => {
-      Object.assign(query, await this.#store.findMembers(this.#group.conv, text));
-      this.draw();
-    }), TYPING_PAUSE_MS);
+    this.#timer = setTimeout(
+      () =>
+        this.#problem.attempt(async () => {
+          Object.assign(query, await this.#store.findMembers(this.#group.conv, text));
+          this.draw();
+        }),
+      TYPING_PAUSE_MS,
+    );
     return query;
   }
 
@@ -105,27 +130,29 @@ export class GroupMembers {
   }
 
   #add() {
-    if (!this.#picker.takeTyped() || this.#picker.isEmpty)
-      return;
+    if (!this.#picker.takeTyped() || this.#picker.isEmpty) return;
     this.#change(async () => {
-      await withNames(this.#picker.users,
-                      names => this.#store.client.addMembers(this.#group.conv, names));
+      await withNames(this.#picker.users, names => this.#store.client.addMembers(this.#group.conv, names));
       this.#picker.clear();
     });
   }
 
   #rolePicker(user, role) {
     const { client, profiles } = this.#store;
-    const give = () => client.setRole(this.#group.conv, [user], select.value).catch(error => {
-      select.value = role;
-      throw error;
-    });
-    const select = h("select", {
-      class: "role-picker", "aria-label": t("Role of {name}",
-                                            { name: profiles.nameOf(user) }),
-      onChange: () => this.#change(give),
-    }, Object.entries(roles()).map(([value, name]) =>
-      h("option", { value, selected: value === role }, name)));
+    const give = () =>
+      client.setRole(this.#group.conv, [user], select.value).catch(error => {
+        select.value = role;
+        throw error;
+      });
+    const select = h(
+      "select",
+      {
+        class: "role-picker",
+        "aria-label": t("Role of {name}", { name: profiles.nameOf(user) }),
+        onChange: () => this.#change(give),
+      },
+      Object.entries(roles()).map(([value, name]) => h("option", { value, selected: value === role }, name)),
+    );
     return select;
   }
 
@@ -138,22 +165,32 @@ export class GroupMembers {
     const presence = store.presenceOf(user, { withLastSeen: true });
     const status = presence?.status;
     const isMuted = mutedUntil > client.nodeTime();
-    const text = isMuted ? t("Muted until {time}", { time: shortTimeOf(mutedUntil) })
+    const text = isMuted
+      ? t("Muted until {time}", { time: shortTimeOf(mutedUntil) })
       : presenceText(presence, client.nodeTime());
     const governs = !own && outranks(this.#group, client, role);
     const givesRoles = outranks(this.#group, client, "owner");
     const mute = until => this.#change(() => client.mute(conv, user, until));
-    const build = () => h("li", { "data-user": user },
-      h("button", { type: "button", class: "talk", onClick: () => store.showPerson(user) },
-        personAvatar(user, store, { status }),
-        h("span", { class: "person-text" },
-          h("strong", {}, own ? t("{name} (you)", { name: profiles.bareNameOf(user) }) : name),
-          h("span", {}, text))),
-      givesRoles ? this.#rolePicker(user, role)
-        : role !== "member" && h("span", { class: "role" }, roles()[role]),
-      governs && client.knows("conv.mute") && muteButton(client, { name, isMuted, mute }),
-      governs && iconButton("close", t("Remove {name}", { name }),
-        () => this.#change(() => removeMember(store, conv, user))));
+    const build = () =>
+      h(
+        "li",
+        { "data-user": user },
+        h(
+          "button",
+          { type: "button", class: "talk", onClick: () => store.showPerson(user) },
+          personAvatar(user, store, { status }),
+          h(
+            "span",
+            { class: "person-text" },
+            h("strong", {}, own ? t("{name} (you)", { name: profiles.bareNameOf(user) }) : name),
+            h("span", {}, text),
+          ),
+        ),
+        givesRoles ? this.#rolePicker(user, role) : role !== "member" && h("span", { class: "role" }, roles()[role]),
+        governs && client.knows("conv.mute") && muteButton(client, { name, isMuted, mute }),
+        governs &&
+          iconButton("close", t("Remove {name}", { name }), () => this.#change(() => removeMember(store, conv, user))),
+      );
     return { build, version: [name, role, governs, givesRoles, status, text].join("\n") };
   }
 }

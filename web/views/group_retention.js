@@ -18,11 +18,14 @@ export function groupRetention(client, change) {
   async function choose(seconds) {
     select.value = shownS; // until the node tells of the change
     const isShorter = seconds > 0 && seconds < (shownS || Infinity);
-    if (!isShorter || await ask({
-      title: t("Remove messages after {duration}?",
-               { duration: durationText(seconds) }), button: t("Remove"),
-      text: t("Older messages and their files go at once, for everyone and for good."),
-    }))
+    if (
+      !isShorter ||
+      (await ask({
+        title: t("Remove messages after {duration}?", { duration: durationText(seconds) }),
+        button: t("Remove"),
+        text: t("Older messages and their files go at once, for everyone and for good."),
+      }))
+    )
       await change({ keep_messages_s: seconds });
   }
 
@@ -30,15 +33,16 @@ export function groupRetention(client, change) {
     const serverS = client.hello.keep_messages_s;
     const isAllowed = seconds => seconds < (serverS ?? Infinity);
     const ownS = isAllowed(keepMessagesS) ? keepMessagesS : 0;
-    select.disabled = actingRole({ role }, client) === "member" || mutedUntil > 0
-      || !(rights ?? client.rights).includes("delete");
+    select.disabled =
+      actingRole({ role }, client) === "member" || mutedUntil > 0 || !(rights ?? client.rights).includes("delete");
     element.hidden = select.disabled && !ownS && !serverS;
-    if (ownS === shownS)
-      return;
-    const textOf = seconds => seconds ? t("For {duration}",
-                                          { duration: durationText(seconds) }) : t("Forever");
-    select.replaceChildren(...[...new Set([0, ...CHOICES_S, ownS])].filter(isAllowed)
-      .map(seconds => h("option", { value: `${seconds}` }, textOf(seconds || serverS))));
+    if (ownS === shownS) return;
+    const textOf = seconds => (seconds ? t("For {duration}", { duration: durationText(seconds) }) : t("Forever"));
+    select.replaceChildren(
+      ...[...new Set([0, ...CHOICES_S, ownS])]
+        .filter(isAllowed)
+        .map(seconds => h("option", { value: `${seconds}` }, textOf(seconds || serverS))),
+    );
     select.value = shownS = ownS;
   }
 

@@ -9,49 +9,79 @@ import { actionForm } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
 const welcomeTexts = () => [t("Welcome back"), t("Log in to continue your conversations.")];
-const setupHint = () => t("Is this your new server? Open the setup link that it "
-  + "printed when it started, or run “caucus admin setup-link”.");
+const setupHint = () =>
+  t(
+    "Is this your new server? Open the setup link that it " +
+      "printed when it started, or run “caucus admin setup-link”.",
+  );
 /** The heading of the other tab, by who may register. */
 const registrationTexts = () => ({
   open: [t("Create your account"), t("Others find you by your name.")],
-  invite: [t("Create your account"),
-           t("You need an activation link from whoever runs this server.")],
-  closed: [t("No new accounts"), t("Nobody can register here. Ask whoever runs this "
-    + "server for an account.")],
+  invite: [t("Create your account"), t("You need an activation link from whoever runs this server.")],
+  closed: [t("No new accounts"), t("Nobody can register here. Ask whoever runs this " + "server for an account.")],
 });
 
 /** Each tab is {label, head, form}. */
 function plainTabs({ server: { registration, oidc }, activation, ...options }) {
   const isClosed = registration === "closed";
-  const login = { label: t("Log in"), head: heading(...welcomeTexts()),
-                  form: loginForm({ ...options, button: t("Log in") }) };
-  if (isClosed && oidc)
-    return [login];
-  return [login, {
-    label: t("Register"), head: heading(...registrationTexts()[registration]),
-    form: isClosed ? "" : registerForm({
-      ...options, button: t("Create account"),
-      activation: activation || (registration === "invite" ? "" : undefined) }),
-  }];
+  const login = {
+    label: t("Log in"),
+    head: heading(...welcomeTexts()),
+    form: loginForm({ ...options, button: t("Log in") }),
+  };
+  if (isClosed && oidc) return [login];
+  return [
+    login,
+    {
+      label: t("Register"),
+      head: heading(...registrationTexts()[registration]),
+      form: isClosed
+        ? ""
+        : registerForm({
+            ...options,
+            button: t("Create account"),
+            activation: activation || (registration === "invite" ? "" : undefined),
+          }),
+    },
+  ];
 }
 
 function inviteTabs({ server, invite, onSession }) {
-  const head = inviteHeading(invite, invite.may_register || server.oidc ? ""
-    : t("This link is for people who have an account here."));
-  const login = { label: t("Log in"), head,
-                  form: loginForm({ onSession, button: invite.isForGroup ? t("Log in and join") : t("Log in") }) };
-  return !invite.may_register ? [login] : [login, {
-    label: t("Register"), head,
-    form: registerForm({ onSession,
-                         button: invite.isForGroup ? t("Create account and join") : t("Create account"),
-                         link: { invite: invite.code } }),
-  }];
+  const head = inviteHeading(
+    invite,
+    invite.may_register || server.oidc ? "" : t("This link is for people who have an account here."),
+  );
+  const login = {
+    label: t("Log in"),
+    head,
+    form: loginForm({ onSession, button: invite.isForGroup ? t("Log in and join") : t("Log in") }),
+  };
+  return !invite.may_register
+    ? [login]
+    : [
+        login,
+        {
+          label: t("Register"),
+          head,
+          form: registerForm({
+            onSession,
+            button: invite.isForGroup ? t("Create account and join") : t("Create account"),
+            link: { invite: invite.code },
+          }),
+        },
+      ];
 }
 
 function signOnButton({ label }, notice) {
-  return [actionForm({ button: t("Continue with {name}", { name: label }), style: "secondary",
-                       action: goToProvider, notice }),
-          h("p", { class: "login-or" }, t("or"))];
+  return [
+    actionForm({
+      button: t("Continue with {name}", { name: label }),
+      style: "secondary",
+      action: goToProvider,
+      notice,
+    }),
+    h("p", { class: "login-or" }, t("or")),
+  ];
 }
 
 /** `server`: {registration, setup, oidc}. `onSession(session, conv)`: the user has
@@ -62,20 +92,31 @@ export function loginView(options) {
   const tabs = invite ? inviteTabs(options) : plainTabs(options);
   const head = h("div");
   const panel = h("div");
-  const buttons = tabs.map(tab => h("button", {
-    type: "button", role: "tab", onClick: () => select(tab) }, tab.label));
+  const buttons = tabs.map(tab =>
+    h(
+      "button",
+      {
+        type: "button",
+        role: "tab",
+        onClick: () => select(tab),
+      },
+      tab.label,
+    ),
+  );
 
   function select(tab) {
     head.replaceChildren(...tab.head);
     panel.replaceChildren(tab.form);
-    for (const [index, button] of buttons.entries())
-      button.setAttribute("aria-selected", String(tabs[index] === tab));
+    for (const [index, button] of buttons.entries()) button.setAttribute("aria-selected", String(tabs[index] === tab));
   }
 
   select(tabs.at(invite || activation ? -1 : 0));
   return serverCard(
-    server, head, server.oidc && signOnButton(server.oidc, signOnProblem),
+    server,
+    head,
+    server.oidc && signOnButton(server.oidc, signOnProblem),
     tabs.length > 1 && h("div", { class: "segments", role: "tablist" }, buttons),
-    panel, server.setup && !server.oidc && !invite && !activation
-      && h("p", { class: "hint setup-hint" }, setupHint()));
+    panel,
+    server.setup && !server.oidc && !invite && !activation && h("p", { class: "hint setup-hint" }, setupHint()),
+  );
 }

@@ -12,8 +12,14 @@ import { openMenu } from "../ui/menu.js";
 import { menuItemsOf } from "./message_menu.js";
 
 /** The reactions on offer, with names for screen readers. */
-const paletteEmoji = () => [["👍", t("Thumbs up")], ["❤️", t("Heart")], ["😂", t("Laughing")],
-                            ["🎉", t("Party")], ["😮", t("Surprised")], ["😢", t("Sad")]];
+const paletteEmoji = () => [
+  ["👍", t("Thumbs up")],
+  ["❤️", t("Heart")],
+  ["😂", t("Laughing")],
+  ["🎉", t("Party")],
+  ["😮", t("Surprised")],
+  ["😢", t("Sad")],
+];
 const GAP = 6;
 
 export class MessageActions {
@@ -31,32 +37,50 @@ export class MessageActions {
   }
 
   #build() {
-    this.react = iconButton("smile", t("React"), () => this.openPalette(),
-                            { "aria-haspopup": "true" });
-    this.reply = iconButton("reply", t("Reply"), () =>
-      this.#composer.reply(this.#message));
+    this.react = iconButton("smile", t("React"), () => this.openPalette(), { "aria-haspopup": "true" });
+    this.reply = iconButton("reply", t("Reply"), () => this.#composer.reply(this.#message));
     this.edit = iconButton("edit", t("Edit"), () => this.#edit());
-    this.pin = iconButton("pin", t("Pin"), () =>
-      this.#store.togglePin(this.#message));
+    this.pin = iconButton("pin", t("Pin"), () => this.#store.togglePin(this.#message));
     this.erase = iconButton("trash", t("Delete"), () => this.#delete());
-    this.more = iconButton("more", t("More"), () => openMenu(
-      this.more, t("More"), menuItemsOf(this.#message, this.#store, this.more)),
-                           { "aria-haspopup": "menu" });
-    this.element = arrowKeys(h("div", {
-      class: "message-actions", role: "toolbar", hidden: true,
-      "aria-label": t("Message actions"),
-      onKeydown: event => {
-        if (event.key === "Escape")
-          this.#node?.focus();
-      },
-    }, this.react, this.reply, this.edit, this.pin, this.erase, this.more));
-    this.palette = arrowKeys(h("div", {
-      class: "palette", popover: "auto", role: "toolbar",
-      "aria-label": t("Reactions"),
-    }));
+    this.more = iconButton(
+      "more",
+      t("More"),
+      () => openMenu(this.more, t("More"), menuItemsOf(this.#message, this.#store, this.more)),
+      { "aria-haspopup": "menu" },
+    );
+    this.element = arrowKeys(
+      h(
+        "div",
+        {
+          class: "message-actions",
+          role: "toolbar",
+          hidden: true,
+          "aria-label": t("Message actions"),
+          onKeydown: event => {
+            if (event.key === "Escape") this.#node?.focus();
+          },
+        },
+        this.react,
+        this.reply,
+        this.edit,
+        this.pin,
+        this.erase,
+        this.more,
+      ),
+    );
+    this.palette = arrowKeys(
+      h("div", {
+        class: "palette",
+        popover: "auto",
+        role: "toolbar",
+        "aria-label": t("Reactions"),
+      }),
+    );
     this.moreEmoji = iconButton("more", t("More emoji"));
     this.picker = new EmojiPicker(this.moreEmoji, {
-      anchor: this.palette, onPick: emoji => this.#toggleReaction(emoji) });
+      anchor: this.palette,
+      onPick: emoji => this.#toggleReaction(emoji),
+    });
   }
 
   /** Shows the buttons beside the message of a node; null hides them. */
@@ -65,19 +89,16 @@ export class MessageActions {
     this.#node = usable ? node : null;
     this.#message = usable ? message : null;
     this.element.hidden = !usable;
-    if (!usable)
-      return;
+    if (!usable) return;
     const own = message.from === this.#store.me;
     const { kind, role } = this.#store.current;
     this.react.hidden = !this.#store.mayHere("react");
-    this.reply.hidden = !this.#store.client.knows("msg.get")
-      || !this.#store.mayHere("send");
+    this.reply.hidden = !this.#store.client.knows("msg.get") || !this.#store.mayHere("send");
     this.edit.hidden = !this.#store.mayEdit(message);
     this.pin.hidden = !this.#store.mayPin;
     this.pin.title = this.#store.pins.has(message.seq) ? t("Unpin") : t("Pin");
     this.pin.ariaLabel = this.pin.title;
-    this.erase.hidden = !this.#store.mayHere("delete")
-      || !(own || (kind === "group" && role !== "member"));
+    this.erase.hidden = !this.#store.mayHere("delete") || !(own || (kind === "group" && role !== "member"));
     this.#position();
   }
 
@@ -87,9 +108,11 @@ export class MessageActions {
   }
 
   get busy() {
-    return this.element.matches(":has(:focus-visible)")
-      || this.more.ariaExpanded === "true"
-      || this.palette.matches(":popover-open");
+    return (
+      this.element.matches(":has(:focus-visible)") ||
+      this.more.ariaExpanded === "true" ||
+      this.palette.matches(":popover-open")
+    );
   }
 
   focus() {
@@ -106,12 +129,16 @@ export class MessageActions {
     const width = element.offsetWidth;
     const room = isAtRight ? edges.left - box.left : box.right - edges.right;
     const beside = room > width + 2 * GAP;
-    const left = !beside ? (isAtRight ? edges.left : edges.right - width)
-      : isAtRight ? edges.left - width - GAP : edges.right + GAP;
+    const left = !beside
+      ? isAtRight
+        ? edges.left
+        : edges.right - width
+      : isAtRight
+        ? edges.left - width - GAP
+        : edges.right + GAP;
     const least = box.left + GAP;
     const most = box.right - width - GAP;
-    element.style.left
-      = `${Math.min(Math.max(left, least), most) - box.left}px`;
+    element.style.left = `${Math.min(Math.max(left, least), most) - box.left}px`;
     const top = edges.top - box.top + element.offsetParent.scrollTop;
     element.style.top = `${top + (beside ? 1 : 4 - element.offsetHeight)}px`;
   }
@@ -122,13 +149,22 @@ export class MessageActions {
     const names = new Map(paletteEmoji());
     const shown = new Map(this.#store.blocks.shownReactionsOf(this.#message));
     const all = new Set([...names.keys(), ...shown.keys()]);
-    this.palette.replaceChildren(...[...all].map(reaction => h("button", {
-      type: "button", "aria-label": names.get(reaction) ?? reaction,
-      "data-reaction": reaction,
-      "aria-pressed": String(
-        usersOf(reactions, reaction).includes(this.#store.me)),
-      onClick: () => this.#toggleReaction(reaction),
-    }, reaction)), this.moreEmoji);
+    this.palette.replaceChildren(
+      ...[...all].map(reaction =>
+        h(
+          "button",
+          {
+            type: "button",
+            "aria-label": names.get(reaction) ?? reaction,
+            "data-reaction": reaction,
+            "aria-pressed": String(usersOf(reactions, reaction).includes(this.#store.me)),
+            onClick: () => this.#toggleReaction(reaction),
+          },
+          reaction,
+        ),
+      ),
+      this.moreEmoji,
+    );
     this.palette.showPopover();
     const anchor = this.react.getBoundingClientRect();
     const { offsetWidth, offsetHeight } = this.palette;
@@ -143,8 +179,7 @@ export class MessageActions {
     this.palette.hidePopover();
     this.#node?.focus();
     const message = this.#store.reading.messageAt(this.#paletteSeq);
-    if (message)
-      this.#store.toggleReaction(message, reaction);
+    if (message) this.#store.toggleReaction(message, reaction);
   }
 
   #edit() {
@@ -156,12 +191,11 @@ export class MessageActions {
     const node = this.#node;
     const text = this.#store.summaryOf(message, 80);
     const wanted = await ask({
-      title: t("Delete this message?"), button: t("Delete"),
-      text: t("“{text}” will be deleted for everyone. "
-        + "This cannot be undone.", { text }),
+      title: t("Delete this message?"),
+      button: t("Delete"),
+      text: t("“{text}” will be deleted for everyone. " + "This cannot be undone.", { text }),
     });
-    if (wanted)
-      await this.#store.deleteMessage(message);
+    if (wanted) await this.#store.deleteMessage(message);
     node.focus();
   }
 }

@@ -20,8 +20,11 @@ export class MessageList {
   #list = h("ol", { class: "messages" });
   #start = h("div", { class: "history-start" });
   #rows = new WindowedList(this.#list, {
-    keyOf, isHistory: true, rowOf: row => drawnRow(row, this.#context),
-    onDraw: () => this.#decorate() });
+    keyOf,
+    isHistory: true,
+    rowOf: row => drawnRow(row, this.#context),
+    onDraw: () => this.#decorate(),
+  });
   #context;
   #drawnSeen = 0;
   #actions;
@@ -39,10 +42,8 @@ export class MessageList {
     this.#rowActions = {
       retry: cid => store.client.retry(cid),
       takeBack: entry => {
-        if (entry.thread_only && !this.#context.thread)
-          store.emit("unsentReply", entry);
-        else
-          composer.takeBack(entry);
+        if (entry.thread_only && !this.#context.thread) store.emit("unsentReply", entry);
+        else composer.takeBack(entry);
         store.client.discard(entry.cid);
       },
       discard: cid => store.client.discard(cid),
@@ -56,29 +57,42 @@ export class MessageList {
       this.#rows.followView();
       onMove();
     });
-    new ResizeObserver(() => store.current
-      && this.#showActions(this.nodeOf(this.#actions.seq))).observe(this.scroller);
+    new ResizeObserver(() => store.current && this.#showActions(this.nodeOf(this.#actions.seq))).observe(this.scroller);
   }
 
   #build(label) {
-    const keys = h("span", { id: uniqueId(), hidden: true },
-      t("Use the arrow keys to move between messages, and Enter to see what "
-      + "you can do with one."));
-    this.scroller = h("div", {
-      class: "scroller", tabindex: 0, role: "region", "aria-label": label,
-      "aria-describedby": keys.id,
-      // Only a mouse points at a message before it clicks; a finger scrolls.
-      onPointerover: event => event.pointerType === "mouse"
-        && this.#pointAt(event.target),
-      onPointerleave: event => event.pointerType === "mouse"
-        && !this.#actions.busy && this.#actions.show(null),
-      onClick: event => this.#onClick(event),
-      onFocusin: ({ target }) => target.matches(":focus-visible")
-        && this.#pointAt(target),
-      onKeydown: event => this.#onKey(event),
-    }, this.#start, this.#list, this.#actions.element, keys);
-    this.element = h("div", { class: "message-pane" }, this.scroller,
-                     this.#actions.palette, this.#actions.picker.element);
+    const keys = h(
+      "span",
+      { id: uniqueId(), hidden: true },
+      t("Use the arrow keys to move between messages, and Enter to see what " + "you can do with one."),
+    );
+    this.scroller = h(
+      "div",
+      {
+        class: "scroller",
+        tabindex: 0,
+        role: "region",
+        "aria-label": label,
+        "aria-describedby": keys.id,
+        // Only a mouse points at a message before it clicks; a finger scrolls.
+        onPointerover: event => event.pointerType === "mouse" && this.#pointAt(event.target),
+        onPointerleave: event => event.pointerType === "mouse" && !this.#actions.busy && this.#actions.show(null),
+        onClick: event => this.#onClick(event),
+        onFocusin: ({ target }) => target.matches(":focus-visible") && this.#pointAt(target),
+        onKeydown: event => this.#onKey(event),
+      },
+      this.#start,
+      this.#list,
+      this.#actions.element,
+      keys,
+    );
+    this.element = h(
+      "div",
+      { class: "message-pane" },
+      this.scroller,
+      this.#actions.palette,
+      this.#actions.picker.element,
+    );
   }
 
   /** Call this before the list shows another conversation or thread. */
@@ -96,7 +110,10 @@ export class MessageList {
   draw({ start, isLoading, hasNewer, thread, pending, ...shown }) {
     const store = this.#store;
     const rows = rowsOf({
-      ...shown, thread, pending: hasNewer ? [] : pending, me: store.me,
+      ...shown,
+      thread,
+      pending: hasNewer ? [] : pending,
+      me: store.me,
       nodeTime: at => store.client.nodeTime(at),
       nameOf: user => store.profiles.nameOf(user),
     });
@@ -111,8 +128,7 @@ export class MessageList {
     this.#start.textContent = text;
     this.#start.classList.toggle("loading", isLoading);
     this.#start.classList.toggle("alone", this.#rows.items.length === 0);
-    if (this.#list.offsetTop !== offsetTop)
-      this.scroller.scrollTop += this.#list.offsetTop - offsetTop;
+    if (this.#list.offsetTop !== offsetTop) this.scroller.scrollTop += this.#list.offsetTop - offsetTop;
   }
 
   /** These messages may have a new node now, or be gone. */
@@ -124,12 +140,9 @@ export class MessageList {
   /** Loads more of the Excerpt that the list shows, if an edge is near. */
   extend(excerpt) {
     excerpt.place = this.place;
-    if (this.#store.client.state !== "online")
-      return;
-    if (excerpt.hasOlder && this.position.isNearStart)
-      excerpt.loadOlder();
-    else if (excerpt.hasNewer && this.position.isNearEnd)
-      excerpt.loadNewer();
+    if (this.#store.client.state !== "online") return;
+    if (excerpt.hasOlder && this.position.isNearStart) excerpt.loadOlder();
+    else if (excerpt.hasNewer && this.position.isNearEnd) excerpt.loadNewer();
   }
 
   /** The messages that are at least partly in view. */
@@ -161,8 +174,7 @@ export class MessageList {
 
   /** Scrolls to a message of the list, and returns its node. */
   scrollTo(seq) {
-    const node = this.#rows.drawAround(
-      keyOf(this.#rows.items.find(({ message }) => message?.seq === seq)));
+    const node = this.#rows.drawAround(keyOf(this.#rows.items.find(({ message }) => message?.seq === seq)));
     this.position.toNode(node);
     return node;
   }
@@ -177,7 +189,9 @@ export class MessageList {
     const node = this.scrollTo(seq);
     this.#endReveal();
     this.#revealed = {
-      seq, timer: setTimeout(() => this.#endReveal(), REVEALED_MS) };
+      seq,
+      timer: setTimeout(() => this.#endReveal(), REVEALED_MS),
+    };
     this.#actions.show(null);
     node.classList.add("revealed");
     node.focus({ preventScroll: true });
@@ -191,73 +205,69 @@ export class MessageList {
 
   #drawRows(rows, thread) {
     const store = this.#store;
-    const { me, current: { kind, log } } = store;
+    const {
+      me,
+      current: { kind, log },
+    } = store;
     this.#context = {
-      store, kind, me, thread, actions: this.#rowActions,
+      store,
+      kind,
+      me,
+      thread,
+      actions: this.#rowActions,
       now: store.client.nodeTime(),
       tickOf: seq => tickOf(seq, receiptsOf(store), me),
       animate: ({ message, entry }) => entry || message.seq > this.#drawnSeen,
     };
     const items = rows.flatMap(row => [row, ...stopRows(row, this.#context)]);
-    if (this.position.follows && items.length > 0)
-      this.#rows.drawAround(keyOf(items.at(-1)), items);
-    else
-      this.#rows.draw(items);
+    if (this.position.follows && items.length > 0) this.#rows.drawAround(keyOf(items.at(-1)), items);
+    else this.#rows.draw(items);
     this.#drawnSeen = Math.max(this.#drawnSeen, log.seen);
   }
 
   // -- one message ------------------------------------------------------------
 
   #showActions(node) {
-    this.#actions.show(
-      node, node && this.#store.reading.messageAt(Number(node.dataset.seq)));
+    this.#actions.show(node, node && this.#store.reading.messageAt(Number(node.dataset.seq)));
   }
 
   /** Shows the buttons beside the message under the pointer or the focus. */
   #pointAt(target) {
     const node = target.closest?.(".message[data-seq]");
-    if (node?.isConnected && !this.#actions.busy)
-      this.#showActions(node);
+    if (node?.isConnected && !this.#actions.busy) this.#showActions(node);
   }
 
   #onClick({ target }) {
     const link = target.closest("a");
     // A link to a message of this server needs no second tab.
-    if (link?.href.startsWith(`${BASE}/#/c/`) && parent === window)
-      link.target = "_self";
-    if (!target.closest("a, button"))
-      this.#pointAt(target);
+    if (link?.href.startsWith(`${BASE}/#/c/`) && parent === window) link.target = "_self";
+    if (!target.closest("a, button")) this.#pointAt(target);
   }
 
   #onKey(event) {
     const { target, key } = event;
     const node = target.closest(".message[data-seq]");
-    if (!node && target !== this.scroller && target.parentNode !== this.#list)
-      return;
+    if (!node && target !== this.scroller && target.parentNode !== this.#list) return;
     if (key === "Enter" && target === node) {
       event.preventDefault();
       this.#showActions(node);
       this.#actions.focus();
     } else if (key === "ArrowUp" || key === "ArrowDown") {
       const next = this.#findNeighbour(node, key === "ArrowUp" ? -1 : 1);
-      if (!next)
-        return;
+      if (!next) return;
       event.preventDefault();
       (this.nodeOf(next) ?? this.scrollTo(next)).focus();
     } else if ((key === "Home" || key === "End") && !target.matches("video, audio")) {
       event.preventDefault(); // the browser would glide through all rows
       this.scroller.focus();
-      if (key === "Home")
-        this.position.toStart();
-      else
-        this.#onEnd();
+      if (key === "Home") this.position.toStart();
+      else this.#onEnd();
     }
   }
 
   /** The seq that an arrow key leads to. Without a `node`, it begins in view. */
   #findNeighbour(node, step) {
-    if (!node)
-      return this.inView.at(-1)?.seq;
+    if (!node) return this.inView.at(-1)?.seq;
     const seqs = this.#rows.items.map(row => row.message?.seq).filter(Boolean);
     return seqs[seqs.indexOf(Number(node.dataset.seq)) + step];
   }

@@ -10,8 +10,7 @@ import { textOf } from "../ui/format.js";
 import { linkOf } from "../ui/names.js";
 
 async function copy(store, text) {
-  if (await copyText(text))
-    store.emit("problem", { text: t("Copied.") });
+  if (await copyText(text)) store.emit("problem", { text: t("Copied.") });
 }
 
 /** The items for `openMenu`. `button`: where the menu opens. */
@@ -21,27 +20,37 @@ export function menuItemsOf(message, store, button) {
   const isInRoom = !message.thread_only;
   return [
     store.client.knows("msg.get") && {
-      icon: "thread", label: t("Open thread"),
-      run: () => store.reading.openThread(message.thread ?? seq) },
-    message.reply_to && { icon: "up", label: t("Go to the original"),
-                          run: () => store.reading.goTo(message.reply_to) },
-    isOwn && isInRoom && { icon: "checks", label: t("Who has read it"),
-                           run: () => showReaders(button, seq, store) },
-    isInRoom && { icon: "unread", label: t("Mark as unread"),
-                  run: () => store.attempt(() => store.client.markUnread(conv, seq)) },
+      icon: "thread",
+      label: t("Open thread"),
+      run: () => store.reading.openThread(message.thread ?? seq),
+    },
+    message.reply_to && { icon: "up", label: t("Go to the original"), run: () => store.reading.goTo(message.reply_to) },
+    isOwn && isInRoom && { icon: "checks", label: t("Who has read it"), run: () => showReaders(button, seq, store) },
+    isInRoom && {
+      icon: "unread",
+      label: t("Mark as unread"),
+      run: () => store.attempt(() => store.client.markUnread(conv, seq)),
+    },
     textOf(message) !== "" && {
-      icon: "copy", label: t("Copy text"),
-      run: () => copy(store, textOf(message)) },
+      icon: "copy",
+      label: t("Copy text"),
+      run: () => copy(store, textOf(message)),
+    },
     // The users of a frame cannot log in at the node's own page.
-    parent === window && { icon: "link", label: t("Copy link"),
-                           run: () => copy(store, linkOf(conv, BASE, seq)) },
-    !isOwn && !message.hook && { icon: "person", label: t("About the author"),
-                                 run: () => store.showPerson(message.from) },
-    message.hook_creator && { icon: "person", label: t("Who added this program"),
-                              run: () => store.showPerson(message.hook_creator) },
-    !isOwn && store.client.knows("msg.report")
-      && { icon: "warning", label: t("Report"),
-           run: () => reportMessage(store, message) },
+    parent === window && { icon: "link", label: t("Copy link"), run: () => copy(store, linkOf(conv, BASE, seq)) },
+    !isOwn &&
+      !message.hook && { icon: "person", label: t("About the author"), run: () => store.showPerson(message.from) },
+    message.hook_creator && {
+      icon: "person",
+      label: t("Who added this program"),
+      run: () => store.showPerson(message.hook_creator),
+    },
+    !isOwn &&
+      store.client.knows("msg.report") && {
+        icon: "warning",
+        label: t("Report"),
+        run: () => reportMessage(store, message),
+      },
     removeAuthorItem(message, store),
   ];
 }

@@ -12,8 +12,7 @@ import { linkCardOf } from "../link_previews/loader.js";
 import { quoteButton, repliesButton } from "../reading/quote.js";
 import { authorAvatar } from "../ui/avatar.js";
 import { h, icon, orElse } from "../ui/dom.js";
-import { clockOf, dayLabel, fullTimeOf, hueOf, listNames,
-         textOf } from "../ui/format.js";
+import { clockOf, dayLabel, fullTimeOf, hueOf, listNames, textOf } from "../ui/format.js";
 import { formattedText } from "./formatted_text.js";
 
 const tickKinds = () => ({
@@ -25,21 +24,32 @@ const tickKinds = () => ({
 const endings = () => ({ cancelled: t("(stopped)"), failed: t("(interrupted)") });
 
 function words(message, store) {
-  return formattedText(message, user => h("bdi", {
-    class: user === store.me ? "mention mine" : "mention", title: `@${user}`,
-    onClick: () => store.showPerson(user),
-  }, `@${store.profiles.nameOf(user)}`));
+  return formattedText(message, user =>
+    h(
+      "bdi",
+      {
+        class: user === store.me ? "mention mine" : "mention",
+        title: `@${user}`,
+        onClick: () => store.showPerson(user),
+      },
+      `@${store.profiles.nameOf(user)}`,
+    ),
+  );
 }
 
 function folded(message, store) {
-  return h("span", { class: "text gone folded" }, t("Blocked message"), " ",
-    h("button", { type: "button", onClick: () => store.blocks.unfold(message) },
-      t("Show")));
+  return h(
+    "span",
+    { class: "text gone folded" },
+    t("Blocked message"),
+    " ",
+    h("button", { type: "button", onClick: () => store.blocks.unfold(message) }, t("Show")),
+  );
 }
 
 /** The people whom the label of a reaction names. It only counts the others. */
 function reactorsOf(users, { profiles }) {
-  return listNames(users.map((user, i) => i < 3 ? profiles.nameOf(user) : user));
+  return listNames(users.map((user, i) => (i < 3 ? profiles.nameOf(user) : user)));
 }
 
 /** Changes with the text of a message. */
@@ -59,73 +69,110 @@ export function guardedRow(message, rowOf) {
 /** Changes when a name in the message changes, or when it is folded. */
 export function peopleVersionOf(message, store) {
   const { from, mentions = [] } = message;
-  return [store.blocks.folds(message),
-          ...[from, ...mentions].map(user => store.profiles.nameOf(user)),
-          ...store.blocks.shownReactionsOf(message)
-            .map(([, users]) => reactorsOf(users, store))].join();
+  return [
+    store.blocks.folds(message),
+    ...[from, ...mentions].map(user => store.profiles.nameOf(user)),
+    ...store.blocks.shownReactionsOf(message).map(([, users]) => reactorsOf(users, store)),
+  ].join();
 }
 
 function tick(state, seq, actions) {
   const [name, label] = tickKinds()[state];
   if (seq)
-    return h("button", {
-      // Not reached by Tab: from the keyboard, use the menu "More".
-      type: "button", class: `tick ${state}`, tabindex: -1, "aria-label": label,
-      title: t("{state}. Click to see who has read it.", { state: label }),
-      onClick: ({ currentTarget }) => actions.showReaders(currentTarget, seq),
-    }, icon(name));
-  return h("span", { class: `tick ${state}`, role: "img", "aria-label": label,
-                     title: label }, icon(name));
+    return h(
+      "button",
+      {
+        // Not reached by Tab: from the keyboard, use the menu "More".
+        type: "button",
+        class: `tick ${state}`,
+        tabindex: -1,
+        "aria-label": label,
+        title: t("{state}. Click to see who has read it.", { state: label }),
+        onClick: ({ currentTarget }) => actions.showReaders(currentTarget, seq),
+      },
+      icon(name),
+    );
+  return h("span", { class: `tick ${state}`, role: "img", "aria-label": label, title: label }, icon(name));
 }
 
 function failure(entry, actions) {
-  return h("div", { class: "failure", role: "alert" }, icon("warning"),
+  return h(
+    "div",
+    { class: "failure", role: "alert" },
+    icon("warning"),
     h("span", {}, t("Not sent. {reason}", { reason: errorText(entry.outcome) })),
-    entry.outcome.retry && h("button", {
-      type: "button", onClick: () => actions.retry(entry.cid),
-    }, t("Try again")),
-    h("button", { type: "button", onClick: () => actions.takeBack(entry) },
-      t("Edit")),
-    h("button", { type: "button", onClick: () => actions.discard(entry.cid) },
-      t("Discard")));
+    entry.outcome.retry &&
+      h(
+        "button",
+        {
+          type: "button",
+          onClick: () => actions.retry(entry.cid),
+        },
+        t("Try again"),
+      ),
+    h("button", { type: "button", onClick: () => actions.takeBack(entry) }, t("Edit")),
+    h("button", { type: "button", onClick: () => actions.discard(entry.cid) }, t("Discard")),
+  );
 }
 
 /** The text of a message, with links and mentions. */
 export function wordsOf(message, store) {
-  if (store.blocks.folds(message))
-    return folded(message, store);
+  if (store.blocks.folds(message)) return folded(message, store);
   const gone = message.deleted !== undefined;
-  return h("span", { class: gone ? "text gone" : "text", dir: "auto" },
-           gone ? textOf(message) : words(message, store));
+  return h("span", { class: gone ? "text gone" : "text", dir: "auto" }, gone ? textOf(message) : words(message, store));
 }
 
 function meta(row, ticks, actions) {
   const { message, own, entry } = row;
-  return h("span", { class: "meta", title: fullTimeOf(message.ts) },
-    isOpen(message) && h("span", { class: "writing", role: "img",
-                                   "aria-label": t("Still being written") }),
+  return h(
+    "span",
+    { class: "meta", title: fullTimeOf(message.ts) },
+    isOpen(message) && h("span", { class: "writing", role: "img", "aria-label": t("Still being written") }),
     message.stream in endings() && h("span", { class: "edited" }, endings()[message.stream]),
-    message.edited !== undefined && h("span", {
-      class: "edited", title: t("Edited {time}",
-                                { time: fullTimeOf(message.edited) }),
-    }, t("(edited)")),
+    message.edited !== undefined &&
+      h(
+        "span",
+        {
+          class: "edited",
+          title: t("Edited {time}", { time: fullTimeOf(message.edited) }),
+        },
+        t("(edited)"),
+      ),
     h("time", {}, clockOf(message.ts)),
-    own && message.deleted === undefined && entry?.state !== "failed"
-      && tick(ticks, !message.thread_only && message.seq, actions));
+    own &&
+      message.deleted === undefined &&
+      entry?.state !== "failed" &&
+      tick(ticks, !message.thread_only && message.seq, actions),
+  );
 }
 
 function reactions(message, { store, me, actions }) {
   const all = store.blocks.shownReactionsOf(message);
-  return all.length > 0 && h("div", { class: "reactions" },
-    all.map(([reaction, users]) => h("button", {
-      // Not reached by Tab: from the keyboard, use the palette.
-      type: "button", class: "reaction", tabindex: -1,
-      disabled: !store.mayHere("react"),
-      "aria-pressed": String(users.includes(me)),
-      "aria-label": `${reaction} ${users.length}: ${reactorsOf(users, store)}`,
-      title: reactorsOf(users, store),
-      onClick: () => actions.react(message, reaction),
-    }, reaction, h("span", {}, users.length))));
+  return (
+    all.length > 0 &&
+    h(
+      "div",
+      { class: "reactions" },
+      all.map(([reaction, users]) =>
+        h(
+          "button",
+          {
+            // Not reached by Tab: from the keyboard, use the palette.
+            type: "button",
+            class: "reaction",
+            tabindex: -1,
+            disabled: !store.mayHere("react"),
+            "aria-pressed": String(users.includes(me)),
+            "aria-label": `${reaction} ${users.length}: ${reactorsOf(users, store)}`,
+            title: reactorsOf(users, store),
+            onClick: () => actions.react(message, reaction),
+          },
+          reaction,
+          h("span", {}, users.length),
+        ),
+      ),
+    )
+  );
 }
 
 /** In a thread, replies to its first message need no quote. */
@@ -135,10 +182,11 @@ function hasQuote({ reply_to, deleted }, thread) {
 
 /** Changes with the original. Its summary would take a parse at each draw. */
 function quoteVersionOf(message, { store, thread }) {
-  const original = hasQuote(message, thread)
-    && store.reading.messageAt(message.reply_to);
-  return orElse(() => String(original && [textVersionOf(original),
-                                          peopleVersionOf(original, store)]), () => "");
+  const original = hasQuote(message, thread) && store.reading.messageAt(message.reply_to);
+  return orElse(
+    () => String(original && [textVersionOf(original), peopleVersionOf(original, store)]),
+    () => "",
+  );
 }
 
 function hookLabel({ hook }) {
@@ -147,8 +195,12 @@ function hookLabel({ hook }) {
 
 /** The colour of a hook's attachment tells an alarm from good news. */
 function stripeOf({ hook, body }) {
-  return hook && typeof body?.color === "string" && /^#[\da-f]+$/i.test(body.color)
-    && `border-inline-start: 4px solid ${body.color}`;
+  return (
+    hook &&
+    typeof body?.color === "string" &&
+    /^#[\da-f]+$/i.test(body.color) &&
+    `border-inline-start: 4px solid ${body.color}`
+  );
 }
 
 function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons }) {
@@ -157,61 +209,76 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons 
   const inGroup = kind === "group" && !own;
   const name = store.profiles.authorOf(message);
   const onClick = !message.hook && (() => store.showPerson(message.from));
-  const classes = ["message", own ? "own" : "other", first && "first",
-                   last && "last", failed && "failed",
-                   mentionsUser(message, me) && !store.blocks.folds(message)
-                     && "names-me",
-                   inGroup && "has-side"].filter(Boolean);
-  return h("li", { class: classes.join(" "), tabindex: message.seq ? -1 : null,
-                   "data-seq": message.seq ?? null },
-    inGroup && h("span", { class: "side", onClick },
-                 last && authorAvatar(message, store, { size: "small" })),
-    h("div", { class: "bubble", ".style": stripeOf(message) },
-      inGroup && first && h("span", {
-        class: `author hue-text-${hueOf(message.from)}`, onClick,
-      }, message.hook ? hookLabel(message) : name),
-      h("span", { class: "visually-hidden" },
-        `${own ? t("You") : name}: `),
-      hasQuote(message, thread) && !store.blocks.folds(message)
-        && quoteButton(message.reply_to, store, actions.goTo),
+  const classes = [
+    "message",
+    own ? "own" : "other",
+    first && "first",
+    last && "last",
+    failed && "failed",
+    mentionsUser(message, me) && !store.blocks.folds(message) && "names-me",
+    inGroup && "has-side",
+  ].filter(Boolean);
+  return h(
+    "li",
+    { class: classes.join(" "), tabindex: message.seq ? -1 : null, "data-seq": message.seq ?? null },
+    inGroup && h("span", { class: "side", onClick }, last && authorAvatar(message, store, { size: "small" })),
+    h(
+      "div",
+      { class: "bubble", ".style": stripeOf(message) },
+      inGroup &&
+        first &&
+        h(
+          "span",
+          {
+            class: `author hue-text-${hueOf(message.from)}`,
+            onClick,
+          },
+          message.hook ? hookLabel(message) : name,
+        ),
+      h("span", { class: "visually-hidden" }, `${own ? t("You") : name}: `),
+      hasQuote(message, thread) && !store.blocks.folds(message) && quoteButton(message.reply_to, store, actions.goTo),
       filesOf(message, store, oldRow),
       wordsOf(message, store),
       !store.blocks.folds(message) && linkCardOf(message, store, oldRow),
-      meta(row, ticks, actions), buttons,
-      message.replies > 0 && !thread
-        && repliesButton(message, store, actions.openThread)),
+      meta(row, ticks, actions),
+      buttons,
+      message.replies > 0 && !thread && repliesButton(message, store, actions.openThread),
+    ),
     reactions(message, { store, me, actions }),
-    failed && failure(entry, actions));
+    failed && failure(entry, actions),
+  );
 }
 
 /** Everything that people see of a message. Any change builds the row again. */
 function versionOf({ message, first, last, entry }, ticks) {
   const { seq, replies, reactions: putOn } = message;
-  return JSON.stringify([seq, first, last, ticks, entry?.state,
-                         textVersionOf(message), replies, putOn]);
+  return JSON.stringify([seq, first, last, ticks, entry?.state, textVersionOf(message), replies, putOn]);
 }
 
 /** The button "Stop" below an open message, as a list of at most one row. Inside
  * the message, each append would replace it, even in the middle of a click. */
 export function stopRows({ message, own }, { store, kind }) {
-  if (!isOpen(message) || store.blocks.folds(message)
-      || !(own || store.mayHere("cancel")))
-    return [];
+  if (!isOpen(message) || store.blocks.folds(message) || !(own || store.mayHere("cancel"))) return [];
   const side = own ? "own" : kind === "group" ? "has-side" : "";
   const onClick = ({ currentTarget }) => {
     // The button will go, so its message takes the focus.
     currentTarget.parentNode.previousSibling.focus({ preventScroll: true });
     store.stopMessage(message);
   };
-  return [{ type: "stop", seq: message.seq, version: side,
-            build: () => h("li", { class: `stop-row ${side}` },
-              h("button", { type: "button", onClick }, icon("stop"), t("Stop"))) }];
+  return [
+    {
+      type: "stop",
+      seq: message.seq,
+      version: side,
+      build: () =>
+        h("li", { class: `stop-row ${side}` }, h("button", { type: "button", onClick }, icon("stop"), t("Stop"))),
+    },
+  ];
 }
 
 /** An own message keeps its key when it gets its seq. */
 export function keyOf({ type, ts, seq, message, own }) {
-  if (type === "message")
-    return own ? `cid ${message.cid}` : `seq ${message.seq}`;
+  if (type === "message") return own ? `cid ${message.cid}` : `seq ${message.seq}`;
   return `${type} ${seq ?? ts}`;
 }
 
@@ -220,38 +287,41 @@ export function keyOf({ type, ts, seq, message, own }) {
  * thread?, tickOf(seq), animate(row), actions}, see message_list.js.
  */
 export function drawnRow(row, context) {
-  if (row.type === "stop")
-    return row;
+  if (row.type === "stop") return row;
   if (row.type === "day") {
     const label = dayLabel(row.ts, context.now);
-    return { version: label,
-             build: () => h("li", { class: "day" }, h("span", {}, label)) };
+    return { version: label, build: () => h("li", { class: "day" }, h("span", {}, label)) };
   }
   if (row.type === "divider")
-    return { version: "",
-             build: () => h("li", { class: "divider" },
-                            h("span", {}, t("New messages"))) };
-  if (row.type === "notice")
-    return { version: row.text,
-             build: () => h("li", { class: "notice" },
-                            row.text) };
+    return { version: "", build: () => h("li", { class: "divider" }, h("span", {}, t("New messages"))) };
+  if (row.type === "notice") return { version: row.text, build: () => h("li", { class: "notice" }, row.text) };
   return guardedRow(row.message, message => messageRow({ ...row, message }, context));
 }
 
 function messageRow(row, context) {
   const { message, own, entry } = row;
   // The marks of others say nothing about a reply that stays in its thread.
-  const ticks = !own ? "" : message.seq && !message.thread_only ? context.tickOf(message.seq)
-    : message.seq || entry.state === "acked" ? "sent" : "waiting";
+  const ticks = !own
+    ? ""
+    : message.seq && !message.thread_only
+      ? context.tickOf(message.seq)
+      : message.seq || entry.state === "acked"
+        ? "sent"
+        : "waiting";
   const buttons = buttonsOf(message, context);
   const build = oldRow => {
     const node = bubble(row, { ...context, ticks, oldRow, buttons });
     node.classList.toggle("arrives", !oldRow && context.animate(row));
     return node;
   };
-  return { build, version: versionOf(row, ticks) + !buttons
-    + peopleVersionOf(message, context.store)
-    + (message.reactions ? context.store.mayHere("react") : "")
-    + (message.replies && context.store.reading.unreadIn(message.seq).length)
-    + quoteVersionOf(message, context) };
+  return {
+    build,
+    version:
+      versionOf(row, ticks) +
+      !buttons +
+      peopleVersionOf(message, context.store) +
+      (message.reactions ? context.store.mayHere("react") : "") +
+      (message.replies && context.store.reading.unreadIn(message.seq).length) +
+      quoteVersionOf(message, context),
+  };
 }

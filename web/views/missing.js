@@ -8,16 +8,28 @@ import { h, icon } from "../ui/dom.js";
 export function missingView(store, onBack) {
   const title = h("h2");
   const text = h("p");
-  const join = h("button", {
-    type: "button", class: "primary", onClick: async () => {
-      join.disabled = true;
-      await store.attempt(() => store.client.join(store.openConv));
-      join.disabled = false;
+  const join = h(
+    "button",
+    {
+      type: "button",
+      class: "primary",
+      onClick: async () => {
+        join.disabled = true;
+        await store.attempt(() => store.client.join(store.openConv));
+        join.disabled = false;
+      },
     },
-  }, t("Join"));
-  const element = h("div", { class: "empty" }, icon("people"), title, text,
-    join, h("button", { type: "button", class: "quiet back",
-                        onClick: onBack }, t("Back to the list")));
+    t("Join"),
+  );
+  const element = h(
+    "div",
+    { class: "empty" },
+    icon("people"),
+    title,
+    text,
+    join,
+    h("button", { type: "button", class: "quiet back", onClick: onBack }, t("Back to the list")),
+  );
 
   function draw(conv) {
     element.hidden = conv === null;
@@ -26,11 +38,14 @@ export function missingView(store, onBack) {
     // They can only try to join. That never works for groups that a product has
     // named.
     const mayJoin = store.may("start") && /^(?![da]:)./.test(conv ?? "");
-    title.textContent = isLoaded ? t("You are not in this conversation")
-      : t("Loading…");
-    text.textContent = !isLoaded ? ""
-      : mayJoin ? t("If it is open to everyone, you can join. "
-          + "Otherwise, or if you were removed, ask one of its admins to add you.")
+    title.textContent = isLoaded ? t("You are not in this conversation") : t("Loading…");
+    text.textContent = !isLoaded
+      ? ""
+      : mayJoin
+        ? t(
+            "If it is open to everyone, you can join. " +
+              "Otherwise, or if you were removed, ask one of its admins to add you.",
+          )
         : t("The link may be wrong or too old.");
     join.hidden = !isLoaded || !mayJoin;
   }

@@ -25,39 +25,50 @@ export class NewConversation {
     this.#store = store;
     this.#onCreated = onCreated;
     this.#picker = new PeoplePicker(store, {
-      id: "people", label: t("People"),
+      id: "people",
+      label: t("People"),
       // Later suggestions would move the button that the user is about to press.
       suggestsAtOnce: () => this.#people.length === 0,
-      onChange: () => this.#draw() });
-    this.#groups = new OpenGroups(store,
-                                  { onJoined: one => this.#finish(one) });
+      onChange: () => this.#draw(),
+    });
+    this.#groups = new OpenGroups(store, { onJoined: one => this.#finish(one) });
     this.#build();
     store.on("change", () => this.#dialog?.open && this.#picker.draw());
   }
 
   #build() {
-    this.title = h("input", { id: "group-title", maxlength: 80,
-                              autocomplete: "off",
-                              placeholder: t("For example: Lunch on Friday") });
-    this.asGroup = h("input", { type: "checkbox", id: "as-group",
-                                onChange: () => this.#draw() });
-    this.groupRow = h("label", { class: "check-row", for: "as-group" },
-                      this.asGroup, t("Make it a group"));
-    this.titleRow = h("div", { class: "field" },
-                      h("label", { for: "group-title" }, t("Group title")),
-                      this.title);
+    this.title = h("input", {
+      id: "group-title",
+      maxlength: 80,
+      autocomplete: "off",
+      placeholder: t("For example: Lunch on Friday"),
+    });
+    this.asGroup = h("input", { type: "checkbox", id: "as-group", onChange: () => this.#draw() });
+    this.groupRow = h("label", { class: "check-row", for: "as-group" }, this.asGroup, t("Make it a group"));
+    this.titleRow = h("div", { class: "field" }, h("label", { for: "group-title" }, t("Group title")), this.title);
     this.openBox = h("input", { type: "checkbox", id: "new-open" });
-    this.openRow = h("label", { class: "check-row", for: "new-open" },
-                     this.openBox, h("span"));
+    this.openRow = h("label", { class: "check-row", for: "new-open" }, this.openBox, h("span"));
     this.defaultBox = h("input", { type: "checkbox" });
     this.defaultRow = defaultGroupRow(this.defaultBox);
     this.problem = h("p", { class: "problem", role: "alert" });
     this.submit = h("button", { type: "submit", class: "primary" });
-    this.form = h("form", { class: "card-form", onSubmit: event => {
-      event.preventDefault();
-      this.#create();
-    } }, this.#picker.element, this.groupRow, this.titleRow,
-         this.openRow, this.defaultRow, this.problem, this.submit);
+    this.form = h(
+      "form",
+      {
+        class: "card-form",
+        onSubmit: event => {
+          event.preventDefault();
+          this.#create();
+        },
+      },
+      this.#picker.element,
+      this.groupRow,
+      this.titleRow,
+      this.openRow,
+      this.defaultRow,
+      this.problem,
+      this.submit,
+    );
   }
 
   /** `asGroup`: the user has already said that they want a new group. */
@@ -89,10 +100,8 @@ export class NewConversation {
     this.openRow.hidden = !this.#isGroup || !this.#store.may("invite");
     this.defaultRow.hidden = !this.#isGroup || !this.#store.client.hello.operator;
     this.#groups.element.hidden = this.#isGroup;
-    this.submit.textContent = this.#isGroup ? t("Create group")
-      : t("Start conversation");
-    this.submit.disabled = this.#isCreating
-      || (this.#picker.isEmpty && !this.#isGroup);
+    this.submit.textContent = this.#isGroup ? t("Create group") : t("Start conversation");
+    this.submit.disabled = this.#isCreating || (this.#picker.isEmpty && !this.#isGroup);
   }
 
   #finish(conversation) {
@@ -101,8 +110,7 @@ export class NewConversation {
   }
 
   async #create() {
-    if (!this.#picker.takeTyped())
-      return;
+    if (!this.#picker.takeTyped()) return;
     if (this.#people.length === 0 && !this.#isGroup) {
       this.problem.textContent = t("Add at least one other person.");
       return;
@@ -111,14 +119,16 @@ export class NewConversation {
     this.#isCreating = true;
     this.#draw();
     try {
-      const one = await withNames(this.#people, members => client.create({
-        kind: this.#isGroup ? "group" : "direct",
-        members, title: this.#isGroup ? this.title.value.trim() : "",
-        open: this.#isGroup && this.openBox.checked,
-      }));
+      const one = await withNames(this.#people, members =>
+        client.create({
+          kind: this.#isGroup ? "group" : "direct",
+          members,
+          title: this.#isGroup ? this.title.value.trim() : "",
+          open: this.#isGroup && this.openBox.checked,
+        }),
+      );
       if (this.defaultBox.checked && !this.defaultRow.hidden)
-        await this.#store.attempt(
-          () => setDefaultGroup({ client, operate: this.#operate }, one.conv, true));
+        await this.#store.attempt(() => setDefaultGroup({ client, operate: this.#operate }, one.conv, true));
       this.#finish(one);
     } catch (error) {
       this.problem.textContent = this.#problemOf(error);

@@ -5,8 +5,7 @@ import { actionForm, field, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
 function passwordInput(autocomplete, attributes) {
-  return h("input", { type: "password", autocomplete, required: true,
-                      maxlength: 256, ...attributes });
+  return h("input", { type: "password", autocomplete, required: true, maxlength: 256, ...attributes });
 }
 
 /** `change(password, new_password)` throws if the node refuses. */
@@ -17,12 +16,14 @@ export function showPasswordDialog(user, change) {
     await change(current.value, wanted.value);
     dialog.close();
   }
-  const dialog = showDialog(t("Change password"), actionForm(
-    { button: t("Change password"), action },
-    // Tells password managers whose password this is.
-    h("input", { type: "text", name: "user", value: user, hidden: true,
-                 autocomplete: "username", readonly: true }),
-    field(t("Current password"), current),
-    field(t("New password"), wanted,
-          t("At least 8 characters. Your other devices have to log in again."))));
+  const dialog = showDialog(
+    t("Change password"),
+    actionForm(
+      { button: t("Change password"), action },
+      // Tells password managers whose password this is.
+      h("input", { type: "text", name: "user", value: user, hidden: true, autocomplete: "username", readonly: true }),
+      field(t("Current password"), current),
+      field(t("New password"), wanted, t("At least 8 characters. Your other devices have to log in again.")),
+    ),
+  );
 }

@@ -13,19 +13,34 @@ function rowOf(message, store, onGoTo) {
   const { mayPin } = store;
   return {
     key: seq,
-    version: JSON.stringify([textVersionOf(message), mayPin,
-                             peopleVersionOf(message, store)]),
-    build: () => h("li", {},
-      h("div", { class: "pin-words" },
-        h("span", { class: `author hue-text-${hueOf(from)}` },
-          store.profiles.authorOf(message)),
-        h("time", {}, fullTimeOf(ts)), filesOf(message, store),
-        wordsOf(message, store)),
-      h("div", { class: "pin-actions" },
-        h("button", { type: "button", onClick: () => onGoTo(seq) },
-          t("Go to message")),
-        mayPin && h("button", {
-          type: "button", onClick: () => store.togglePin(message) }, t("Unpin")))),
+    version: JSON.stringify([textVersionOf(message), mayPin, peopleVersionOf(message, store)]),
+    build: () =>
+      h(
+        "li",
+        {},
+        h(
+          "div",
+          { class: "pin-words" },
+          h("span", { class: `author hue-text-${hueOf(from)}` }, store.profiles.authorOf(message)),
+          h("time", {}, fullTimeOf(ts)),
+          filesOf(message, store),
+          wordsOf(message, store),
+        ),
+        h(
+          "div",
+          { class: "pin-actions" },
+          h("button", { type: "button", onClick: () => onGoTo(seq) }, t("Go to message")),
+          mayPin &&
+            h(
+              "button",
+              {
+                type: "button",
+                onClick: () => store.togglePin(message),
+              },
+              t("Unpin"),
+            ),
+        ),
+      ),
   };
 }
 
@@ -38,27 +53,35 @@ function showPins(store) {
   }
   drawWhileOpen(dialog, store, () => {
     const { messages } = store.pins;
-    if (!store.current || messages.length === 0)
-      return dialog.close();
-    reconcile(list, messages.map(
-      pinned => guardedRow(pinned, message => rowOf(message, store, goTo))));
+    if (!store.current || messages.length === 0) return dialog.close();
+    reconcile(
+      list,
+      messages.map(pinned => guardedRow(pinned, message => rowOf(message, store, goTo))),
+    );
   });
 }
 
 export function pinsView(store) {
   const newest = h("span", { class: "pin-newest" });
   const count = h("span", { class: "badge" });
-  const bar = h("button", {
-    type: "button", class: "pin-bar", title: t("Pinned messages"),
-    onClick: () => showPins(store),
-  }, icon("pin"), newest, count);
+  const bar = h(
+    "button",
+    {
+      type: "button",
+      class: "pin-bar",
+      title: t("Pinned messages"),
+      onClick: () => showPins(store),
+    },
+    icon("pin"),
+    newest,
+    count,
+  );
 
   function draw() {
     const { messages } = store.pins;
     bar.hidden = messages.length === 0;
     if (!bar.hidden)
-      newest.textContent = authoredText(store.profiles.authorOf(messages[0]),
-                                        store.summaryOf(messages[0]));
+      newest.textContent = authoredText(store.profiles.authorOf(messages[0]), store.summaryOf(messages[0]));
     count.textContent = messages.length;
   }
   return { element: h("div", {}, bar), draw };

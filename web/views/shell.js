@@ -25,7 +25,12 @@ function inboxView(store, { account, operate, signal }) {
   const contacts = new ContactsDialog(store, { onTalk });
   const onNew = options => dialog.open(options);
   const sidebar = sidebarView(store, {
-    account, onNew, onContacts: () => contacts.open(), onTalk, signal });
+    account,
+    onNew,
+    onContacts: () => contacts.open(),
+    onTalk,
+    signal,
+  });
   followKeys(store, { list: sidebar.list, onOpen: onTalk }, signal);
   return { ...sidebar, onNew, onTalk };
 }
@@ -38,22 +43,34 @@ export function shellView(store, { title, written, signal, isAlone, bell, offer,
   const onBack = () => store.emit("navigate", "#/");
   const group = new GroupDialog(store, { onLeft: onBack });
   const chat = chatView(store, {
-    written, bell, onNew: inbox?.onNew, onMembers: () => group.open(), onBack });
+    written,
+    bell,
+    onNew: inbox?.onNew,
+    onMembers: () => group.open(),
+    onBack,
+  });
   const banner = bannerView(store);
   const panes = [inbox, settings, chat].filter(Boolean);
-  const shell = h("main", { class: isAlone ? "shell alone" : "shell" },
-    h("h1", { class: "visually-hidden" }, title), panes.map(pane => pane.element));
+  const shell = h(
+    "main",
+    { class: isAlone ? "shell alone" : "shell" },
+    h("h1", { class: "visually-hidden" }, title),
+    panes.map(pane => pane.element),
+  );
   store.on("person", user => showCard(store, user, inbox?.onTalk));
   store.on("change", () => {
-    if (signal.aborted)
-      return;
+    if (signal.aborted) return;
     shell.classList.toggle("in-chat", store.openConv !== null || settings?.isOpen() === true);
     shell.classList.toggle("offline", store.connection.state !== "online");
     for (const view of [banner, ...panes]) // the chat last, because it needs its place
       view.draw();
   });
-  written.follow({
-    onGone: cid => client.outbox.get(cid) && client.discard(cid),
-    onDraft: conv => chat.redrawDraft(conv) }, signal);
+  written.follow(
+    {
+      onGone: cid => client.outbox.get(cid) && client.discard(cid),
+      onDraft: conv => chat.redrawDraft(conv),
+    },
+    signal,
+  );
   return [banner.element, offer, shell, toastView(store), announcer(store)].filter(Boolean);
 }

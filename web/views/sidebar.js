@@ -16,30 +16,51 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
   const list = new ConversationList(store, { onOpen: onTalk });
   const account = accountDoes && accountMenu(store, accountDoes);
   const filter = h("input", {
-    type: "search", class: "filter", placeholder: t("Search"),
-    "aria-label": t("Search"), onInput: () => draw(),
+    type: "search",
+    class: "filter",
+    placeholder: t("Search"),
+    "aria-label": t("Search"),
+    onInput: () => draw(),
     maxlength: 80, // fits the node's 256 bytes in any script
   });
   const results = searchResults(store);
-  const people = foundPeople(store, { redraw: draw, onTalk: conversation => {
-    filter.value = "";
-    onTalk(conversation);
-  } });
+  const people = foundPeople(store, {
+    redraw: draw,
+    onTalk: conversation => {
+      filter.value = "";
+      onTalk(conversation);
+    },
+  });
   const contacts = iconButton("contacts", t("Contacts"), onContacts);
-  const start = iconButton("compose", t("New conversation"), onNew,
-                           { id: "new-conversation" });
+  const start = iconButton("compose", t("New conversation"), onNew, { id: "new-conversation" });
   const steps = firstSteps(store, onNew);
   const empty = h("div", { class: "list-empty" });
   const server = h("h2", { class: "server-name", dir: "auto" });
-  const element = h("section", { class: "sidebar", "aria-label": "Caucus" },
+  const element = h(
+    "section",
+    { class: "sidebar", "aria-label": "Caucus" },
     server,
-    h("header", { class: "sidebar-head" },
+    h(
+      "header",
+      { class: "sidebar-head" },
       account ? [account.button, account.menu] : h("h2", {}, t("Conversations")),
-      mentionsButton(store), contacts, start),
+      mentionsButton(store),
+      contacts,
+      start,
+    ),
     h("div", { class: "filter-box" }, icon("search"), filter),
-    account && reportsLink(store, signal), list.toolbar,
-    h("nav", { class: "list", "aria-label": t("Conversations") }, list.element,
-      people.element, empty, results.element, steps.element));
+    account && reportsLink(store, signal),
+    list.toolbar,
+    h(
+      "nav",
+      { class: "list", "aria-label": t("Conversations") },
+      list.element,
+      people.element,
+      empty,
+      results.element,
+      steps.element,
+    ),
+  );
 
   function draw() {
     server.textContent = store.client.hello.server_name ?? "";
@@ -52,14 +73,17 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
     results.draw(filter.value);
     people.draw(filter.value.trim(), list.shown);
     steps.draw();
-    empty.hidden = !list.isBlank
-      || [people, results, steps].some(part => !part.element.hidden);
-    empty.textContent = wanted && store.me
-      ? t("No names found. This server does not search in messages.")
-      : start.hidden ? t("No conversations yet.")
-      : store.me ? t("No conversations yet. Start one with the button above.")
-      : store.connection.state === "waiting"
-        ? t("Your conversations appear when the connection is back.") : t("Loading…");
+    empty.hidden = !list.isBlank || [people, results, steps].some(part => !part.element.hidden);
+    empty.textContent =
+      wanted && store.me
+        ? t("No names found. This server does not search in messages.")
+        : start.hidden
+          ? t("No conversations yet.")
+          : store.me
+            ? t("No conversations yet. Start one with the button above.")
+            : store.connection.state === "waiting"
+              ? t("Your conversations appear when the connection is back.")
+              : t("Loading…");
   }
   return { element, draw, list };
 }

@@ -22,17 +22,17 @@ export class SuggestionBox {
     this.#input = input;
     this.#sources = sources;
     this.#onPick = onPick;
-    this.list = h("ul", { id: uniqueId(), class: "mention-list",
-                          role: "listbox" });
+    this.list = h("ul", { id: uniqueId(), class: "mention-list", role: "listbox" });
     this.count = h("span", { class: "visually-hidden", role: "status" });
     this.element = h("div", { class: "mention-box", hidden: true }, this.list);
     input.setAttribute("aria-autocomplete", "list");
     input.setAttribute("aria-controls", this.list.id);
     input.addEventListener("click", () => this.update());
     input.addEventListener("blur", () => this.close());
-    input.addEventListener("keyup", ({ key }) =>
-      ["ArrowLeft", "ArrowRight", "Home", "End"].includes(key)
-        && this.update());
+    input.addEventListener(
+      "keyup",
+      ({ key }) => ["ArrowLeft", "ArrowRight", "Home", "End"].includes(key) && this.update(),
+    );
   }
 
   get open() {
@@ -42,23 +42,24 @@ export class SuggestionBox {
   /** Call this when the text, the caret or a source has changed. */
   update({ mayReplace = false } = {}) {
     const { value, selectionStart: caret, selectionEnd } = this.#input;
-    const found = caret === selectionEnd && document.activeElement === this.#input
-      ? this.#sources.map(source => source(value, caret)).find(Boolean) : null;
-    if (found?.start !== this.#dismissed)
-      this.#dismissed = null;
-    if (!found?.options.length || this.#dismissed !== null)
-      return this.close();
+    const found =
+      caret === selectionEnd && document.activeElement === this.#input
+        ? this.#sources.map(source => source(value, caret)).find(Boolean)
+        : null;
+    if (found?.start !== this.#dismissed) this.#dismissed = null;
+    if (!found?.options.length || this.#dismissed !== null) return this.close();
     // The node's answer may add people. The choice stays where it is.
     const typed = value.slice(found.start, caret);
     const chosen = typed === this.#typed && this.#options[this.#at]?.text;
     this.#start = found.start;
     this.#typed = typed;
     this.#options = found.options;
-    this.#at = Math.max(0, found.options.findIndex(({ text }) => text === chosen));
-    if (found.isComplete && mayReplace)
-      this.#pick(found.options[0], "");
-    else
-      this.#draw(found);
+    this.#at = Math.max(
+      0,
+      found.options.findIndex(({ text }) => text === chosen),
+    );
+    if (found.isComplete && mayReplace) this.#pick(found.options[0], "");
+    else this.#draw(found);
   }
 
   close() {
@@ -70,9 +71,7 @@ export class SuggestionBox {
 
   /** Returns whether the list has used the key. */
   onKey(event) {
-    if (!this.open || event.shiftKey || isComposing(event)
-        || (event.key === "Enter" && isTouchScreen()))
-      return false;
+    if (!this.open || event.shiftKey || isComposing(event) || (event.key === "Enter" && isTouchScreen())) return false;
     switch (event.key) {
       case "ArrowDown":
         this.#choose(this.#at + 1);
@@ -96,13 +95,23 @@ export class SuggestionBox {
   }
 
   #draw({ title, summary }) {
-    this.list.replaceChildren(...this.#options.map((option, i) => h("li", {
-      id: `${this.list.id}-${i}`, role: "option", class: "mention-option",
-      // Keeps the focus in the box, and a phone's keyboard open.
-      onPointerdown: event => event.preventDefault(),
-      onMousedown: event => event.preventDefault(),
-      onClick: () => this.#pick(option),
-    }, option.label)));
+    this.list.replaceChildren(
+      ...this.#options.map((option, i) =>
+        h(
+          "li",
+          {
+            id: `${this.list.id}-${i}`,
+            role: "option",
+            class: "mention-option",
+            // Keeps the focus in the box, and a phone's keyboard open.
+            onPointerdown: event => event.preventDefault(),
+            onMousedown: event => event.preventDefault(),
+            onClick: () => this.#pick(option),
+          },
+          option.label,
+        ),
+      ),
+    );
     this.element.hidden = false;
     this.list.ariaLabel = title;
     this.count.textContent = summary;
@@ -112,10 +121,8 @@ export class SuggestionBox {
   #choose(at) {
     const count = this.#options.length;
     this.#at = (at + count) % count;
-    [...this.list.children].forEach((option, i) =>
-      option.setAttribute("aria-selected", String(i === this.#at)));
-    this.#input.setAttribute("aria-activedescendant",
-                             `${this.list.id}-${this.#at}`);
+    [...this.list.children].forEach((option, i) => option.setAttribute("aria-selected", String(i === this.#at)));
+    this.#input.setAttribute("aria-activedescendant", `${this.list.id}-${this.#at}`);
   }
 
   #pick({ text, onPick }, separator = " ") {

@@ -16,29 +16,38 @@ export function registration(base, fetch = globalThis.fetch) {
 }
 
 export async function register(base, fields, fetch = globalThis.fetch) {
-  const { user, password, name, activation, invite, setup }
-    = checkedOptions(fields, "user", "password", "name", "activation", "invite", "setup");
+  const { user, password, name, activation, invite, setup } = checkedOptions(
+    fields,
+    "user",
+    "password",
+    "name",
+    "activation",
+    "invite",
+    "setup",
+  );
   return post(nodesOf(base).once(fetch), "/api/v1/register", {
-    user, password, ...(name && { name }), ...(activation && { activation }),
-    ...(invite && { invite }), ...(setup && { setup }) });
+    user,
+    password,
+    ...(name && { name }),
+    ...(activation && { activation }),
+    ...(invite && { invite }),
+    ...(setup && { setup }),
+  });
 }
 
 export async function inviteInfo(base, fields, fetch = globalThis.fetch) {
   const { code } = checkedOptions(fields, "code");
-  return fetchJson(nodesOf(base).repeating(fetch),
-                   `/api/v1/invites/${encodeURIComponent(code)}`, {});
+  return fetchJson(nodesOf(base).repeating(fetch), `/api/v1/invites/${encodeURIComponent(code)}`, {});
 }
 
 export async function resetInfo(base, fields, fetch = globalThis.fetch) {
   const { code } = checkedOptions(fields, "code");
-  return fetchJson(nodesOf(base).repeating(fetch),
-                   `/api/v1/resets/${encodeURIComponent(code)}`, {});
+  return fetchJson(nodesOf(base).repeating(fetch), `/api/v1/resets/${encodeURIComponent(code)}`, {});
 }
 
 export async function resetPassword(base, fields, fetch = globalThis.fetch) {
   const { code, password, otp } = checkedOptions(fields, "code", "password", "otp");
-  return post(nodesOf(base).once(fetch), `/api/v1/resets/${encodeURIComponent(code)}`,
-              { password, otp });
+  return post(nodesOf(base).once(fetch), `/api/v1/resets/${encodeURIComponent(code)}`, { password, otp });
 }
 
 export async function login(base, fields, fetch = globalThis.fetch) {
@@ -47,10 +56,8 @@ export async function login(base, fields, fetch = globalThis.fetch) {
 }
 
 export async function logout(base, fields, fetch = globalThis.fetch) {
-  const { token, everywhere = false }
-    = checkedOptions(fields, ...TOKEN_FIELDS, "everywhere");
-  return postWith(token, nodesOf(base).once(fetch), "/api/v1/logout",
-                  everywhere ? { everywhere } : {});
+  const { token, everywhere = false } = checkedOptions(fields, ...TOKEN_FIELDS, "everywhere");
+  return postWith(token, nodesOf(base).once(fetch), "/api/v1/logout", everywhere ? { everywhere } : {});
 }
 
 export function baseOf(url) {
@@ -63,8 +70,6 @@ export async function renew(base, fields, fetch = globalThis.fetch) {
 }
 
 export async function changePassword(base, fields, fetch = globalThis.fetch) {
-  const { token, password, new_password }
-    = checkedOptions(fields, ...TOKEN_FIELDS, "password", "new_password");
-  return postWith(token, nodesOf(base).once(fetch), "/api/v1/password",
-                  { password, new_password });
+  const { token, password, new_password } = checkedOptions(fields, ...TOKEN_FIELDS, "password", "new_password");
+  return postWith(token, nodesOf(base).once(fetch), "/api/v1/password", { password, new_password });
 }

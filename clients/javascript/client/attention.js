@@ -5,14 +5,9 @@ import { mentionsUser } from "./mentions.js";
 
 /** Why a message is meant for the user: "message", "thread", "mention" or null. */
 export function attentionOf(message, user, level) {
-  if (message.body === undefined || message.imported || message.from === user
-      || level === "nothing")
-    return null;
-  if (mentionsUser(message, user))
-    return "mention";
-  if (level !== "all")
-    return null;
-  if (!message.thread_only)
-    return "message";
+  if (message.body === undefined || message.imported || message.from === user || level === "nothing") return null;
+  if (mentionsUser(message, user)) return "mention";
+  if (level !== "all") return null;
+  if (!message.thread_only) return "message";
   return message.participants?.includes(user) ? "thread" : null;
 }

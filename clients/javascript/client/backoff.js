@@ -20,8 +20,7 @@ export function backoffMs(attempt, random) {
  * so that clients that were refused together do not return together.
  */
 export function retryWaitMs({ retry_after_ms }, tries, random) {
-  return retry_after_ms > 0 ? retry_after_ms + SPREAD_MS * random()
-    : backoffMs(tries, random);
+  return retry_after_ms > 0 ? retry_after_ms + SPREAD_MS * random() : backoffMs(tries, random);
 }
 
 /** Whether the client has sent something that the node can never understand.
@@ -36,11 +35,8 @@ export function isOwnFault(code) {
  * is in docs/reference/protocol/errors.md.
  */
 export function verdictOf(code) {
-  if (code === 4101)
-    return "login";
-  if (code >= 4100 && code < 4200)
-    return "fresh";
-  if ((code >= 4200 && code < 4300) || isOwnFault(code))
-    return "stay_away";
+  if (code === 4101) return "login";
+  if (code >= 4100 && code < 4200) return "fresh";
+  if ((code >= 4200 && code < 4300) || isOwnFault(code)) return "stay_away";
   return "resume";
 }

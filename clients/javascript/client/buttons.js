@@ -16,8 +16,7 @@ const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
 export async function click(caucus, { conv, seq, id, edited }, action, options = {}) {
   checkedOptions(options, "cid");
   // Over HTTP, there is no `hello` that says whether the server accepts the id.
-  return caucus.act(conv, seq, action,
-                    { ...edited && { edited }, ...id && caucus.hello && { id }, ...options });
+  return caucus.act(conv, seq, action, { ...(edited && { edited }), ...(id && caucus.hello && { id }), ...options });
 }
 
 function nextReady(client) {
@@ -32,20 +31,18 @@ async function readPatiently(client, read) {
     try {
       return await read();
     } catch (error) {
-      if (client.state === "stopped")
-        await nextReady(client);
-      else if (error.retry)
-        await sleep(Math.max(REREAD_MS, error.retry_after_ms ?? 0));
-      else
-        throw error;
+      if (client.state === "stopped") await nextReady(client);
+      else if (error.retry) await sleep(Math.max(REREAD_MS, error.retry_after_ms ?? 0));
+      else throw error;
     }
 }
 
 /** Yields the clicks with a seq in (after, last]. */
 async function* readClicks(client, conv, after, last) {
   while (after < last) {
-    const page = await readPatiently(
-      client, () => client.history(conv, { after, seen: last, entries: true, limit: PAGE_MAX }));
+    const page = await readPatiently(client, () =>
+      client.history(conv, { after, seen: last, entries: true, limit: PAGE_MAX }),
+    );
     yield* page.messages.filter(entry => isClick(entry) && entry.seq <= last);
     after = Math.max(page.to_seq, after + 1);
   }
@@ -61,10 +58,11 @@ export function onClick(client, handler) {
     const clicks = hasMissed
       ? readClicks(client, conversation.conv, pageAfter, conversation.log.seen)
       : entries.filter(isClick);
-    queue = queue.then(async () => {
-      for await (const one of clicks)
-        events.emit("click", one);
-    }).catch(() => {}); // the user has left the conversation
+    queue = queue
+      .then(async () => {
+        for await (const one of clicks) events.emit("click", one);
+      })
+      .catch(() => {}); // the user has left the conversation
   });
   return () => {
     stopEntries();
@@ -74,12 +72,17 @@ export function onClick(client, handler) {
 
 /** Calls `wake` when the message may have changed. Returns a function that ends this. */
 function watchMessage(caucus, conv, seq, wake) {
-  if (!caucus.on)
-    return () => {};
+  if (!caucus.on) return () => {};
   const stops = [
     caucus.on("state", wake),
-    caucus.on("entries", ({ conversation, entries, changed }) => conversation.conv === conv
-      && [...entries, ...changed].some(entry => (entry.target ?? entry.seq) === seq) && wake())];
+    caucus.on(
+      "entries",
+      ({ conversation, entries, changed }) =>
+        conversation.conv === conv &&
+        [...entries, ...changed].some(entry => (entry.target ?? entry.seq) === seq) &&
+        wake(),
+    ),
+  ];
   return () => stops.forEach(stop => stop());
 }
 
@@ -94,10 +97,11 @@ export async function waitForDecision(caucus, { conv, seq, id }, options = {}) {
     for (;;) {
       signal?.throwIfAborted();
       // Before the read, so that no event falls between the two.
-      const changed = new Promise(resolve => { wake = resolve; });
+      const changed = new Promise(resolve => {
+        wake = resolve;
+      });
       const decided = await readDecision(caucus, conv, seq, id);
-      if (decided)
-        return decided;
+      if (decided) return decided;
       timer = setTimeout(wake, caucus.state === "online" ? REREAD_WITH_EVENTS_MS : REREAD_MS);
       await changed;
       clearTimeout(timer);
@@ -114,14 +118,13 @@ async function readDecision(caucus, conv, seq, id) {
   try {
     [message] = (await caucus.getMessages(conv, [seq], { seen: seq })).messages;
   } catch (error) {
-    if (error.retry && caucus.state !== "stopped")
-      return undefined;
+    if (error.retry && caucus.state !== "stopped") return undefined;
     throw error;
   }
-  if (!message?.body || (id && message.id !== id)) // a rollback reuses seqs
+  if (!message?.body || (id && message.id !== id))
+    // a rollback reuses seqs
     throw new CaucusError("message_not_found", "The message does not exist, or was deleted.");
-  if (!message.once)
-    throw new TypeError("waitForDecision needs a message that was sent with `once`");
+  if (!message.once) throw new TypeError("waitForDecision needs a message that was sent with `once`");
   const { decided, body, edited = 0 } = message;
   return edited <= decided?.ts ? { ...decided, body } : decided;
 }

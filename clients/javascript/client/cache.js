@@ -58,16 +58,21 @@ export class Cache {
     this.#client = client;
     this.#options = options;
     this.#storage = options.storage;
-    if (!this.#storage)
-      return;
-    NEWS.forEach(name => client.on(name, () => {
-      this.#heardAt = Math.max(this.#heardAt + 1, options.timers.now());
-    }));
+    if (!this.#storage) return;
+    NEWS.forEach(name =>
+      client.on(name, () => {
+        this.#heardAt = Math.max(this.#heardAt + 1, options.timers.now());
+      }),
+    );
     CHANGES.forEach(name => client.on(name, () => this.saveSoon()));
     REMOVALS.forEach(name => client.on(name, () => this.#saveWithin(WAIT_MS)));
-    client.on("entries", ({ entries, changed }) =>
-      [...entries, ...changed].some(isDeletion) && this.#saveWithin(WAIT_MS));
-    this.loaded = this.#load().catch(() => { this.#empty(); });
+    client.on(
+      "entries",
+      ({ entries, changed }) => [...entries, ...changed].some(isDeletion) && this.#saveWithin(WAIT_MS),
+    );
+    this.loaded = this.#load().catch(() => {
+      this.#empty();
+    });
   }
 
   keep(name, part) {
@@ -80,8 +85,7 @@ export class Cache {
 
   #saveWithin(delayMs) {
     const { timers } = this.#options;
-    if (!this.#storage || this.#dueAt <= timers.now() + delayMs)
-      return;
+    if (!this.#storage || this.#dueAt <= timers.now() + delayMs) return;
     timers.clear(this.#timer);
     this.#dueAt = timers.now() + delayMs;
     this.#timer = timers.set(() => this.flush(), delayMs);
@@ -91,16 +95,13 @@ export class Cache {
     const isDue = this.#dueAt !== Infinity;
     this.#options.timers.clear(this.#timer);
     this.#dueAt = Infinity;
-    if (!isDue || !this.#storage)
-      return;
+    if (!isDue || !this.#storage) return;
     const [heardAt, isOnline] = [this.#heardAt, this.#client.state === "online"];
     // A tab that is behind must not bring back what another has seen deleted.
-    const mayReplace = head => head?.format === FORMAT ? head.heardAt <= heardAt
-      : isOnline;
+    const mayReplace = head => (head?.format === FORMAT ? head.heardAt <= heardAt : isOnline);
     try {
       const records = this.#makeRecords();
-      await this.#storage.update(
-        stored => this.#storage && mayReplace(headOf(stored)) ? records : stored);
+      await this.#storage.update(stored => (this.#storage && mayReplace(headOf(stored)) ? records : stored));
     } catch {
       await this.#empty(); // the old copy may have deleted messages
     }
@@ -119,31 +120,37 @@ export class Cache {
   #makeRecords() {
     const { inbox, catchUp, keeper } = this.#options;
     const position = catchUp.save();
-    if (!position)
-      return new Map();
+    if (!position) return new Map();
     const records = this.#saveConversations();
     position.hasAll &&= records.size === inbox.conversations.size;
     if ([...inbox.conversations.values()].some(one => !records.has(one.conv) && mayBeImportant(one)))
       position.importantAfter = ""; // the next start lists all of these again
-    return records.set(HEAD, JSON.stringify({
-      format: FORMAT, heardAt: this.#heardAt, subject: claimsOf(keeper.token).sub,
-      hello: { ...this.#client.hello, rights: this.#client.rights, status: this.#client.status },
-      clockOffsetMs: keeper.clockOffsetMs, position, marks: inbox.marks.save(),
-      parts: [...this.#parts].map(([name, part]) => [name, part.save()]) }));
+    return records.set(
+      HEAD,
+      JSON.stringify({
+        format: FORMAT,
+        heardAt: this.#heardAt,
+        subject: claimsOf(keeper.token).sub,
+        hello: { ...this.#client.hello, rights: this.#client.rights, status: this.#client.status },
+        clockOffsetMs: keeper.clockOffsetMs,
+        position,
+        marks: inbox.marks.save(),
+        parts: [...this.#parts].map(([name, part]) => [name, part.save()]),
+      }),
+    );
   }
 
   #saveConversations() {
-    const newest = [...this.#client.conversations.values()].filter(({ unknown }) => !unknown)
+    const newest = [...this.#client.conversations.values()]
+      .filter(({ unknown }) => !unknown)
       .sort((a, b) => b.activeAt - a.activeAt);
-    const kept = new Set(
-      [...newest.slice(0, CONVERSATIONS_MAX / 2), ...newest.filter(mayBeImportant), ...newest]);
+    const kept = new Set([...newest.slice(0, CONVERSATIONS_MAX / 2), ...newest.filter(mayBeImportant), ...newest]);
     const records = new Map();
     this.#chars = 0;
     for (const conversation of [...kept].slice(0, CONVERSATIONS_MAX)) {
       const lineCount = this.#chars < CHARS_WITH_LINES_MAX ? LINES_MAX : 0;
       const text = JSON.stringify(this.#withoutExpired(conversation.save(lineCount)));
-      if (this.#chars + text.length > CHARS_MAX)
-        continue;
+      if (this.#chars + text.length > CHARS_MAX) continue;
       this.#chars += text.length;
       records.set(conversation.conv, text);
     }
@@ -152,8 +159,7 @@ export class Cache {
 
   /** Without a connection, no node says what has expired. */
   #withoutExpired(saved, hello = this.#client.hello) {
-    const keepS = Math.min(saved.fields.keepMessagesS || Infinity,
-                           hello.keep_messages_s || Infinity);
+    const keepS = Math.min(saved.fields.keepMessagesS || Infinity, hello.keep_messages_s || Infinity);
     return withoutLinesBefore(saved, this.#client.nodeTime() - keepS * 1000);
   }
 
@@ -166,9 +172,11 @@ export class Cache {
     }).finally(() => timers.clear(timer));
     const head = headOf(records);
     if (head?.format === FORMAT && (!keeper.token || head.subject === claimsOf(keeper.token).sub))
-      this.#restore(head, [...records].filter(([key]) => key !== HEAD));
-    else if (records.size > 0)
-      this.#empty();
+      this.#restore(
+        head,
+        [...records].filter(([key]) => key !== HEAD),
+      );
+    else if (records.size > 0) this.#empty();
   }
 
   #restore({ heardAt, hello, clockOffsetMs, position, marks, parts }, records) {
@@ -176,7 +184,8 @@ export class Cache {
     keeper.clockOffsetMs = clockOffsetMs;
     // First, so that a damaged record leaves the inbox empty.
     const conversations = records.map(([, text]) =>
-      Conversation.restore(this.#withoutExpired(JSON.parse(text), hello), hello.user));
+      Conversation.restore(this.#withoutExpired(JSON.parse(text), hello), hello.user),
+    );
     parts.forEach(([name, saved]) => this.#parts.get(name)?.restore(saved));
     this.#heardAt = heardAt;
     conversations.forEach(restored => inbox.conversations.set(restored.conv, restored));

@@ -80,16 +80,14 @@ export class CatchUp {
     try {
       return await this.#runRound(connection);
     } catch (error) {
-      if (this.#cursor === null || this.#unconfirmed.size > 0)
-        throw error;
+      if (this.#cursor === null || this.#unconfirmed.size > 0) throw error;
       return hadCursor; // another round follows
     }
   }
 
   /** Takes each new state of the socket. */
   takeState(state) {
-    if (state === "online")
-      return;
+    if (state === "online") return;
     this.#clearTimer();
     this.#isBehind = true;
     if (state === "stopped") {
@@ -107,7 +105,7 @@ export class CatchUp {
   /** See `CaucusClient.loadAllConversations`. */
   async loadAll() {
     if (!this.hasAll && !this.#wantsAll) {
-      const wanted = this.#wantsAll = {};
+      const wanted = (this.#wantsAll = {});
       wanted.promise = new Promise((resolve, reject) => Object.assign(wanted, { resolve, reject }));
       this.runWithin(0);
     }
@@ -117,8 +115,7 @@ export class CatchUp {
   /** See `CaucusClient.loadImportantConversations`. */
   loadImportant() {
     this.#wantsImportant = true;
-    if (this.#lacksImportant)
-      this.runWithin(0);
+    if (this.#lacksImportant) this.runWithin(0);
   }
 
   get #lacksImportant() {
@@ -139,8 +136,7 @@ export class CatchUp {
 
   /** Call this when a conversation has changed at the node. */
   touch(conv) {
-    if (this.#cursor !== null && this.#touched.size < SINCE_MAX
-        && this.#touched.add(conv).size === TOUCHED_MAX + 1)
+    if (this.#cursor !== null && this.#touched.size < SINCE_MAX && this.#touched.add(conv).size === TOUCHED_MAX + 1)
       this.#planCheckpoint();
   }
 
@@ -150,20 +146,15 @@ export class CatchUp {
     const { ev, conv, seq, user, members } = event;
     const { me, conversations } = this.#inbox;
     const isUnordered = UNORDERED.includes(ev);
-    if (!isUnordered && seq === undefined && ev !== "mark")
-      return true;
+    if (!isUnordered && seq === undefined && ev !== "mark") return true;
     this.touch(conv);
     const isListed = conversations.has(conv);
-    if (this.#isRunning && (isUnordered || (!isListed && user === me)))
-      this.runWithin();
-    if (isListed || this.#cursor === null || ev === "mark" || ev === "conv.removed")
-      return true;
+    if (this.#isRunning && (isUnordered || (!isListed && user === me))) this.runWithin();
+    if (isListed || this.#cursor === null || ev === "mark" || ev === "conv.removed") return true;
     // Only the cursor knows which earlier entries the client has missed. Even
     // `conv.added` may be of an old group, which has grown large.
-    const isNew = (this.hasAll && !(seq > 1))
-      || (ev === "conv.member_added" && members.includes(me));
-    if (isNew && !this.#isBehind && !this.#isRunning && !this.#deferred.has(conv))
-      return true;
+    const isNew = (this.hasAll && !(seq > 1)) || (ev === "conv.member_added" && members.includes(me));
+    if (isNew && !this.#isBehind && !this.#isRunning && !this.#deferred.has(conv)) return true;
     this.#deferred.set(conv, this.#deferred.get(conv) ?? (ev === "msg.appended" ? null : seq));
     this.runWithin();
     return false;
@@ -172,21 +163,22 @@ export class CatchUp {
   // -- rounds -----------------------------------------------------------------
 
   #planCheckpoint() {
-    if (this.#dueAt === Infinity)
-      this.#runIn(CHECKPOINT_MS * (1 + this.#options.random()));
+    if (this.#dueAt === Infinity) this.#runIn(CHECKPOINT_MS * (1 + this.#options.random()));
   }
 
   /** Keeps an earlier timer, and the wait after a failure. */
   #runIn(delayMs) {
     const { socket, timers } = this.#options;
     const dueAt = timers.now() + delayMs;
-    if (this.#isRunning || socket.state === "stopped"
-        || (this.#timer !== null && (this.#tries > 0 || this.#dueAt <= dueAt)))
+    if (
+      this.#isRunning ||
+      socket.state === "stopped" ||
+      (this.#timer !== null && (this.#tries > 0 || this.#dueAt <= dueAt))
+    )
       return; // the end of a round plans the next one
     this.#clearTimer();
     this.#dueAt = dueAt;
-    this.#timer = timers.set(
-      () => socket.online && this.#runRound(socket).catch(() => {}), delayMs);
+    this.#timer = timers.set(() => socket.online && this.#runRound(socket).catch(() => {}), delayMs);
   }
 
   #clearTimer() {
@@ -203,16 +195,13 @@ export class CatchUp {
     this.#isBehind = false;
     try {
       const resumed = await this.#resume(round);
-      if (!resumed)
-        await this.#listNewest(round);
-      while (!this.hasAll && !round.problem
-             && (this.#wantsAll || this.#unconfirmed.size > 0 || this.#cursor === null))
+      if (!resumed) await this.#listNewest(round);
+      while (!this.hasAll && !round.problem && (this.#wantsAll || this.#unconfirmed.size > 0 || this.#cursor === null))
         await this.#listNextPage(round);
-      if (this.#lacksImportant && !round.problem)
-        await this.#listImportant(round);
+      if (this.#lacksImportant && !round.problem) await this.#listImportant(round);
       return resumed;
     } catch (error) {
-      throw round.problem = error;
+      throw (round.problem = error);
     } finally {
       this.#isRunning = false;
       this.#endRound(round);
@@ -230,12 +219,9 @@ export class CatchUp {
       this.#isBehind = true;
       return this.#runIn(retryWaitMs(problem, this.#tries, random));
     }
-    if (this.#isBehind)
-      this.#runIn(SOON_MS);
-    else if (this.#touched.size > TOUCHED_MAX)
-      this.#planCheckpoint();
-    if (socket.online)
-      this.#inbox.loadMissing();
+    if (this.#isBehind) this.#runIn(SOON_MS);
+    else if (this.#touched.size > TOUCHED_MAX) this.#planCheckpoint();
+    if (socket.online) this.#inbox.loadMissing();
   }
 
   // -- with a cursor ----------------------------------------------------------
@@ -245,12 +231,12 @@ export class CatchUp {
     const unreadable = [];
     const [synced, rolledBack] = await Promise.all([
       this.#cursor !== null && this.#sync(round),
-      isRolledBack(round.connection, this.#unverified, conv => unreadable.push(conv))
-        .catch(error => { round.problem = error; })]);
-    if (rolledBack)
-      this.#distrustAll();
-    else if (rolledBack === false)
-      this.#unverified = [];
+      isRolledBack(round.connection, this.#unverified, conv => unreadable.push(conv)).catch(error => {
+        round.problem = error;
+      }),
+    ]);
+    if (rolledBack) this.#distrustAll();
+    else if (rolledBack === false) this.#unverified = [];
     // `gone` does not list a conversation whose creation was rolled back.
     unreadable.forEach(conv => this.#inbox.recheck(conv));
     return synced && !rolledBack;
@@ -260,8 +246,7 @@ export class CatchUp {
   #distrustAll() {
     this.#cursor = null;
     this.#unverified = [];
-    for (const conv of this.#inbox.conversations.keys())
-      this.#unconfirmed.set(conv, Infinity);
+    for (const conv of this.#inbox.conversations.keys()) this.#unconfirmed.set(conv, Infinity);
   }
 
   /** Returns false if the node cannot use the cursor. */
@@ -272,17 +257,20 @@ export class CatchUp {
     do {
       const heads = this.#inbox.heads();
       // The row of a named conversation lacks `last`, which an unknown one needs.
-      const since = touched.filter(conv => conversations.get(conv)?.unknown === false)
+      const since = touched
+        .filter(conv => conversations.get(conv)?.unknown === false)
         .map(conv => [conv, conversations.get(conv).log.seen]);
-      const page = await round.connection.request("sync", {
-        cursor: this.#cursor, after, ...(since.length > 0 && { since: Object.fromEntries(since) }),
-      }).catch(error => this.#takeRefusal(error));
-      if (!page)
-        return false;
+      const page = await round.connection
+        .request("sync", {
+          cursor: this.#cursor,
+          after,
+          ...(since.length > 0 && { since: Object.fromEntries(since) }),
+        })
+        .catch(error => this.#takeRefusal(error));
+      if (!page) return false;
       this.#takeChanges(page, heads);
       this.#cursor = page.cursor ?? this.#cursor;
-      if (page.partial)
-        round.problem = new CaucusError("unavailable");
+      if (page.partial) round.problem = new CaucusError("unavailable");
       after = page.next;
     } while (after);
     touched.forEach(conv => this.#touched.delete(conv));
@@ -291,11 +279,9 @@ export class CatchUp {
 
   /** Gives up the cursor, or throws if the same request may work later. */
   #takeRefusal(error) {
-    if (error.retry && error.code !== "internal")
-      throw error;
+    if (error.retry && error.code !== "internal") throw error;
     this.#cursor = null;
-    if (error.code === "cursor_expired")
-      this.#distrustAll();
+    if (error.code === "cursor_expired") this.#distrustAll();
   }
 
   #takeChanges({ gone = [], conversations }, heads) {
@@ -306,8 +292,7 @@ export class CatchUp {
     }
     for (const row of conversations) {
       this.#takeRow(row, heads.get(row.conv));
-      if (row.marks_changed)
-        this.#options.emit("marks.changed", { conv: row.conv });
+      if (row.marks_changed) this.#options.emit("marks.changed", { conv: row.conv });
     }
   }
 
@@ -327,32 +312,33 @@ export class CatchUp {
     this.#unconfirmed = new Map([...this.#inbox.heads(), ...this.#unconfirmed]);
     const page = await round.connection.request("conv.list", { order: "recent", limit: PAGE });
     this.#inbox.loadOpenTexts(); // unlike `sync`, a list does not have them
-    for (const conv of this.#unconfirmed.keys())
-      this.#options.emit("marks.changed", { conv });
+    for (const conv of this.#unconfirmed.keys()) this.#options.emit("marks.changed", { conv });
     this.#hadAll = !page.cursor && (this.#hadAll || this.hasAll);
     this.hasAll = false;
     this.#after = undefined;
     this.#importantAfter = page.next;
     this.#touched.clear();
     this.#deferred.clear();
-    if (page.partial) // its cursor would bring old messages as new ones
+    if (page.partial)
+      // its cursor would bring old messages as new ones
       round.problem = new CaucusError("unavailable");
-    else
-      this.#cursor = page.cursor ?? null;
+    else this.#cursor = page.cursor ?? null;
     this.#takeList(page);
   }
 
   /** The node looks at all conversations for such a page, so a second one is not worth it. */
   async #listImportant(round) {
-    const { conversations, next, partial } = await round.connection.request("conv.list",
-      { order: "recent", important: true, limit: PAGE, after: this.#importantAfter || undefined });
+    const { conversations, next, partial } = await round.connection.request("conv.list", {
+      order: "recent",
+      important: true,
+      limit: PAGE,
+      after: this.#importantAfter || undefined,
+    });
     this.#takeList({ conversations, partial: true });
-    if (partial)
-      round.problem = new CaucusError("unavailable");
+    if (partial) round.problem = new CaucusError("unavailable");
     else if (next)
       this.loadAll().catch(() => {}); // only if the client stops
-    else
-      this.#importantAfter = undefined;
+    else this.#importantAfter = undefined;
   }
 
   /** Goes by id, because that order does not change between two pages. */
@@ -365,14 +351,13 @@ export class CatchUp {
   #takeList({ conversations, next, partial }) {
     for (const row of conversations) {
       // If the inbox lacks this conversation, so many entries are news.
-      const news = this.#hadAll ? NEW_ENTRIES_MAX
+      const news = this.#hadAll
+        ? NEW_ENTRIES_MAX
         : Math.max(0, row.head + 1 - (this.#deferred.get(row.conv) ?? Infinity));
       this.#takeRow({ ...row, from_seq: Math.max(row.first_seq, row.head + 1 - news) });
     }
-    if (next || partial)
-      return;
-    for (const conv of this.#unconfirmed.keys())
-      this.#inbox.drop(conv);
+    if (next || partial) return;
+    for (const conv of this.#unconfirmed.keys()) this.#inbox.drop(conv);
     this.#unconfirmed.clear();
     this.hasAll = true;
     this.#wantsAll?.resolve();
@@ -383,10 +368,15 @@ export class CatchUp {
 
   /** Returns null while no cursor covers the inbox. */
   save() {
-    return this.#cursor === null || this.#unconfirmed.size > 0 ? null
-      : { cursor: this.#cursor, touched: [...this.#touched], hasAll: this.hasAll,
+    return this.#cursor === null || this.#unconfirmed.size > 0
+      ? null
+      : {
+          cursor: this.#cursor,
+          touched: [...this.#touched],
+          hasAll: this.hasAll,
           unverified: this.#unverified,
-          importantAfter: this.hasAll ? undefined : this.#importantAfter };
+          importantAfter: this.hasAll ? undefined : this.#importantAfter,
+        };
   }
 
   restore({ cursor, touched, hasAll, importantAfter, unverified = [] }) {

@@ -13,10 +13,11 @@ export const TOKEN_FIELDS = ["token", "user", "expires_ms"];
 
 /** Returns an id for a path or a header. */
 export function checkedId(id, name = "an id") {
-  if (typeof id === "string" && ID.test(id))
-    return id;
-  throw new TypeError(`${name} must be a string of letters, digits and `
-    + `._@|+=~:-, not ${typeof id === "string" ? JSON.stringify(id) : String(id)}`);
+  if (typeof id === "string" && ID.test(id)) return id;
+  throw new TypeError(
+    `${name} must be a string of letters, digits and ` +
+      `._@|+=~:-, not ${typeof id === "string" ? JSON.stringify(id) : String(id)}`,
+  );
 }
 
 /** Returns `options` if it has no other names than `known`, and no NaN, which
@@ -25,24 +26,19 @@ export function checkedOptions(options, ...known) {
   if (typeof options !== "object" || options === null)
     throw new TypeError(`expected an object with ${known.join(", ")}`);
   for (const [name, value] of Object.entries(options)) {
-    if (!known.includes(name))
-      throw new TypeError(`unknown option ${name}; known: ${known.join(", ")}`);
-    if (typeof value === "number" && !Number.isFinite(value))
-      throw new TypeError(`${name} must not be ${value}`);
+    if (!known.includes(name)) throw new TypeError(`unknown option ${name}; known: ${known.join(", ")}`);
+    if (typeof value === "number" && !Number.isFinite(value)) throw new TypeError(`${name} must not be ${value}`);
     // Without the list, every member could click.
-    if (name === "for" && !Array.isArray(value))
-      throw new TypeError("for must be a list of user names");
+    if (name === "for" && !Array.isArray(value)) throw new TypeError("for must be a list of user names");
   }
   return options;
 }
 
 /** Returns the fields of a command of the protocol. */
 export function checkedFields(fields = {}) {
-  for (const name of ["op", "rid"])
-    if (name in fields)
-      throw new TypeError(`${name} cannot be a field of a command`);
+  for (const name of ["op", "rid"]) if (name in fields) throw new TypeError(`${name} cannot be a field of a command`);
+  // The node checks the characters: a page may pass on what a user has typed.
   for (const name of SUBJECTS)
-    // The node checks the characters: a page may pass on what a user has typed.
     if (name in fields && (typeof fields[name] !== "string" || fields[name] === ""))
       throw new TypeError(`${name} must be a string that is not empty`);
   return fields;
@@ -51,8 +47,6 @@ export function checkedFields(fields = {}) {
 /** Returns a key or a token for the header `Authorization`. The error never
  * shows it. */
 export function bearer(token, name = "the token") {
-  if (typeof token === "string" && /^[!-~]+$/.test(token))
-    return `Bearer ${token}`;
-  throw new TypeError(`${name} is empty, or has a space, a newline or another `
-                      + "character that it cannot have");
+  if (typeof token === "string" && /^[!-~]+$/.test(token)) return `Bearer ${token}`;
+  throw new TypeError(`${name} is empty, or has a space, a newline or another ` + "character that it cannot have");
 }

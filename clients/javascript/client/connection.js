@@ -19,8 +19,7 @@ const REPLY_TIMEOUT_MS = 17_000;
 /** Tests the connection: the node answers at once, and nothing changes. */
 const PROBE = ["presence.unwatch", { conv: "g:0" }];
 const PROBE_TIMEOUT_MS = 3_000;
-const NO_ANSWER = { code: "no_answer", text: "The server has not answered.",
-                    retry: true };
+const NO_ANSWER = { code: "no_answer", text: "The server has not answered.", retry: true };
 const OPEN_TIMEOUT_MS = 10_000;
 
 export class Connection {
@@ -60,8 +59,7 @@ export class Connection {
       socket.onmessage = message => this.#receive(message.data);
       // A close follows every error, so `onclose` handles both.
       socket.onerror = event => {
-        if (event?.error && !this.#ended)
-          this.error = CaucusError.fromNetwork(event.error);
+        if (event?.error && !this.#ended) this.error = CaucusError.fromNetwork(event.error);
       };
       socket.onclose = closing => this.#finish(closing?.code ?? 1006);
       this.refuseOpen = () => reject(CaucusError.disconnected());
@@ -70,25 +68,20 @@ export class Connection {
 
   /** Sends a command. Returns its `ok`, or throws CaucusError. */
   async request(op, fields = {}) {
-    if (this.#ended)
-      throw CaucusError.disconnected();
+    if (this.#ended) throw CaucusError.disconnected();
     const rid = this.#nextRid++;
     const text = toJson({ op, rid, ...fields });
     // The node would close the connection, and again after each retry.
-    if (bytesOf(text) > FRAME_BYTES_MAX)
-      throw new CaucusError("too_large", "This is too long.");
+    if (bytesOf(text) > FRAME_BYTES_MAX) throw new CaucusError("too_large", "This is too long.");
     return new Promise((resolve, reject) => {
       const asked = { rid, text, resolve, reject, page: PAGE_OPS.has(op) };
-      if (this.#mayAsk(asked))
-        this.#ask(asked);
-      else
-        this.#held.push(asked);
+      if (this.#mayAsk(asked)) this.#ask(asked);
+      else this.#held.push(asked);
     });
   }
 
   #mayAsk({ page }) {
-    return this.#oneByOne ? this.#waiting.size === 0
-      : !page || this.#pages < PAGES_IN_FLIGHT_MAX;
+    return this.#oneByOne ? this.#waiting.size === 0 : !page || this.#pages < PAGES_IN_FLIGHT_MAX;
   }
 
   #ask(asked) {
@@ -99,8 +92,7 @@ export class Connection {
   }
 
   #askHeld() {
-    while (this.#held.length > 0 && this.#mayAsk(this.#held[0]))
-      this.#ask(this.#held.shift());
+    while (this.#held.length > 0 && this.#mayAsk(this.#held[0])) this.#ask(this.#held.shift());
   }
 
   /** A reply is late. Either the connection is dead, or the node answers
@@ -117,14 +109,12 @@ export class Connection {
     const [op, fields] = PROBE;
     const timer = this.#timers.set(() => this.end(), timeoutMs);
     this.#enqueue(toJson({ op, rid, ...fields }));
-    return new Promise(resolve => this.#waiting.set(
-      rid, { timer, resolve, reject: resolve, isProbe: true }));
+    return new Promise(resolve => this.#waiting.set(rid, { timer, resolve, reject: resolve, isProbe: true }));
   }
 
   /** Sends a command that asks for no reply. */
   tell(op, fields = {}) {
-    if (!this.#ended)
-      this.#enqueue(toJson({ op, ...fields }));
+    if (!this.#ended) this.#enqueue(toJson({ op, ...fields }));
   }
 
   /** Resolves with the next event of one of these names; `onEvent` does not
@@ -137,15 +127,13 @@ export class Connection {
 
   /** Closes at once, without waiting for the other side, which may be gone. */
   end(code = 1006) {
-    if (this.#ended)
-      return;
+    if (this.#ended) return;
     this.#finish(code);
     this.#socket.close();
   }
 
   #finish(code) {
-    if (this.#ended)
-      return;
+    if (this.#ended) return;
     this.#ended = true;
     this.#timers.clear(this.#openTimer);
     const waiting = [...this.#waiting.values(), ...this.#held];
@@ -153,9 +141,10 @@ export class Connection {
     // only one was under way, that one is refused. Otherwise nobody knows which
     // one it was, and all are sent again.
     const hasCulprit = isOwnFault(code) && this.#waiting.size > 0;
-    const error = hasCulprit && waiting.length === 1
-      ? new CaucusError("bad_request", "The server cannot read this.")
-      : CaucusError.disconnected();
+    const error =
+      hasCulprit && waiting.length === 1
+        ? new CaucusError("bad_request", "The server cannot read this.")
+        : CaucusError.disconnected();
     this.#waiting.clear();
     this.#held = [];
     this.#outgoing = [];
@@ -171,28 +160,24 @@ export class Connection {
   /** All commands of one turn of the event loop leave as one array frame. */
   #enqueue(text) {
     this.#outgoing.push(text);
-    if (this.#outgoing.length === 1)
-      queueMicrotask(() => this.flush());
+    if (this.#outgoing.length === 1) queueMicrotask(() => this.flush());
   }
 
   /** Writes the commands of this turn now. */
   flush() {
     const commands = this.#outgoing;
     this.#outgoing = [];
-    for (const batch of batchesOf(commands, FRAME_COMMANDS_MAX, FRAME_BYTES_MAX, String))
-      this.#write(batch);
+    for (const batch of batchesOf(commands, FRAME_COMMANDS_MAX, FRAME_BYTES_MAX, String)) this.#write(batch);
   }
 
   #write(batch) {
     // A socket is closing (2) some time before `onclose`, which fails these commands.
-    if (this.#ended || this.#socket.readyState >= 2)
-      return;
+    if (this.#ended || this.#socket.readyState >= 2) return;
     this.#socket.send(batch.length === 1 ? batch[0] : `[${batch.join(",")}]`);
   }
 
   #receive(text) {
-    if (this.#ended)
-      return;
+    if (this.#ended) return;
     let frame;
     try {
       frame = JSON.parse(text);
@@ -205,17 +190,16 @@ export class Connection {
         this.#take(item);
       } catch (error) {
         // A handler has failed. The other items of the frame must still arrive.
-        queueMicrotask(() => { throw error; });
+        queueMicrotask(() => {
+          throw error;
+        });
       }
   }
 
   #take(item) {
-    if (item.re !== undefined)
-      this.#settle(item);
-    else if (item.ev === "error" && item.code === "bad_request")
-      this.#onUnreadableFrame(item);
-    else
-      this.#takeEvent(item);
+    if (item.re !== undefined) this.#settle(item);
+    else if (item.ev === "error" && item.code === "bad_request") this.#onUnreadableFrame(item);
+    else this.#takeEvent(item);
   }
 
   /** The node could not read a frame, so its error has no `rid`. If only one
@@ -225,35 +209,28 @@ export class Connection {
     const out = [...this.#waiting];
     // This error has been handled already: the node answers a probe after the
     // errors of all earlier frames.
-    if (out.some(([, { isProbe }]) => isProbe))
-      return;
+    if (out.some(([, { isProbe }]) => isProbe)) return;
     this.#oneByOne = out.length > 1;
-    if (this.#oneByOne)
-      this.probe();
-    for (const [re] of out)
-      this.#settle({ re, err: this.#oneByOne ? NO_ANSWER : event });
+    if (this.#oneByOne) this.probe();
+    for (const [re] of out) this.#settle({ re, err: this.#oneByOne ? NO_ANSWER : event });
     this.#takeEvent(event);
   }
 
   #takeEvent(event) {
     const expected = this.#expected;
-    if (!expected?.names.includes(event.ev))
-      return this.#handlers.onEvent(event);
+    if (!expected?.names.includes(event.ev)) return this.#handlers.onEvent(event);
     this.#expected = null;
     expected.resolve(event);
   }
 
   #settle(reply) {
     const waiting = this.#waiting.get(reply.re);
-    if (!waiting)
-      return;
+    if (!waiting) return;
     this.#waiting.delete(reply.re);
     this.#timers.clear(waiting.timer);
     this.#pages -= waiting.page ? 1 : 0;
     this.#askHeld();
-    if (reply.err)
-      waiting.reject(CaucusError.fromWire(reply.err));
-    else
-      waiting.resolve(reply.ok ?? {});
+    if (reply.err) waiting.reject(CaucusError.fromWire(reply.err));
+    else waiting.resolve(reply.ok ?? {});
   }
 }

@@ -6,8 +6,19 @@ import { mentionsUser, messageSeqOf } from "./mentions.js";
 import { MessageLog } from "./message_log.js";
 import { dropReplies, followReplies, takeListedReplies } from "./threads.js";
 
-const ROW_FIELDS = ["kind", "title", "peer", "creator", "created", "start", "open",
-                    "public", "role", "members", "data"];
+const ROW_FIELDS = [
+  "kind",
+  "title",
+  "peer",
+  "creator",
+  "created",
+  "start",
+  "open",
+  "public",
+  "role",
+  "members",
+  "data",
+];
 
 const SMALL_GROUP_MAX = 100;
 
@@ -106,8 +117,7 @@ export class Conversation {
   /** How many messages there are from `firstUnread` on. Deleted messages and
    * other entries do not count. */
   get unread() {
-    if (this.#readIsHeld)
-      return this.#messagesAbove(this.firstUnread - 1);
+    if (this.#readIsHeld) return this.#messagesAbove(this.firstUnread - 1);
     return this.#counted.unread + this.#messagesAbove(this.#counted.head);
   }
 
@@ -143,15 +153,14 @@ export class Conversation {
 
   #mentionsOf(user) {
     const { lines } = this.log;
-    const loaded = lines.slice(
-      lines.findLastIndex(({ seq }) => seq <= this.read) + 1);
+    const loaded = lines.slice(lines.findLastIndex(({ seq }) => seq <= this.read) + 1);
     const found = [...loaded, this.#listed]
-      .filter(line => line && isMessage(line) && mentionsUser(line, user)
-                      && !line.imported && !line.thread_only)
+      .filter(line => line && isMessage(line) && mentionsUser(line, user) && !line.imported && !line.thread_only)
       .map(({ seq, from, hook_creator }) => ({ seq, from: hook_creator ?? from }))
       .concat(user === this.#user ? this.#listedMentions : []);
     return [...new Map(found.map(one => [messageSeqOf(one), one])).values()]
-      .filter(({ seq }) => seq > this.read).sort((a, b) => a.seq - b.seq);
+      .filter(({ seq }) => seq > this.read)
+      .sort((a, b) => a.seq - b.seq);
   }
 
   #forgetMention(seq) {
@@ -172,9 +181,7 @@ export class Conversation {
   /** Takes over a row of `conv.list`, `conv.info` or `sync`. */
   absorb(row) {
     if (row.head >= this.#asOf || this.unknown) {
-      for (const field of ROW_FIELDS)
-        if (row[field] !== undefined)
-          this[field] = row[field];
+      for (const field of ROW_FIELDS) if (row[field] !== undefined) this[field] = row[field];
       this.keepMessagesS = row.keep_messages_s ?? 0;
       this.avatar = row.avatar || null;
       this.topic = row.topic ?? "";
@@ -182,15 +189,12 @@ export class Conversation {
     }
     const last = row.last ?? row.messages?.findLast(isMessage);
     if (last && last.seq >= (this.#listed?.seq ?? 0))
-      this.#listed = isOpen(last) && last.seq === this.#listed?.seq
-        ? changed(this.#listed, last) : last;
-    if (this.lostRead === this.read)
-      this.read = this.delivered = 0;
+      this.#listed = isOpen(last) && last.seq === this.#listed?.seq ? changed(this.#listed, last) : last;
+    if (this.lostRead === this.read) this.read = this.delivered = 0;
     this.lostRead = null;
     this.unknown = false;
     // Notices may have overtaken the first row.
-    for (const [notice, me] of this.#early.splice(0))
-      this.follow(notice, me);
+    for (const [notice, me] of this.#early.splice(0)) this.follow(notice, me);
     this.#listedMentions = row.mentioned ?? [];
     this.takePreferences(row);
     this.#raise(row);
@@ -208,8 +212,7 @@ export class Conversation {
 
   /** Removes the mark of `unreadFrom`. Returns whether there was one. */
   clearUnreadMark() {
-    if (this.unreadFrom === null)
-      return false;
+    if (this.unreadFrom === null) return false;
     this.unreadFrom = null;
     this.#recount();
     return true;
@@ -217,16 +220,13 @@ export class Conversation {
 
   /** Call this when `firstUnread` has risen. */
   #recount() {
-    if (this.firstUnread > this.#counted.head)
-      this.#counted.unread = 0;
-    else
-      this.#unsure = true;
+    if (this.firstUnread > this.#counted.head) this.#counted.unread = 0;
+    else this.#unsure = true;
   }
 
   #count({ unread, head, read }) {
     // A node that does not know the newest read mark counts too many.
-    if (read < this.read)
-      return;
+    if (read < this.read) return;
     this.#counted = { unread, head };
     this.#unsure = false;
   }
@@ -234,16 +234,12 @@ export class Conversation {
   /** Updates the fields after an entry has joined the run. */
   follow(entry, me) {
     followReplies(this, entry, me);
-    if (entry.ev === "message.closed")
-      this.lastClose = { seq: entry.seq, target: entry.target };
-    if (this.#listed && this.#listed.seq === entry.target)
-      this.#listed = changed(this.#listed, entry, me);
-    if (entry.seq <= this.#asOf)
-      return;
+    if (entry.ev === "message.closed") this.lastClose = { seq: entry.seq, target: entry.target };
+    if (this.#listed && this.#listed.seq === entry.target) this.#listed = changed(this.#listed, entry, me);
+    if (entry.seq <= this.#asOf) return;
     if (entry.ev?.startsWith("conv.")) {
       this.#asOf = entry.seq;
-      if (this.unknown)
-        this.#early.push([entry, me]);
+      if (this.unknown) this.#early.push([entry, me]);
     }
     switch (entry.ev) {
       case "message.deleted":
@@ -261,13 +257,15 @@ export class Conversation {
         this.avatar = (entry.avatar ?? this.avatar) || null;
         this.topic = entry.topic ?? this.topic;
         if (entry.role === undefined)
-          Object.assign(this, { title: entry.title, open: entry.open,
-                                keepMessagesS: entry.keep_messages_s ?? 0,
-                                readOnly: entry.read_only ?? "off",
-                                history: entry.history ?? "shared",
-                                data: entry.data ?? this.data });
-        else if (entry.members.includes(me))
-          this.role = entry.role;
+          Object.assign(this, {
+            title: entry.title,
+            open: entry.open,
+            keepMessagesS: entry.keep_messages_s ?? 0,
+            readOnly: entry.read_only ?? "off",
+            history: entry.history ?? "shared",
+            data: entry.data ?? this.data,
+          });
+        else if (entry.members.includes(me)) this.role = entry.role;
         break;
     }
   }
@@ -277,8 +275,7 @@ export class Conversation {
   #uncount(message, seq) {
     const isKnown = message?.seq === seq;
     this.#unsure ||= !isKnown && this.#counted.unread === 1;
-    if (!isKnown || this.#counts(message))
-      this.#counted.unread = Math.max(0, this.#counted.unread - 1);
+    if (!isKnown || this.#counts(message)) this.#counted.unread = Math.max(0, this.#counted.unread - 1);
   }
 
   /** Updates the fields after a page has joined the run. It has the outcome of
@@ -286,28 +283,22 @@ export class Conversation {
   followPage({ messages, changed: older = [], to_seq }) {
     const { head } = this.#counted;
     for (const message of [...older, ...messages]) {
-      if (message.seq === this.#listed?.seq)
-        this.#listed = changed(this.#listed, message);
-      if (message.deleted !== undefined)
-        this.#forgetMention(message.seq);
-      if (message.deleted !== undefined)
-        followReplies(this, message);
+      if (message.seq === this.#listed?.seq) this.#listed = changed(this.#listed, message);
+      if (message.deleted !== undefined) this.#forgetMention(message.seq);
+      if (message.deleted !== undefined) followReplies(this, message);
       // Only the node knows whether it counted before or after the deletion.
-      this.#unsure ||= message.deleted !== undefined && to_seq > head
-        && message.seq >= this.firstUnread && message.seq <= head;
+      this.#unsure ||=
+        message.deleted !== undefined && to_seq > head && message.seq >= this.firstUnread && message.seq <= head;
     }
   }
 
   /** Takes a streamed message with its newest text. */
   takeText(message) {
     const change = textChangeOf(message);
-    if (isOpen(message))
-      this.unfinished.set(message.seq, message);
-    else
-      this.unfinished.delete(message.seq);
+    if (isOpen(message)) this.unfinished.set(message.seq, message);
+    else this.unfinished.delete(message.seq);
     this.log.update(change);
-    if (this.#listed?.seq === message.seq)
-      this.#listed = changed(this.#listed, change);
+    if (this.#listed?.seq === message.seq) this.#listed = changed(this.#listed, change);
   }
 
   /** Forgets the messages that the node no longer has. */
@@ -316,8 +307,7 @@ export class Conversation {
     dropReplies(this, reply => messageSeqOf(reply) < firstSeq);
     this.unfinished = new Map([...this.unfinished].filter(([seq]) => seq >= firstSeq));
     this.#listedMentions = this.#listedMentions.filter(one => messageSeqOf(one) >= firstSeq);
-    if (this.#listed?.seq < firstSeq)
-      this.#listed = null;
+    if (this.#listed?.seq < firstSeq) this.#listed = null;
     this.#unsure = true;
   }
 
@@ -328,8 +318,7 @@ export class Conversation {
   /** As on the node, a read mark passes the user's own messages that directly follow it. */
   passOwnMessages(read) {
     const isOwn = line => line?.from === this.#user && line.body && !line.imported && !line.thread_only;
-    while (isOwn(this.log.at(read + 1)))
-      ++read;
+    while (isOwn(this.log.at(read + 1))) ++read;
     return read;
   }
 
@@ -337,8 +326,7 @@ export class Conversation {
   raiseMarks(marks) {
     const { read } = this;
     const rose = this.#raise(marks);
-    if (this.read > read)
-      this.#recount();
+    if (this.read > read) this.#recount();
     return rose;
   }
 
@@ -369,8 +357,9 @@ export class Conversation {
 
   /** The user's own messages count only if they were read, and then marked as unread. */
   #counts(line) {
-    return isMessage(line) && !line.imported && !line.thread_only
-      && (line.from !== this.#user || line.seq <= this.read);
+    return (
+      isMessage(line) && !line.imported && !line.thread_only && (line.from !== this.#user || line.seq <= this.read)
+    );
   }
 
   #messagesAbove(seq) {
@@ -390,16 +379,22 @@ export class Conversation {
   save(lineCount) {
     const { log, unfinished, filling, rights, mutedUntil, ...fields } = this;
     return {
-      fields, log: log.save(lineCount), unfinished: [...unfinished.values()],
-      last: this.last, mentioned: this.mentioned, unsure: this.wantsRow, asOf: this.#asOf,
-      counted: { unread: this.unread,
-                 head: this.#readIsHeld ? log.seen : Math.max(log.seen, this.#counted.head) } };
+      fields,
+      log: log.save(lineCount),
+      unfinished: [...unfinished.values()],
+      last: this.last,
+      mentioned: this.mentioned,
+      unsure: this.wantsRow,
+      asOf: this.#asOf,
+      counted: { unread: this.unread, head: this.#readIsHeld ? log.seen : Math.max(log.seen, this.#counted.head) },
+    };
   }
 
   static restore({ fields, log, unfinished, last, mentioned, unsure, asOf, counted }, user) {
     const restored = Object.assign(new Conversation(fields.conv, 0, user), fields);
     Object.assign(restored.log, log);
-    if (last?.seq === log.base) // so even one that was never opened shows something
+    if (last?.seq === log.base)
+      // so even one that was never opened shows something
       restored.log.prepend({ messages: [last], from_seq: last.seq, to_seq: last.seq });
     restored.unfinished = new Map(unfinished.map(message => [message.seq, message]));
     restored.#listed = last;
@@ -415,6 +410,10 @@ export class Conversation {
 export function withoutLinesBefore(saved, ms) {
   const { log, last, unfinished } = saved;
   const base = log.lines.findLast(({ ts }) => ts < ms)?.seq ?? log.base;
-  return { ...saved, log: { ...log, base, lines: log.lines.filter(({ seq }) => seq > base) },
-           last: last?.ts >= ms ? last : null, unfinished: unfinished.filter(({ ts }) => ts >= ms) };
+  return {
+    ...saved,
+    log: { ...log, base, lines: log.lines.filter(({ seq }) => seq > base) },
+    last: last?.ts >= ms ? last : null,
+    unfinished: unfinished.filter(({ ts }) => ts >= ms),
+  };
 }

@@ -5,8 +5,7 @@ export class Emitter {
 
   /** Returns a function that removes the handler. */
   on(name, handler) {
-    if (!this.#handlers.has(name))
-      this.#handlers.set(name, new Set());
+    if (!this.#handlers.has(name)) this.#handlers.set(name, new Set());
     this.#handlers.get(name).add(handler);
     return () => this.#handlers.get(name).delete(handler);
   }
@@ -18,7 +17,9 @@ export class Emitter {
       try {
         handler(detail);
       } catch (error) {
-        queueMicrotask(() => { throw error; });
+        queueMicrotask(() => {
+          throw error;
+        });
       }
   }
 }

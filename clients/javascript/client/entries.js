@@ -30,8 +30,7 @@ export function textChangeOf({ seq, body, stream }) {
   return { ev: "text", target: seq, body, stream };
 }
 
-const NOTICES = ["conv.member_added", "conv.member_removed", "conv.member_muted",
-                 "conv.updated"];
+const NOTICES = ["conv.member_added", "conv.member_removed", "conv.member_muted", "conv.updated"];
 
 /** Whether an entry changes the group. Kinds of newer nodes are not known. */
 export function isNotice(entry) {
@@ -52,23 +51,29 @@ function withReaction({ reactions = {}, ...message }, change) {
   const { from, on, reaction } = change;
   const { [reaction]: _, ...others } = reactions;
   const users = usersOf(reactions, reaction).filter(user => user !== from);
-  if (on)
-    users.push(from);
+  if (on) users.push(from);
   // A reaction that exists keeps its position among the others.
-  const left = users.length === 0 ? others
-    : { ...reactions, [reaction]: users.sort() };
-  return Object.keys(left).length === 0 ? message
-    : { ...message, reactions: left };
+  const left = users.length === 0 ? others : { ...reactions, [reaction]: users.sort() };
+  return Object.keys(left).length === 0 ? message : { ...message, reactions: left };
 }
 
 /** A click has all counts, and not their change, so it may be applied twice. */
 function withClick({ chosen, ...message }, { from, action, ts, once, counts, credential, key, edited }, me) {
-  if (once) // a decision from a page wins, because it may have a `body`
-    return { decided: { by: from, action, ts, ...credential && { credential }, ...key && { key },
-                        ...edited && { edited } }, ...message };
-  if (from === me)
-    chosen = action;
-  return { ...message, counts, ...chosen && { chosen } };
+  if (once)
+    // a decision from a page wins, because it may have a `body`
+    return {
+      decided: {
+        by: from,
+        action,
+        ts,
+        ...(credential && { credential }),
+        ...(key && { key }),
+        ...(edited && { edited }),
+      },
+      ...message,
+    };
+  if (from === me) chosen = action;
+  return { ...message, counts, ...(chosen && { chosen }) };
 }
 
 /** As on the server, the first edit after a decision moves the approved body into it.
@@ -76,7 +81,8 @@ function withClick({ chosen, ...message }, { from, action, ts, once, counts, cre
 function withApprovedBody(message, edit) {
   const { decided, body, edited = 0 } = message;
   return decided?.credential && edited <= decided.ts && decided.ts < edit.ts
-    ? { ...message, decided: { ...decided, body } } : message;
+    ? { ...message, decided: { ...decided, body } }
+    : message;
 }
 
 /** The number of replies only rises, so a reply may be counted twice. */
@@ -86,8 +92,10 @@ function withReplies(message, replies) {
 
 /** An open message never shrinks, and a closed one never opens again. */
 function withNewerText(message, { body = message.body, stream }) {
-  const isNewer = isOpen(message) && stream !== undefined
-    && (stream !== "open" || bodyTextOf({ body }).length > bodyTextOf(message).length);
+  const isNewer =
+    isOpen(message) &&
+    stream !== undefined &&
+    (stream !== "open" || bodyTextOf({ body }).length > bodyTextOf(message).length);
   return isNewer ? { ...message, body, stream } : message;
 }
 
@@ -99,26 +107,38 @@ function withNewerText(message, { body = message.body, stream }) {
  * deleted message. `me` is the reader, whose vote a poll shows.
  */
 export function changed(message, change, me) {
-  if (isMessage(change) && change.thread === message.seq)
-    return withReplies(message, change.reply_number);
-  if (message.deleted !== undefined)
-    return message;
-  if (isMessage(change))
-    return withReplies(withNewerText(change, message), message.replies);
+  if (isMessage(change) && change.thread === message.seq) return withReplies(message, change.reply_number);
+  if (message.deleted !== undefined) return message;
+  if (isMessage(change)) return withReplies(withNewerText(change, message), message.replies);
   switch (change.ev) {
     case "text":
     case "message.closed":
       return withMentions(withNewerText(message, change), change);
     case "message.edited":
       // No body: the message was deleted later, and that entry comes too.
-      if (change.body === undefined || change.ts < (message.edited ?? 0))
-        return message;
-      if (change.link_preview_removed)
-        delete (message = { ...message }).link_preview;
+      if (change.body === undefined || change.ts < (message.edited ?? 0)) return message;
+      if (change.link_preview_removed) delete (message = { ...message }).link_preview;
       return { ...withMentions(withApprovedBody(message, change), change), body: change.body, edited: change.ts };
     case "message.deleted": {
-      const { body, files, mentions, mentions_all, reply_to_user, reactions, edited, pinned,
-              link_preview, stream, actions, once, for: allowed, counts, decided, chosen, ...rest } = message;
+      const {
+        body,
+        files,
+        mentions,
+        mentions_all,
+        reply_to_user,
+        reactions,
+        edited,
+        pinned,
+        link_preview,
+        stream,
+        actions,
+        once,
+        for: allowed,
+        counts,
+        decided,
+        chosen,
+        ...rest
+      } = message;
       return { ...rest, deleted: change.ts };
     }
     case "message.reaction":

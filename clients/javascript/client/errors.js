@@ -9,16 +9,13 @@ const LASTING_TEXT = /^(bad port|unknown scheme|Unexpected server response: (?!4
 /** `code` is an error code of docs/reference/protocol/errors.md or one of the
  * client's own, for example "disconnected". */
 export class CaucusError extends Error {
-  constructor(code, text, { retry = false, retry_after_ms = 0, reason, cause,
-                            length, status } = {}) {
+  constructor(code, text, { retry = false, retry_after_ms = 0, reason, cause, length, status } = {}) {
     super(text || code, cause && { cause });
     this.name = "CaucusError";
     this.code = code;
-    if (reason)
-      this.reason = reason;
+    if (reason) this.reason = reason;
     // Of a streamed message, with the codes "gap" and "closed".
-    if (length !== undefined)
-      Object.assign(this, { length }, status && { status });
+    if (length !== undefined) Object.assign(this, { length }, status && { status });
     /** Whether the same request may succeed later. */
     this.retry = retry;
     this.retry_after_ms = retry_after_ms;
@@ -28,19 +25,28 @@ export class CaucusError extends Error {
     return new CaucusError(err?.code ?? "internal", err?.text, {
       retry: err?.retry === true,
       retry_after_ms: err?.retry_after_ms ?? 0,
-      reason: err?.reason, length: err?.length, status: err?.status,
+      reason: err?.reason,
+      length: err?.length,
+      status: err?.status,
     });
   }
 
   /** Reads the answer to a request over HTTP that has failed. */
   static async fromResponse(response) {
     const { status, headers } = response;
-    const { code = "unavailable", reason, err,
-            detail = `The server answered ${status}.` } = await response.json().catch(() => ({}));
+    const {
+      code = "unavailable",
+      reason,
+      err,
+      detail = `The server answered ${status}.`,
+    } = await response.json().catch(() => ({}));
     return new CaucusError(code, detail, {
-      reason, length: err?.length, status: err?.status,
+      reason,
+      length: err?.length,
+      status: err?.status,
       retry: (status === 429 || status >= 500) && code !== "quota_exceeded",
-      retry_after_ms: 1000 * (Number(headers.get("Retry-After")) || 0) });
+      retry_after_ms: 1000 * (Number(headers.get("Retry-After")) || 0),
+    });
   }
 
   /** Explains an error of `fetch` or of a WebSocket. */
@@ -49,22 +55,20 @@ export class CaucusError extends Error {
     const text = String(cause.message || cause.code).trim();
     return LASTING_CODE.test(cause.code) || LASTING_TEXT.test(text)
       ? CaucusError.cannotConnect(cause)
-      : new CaucusError("disconnected", `The connection has failed: ${text}`,
-                        { retry: true, cause });
+      : new CaucusError("disconnected", `The connection has failed: ${text}`, { retry: true, cause });
   }
 
   /** Another attempt would fail in the same way. */
   static cannotConnect(cause) {
     const hint = /wrong version number|packet length too long/.test(cause.message)
-      ? "This port does not speak TLS. " : "";
-    return new CaucusError(
-      "cannot_connect", `Cannot connect. ${hint}${cause.message.trim()}`, { cause });
+      ? "This port does not speak TLS. "
+      : "";
+    return new CaucusError("cannot_connect", `Cannot connect. ${hint}${cause.message.trim()}`, { cause });
   }
 
   /** The connection ended before the reply, so the outcome is unknown. */
   static disconnected() {
-    return new CaucusError("disconnected", "The connection was lost.",
-                           { retry: true });
+    return new CaucusError("disconnected", "The connection was lost.", { retry: true });
   }
 }
 

@@ -24,8 +24,7 @@ export class Holes {
 
   /** Fills the hole of a conversation after a delay, if there is one. */
   lookAt(one, delayMs = GRACE_MS) {
-    if (one.filling || one.log.missing === 0)
-      return;
+    if (one.filling || one.log.missing === 0) return;
     one.filling = true;
     this.#timers.set(() => this.#fill(one), delayMs);
   }
@@ -36,13 +35,11 @@ export class Holes {
     try {
       closed = await this.#try(one);
     } catch (error) {
-      if (!error.retry)
-        return this.#giveUp(one);
+      if (!error.retry) return this.#giveUp(one);
       delayMs = Math.max(delayMs, error.retry_after_ms);
     }
     one.filling = false;
-    if (!closed && this.#socket.online)
-      this.lookAt(one, delayMs);
+    if (!closed && this.#socket.online) this.lookAt(one, delayMs);
   }
 
   #giveUp(one) {
@@ -60,10 +57,13 @@ export class Holes {
       }
       const before = log.seen;
       const page = await this.#socket.request("msg.history", {
-        conv, after: before, limit: PAGE, seen: log.head });
+        conv,
+        after: before,
+        limit: PAGE,
+        seen: log.head,
+      });
       this.#handlers.deliver(one, page);
-      if (log.seen === before)
-        return false;
+      if (log.seen === before) return false;
     }
     return true;
   }

@@ -10,17 +10,15 @@ export async function fetchJson(fetch, url, options) {
   let text;
   try {
     response = await fetch(url, options);
-    text = response.ok && await response.text();
+    text = response.ok && (await response.text());
   } catch (error) {
     throw CaucusError.fromNetwork(error);
   }
-  if (!response.ok)
-    throw await CaucusError.fromResponse(response);
+  if (!response.ok) throw await CaucusError.fromResponse(response);
   try {
     return JSON.parse(text);
   } catch {
-    throw new CaucusError("cannot_connect",
-                          "The answer is not JSON. Is this the address of Caucus?");
+    throw new CaucusError("cannot_connect", "The answer is not JSON. Is this the address of Caucus?");
   }
 }
 
@@ -43,10 +41,8 @@ export function withSignal(fetch, signal) {
   return (url, options) => {
     const either = new AbortController(); // older browsers lack `AbortSignal.any`
     for (const source of [signal, options?.signal])
-      if (source?.aborted)
-        either.abort(source.reason);
-      else
-        source?.addEventListener("abort", () => either.abort(source.reason));
+      if (source?.aborted) either.abort(source.reason);
+      else source?.addEventListener("abort", () => either.abort(source.reason));
     return fetch(url, { ...options, signal: either.signal });
   };
 }

@@ -12,12 +12,8 @@ function openDatabase(name) {
 }
 
 function writeDifference(store, before, after) {
-  for (const key of before.keys())
-    if (!after.has(key))
-      store.delete(key);
-  for (const [key, value] of after)
-    if (value !== before.get(key))
-      store.put(value, key);
+  for (const key of before.keys()) if (!after.has(key)) store.delete(key);
+  for (const [key, value] of after) if (value !== before.get(key)) store.put(value, key);
 }
 
 function runTransaction(database, change) {

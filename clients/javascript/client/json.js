@@ -9,8 +9,7 @@ const ESCAPES = /\\(?:u(d[89a-f][0-9a-f]{2})|.)/g;
  * Such halves are left when `slice` cuts an emoji. */
 export function toJson(value) {
   const text = JSON.stringify(value);
-  return text.includes("\\ud")
-    ? text.replace(ESCAPES, (all, half) => half ? "\ufffd" : all) : text;
+  return text.includes("\\ud") ? text.replace(ESCAPES, (all, half) => (half ? "\ufffd" : all)) : text;
 }
 
 export function bytesOf(text) {

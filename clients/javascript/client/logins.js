@@ -11,6 +11,10 @@ export async function logins(base, fields, fetch = globalThis.fetch) {
 
 export async function endLogin(base, fields, fetch = globalThis.fetch) {
   const { token, id } = checkedOptions(fields, ...TOKEN_FIELDS, "id");
-  return askWith(token, nodesOf(base).repeating(fetch), "DELETE",
-                 `/api/v1/logins/${encodeURIComponent(checkedId(id))}`);
+  return askWith(
+    token,
+    nodesOf(base).repeating(fetch),
+    "DELETE",
+    `/api/v1/logins/${encodeURIComponent(checkedId(id))}`,
+  );
 }

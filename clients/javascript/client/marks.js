@@ -33,33 +33,27 @@ export class Marks {
   owe(conversation, kind, tries = 1) {
     const key = `${kind} ${conversation.conv}`;
     this.#owed.set(key, { conversation, kind, tries });
-    if (kind !== "delivered")
-      this.sendDue();
-    else if (!this.#pauses.has(key))
-      this.#pause(key, DELIVERED_WAIT_MS);
+    if (kind !== "delivered") this.sendDue();
+    else if (!this.#pauses.has(key)) this.#pause(key, DELIVERED_WAIT_MS);
   }
 
   /** Sends the marks whose pause is over. Call this after a new connection. */
   sendDue() {
     for (const [key, mark] of this.#owed) {
-      if (!this.#socket.online || this.#inFlight.size >= IN_FLIGHT_MAX)
-        return;
-      if (!this.#pauses.has(key))
-        this.#send(key, mark);
+      if (!this.#socket.online || this.#inFlight.size >= IN_FLIGHT_MAX) return;
+      if (!this.#pauses.has(key)) this.#send(key, mark);
     }
   }
 
   /** Sends the marks of one conversation, or of all, without a further wait. */
   flush(conv) {
     for (const [key, mark] of this.#owed)
-      if (this.#socket.online && (conv === undefined || conv === mark.conversation.conv))
-        this.#send(key, mark);
+      if (this.#socket.online && (conv === undefined || conv === mark.conversation.conv)) this.#send(key, mark);
   }
 
   /** Forgets the marks of a conversation that is gone. */
   drop(conv) {
-    for (const kind of ["read", "thread", "delivered"])
-      this.#owed.delete(`${kind} ${conv}`);
+    for (const kind of ["read", "thread", "delivered"]) this.#owed.delete(`${kind} ${conv}`);
   }
 
   /** Sends what it can, and leaves no timer behind. */
@@ -70,20 +64,21 @@ export class Marks {
   }
 
   #pause(key, delayMs) {
-    if (this.#pauses.has(key))
-      this.#timers.clear(this.#pauses.get(key));
-    this.#pauses.set(key, this.#timers.set(() => {
-      this.#pauses.delete(key);
-      this.sendDue();
-    }, delayMs));
+    if (this.#pauses.has(key)) this.#timers.clear(this.#pauses.get(key));
+    this.#pauses.set(
+      key,
+      this.#timers.set(() => {
+        this.#pauses.delete(key);
+        this.sendDue();
+      }, delayMs),
+    );
   }
 
   async #send(key, mark) {
     const { conversation, kind, tries } = mark;
     const { conv, [kind]: seq } = conversation;
     this.#owed.delete(key);
-    if (kind === "delivered" && seq <= conversation.read)
-      return;
+    if (kind === "delivered" && seq <= conversation.read) return;
     // A late read mark would remove an unread mark that was set after it.
     if (kind === "read" && tries > 1 && conversation.unreadFrom !== null) {
       conversation.lostRead = seq;
@@ -91,14 +86,18 @@ export class Marks {
     }
     this.#pause(key, PAUSE_MS);
     this.#inFlight.add(mark);
-    const request = kind === "thread" ? sendThreadMarks(conversation, this.#socket)
-      : this.#socket.request(`mark.${kind}`, { conv, seq });
-    const error = await request.then(() => null, failure => failure);
+    const request =
+      kind === "thread"
+        ? sendThreadMarks(conversation, this.#socket)
+        : this.#socket.request(`mark.${kind}`, { conv, seq });
+    const error = await request.then(
+      () => null,
+      failure => failure,
+    );
     this.#inFlight.delete(mark);
     if (error?.retry) {
       this.#owed.set(key, { conversation, kind, tries: tries + 1 });
-      if (this.#socket.online)
-        this.#pause(key, retryWaitMs(error, tries, this.#random));
+      if (this.#socket.online) this.#pause(key, retryWaitMs(error, tries, this.#random));
     } else if (!error) {
       this.#onDone(conversation, kind);
     }
@@ -107,14 +106,11 @@ export class Marks {
 
   /** Returns the marks that the node may lack, for the cache. */
   save() {
-    return [...this.#owed.values(), ...this.#inFlight]
-      .map(({ conversation, kind }) => [conversation.conv, kind]);
+    return [...this.#owed.values(), ...this.#inFlight].map(({ conversation, kind }) => [conversation.conv, kind]);
   }
 
   /** The node may have got these before, so each counts as a second try. */
   restore(saved, conversations) {
-    for (const [conv, kind] of saved)
-      if (conversations.has(conv))
-        this.owe(conversations.get(conv), kind, 2);
+    for (const [conv, kind] of saved) if (conversations.has(conv)) this.owe(conversations.get(conv), kind, 2);
   }
 }

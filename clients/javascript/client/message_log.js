@@ -60,19 +60,16 @@ export class MessageLog {
   }
 
   noteHead(head) {
-    if (Number.isInteger(head) && head > this.head)
-      this.head = head;
+    if (Number.isInteger(head) && head > this.head) this.head = head;
   }
 
   /** Takes one entry. Returns all entries that now join the run, in order. */
   offer(entry) {
     const { seq } = entry;
-    if (!Number.isInteger(seq) || seq <= this.seen)
-      return [];
+    if (!Number.isInteger(seq) || seq <= this.seen) return [];
     this.noteHead(seq);
     if (seq !== this.seen + 1) {
-      if (this.#held.size < HELD_MAX)
-        this.#held.set(seq, entry);
+      if (this.#held.size < HELD_MAX) this.#held.set(seq, entry);
       return [];
     }
     return this.#join([entry], seq);
@@ -83,16 +80,14 @@ export class MessageLog {
    * join the run, and `older`, messages from before that may have changed.
    */
   append(page) {
-    if (page.from_seq > this.seen + 1 || page.to_seq <= this.seen)
-      return { joined: [], older: [] };
+    if (page.from_seq > this.seen + 1 || page.to_seq <= this.seen) return { joined: [], older: [] };
     // Events may have extended the run while the page was under way.
-    const older = [...page.changed ?? [], ...page.messages]
-      .filter(entry => entry.seq <= this.seen && isMessage(entry));
+    const older = [...(page.changed ?? []), ...page.messages].filter(
+      entry => entry.seq <= this.seen && isMessage(entry),
+    );
     older.forEach(message => this.#change(message));
     this.noteHead(page.to_seq);
-    for (const seq of this.#held.keys())
-      if (seq <= page.to_seq)
-        this.#held.delete(seq);
+    for (const seq of this.#held.keys()) if (seq <= page.to_seq) this.#held.delete(seq);
     const fresh = page.messages.filter(({ seq }) => seq > this.seen);
     return { joined: this.#join(fresh, page.to_seq), older };
   }
@@ -101,30 +96,25 @@ export class MessageLog {
    * were waiting for them. Returns both. */
   #join(joined, last) {
     this.seen = last;
-    for (let next; (next = this.#held.get(this.seen + 1));) {
+    for (let next; (next = this.#held.get(this.seen + 1)); ) {
       this.#held.delete(++this.seen);
       joined.push(next);
     }
-    for (const one of joined)
-      this.#take(one);
+    for (const one of joined) this.#take(one);
     this.#trim();
     return joined;
   }
 
   #take(entry) {
     this.newest = { seq: entry.seq, id: entry.id };
-    if (isLine(entry))
-      this.lines.push(entry);
-    else if (isChange(entry))
-      this.#change(entry);
-    if (entry.thread !== undefined)
-      this.#change(entry, entry.thread);
+    if (isLine(entry)) this.lines.push(entry);
+    else if (isChange(entry)) this.#change(entry);
+    if (entry.thread !== undefined) this.#change(entry, entry.thread);
   }
 
   /** Applies a change that has no seq, if the run has its message. */
   update(change) {
-    if (change.target > this.base)
-      this.#change(change);
+    if (change.target > this.base) this.#change(change);
   }
 
   /** Applies a change to its message, or replaces a message. If the message is
@@ -132,38 +122,31 @@ export class MessageLog {
    * may lack it. */
   #change(entry, target = entry.target ?? entry.seq) {
     const index = this.#indexOf(target);
-    if (index >= 0)
-      this.lines[index] = changed(this.lines[index], entry, this.#user);
-    else if (target <= this.base)
-      this.#early = [...this.#early.slice(1 - EARLY_MAX), [entry, target]];
+    if (index >= 0) this.lines[index] = changed(this.lines[index], entry, this.#user);
+    else if (target <= this.base) this.#early = [...this.#early.slice(1 - EARLY_MAX), [entry, target]];
   }
 
   #indexOf(seq) {
     let [low, high] = [0, this.lines.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (this.lines[middle].seq < seq)
-        low = middle + 1;
-      else
-        high = middle;
+      if (this.lines[middle].seq < seq) low = middle + 1;
+      else high = middle;
     }
     return this.lines[low]?.seq === seq ? low : -1;
   }
 
   #trim() {
     const surplus = this.lines.length - LINES_MAX;
-    if (surplus <= 0)
-      return;
+    if (surplus <= 0) return;
     this.lines.splice(0, surplus);
     this.base = this.lines[0].seq - 1;
   }
 
   /** Adds an older page before the run. Returns the lines that it adds. */
   prepend(page) {
-    if (page.to_seq < this.base || page.from_seq > this.base)
-      return [];
-    const older = page.messages.filter(entry => isLine(entry)
-      && entry.seq <= this.base && entry.seq >= this.firstSeq);
+    if (page.to_seq < this.base || page.from_seq > this.base) return [];
+    const older = page.messages.filter(entry => isLine(entry) && entry.seq <= this.base && entry.seq >= this.firstSeq);
     this.base = Math.max(page.from_seq, this.firstSeq) - 1;
     this.lines.unshift(...older);
     const early = this.#early;

@@ -21,8 +21,7 @@ export class NodeList {
   /** Throws a TypeError if there is no address. */
   constructor(bases, timers = realTimers) {
     this.#bases = [...new Set([bases].flat())];
-    if (this.#bases.length === 0)
-      throw new TypeError("the list of addresses is empty");
+    if (this.#bases.length === 0) throw new TypeError("the list of addresses is empty");
     this.current = this.#bases[0];
     this.#timers = timers;
   }
@@ -38,8 +37,7 @@ export class NodeList {
    * first. */
   once(fetch) {
     return async (path, options) => {
-      if (this.#bases.length > 1)
-        this.current = await this.#findReady(fetch, this.inTurn()) ?? this.current;
+      if (this.#bases.length > 1) this.current = (await this.#findReady(fetch, this.inTurn())) ?? this.current;
       return fetch(this.current + path, options);
     };
   }
@@ -48,8 +46,7 @@ export class NodeList {
    * each node at most once. If all fail, the outcome is one that allows a
    * retry, if there is any. */
   repeating(fetch) {
-    return this.#bases.length === 1 ? this.once(fetch)
-      : (path, options) => this.#tryEach(fetch, path, options);
+    return this.#bases.length === 1 ? this.once(fetch) : (path, options) => this.#tryEach(fetch, path, options);
   }
 
   async #tryEach(fetch, path, options) {
@@ -64,15 +61,14 @@ export class NodeList {
         const answer = await withSignal(fetch, attempt.signal)(base + path, options);
         response?.body?.cancel().catch(() => {}); // frees its connection
         response = answer;
-        if (!NODE_FAILURES.includes(response.status))
-          return response;
+        if (!NODE_FAILURES.includes(response.status)) return response;
       } catch (error) {
-        if (!failure || CaucusError.fromNetwork(error).retry)
-          failure = error;
+        if (!failure || CaucusError.fromNetwork(error).retry) failure = error;
       } finally {
         stopWatching();
       }
-      if (this.current === base) // or another request has moved on already
+      if (this.current === base)
+        // or another request has moved on already
         this.current = this.inTurn()[1];
     } while (untried.length > 0 && !options?.signal?.aborted);
     return response ?? Promise.reject(failure);
@@ -83,13 +79,10 @@ export class NodeList {
    * a function that ends the watch. */
   #watch(fetch, base, attempt) {
     const look = async () => {
-      const ready = await this.#findReady(fetch, new Set([base, ...this.inTurn()])) ?? base;
-      if (timer === null)
-        return;
-      if (ready === base)
-        timer = this.#timers.set(look, PROBE_INTERVAL_MS);
-      else
-        attempt.abort();
+      const ready = (await this.#findReady(fetch, new Set([base, ...this.inTurn()]))) ?? base;
+      if (timer === null) return;
+      if (ready === base) timer = this.#timers.set(look, PROBE_INTERVAL_MS);
+      else attempt.abort();
     };
     let timer = this.#timers.set(look, PROBE_INTERVAL_MS);
     return () => {
@@ -105,8 +98,7 @@ export class NodeList {
       try {
         const response = await fetch(`${base}/readyz`, { signal: probe.signal });
         await response.text(); // frees the connection
-        if (response.ok)
-          return base;
+        if (response.ok) return base;
       } catch {
         // It is dead, so ask the next one.
       } finally {

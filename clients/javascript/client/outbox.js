@@ -5,12 +5,19 @@
 import { CaucusError } from "./errors.js";
 
 /** The fields of an entry that go to the server. */
-function contentOf({ conv, cid, body, mentions, mentions_all, reply_to, thread_only, files,
-                     buttons, link_preview }) {
-  return { conv, cid, body, mentions, ...(mentions_all && { mentions_all }),
-           ...(reply_to !== undefined && { reply_to }), ...(files && { files }),
-           ...(thread_only && { thread_only }), ...(buttons && { buttons }),
-           ...(link_preview && { link_preview }) };
+function contentOf({ conv, cid, body, mentions, mentions_all, reply_to, thread_only, files, buttons, link_preview }) {
+  return {
+    conv,
+    cid,
+    body,
+    mentions,
+    ...(mentions_all && { mentions_all }),
+    ...(reply_to !== undefined && { reply_to }),
+    ...(files && { files }),
+    ...(thread_only && { thread_only }),
+    ...(buttons && { buttons }),
+    ...(link_preview && { link_preview }),
+  };
 }
 
 /** A message that was written before the first `hello` has no user. */
@@ -41,12 +48,14 @@ export class Outbox {
    * conversations of those that are new here. */
   adopt(saved) {
     const held = [...this.#entries];
-    const fresh = saved.filter(({ user, conv, cid }) => !held.some(
-      entry => entry.cid === cid && entry.conv === conv && isSameUser(entry.user, user)));
+    const fresh = saved.filter(
+      ({ user, conv, cid }) =>
+        !held.some(entry => entry.cid === cid && entry.conv === conv && isSameUser(entry.user, user)),
+    );
     for (const { refusal, ...entry } of fresh)
-      this.#entries.add(refusal
-        ? { ...entry, state: "failed", outcome: CaucusError.fromWire(refusal) }
-        : { ...entry, state: "queued" });
+      this.#entries.add(
+        refusal ? { ...entry, state: "failed", outcome: CaucusError.fromWire(refusal) } : { ...entry, state: "queued" },
+      );
     return new Set(fresh.map(({ conv }) => conv));
   }
 
@@ -56,13 +65,12 @@ export class Outbox {
     let entry = this.get(message.cid, message.conv);
     if (!entry || entry.state === "failed") {
       this.#entries.delete(entry);
-      this.#entries.add(entry = { ...message, user: this.user, state: "queued" });
+      this.#entries.add((entry = { ...message, user: this.user, state: "queued" }));
       this.#save();
     } else if (JSON.stringify(contentOf(entry)) !== JSON.stringify(contentOf(message))) {
       throw new CaucusError("conflict", "Another message with this cid is being sent.");
     }
-    return entry.promise ??= new Promise(
-      (resolve, reject) => Object.assign(entry, { resolve, reject }));
+    return (entry.promise ??= new Promise((resolve, reject) => Object.assign(entry, { resolve, reject })));
   }
 
   get(cid, conv) {
@@ -74,8 +82,7 @@ export class Outbox {
 
   /** The user's entries in one or all conversations, in the order of writing. */
   pending(conv) {
-    return [...this.#entries].filter(
-      entry => entry.conv === (conv ?? entry.conv) && isSameUser(entry.user, this.user));
+    return [...this.#entries].filter(entry => entry.conv === (conv ?? entry.conv) && isSameUser(entry.user, this.user));
   }
 
   all() {
@@ -95,25 +102,21 @@ export class Outbox {
    * so that messages arrive in the order in which they were written. */
   next(conv) {
     const entries = this.pending(conv);
-    if (entries.some(entry => entry.state === "sending"))
-      return null;
+    if (entries.some(entry => entry.state === "sending")) return null;
     return entries.find(entry => entry.state === "queued") ?? null;
   }
 
   setState(entry, state, outcome = null) {
-    if (!this.#entries.has(entry))
-      return;
+    if (!this.#entries.has(entry)) return;
     const wasFailed = entry.state === "failed";
     entry.state = state;
     entry.outcome = outcome;
-    if (state === "acked")
-      entry.resolve?.(outcome);
+    if (state === "acked") entry.resolve?.(outcome);
     if (state === "failed") {
       entry.reject?.(outcome);
       entry.promise = null;
     }
-    if (wasFailed || state === "failed")
-      this.#save();
+    if (wasFailed || state === "failed") this.#save();
   }
 
   /** The conversation has a message with this entry's `cid`. `ack`: {conv, seq, id, ts}.
@@ -121,8 +124,7 @@ export class Outbox {
    * server's response completes such an entry. */
   settle(entry, ack) {
     entry.isInLog = true;
-    if (entry.hasChosenCid && entry.state !== "acked")
-      return;
+    if (entry.hasChosenCid && entry.state !== "acked") return;
     this.#entries.delete(entry);
     entry.resolve?.(ack);
     this.#save();
@@ -135,12 +137,24 @@ export class Outbox {
   }
 
   #save() {
-    this.#store?.save([...this.#entries].map(entry => {
-      const { at, user, reply_to_id, hasChosenCid, state, outcome } = entry;
-      return { ...contentOf(entry), at, ...(user && { user }),
-               ...(reply_to_id && { reply_to_id }), ...(hasChosenCid && { hasChosenCid }),
-               ...(state === "failed" && { refusal: {
-                 code: outcome.code, text: outcome.message, retry: outcome.retry } }) };
-    }));
+    this.#store?.save(
+      [...this.#entries].map(entry => {
+        const { at, user, reply_to_id, hasChosenCid, state, outcome } = entry;
+        return {
+          ...contentOf(entry),
+          at,
+          ...(user && { user }),
+          ...(reply_to_id && { reply_to_id }),
+          ...(hasChosenCid && { hasChosenCid }),
+          ...(state === "failed" && {
+            refusal: {
+              code: outcome.code,
+              text: outcome.message,
+              retry: outcome.retry,
+            },
+          }),
+        };
+      }),
+    );
   }
 }

@@ -7,17 +7,14 @@ import { retryWaitMs } from "./backoff.js";
 const WITHIN_MS = 30_000;
 
 /** Returns the `ok` of a command, or throws CaucusError. */
-export async function requestPersistently({ socket, preconditions, timers, random }, op,
-                                          fields) {
+export async function requestPersistently({ socket, preconditions, timers, random }, op, fields) {
   const until = timers.now() + WITHIN_MS;
   for (let tries = 1; ; ++tries) {
     try {
       return await preconditions.request(op, fields);
     } catch (error) {
       const delayMs = retryWaitMs(error, tries, random);
-      if (!error.retry || timers.now() + delayMs > until
-          || socket.state === "stopped")
-        throw error;
+      if (!error.retry || timers.now() + delayMs > until || socket.state === "stopped") throw error;
       await new Promise(resolve => timers.set(resolve, delayMs));
     }
   }

@@ -73,8 +73,7 @@ export class ReconnectingSocket {
   }
 
   connect() {
-    if (this.online || this.state === "connecting")
-      return;
+    if (this.online || this.state === "connecting") return;
     this.#timers.clear(this.#retryTimer);
     this.failure = null;
     this.#begin();
@@ -95,10 +94,8 @@ export class ReconnectingSocket {
   /** Call this when the network or the device is back. Connects without waiting
    * for the timer, or tests the connection. */
   wake() {
-    if (this.state === "waiting")
-      this.connect();
-    else if (this.online)
-      this.#probe();
+    if (this.state === "waiting") this.connect();
+    else if (this.online) this.#probe();
   }
 
   /** Keeps the delay and the address of a `goaway` for the next attempt. The
@@ -108,8 +105,7 @@ export class ReconnectingSocket {
   }
 
   request(op, fields) {
-    if (!this.online)
-      return Promise.reject(this.failure ?? CaucusError.disconnected());
+    if (!this.online) return Promise.reject(this.failure ?? CaucusError.disconnected());
     return this.#connection.request(op, fields);
   }
 
@@ -123,22 +119,25 @@ export class ReconnectingSocket {
     const generation = ++this.#generation;
     this.#setState("connecting");
     const preparing = this.#options.prepare?.();
-    const error = preparing && await preparing.then(() => null, thrown => thrown);
-    if (generation !== this.#generation)
-      return;
-    if (!error)
-      this.#open();
-    else if (error.retry)
-      this.#retryLater(0, error);
-    else
-      this.#expel();
+    const error =
+      preparing &&
+      (await preparing.then(
+        () => null,
+        thrown => thrown,
+      ));
+    if (generation !== this.#generation) return;
+    if (!error) this.#open();
+    else if (error.retry) this.#retryLater(0, error);
+    else this.#expel();
   }
 
   #open() {
     const { WebSocket, onEvent } = this.#options;
     try {
       const connection = new Connection({
-        url: this.#url, WebSocket, timers: this.#timers,
+        url: this.#url,
+        WebSocket,
+        timers: this.#timers,
         onEvent: event => {
           this.#heardAt = this.#timers.now();
           onEvent(event);
@@ -147,7 +146,8 @@ export class ReconnectingSocket {
       });
       this.#connection = connection;
       this.#greet(connection);
-    } catch (error) { // a malformed address, or no class for WebSockets
+    } catch (error) {
+      // a malformed address, or no class for WebSockets
       this.#onLoss(CaucusError.cannotConnect(error));
     }
   }
@@ -156,38 +156,30 @@ export class ReconnectingSocket {
     try {
       await connection.opened();
       const ready = await this.#options.greet(connection);
-      if (this.#connection !== connection)
-        return; // it has ended in the meantime
+      if (this.#connection !== connection) return; // it has ended in the meantime
       this.#onlineAt = this.#timers.now();
       this.#hasWorked = true;
       this.#setState("online");
       ready();
       this.#watchSilence();
     } catch (error) {
-      if (needsLogin(error) && !this.#options.canRenew(error))
-        return this.#expel();
-      if (["bad_request", "too_large"].includes(error.code))
-        connection.error = error; // for example, `device` is too long
+      if (needsLogin(error) && !this.#options.canRenew(error)) return this.#expel();
+      if (["bad_request", "too_large"].includes(error.code)) connection.error = error; // for example, `device` is too long
       connection.end();
     }
   }
 
   #onEnd(connection, code) {
-    if (connection !== this.#connection || this.state === "stopped")
-      return;
+    if (connection !== this.#connection || this.state === "stopped") return;
     this.#connection = null;
     this.#timers.clear(this.#silenceTimer);
     const goaway = this.#goaway;
     this.#goaway = null;
-    if (this.online && this.#timers.now() - this.#onlineAt >= STEADY_MS)
-      this.#attempt = 0;
+    if (this.online && this.#timers.now() - this.#onlineAt >= STEADY_MS) this.#attempt = 0;
     const verdict = verdictOf(code);
-    if (verdict === "login" && !this.#options.canRenew())
-      return this.#expel();
-    if (verdict === "stay_away")
-      return this.close();
-    if (verdict === "fresh")
-      this.#options.onFresh();
+    if (verdict === "login" && !this.#options.canRenew()) return this.#expel();
+    if (verdict === "stay_away") return this.close();
+    if (verdict === "fresh") this.#options.onFresh();
     this.#onLoss(connection.error, goaway, code);
   }
 
@@ -196,22 +188,19 @@ export class ReconnectingSocket {
   #onLoss(error, goaway = null, code = null) {
     const { roams } = this.#options;
     const urls = this.#urls;
-    if (error?.retry === false && !this.#hasWorked)
-      this.#useless.add(this.#url);
+    if (error?.retry === false && !this.#hasWorked) this.#useless.add(this.#url);
     if (urls.every(one => this.#useless.has(one))) {
       this.failure = error;
       return this.close();
     }
-    if (goaway?.url && roams)
-      this.#url = socketUrl(goaway.url);
+    if (goaway?.url && roams) this.#url = socketUrl(goaway.url);
     else if (goaway || !this.online || code === ABNORMAL_CLOSURE)
       this.#url = urls[(urls.indexOf(this.#url) + 1) % urls.length];
     this.#retryLater(goaway?.delayMs ?? 0, error);
   }
 
   #retryLater(delayMs, error) {
-    const retryMs = delayMs
-      + backoffMs(this.#attempt++, this.#options.random);
+    const retryMs = delayMs + backoffMs(this.#attempt++, this.#options.random);
     this.#retryTimer = this.#timers.set(() => this.connect(), retryMs);
     this.#setState("waiting", retryMs, error);
   }
@@ -224,8 +213,7 @@ export class ReconnectingSocket {
   #watchSilence() {
     this.#heardAt = this.#timers.now();
     const look = () => {
-      if (this.#timers.now() - this.#heardAt >= SILENCE_MS)
-        this.#probe();
+      if (this.#timers.now() - this.#heardAt >= SILENCE_MS) this.#probe();
       this.#silenceTimer = this.#timers.set(look, SILENCE_MS);
     };
     this.#silenceTimer = this.#timers.set(look, SILENCE_MS);

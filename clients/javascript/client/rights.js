@@ -5,8 +5,24 @@ import { retryWaitMs } from "./backoff.js";
 
 /** A server that names no rights, such as `caucus-redis`, restricts nothing. */
 const ALL = Object.freeze([
-  "start", "find", "profile", "account", "send", "invite", "leave", "edit", "delete",
-  "react", "pin", "upload", "custom", "stream", "cancel", "mention_all", "link_preview"]);
+  "start",
+  "find",
+  "profile",
+  "account",
+  "send",
+  "invite",
+  "leave",
+  "edit",
+  "delete",
+  "react",
+  "pin",
+  "upload",
+  "custom",
+  "stream",
+  "cancel",
+  "mention_all",
+  "link_preview",
+]);
 /** Bounds of the wait for the end of a mute. The client's idea of the node's time
  * may be ahead, and `setTimeout` overflows after 24 days. */
 const MUTE_WAIT_MIN_MS = 1000;
@@ -40,8 +56,7 @@ export class Rights {
     });
     client.on("restarted", ({ conv }) => this.#refresh(conv));
     client.on("entries", ({ conversation, entries }) => {
-      if (entries.some(entry => mayChangeRights(entry, client.me)))
-        this.#refresh(conversation.conv);
+      if (entries.some(entry => mayChangeRights(entry, client.me))) this.#refresh(conversation.conv);
     });
     client.on("removed", ({ conv }) => this.#forget(conv));
     client.on("state", () => this.#watches.forEach(({ timer }) => timers.clear(timer)));
@@ -49,9 +64,10 @@ export class Rights {
 
   /** Takes the answer to `hello`, or the event `rights.changed`. */
   takeOwn({ rights = ALL, role = this.#role }) {
-    if (String(rights) === String(this.own) && role === this.#role)
-      return;
-    this.#watches.forEach(watch => { watch.isStale = true; });
+    if (String(rights) === String(this.own) && role === this.#role) return;
+    this.#watches.forEach(watch => {
+      watch.isStale = true;
+    });
     this.#role = role;
     this.own = rights;
     this.#client.emit("rights", { rights });
@@ -63,7 +79,7 @@ export class Rights {
     this.#watches.set(conv, watch);
     this.#timers.clear(watch.timer);
     watch.isStale = true; // an answer that is on its way may be too old
-    return watch.loading ??= this.#ask(conv, watch);
+    return (watch.loading ??= this.#ask(conv, watch));
   }
 
   async #ask(conv, watch) {
@@ -76,10 +92,8 @@ export class Rights {
       }
     } catch (error) {
       watch.isStale = true;
-      if (error.retry)
-        this.#refreshIn(conv, retryWaitMs(error, ++watch.tries, this.#random));
-      else if (!conversation)
-        this.#forget(conv);
+      if (error.retry) this.#refreshIn(conv, retryWaitMs(error, ++watch.tries, this.#random));
+      else if (!conversation) this.#forget(conv);
       throw error;
     } finally {
       watch.loading = null;
@@ -88,42 +102,38 @@ export class Rights {
     return this.#takeInfo(conversation, info);
   }
 
-  #takeInfo(conversation, { rights = ALL, muted_until = 0, read_only = "off",
-                            history = "shared" }) {
+  #takeInfo(conversation, { rights = ALL, muted_until = 0, read_only = "off", history = "shared" }) {
     const { conv } = conversation;
     const leftMs = muted_until - this.#client.nodeTime();
     const isMuted = !rights.includes("send") && leftMs > -CLOCK_ERROR_MS;
-    Object.assign(conversation, { rights, mutedUntil: isMuted ? muted_until : 0,
-                                  readOnly: read_only, history });
-    if (isMuted) // no event says that a mute has run out
+    Object.assign(conversation, { rights, mutedUntil: isMuted ? muted_until : 0, readOnly: read_only, history });
+    if (isMuted)
+      // no event says that a mute has run out
       this.#refreshIn(conv, Math.min(MUTE_WAIT_MAX_MS, Math.max(MUTE_WAIT_MIN_MS, leftMs)));
     this.#client.emit("rights", { conv, rights });
     return rights;
   }
 
   #refresh(conv) {
-    if (this.#watches.has(conv))
-      this.load(conv).catch(() => {}); // it tries again, if that may help
+    if (this.#watches.has(conv)) this.load(conv).catch(() => {}); // it tries again, if that may help
   }
 
   #refreshAll() {
-    for (const conv of this.#watches.keys())
-      this.#refresh(conv);
+    for (const conv of this.#watches.keys()) this.#refresh(conv);
   }
 
   /** After a new connection. Missed entries have caused their own refresh. */
   #refreshStale() {
     for (const [conv, { isStale, loading }] of this.#watches)
-      if (loading) // it may have begun offline
+      if (loading)
+        // it may have begun offline
         loading.catch(() => this.#refresh(conv));
-      else if (isStale || this.#client.conversations.get(conv)?.mutedUntil)
-        this.#refresh(conv);
+      else if (isStale || this.#client.conversations.get(conv)?.mutedUntil) this.#refresh(conv);
   }
 
   #refreshIn(conv, delayMs) {
     const watch = this.#watches.get(conv);
-    if (watch && this.#client.state === "online")
-      watch.timer = this.#timers.set(() => this.#refresh(conv), delayMs);
+    if (watch && this.#client.state === "online") watch.timer = this.#timers.set(() => this.#refresh(conv), delayMs);
   }
 
   #forget(conv) {

@@ -8,18 +8,20 @@ import { CaucusError } from "./errors.js";
 const CANDIDATES_MAX = 10;
 /** From this cluster version on, the server compares ids itself. */
 const PRECONDITIONS_VERSION = 4;
-const MESSAGE_OPS = ["msg.edit", "msg.delete", "msg.react", "msg.pin", "msg.act", "msg.close",
-                     "msg.report"];
+const MESSAGE_OPS = ["msg.edit", "msg.delete", "msg.react", "msg.pin", "msg.act", "msg.close", "msg.report"];
 
 /** Whether the server accepts a message's id as a precondition. */
 export const acceptsIds = ({ hello }) => hello.cluster_version >= PRECONDITIONS_VERSION;
 
 /** Returns [{conv, seq, id}], one entry per conversation, the newest first. */
 export function newestEntries(conversations) {
-  return [...conversations.values()].flatMap(({ conv, log, last }) => {
-    const { seq, id } = (last?.seq > log.newest?.seq ? last : log.newest ?? last) ?? {};
-    return id ? { conv, seq, id } : [];
-  }).sort((a, b) => b.id.length - a.id.length || (a.id < b.id ? 1 : -1)).slice(0, CANDIDATES_MAX);
+  return [...conversations.values()]
+    .flatMap(({ conv, log, last }) => {
+      const { seq, id } = (last?.seq > log.newest?.seq ? last : (log.newest ?? last)) ?? {};
+      return id ? { conv, seq, id } : [];
+    })
+    .sort((a, b) => b.id.length - a.id.length || (a.id < b.id ? 1 : -1))
+    .slice(0, CANDIDATES_MAX);
 }
 
 /** Whether the server has lost the newest of `entries` that the user can still read.
@@ -27,16 +29,14 @@ export function newestEntries(conversations) {
  * `onUnreadable(conv)` for the others. Throws if the check must be repeated later. */
 export async function isRolledBack(connection, entries, onUnreadable) {
   for (const { conv, seq, id } of entries) {
-    const read = linearizable => connection.request(
-      "msg.history", { conv, after: seq - 1, limit: 1, entries: true, linearizable })
-      .catch(error => error.retry ? Promise.reject(error) : null);
+    const read = linearizable =>
+      connection
+        .request("msg.history", { conv, after: seq - 1, limit: 1, entries: true, linearizable })
+        .catch(error => (error.retry ? Promise.reject(error) : null));
     let page = await read();
-    if (page?.first_seq <= seq && page.messages[0]?.id !== id)
-      page = await read(true); // this node may only be behind
-    if (!page)
-      onUnreadable(conv);
-    else if (page.first_seq <= seq)
-      return page.messages[0]?.id !== id;
+    if (page?.first_seq <= seq && page.messages[0]?.id !== id) page = await read(true); // this node may only be behind
+    if (!page) onUnreadable(conv);
+    else if (page.first_seq <= seq) return page.messages[0]?.id !== id;
   }
   return false;
 }
@@ -69,13 +69,11 @@ export class Preconditions {
   /** Sends a command once. For a server that does not accept the id, the client compares it. */
   request(op, fields) {
     const [seqField, idField] = targetFieldsOf(op);
-    if (!idField || !fields[idField] || acceptsIds(this.#client))
-      return this.#socket.request(op, fields);
+    if (!idField || !fields[idField] || acceptsIds(this.#client)) return this.#socket.request(op, fields);
     const { [idField]: id, ...others } = fields;
     const { conv, [seqField]: seq } = fields;
     const send = () => this.#socket.request(op, others);
-    if ((this.#isVerified() && this.#loadedId(conv, seq) === id) || !this.#client.knows("msg.get"))
-      return send();
+    if ((this.#isVerified() && this.#loadedId(conv, seq) === id) || !this.#client.knows("msg.get")) return send();
     return this.#socket.request("msg.get", { conv, seqs: [seq] }).then(({ messages }) => {
       if (messages.some(message => message.id !== id))
         throw new CaucusError("message_not_found", "The message no longer exists.");

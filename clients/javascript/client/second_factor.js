@@ -16,16 +16,17 @@ export async function startSecondFactor(base, fields, fetch = globalThis.fetch) 
 }
 
 export async function enableSecondFactor(base, fields, fetch = globalThis.fetch) {
-  return post(nodesOf(base).once(fetch), `${PATH}/enable`,
-              checkedOptions(fields, "user", "password", "otp", "secret", "new_otp"));
+  return post(
+    nodesOf(base).once(fetch),
+    `${PATH}/enable`,
+    checkedOptions(fields, "user", "password", "otp", "secret", "new_otp"),
+  );
 }
 
 export async function disableSecondFactor(base, fields, fetch = globalThis.fetch) {
-  return post(nodesOf(base).once(fetch), `${PATH}/disable`,
-              checkedOptions(fields, "user", "password", "otp"));
+  return post(nodesOf(base).once(fetch), `${PATH}/disable`, checkedOptions(fields, "user", "password", "otp"));
 }
 
 export async function renewRecoveryCodes(base, fields, fetch = globalThis.fetch) {
-  return post(nodesOf(base).once(fetch), `${PATH}/renew`,
-              checkedOptions(fields, "user", "password", "otp"));
+  return post(nodesOf(base).once(fetch), `${PATH}/renew`, checkedOptions(fields, "user", "password", "otp"));
 }

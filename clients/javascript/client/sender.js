@@ -42,14 +42,11 @@ export class Sender {
   /** Call this after a new connection: sends everything that has no ack. */
   resume() {
     const lossesOf = conv => this.#outbox.next(conv)?.losses ?? 0;
-    const convs = [...this.#outbox.conversations()]
-      .sort((a, b) => lossesOf(a) - lossesOf(b));
+    const convs = [...this.#outbox.conversations()].sort((a, b) => lossesOf(a) - lossesOf(b));
     let delayMs = 0;
     for (const conv of convs)
-      if (lossesOf(conv) < LOSSES_MAX)
-        this.pump(conv);
-      else
-        this.#timers.set(() => this.pump(conv), delayMs += APART_MS);
+      if (lossesOf(conv) < LOSSES_MAX) this.pump(conv);
+      else this.#timers.set(() => this.pump(conv), (delayMs += APART_MS));
   }
 
   retry(entry) {
@@ -62,8 +59,7 @@ export class Sender {
     // A socket that has failed refuses each message, and says why.
     const { online, failure } = this.#socket;
     const entry = online || failure ? this.#outbox.next(conv) : null;
-    if (!entry)
-      return;
+    if (!entry) return;
     const { cid } = entry;
     this.#outbox.setState(entry, "sending");
     try {
@@ -77,19 +73,34 @@ export class Sender {
     this.pump(conv);
   }
 
-  async #send({ conv, cid, body, buttons, mentions, mentions_all, reply_to, thread_only, files,
-                reply_to_id, link_preview, at }) {
+  async #send({
+    conv,
+    cid,
+    body,
+    buttons,
+    mentions,
+    mentions_all,
+    reply_to,
+    thread_only,
+    files,
+    reply_to_id,
+    link_preview,
+    at,
+  }) {
     if (this.#timers.now() - at > AGE_MAX_MS)
-      throw new CaucusError("expired", "It has waited for days. Check whether "
-                            + "an earlier attempt has arrived.");
-    return this.#preconditions.request(
-      "msg.send",
-      { conv, cid, body, ...buttons, ...(mentions && { mentions }),
-        ...(mentions_all && { mentions_all }),
-        ...(files && { files: fileRefsOf(files) }),
-        link_preview: typeof link_preview === "string" ? link_preview : link_preview?.code,
-        ...(thread_only && { thread_only }),
-        ...(reply_to !== undefined && { reply_to, reply_to_id }) });
+      throw new CaucusError("expired", "It has waited for days. Check whether " + "an earlier attempt has arrived.");
+    return this.#preconditions.request("msg.send", {
+      conv,
+      cid,
+      body,
+      ...buttons,
+      ...(mentions && { mentions }),
+      ...(mentions_all && { mentions_all }),
+      ...(files && { files: fileRefsOf(files) }),
+      link_preview: typeof link_preview === "string" ? link_preview : link_preview?.code,
+      ...(thread_only && { thread_only }),
+      ...(reply_to !== undefined && { reply_to, reply_to_id }),
+    });
   }
 
   #onFailure(entry, error) {
@@ -106,19 +117,16 @@ export class Sender {
     } else {
       // The state stays "sending", so that no later message overtakes it.
       entry.tries = (entry.tries ?? 0) + 1;
-      this.#timers.set(() => this.retry(entry),
-                       retryWaitMs(error, entry.tries, this.#random));
+      this.#timers.set(() => this.retry(entry), retryWaitMs(error, entry.tries, this.#random));
     }
   }
 
   #isFinal(entry, error) {
     const now = this.#timers.now();
     const isFault = FAULTS.includes(error.code);
-    entry.faultySince = isFault ? entry.faultySince ?? now : null;
-    if (isFault)
-      return now - entry.faultySince >= FAULTS_FOR_MS;
+    entry.faultySince = isFault ? (entry.faultySince ?? now) : null;
+    if (isFault) return now - entry.faultySince >= FAULTS_FOR_MS;
     // If the token is not valid, the message is not to blame.
-    return error.retry ? error.retry_after_ms > WAIT_MAX_MS
-      : !needsLogin(error);
+    return error.retry ? error.retry_after_ms > WAIT_MAX_MS : !needsLogin(error);
   }
 }

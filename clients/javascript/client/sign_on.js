@@ -8,8 +8,7 @@ import { post } from "./http.js";
 import { nodesOf } from "./node_list.js";
 
 function randomText() {
-  return Array.from(crypto.getRandomValues(new Uint8Array(32)),
-                    byte => byte.toString(16).padStart(2, "0")).join("");
+  return Array.from(crypto.getRandomValues(new Uint8Array(32)), byte => byte.toString(16).padStart(2, "0")).join("");
 }
 
 export async function startSignOn(base, fields, fetch = globalThis.fetch) {
@@ -20,16 +19,20 @@ export async function startSignOn(base, fields, fetch = globalThis.fetch) {
 }
 
 export async function finishSignOn(base, fields, fetch = globalThis.fetch) {
-  const { attempt, url, ...invited }
-    = checkedOptions(fields, "attempt", "url", "invite", "activation");
+  const { attempt, url, ...invited } = checkedOptions(fields, "attempt", "url", "invite", "activation");
   const answer = new URL(url).searchParams;
   const { state, verifier, redirect_uri } = attempt ?? {};
   if (!state || answer.get("state") !== state)
-    throw new CaucusError(
-      "forbidden", "This login did not begin here. Please start again.");
+    throw new CaucusError("forbidden", "This login did not begin here. Please start again.");
   if (!answer.get("code"))
-    throw new CaucusError("forbidden", `The identity provider says: ${
-      answer.get("error_description") ?? answer.get("error")}`);
-  return post(nodesOf(base).once(fetch), "/api/v1/oidc/finish",
-              { redirect_uri, verifier, code: answer.get("code"), ...invited });
+    throw new CaucusError(
+      "forbidden",
+      `The identity provider says: ${answer.get("error_description") ?? answer.get("error")}`,
+    );
+  return post(nodesOf(base).once(fetch), "/api/v1/oidc/finish", {
+    redirect_uri,
+    verifier,
+    code: answer.get("code"),
+    ...invited,
+  });
 }

@@ -33,17 +33,16 @@ export class Choice {
   /** Tells the node. Each attempt sends the newest choice: an older one must
    * not undo what a `hello` has said in the meantime. */
   async say() {
-    if (this.#saying)
-      return;
+    if (this.#saying) return;
     this.#saying = true;
     for (let tries = 1; this.unsaid !== null && this.#socket.online; ++tries) {
       const value = this.unsaid;
-      const error = await this.#socket.request(this.#op, { [this.#field]: value })
-        .then(() => null, failure => failure);
-      if (error?.retry)
-        await this.#wait(retryWaitMs(error, tries, this.#random));
-      else if (value === this.unsaid)
-        this.unsaid = null;
+      const error = await this.#socket.request(this.#op, { [this.#field]: value }).then(
+        () => null,
+        failure => failure,
+      );
+      if (error?.retry) await this.#wait(retryWaitMs(error, tries, this.#random));
+      else if (value === this.unsaid) this.unsaid = null;
     }
     this.#saying = false;
   }
@@ -63,9 +62,7 @@ export class Status extends Choice {
 
   /** Takes over a status from the node, perhaps chosen on another device. */
   adopt(status) {
-    if (this.unsaid === status)
-      this.unsaid = null;
-    if (status && status !== "offline" && this.unsaid === null)
-      this.value = status;
+    if (this.unsaid === status) this.unsaid = null;
+    if (status && status !== "offline" && this.unsaid === null) this.value = status;
   }
 }

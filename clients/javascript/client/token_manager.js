@@ -57,10 +57,8 @@ export class TokenManager {
    * Returns whether `prepare` will get another one. */
   canRenew(error) {
     this.#ended = this.#said;
-    if (error && error.code !== "token_expired")
-      ++this.#refusals;
-    if (this.#refusals < REFUSALS_MAX)
-      return Boolean(this.#options.renewToken) && !this.isNew;
+    if (error && error.code !== "token_expired") ++this.#refusals;
+    if (this.#refusals < REFUSALS_MAX) return Boolean(this.#options.renewToken) && !this.isNew;
     this.#refusals = 0;
     return false;
   }
@@ -68,8 +66,7 @@ export class TokenManager {
   /** Call this before a connection opens. If the token has ended, returns a
    * promise for the next one, which may reject with a CaucusError. */
   prepare() {
-    return this.#options.renewToken && this.token === this.#ended
-      ? this.#fetch() : null;
+    return this.#options.renewToken && this.token === this.#ended ? this.#fetch() : null;
   }
 
   /** Call this when the node has accepted the token, for `leftS` seconds. Waits
@@ -84,11 +81,9 @@ export class TokenManager {
 
   #secondsToLoginRenewal(leftS) {
     const { auth_time, iat, exp } = claimsOf(this.#said);
-    if (!auth_time || !iat || this.#options.renewToken || this.token === this.#unrenewable)
-      return Infinity;
+    if (!auth_time || !iat || this.#options.renewToken || this.token === this.#unrenewable) return Infinity;
     const lifetimeS = exp - iat;
-    const intervalS = Math.min(Math.max(lifetimeS * LOGIN_RENEWAL_PART, LOGIN_RENEWAL_MIN_S),
-                               LOGIN_RENEWAL_MAX_S);
+    const intervalS = Math.min(Math.max(lifetimeS * LOGIN_RENEWAL_PART, LOGIN_RENEWAL_MIN_S), LOGIN_RENEWAL_MAX_S);
     return Math.max(intervalS - (lifetimeS - leftS), 0);
   }
 
@@ -96,8 +91,7 @@ export class TokenManager {
    * two tell its time. */
   setClock(leftS) {
     const nodeMs = (claimsOf(this.#said).exp - leftS) * 1000;
-    if (Number.isFinite(nodeMs))
-      this.clockOffsetMs = nodeMs - this.#options.timers.now();
+    if (Number.isFinite(nodeMs)) this.clockOffsetMs = nodeMs - this.#options.timers.now();
   }
 
   /** Call this when the session has ended. */
@@ -111,24 +105,19 @@ export class TokenManager {
     const againS = backoffMs(this.#failures++, this.#options.random) / 1000;
     try {
       const leftS = await this.#renew();
-      if (mine === this.#timer)
-        this.watch(leftS, true);
+      if (mine === this.#timer) this.watch(leftS, true);
     } catch (error) {
       // After a refusal the session ends with its token.
-      if (!error.retry)
-        this.#unrenewable = this.token;
-      else if (mine === this.#timer)
-        this.#wait(againS);
+      if (!error.retry) this.#unrenewable = this.token;
+      else if (mine === this.#timer) this.#wait(againS);
     }
   }
 
   async #renew() {
-    if (!this.isNew)
-      await this.#fetch();
+    if (!this.isNew) await this.#fetch();
     const { token } = this;
     try {
-      const { token_s } = await this.#options.socket.request("token.renew",
-                                                           { token });
+      const { token_s } = await this.#options.socket.request("token.renew", { token });
       this.#said = token;
       this.setClock(token_s);
       return token_s;
@@ -145,9 +134,9 @@ export class TokenManager {
   async #fetch() {
     const { socket, renewToken, onToken } = this.#options;
     const before = this.token;
-    const next = renewToken ? await this.#askCaller(before)
-      : await renew(baseOf(socket.url), { token: before });
-    if (this.token !== before) // it was replaced in the meantime
+    const next = renewToken ? await this.#askCaller(before) : await renew(baseOf(socket.url), { token: before });
+    if (this.token !== before)
+      // it was replaced in the meantime
       return;
     this.token = next.token;
     this.#ended = null; // even the same token gets another chance
@@ -160,16 +149,13 @@ export class TokenManager {
     let timer;
     try {
       const next = await new Promise((resolve, reject) => {
-        timer = timers.set(() => reject(new Error("no answer")),
-                           RENEW_TIMEOUT_MS);
+        timer = timers.set(() => reject(new Error("no answer")), RENEW_TIMEOUT_MS);
         Promise.resolve(renewToken(token)).then(resolve, reject);
       });
-      if (typeof next?.token !== "string" || next.token === "")
-        throw new TypeError("it must return {token}");
+      if (typeof next?.token !== "string" || next.token === "") throw new TypeError("it must return {token}");
       return next;
     } catch (cause) {
-      throw new CaucusError("no_token", `renewToken has failed: ${cause}`,
-                            { retry: cause?.retry !== false, cause });
+      throw new CaucusError("no_token", `renewToken has failed: ${cause}`, { retry: cause?.retry !== false, cause });
     } finally {
       timers.clear(timer);
     }
@@ -179,7 +165,8 @@ export class TokenManager {
     const nowS = Math.min(seconds, LONGEST_WAIT_S);
     this.stop();
     this.#timer = this.#options.timers.set(
-      () => seconds > nowS ? this.#wait(seconds - nowS) : this.#try(),
-      nowS * 1000);
+      () => (seconds > nowS ? this.#wait(seconds - nowS) : this.#try()),
+      nowS * 1000,
+    );
   }
 }

@@ -19,10 +19,8 @@ export class Typists {
   take(event) {
     const key = `${event.conv} ${event.user}`;
     this.#timers.clear(this.#leases.get(key)?.timer);
-    if (event.on)
-      this.#leases.set(key, { event, timer: this.#timers.set(() => this.#end(event), LEASE_MS) });
-    else
-      this.#leases.delete(key);
+    if (event.on) this.#leases.set(key, { event, timer: this.#timers.set(() => this.#end(event), LEASE_MS) });
+    else this.#leases.delete(key);
     this.#emit(event);
   }
 

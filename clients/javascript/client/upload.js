@@ -18,8 +18,10 @@ const PATIENCE_MS = 10 * 60_000;
 const RESUMABLE = [401, 404, 409, 423];
 
 function encodeMetadata(fields) {
-  return Object.entries(fields).filter(([, text]) => text).map(([key, text]) =>
-    `${key} ${btoa(String.fromCharCode(...new TextEncoder().encode(text)))}`).join();
+  return Object.entries(fields)
+    .filter(([, text]) => text)
+    .map(([key, text]) => `${key} ${btoa(String.fromCharCode(...new TextEncoder().encode(text)))}`)
+    .join();
 }
 
 export class Upload {
@@ -40,28 +42,32 @@ export class Upload {
     if (typeof blob?.arrayBuffer !== "function" || !Number.isInteger(blob.size))
       throw new TypeError("a file must be a Blob or a File");
     this.#blob = blob;
-    this.#options = { ...options, name: options.name ?? blob.name ?? "",
-                      conv: conv === null ? "" : checkedId(conv, "conv") };
+    this.#options = {
+      ...options,
+      name: options.name ?? blob.name ?? "",
+      conv: conv === null ? "" : checkedId(conv, "conv"),
+    };
   }
 
   /** Resolves with {id, name, type, size} once the file is durable. */
   async run() {
     const { size, type } = this.#blob;
     try {
-      while (this.#offset !== size)
-        await this.#advance().catch(error => this.#waitToRetry(error));
+      while (this.#offset !== size) await this.#advance().catch(error => this.#waitToRetry(error));
     } catch (error) {
       // Frees the quota. If this fails, the node does it after a day.
-      if (this.#id)
-        this.#request("DELETE", { signal: null }).catch(() => {});
+      if (this.#id) this.#request("DELETE", { signal: null }).catch(() => {});
       throw error;
     }
     return { id: this.#id, name: this.#options.name, type, size };
   }
 
   async #advance() {
-    const { headers } = await (!this.#id ? this.#create()
-      : this.#offset === null ? this.#request("HEAD") : this.#sendPiece());
+    const { headers } = await (!this.#id
+      ? this.#create()
+      : this.#offset === null
+        ? this.#request("HEAD")
+        : this.#sendPiece());
     this.#id ??= headers.get("Location")?.split("/").at(-1);
     this.#offset = parseInt(headers.get("Upload-Offset"));
     if (!this.#id || Number.isNaN(this.#offset))
@@ -75,19 +81,26 @@ export class Upload {
 
   #create() {
     const { conv, name } = this.#options;
-    const metadata = encodeMetadata(
-      { conv, cid: this.#cid, filename: name, filetype: this.#blob.type });
-    return this.#request("POST", { headers: {
-      "Upload-Length": this.#blob.size, ...(metadata && { "Upload-Metadata": metadata }) } });
+    const metadata = encodeMetadata({ conv, cid: this.#cid, filename: name, filetype: this.#blob.type });
+    return this.#request("POST", {
+      headers: {
+        "Upload-Length": this.#blob.size,
+        ...(metadata && { "Upload-Metadata": metadata }),
+      },
+    });
   }
 
   async #sendPiece() {
-    const length = Math.min(PIECE_BYTES_MAX, Math.max(
-      PIECE_BYTES_MIN, Math.ceil(this.#blob.size / PROGRESS_STEPS)));
+    const length = Math.min(PIECE_BYTES_MAX, Math.max(PIECE_BYTES_MIN, Math.ceil(this.#blob.size / PROGRESS_STEPS)));
     // Read here, so that a deleted file does not look like a lost connection.
     const body = await this.#blob.slice(this.#offset, this.#offset + length).arrayBuffer();
-    return this.#request("PATCH", { body, headers: {
-      "Upload-Offset": this.#offset, "Content-Type": "application/offset+octet-stream" } });
+    return this.#request("PATCH", {
+      body,
+      headers: {
+        "Upload-Offset": this.#offset,
+        "Content-Type": "application/offset+octet-stream",
+      },
+    });
   }
 
   async #request(method, { headers, body, signal = this.#options.signal } = {}) {
@@ -99,11 +112,15 @@ export class Upload {
     const stopTimer = this.#startTimer(REQUEST_TIMEOUT_MS, signal, () => request.abort());
     try {
       const response = await fetch(url, {
-        method, body, signal: request.signal, redirect: "manual",
+        method,
+        body,
+        signal: request.signal,
+        redirect: "manual",
         headers: { ...target.headers, "Tus-Resumable": "1.0.0", ...headers },
-      }).catch(error => { throw CaucusError.fromNetwork(error); });
-      if (response.ok)
-        return response;
+      }).catch(error => {
+        throw CaucusError.fromNetwork(error);
+      });
+      if (response.ok) return response;
       throw await this.#readRefusal(response);
     } finally {
       stopTimer();
@@ -113,8 +130,7 @@ export class Upload {
   async #readRefusal(response) {
     const error = await CaucusError.fromResponse(response);
     error.retry ||= Boolean(this.#id) && RESUMABLE.includes(response.status);
-    if (response.status === 404)
-      this.#id = null;
+    if (response.status === 404) this.#id = null;
     return error;
   }
 
@@ -124,11 +140,12 @@ export class Upload {
     this.#offset = null;
     this.#stall ??= { since: timers.now(), tries: 0 };
     const waitMs = retryWaitMs(error, this.#stall.tries++, random);
-    if (!error.retry || timers.now() + waitMs - this.#stall.since > patienceMs)
-      throw error;
+    if (!error.retry || timers.now() + waitMs - this.#stall.since > patienceMs) throw error;
     this.#options.onRetry?.(error);
     let stopTimer;
-    await new Promise(resolve => { stopTimer = this.#startTimer(waitMs, signal, resolve); });
+    await new Promise(resolve => {
+      stopTimer = this.#startTimer(waitMs, signal, resolve);
+    });
     stopTimer();
   }
 
@@ -147,6 +164,5 @@ export class Upload {
 
 /** The `files` of `msg.send`. The node knows their names, types and sizes. */
 export function fileRefsOf(files) {
-  return files?.map(({ id, width, height, preview, thumbnail }) =>
-    ({ id, width, height, preview, thumbnail }));
+  return files?.map(({ id, width, height, preview, thumbnail }) => ({ id, width, height, preview, thumbnail }));
 }

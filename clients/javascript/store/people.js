@@ -26,18 +26,29 @@ export class People {
     this.#client = client;
     this.#onChange = onChange;
     this.groupWatches = new Watches({
-      client, timers, batch: 1,
+      client,
+      timers,
+      batch: 1,
       load: ([conv]) => this.#watchGroup(conv),
-      unload: conv => this.#isGroup(conv) && client.unwatchGroup(conv).catch(() => {}) });
+      unload: conv => this.#isGroup(conv) && client.unwatchGroup(conv).catch(() => {}),
+    });
     this.presenceWatches = new Watches({
-      client, timers, batch: USERS_MAX, load: users => this.#loadPresence(users),
+      client,
+      timers,
+      batch: USERS_MAX,
+      load: users => this.#loadPresence(users),
       unload: user => {
         this.#presence.delete(user);
         client.unwatch([user]).catch(() => {}); // at the latest, it ends with the connection
-      } });
+      },
+    });
     this.receiptWatches = new Watches({
-      client, timers, batch: 1, load: ([conv]) => this.#loadReceipts(conv),
-      unload: conv => this.#receipts.delete(conv) });
+      client,
+      timers,
+      batch: 1,
+      load: ([conv]) => this.#loadReceipts(conv),
+      unload: conv => this.#receipts.delete(conv),
+    });
     this.#listen(client);
   }
 
@@ -56,8 +67,7 @@ export class People {
   #listen(client) {
     const seen = new WeakSet(client.conversations.values());
     client.on("conversation", conversation => {
-      if (conversation.unknown || seen.has(conversation))
-        return;
+      if (conversation.unknown || seen.has(conversation)) return;
       seen.add(conversation); // a view may show it before the user is added
       this.groupWatches.reload(conversation.conv);
       this.receiptWatches.reload(conversation.conv);
@@ -72,10 +82,8 @@ export class People {
     client.on("mark", mark => this.#takeMark(mark));
     client.on("entries", ({ conversation: { conv }, entries }) => {
       for (const entry of entries)
-        if (isMessage(entry))
-          this.#takeTyping({ conv, user: entry.from, on: false });
-        else if (entry.members)
-          this.receiptWatches.reload(conv);
+        if (isMessage(entry)) this.#takeTyping({ conv, user: entry.from, on: false });
+        else if (entry.members) this.receiptWatches.reload(conv);
     });
     client.on("marks.changed", ({ conv }) => this.receiptWatches.reload(conv));
     for (const name of ["restarted", "removed"])
@@ -86,13 +94,11 @@ export class People {
   }
 
   #isGroup(conv) {
-    return this.#client.conversations.get(conv)?.kind === "group"
-      && this.#client.knows("presence.watch");
+    return this.#client.conversations.get(conv)?.kind === "group" && this.#client.knows("presence.watch");
   }
 
   async #watchGroup(conv) {
-    if (!this.#isGroup(conv))
-      return;
+    if (!this.#isGroup(conv)) return;
     await this.#client.watchGroup(conv);
     this.presenceWatches.reloadAll(); // events about its members begin only now
   }
@@ -109,8 +115,7 @@ export class People {
   }
 
   #takePresence({ user, status, last_seen }) {
-    if (!this.presenceWatches.has(user))
-      return;
+    if (!this.presenceWatches.has(user)) return;
     this.#overtaken.add(user);
     this.#store(this.#presence, user, { user, status, last_seen });
   }
@@ -119,34 +124,46 @@ export class People {
     this.#overtaken.clear();
     // A watch needs the right `find`, and has a limit. Without one, partners and
     // watched groups still send events.
-    const { presence } = await this.#client.watch(users).catch(error =>
-      error.retry ? Promise.reject(error) : this.#client.presence(users));
+    const { presence } = await this.#client
+      .watch(users)
+      .catch(error => (error.retry ? Promise.reject(error) : this.#client.presence(users)));
     presence.filter(({ user }) => !this.#overtaken.has(user)).forEach(row => this.#takePresence(row));
   }
 
   /** Marks only rise, so an answer that an event has overtaken does no harm. */
   #raise(conv, { user, delivered = 0, read = 0 }) {
     const known = this.receipts(conv).find(row => row.user === user);
-    return { user, delivered: Math.max(delivered, read, known?.delivered ?? 0),
-             read: Math.max(read, known?.read ?? 0) };
+    return {
+      user,
+      delivered: Math.max(delivered, read, known?.delivered ?? 0),
+      read: Math.max(read, known?.read ?? 0),
+    };
   }
 
   #storeReceipts(conv, rows) {
     if (this.receiptWatches.has(conv))
-      this.#store(this.#receipts, conv, rows.filter(({ user }) => user !== this.#client.me)
-        .map(row => this.#raise(conv, row)).sort((a, b) => a.user < b.user ? -1 : 1));
+      this.#store(
+        this.#receipts,
+        conv,
+        rows
+          .filter(({ user }) => user !== this.#client.me)
+          .map(row => this.#raise(conv, row))
+          .sort((a, b) => (a.user < b.user ? -1 : 1)),
+      );
   }
 
   #takeMark(mark) {
-    this.#storeReceipts(mark.conv,
-      [...this.receipts(mark.conv).filter(({ user }) => user !== mark.user), mark]);
+    this.#storeReceipts(mark.conv, [...this.receipts(mark.conv).filter(({ user }) => user !== mark.user), mark]);
   }
 
   async #loadReceipts(conv) {
     const conversation = this.#client.conversations.get(conv);
-    if (!conversation || conversation.unknown)
-      return;
-    this.#storeReceipts(conv, isLargeGroup(conversation) ? [] // it sends no marks
-      : (await this.#client.members(conv, { limit: USERS_MAX })).members);
+    if (!conversation || conversation.unknown) return;
+    this.#storeReceipts(
+      conv,
+      isLargeGroup(conversation)
+        ? [] // it sends no marks
+        : (await this.#client.members(conv, { limit: USERS_MAX })).members,
+    );
   }
 }

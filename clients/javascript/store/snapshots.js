@@ -3,41 +3,58 @@
 import { isMessage } from "../client/entries.js";
 
 const SUMMARY_FIELDS = [
-  "conv", "kind", "title", "avatar", "peer", "open", "role", "members", "created", "data",
-  "read", "unread", "unreadReplies", "firstUnread", "mentioned", "notify", "last", "activeAt",
-  "folder", "draft"];
+  "conv",
+  "kind",
+  "title",
+  "avatar",
+  "peer",
+  "open",
+  "role",
+  "members",
+  "created",
+  "data",
+  "read",
+  "unread",
+  "unreadReplies",
+  "firstUnread",
+  "mentioned",
+  "notify",
+  "last",
+  "activeAt",
+  "folder",
+  "draft",
+];
 
 function isPlain(value) {
-  return Array.isArray(value) || (typeof value === "object" && value !== null
-                                  && Object.getPrototypeOf(value) === Object.prototype);
+  return (
+    Array.isArray(value) ||
+    (typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype)
+  );
 }
 
 function isEqual(a, b) {
-  if (a === b || !isPlain(a) || !isPlain(b) || Array.isArray(a) !== Array.isArray(b))
-    return a === b;
-  if (Array.isArray(a))
-    return a.length === b.length && a.every((item, index) => isEqual(item, b[index]));
+  if (a === b || !isPlain(a) || !isPlain(b) || Array.isArray(a) !== Array.isArray(b)) return a === b;
+  if (Array.isArray(a)) return a.length === b.length && a.every((item, index) => isEqual(item, b[index]));
   const keys = Object.keys(a);
-  return keys.length === Object.keys(b).length
-    && keys.every(key => Object.hasOwn(b, key) && isEqual(a[key], b[key]));
+  return keys.length === Object.keys(b).length && keys.every(key => Object.hasOwn(b, key) && isEqual(a[key], b[key]));
 }
 
 /** Messages need no copy: the client replaces them, and never modifies one. */
 function freeze(value) {
-  if (isPlain(value) && !Object.isFrozen(value))
-    Object.values(Object.freeze(value)).forEach(freeze);
+  if (isPlain(value) && !Object.isFrozen(value)) Object.values(Object.freeze(value)).forEach(freeze);
   return value;
 }
 
 /** Returns `before` if `fresh` equals it. Otherwise returns `fresh`, frozen, in
  * which each unchanged field is the object that it was before. */
 export function nextSnapshot(before, fresh) {
-  if (isEqual(before, fresh))
-    return before;
-  if (!before || !fresh || Array.isArray(fresh))
-    return freeze(fresh);
-  return freeze(Object.fromEntries(Object.entries(fresh).map(
-    ([key, value]) => [key, isEqual(before[key], value) ? before[key] : value])));
+  if (isEqual(before, fresh)) return before;
+  if (!before || !fresh || Array.isArray(fresh)) return freeze(fresh);
+  return freeze(
+    Object.fromEntries(
+      Object.entries(fresh).map(([key, value]) => [key, isEqual(before[key], value) ? before[key] : value]),
+    ),
+  );
 }
 
 export function summaryOf(conversation) {
@@ -45,13 +62,35 @@ export function summaryOf(conversation) {
 }
 
 function unsentOf({ conv, cid, body, mentions, reply_to, thread_only, files, at, state, outcome }) {
-  return { conv, cid, body, mentions, reply_to, thread_only, files, at,
-           ...(state === "failed" ? { state, error: outcome } : { state: "sending" }) };
+  return {
+    conv,
+    cid,
+    body,
+    mentions,
+    reply_to,
+    thread_only,
+    files,
+    at,
+    ...(state === "failed" ? { state, error: outcome } : { state: "sending" }),
+  };
 }
 
 export function detailsOf(conversation, outbox) {
-  const { conv, log: { lines, hasOlder }, rights, mutedUntil, readOnly } = conversation;
-  return { ...summaryOf(conversation), hasOlder, mutedUntil, readOnly,
-           rights: rights ?? [], lines: [...lines], messages: lines.filter(isMessage),
-           unsent: outbox.of(conv).map(unsentOf) };
+  const {
+    conv,
+    log: { lines, hasOlder },
+    rights,
+    mutedUntil,
+    readOnly,
+  } = conversation;
+  return {
+    ...summaryOf(conversation),
+    hasOlder,
+    mutedUntil,
+    readOnly,
+    rights: rights ?? [],
+    lines: [...lines],
+    messages: lines.filter(isMessage),
+    unsent: outbox.of(conv).map(unsentOf),
+  };
 }

@@ -30,11 +30,9 @@ export class Watches {
   add(key) {
     const count = this.#counts.get(key) ?? 0;
     this.#counts.set(key, count + 1);
-    if (count === 0)
-      this.reload(key);
+    if (count === 0) this.reload(key);
     return () => {
-      if (this.#counts.get(key) > 1)
-        return void this.#counts.set(key, this.#counts.get(key) - 1);
+      if (this.#counts.get(key) > 1) return void this.#counts.set(key, this.#counts.get(key) - 1);
       this.#counts.delete(key);
       this.#stale.delete(key);
       // One render may end a watch and begin it again.
@@ -44,30 +42,27 @@ export class Watches {
 
   /** Does nothing if no view shows the key. */
   reload(key) {
-    if (!this.has(key))
-      return;
+    if (!this.has(key)) return;
     this.#stale.add(key);
     queueMicrotask(() => this.#loadStale()); // the keys of one render share a request
   }
 
   reloadAll() {
-    for (const key of this.#counts.keys())
-      this.reload(key);
+    for (const key of this.#counts.keys()) this.reload(key);
   }
 
   async #loadStale() {
     const { client, batch, load } = this.#options;
-    while (this.#stale.size > 0 && client.state === "online" && !this.#isLoading
-           && this.#timer === null) {
+    while (this.#stale.size > 0 && client.state === "online" && !this.#isLoading && this.#timer === null) {
       const keys = [...this.#stale].slice(0, batch);
       keys.forEach(key => this.#stale.delete(key));
       this.#isLoading = true;
       try {
         await load(keys);
         this.#tries = 0;
-      } catch (error) { // after a refusal, the view keeps what it has
-        if (error.retry && client.state === "online")
-          this.#retryLater(keys, error);
+      } catch (error) {
+        // after a refusal, the view keeps what it has
+        if (error.retry && client.state === "online") this.#retryLater(keys, error);
       }
       this.#isLoading = false;
     }
@@ -75,9 +70,12 @@ export class Watches {
 
   #retryLater(keys, error) {
     keys.forEach(key => this.reload(key));
-    this.#timer = this.#options.timers.set(() => {
-      this.#timer = null;
-      this.#loadStale();
-    }, retryWaitMs(error, ++this.#tries, Math.random));
+    this.#timer = this.#options.timers.set(
+      () => {
+        this.#timer = null;
+        this.#loadStale();
+      },
+      retryWaitMs(error, ++this.#tries, Math.random),
+    );
   }
 }

@@ -26,8 +26,14 @@ async def decide(waiter: CaucusClient | CaucusServer, shop: CaucusServer, ann: C
             assert error.code == code, error
     [edited] = await ann.get_messages(CONV, [sent["seq"]])
     click = await ann.click(edited, "no")
-    decision = {"by": "ann", "action": "no", "ts": click["ts"], "credential": "login",
-                "edited": edited["edited"], "body": {"text": "Pay 500?"}}
+    decision = {
+        "by": "ann",
+        "action": "no",
+        "ts": click["ts"],
+        "credential": "login",
+        "edited": edited["edited"],
+        "body": {"text": "Pay 500?"},
+    }
     assert await waiting == decision
     await shop.edit(CONV, sent["seq"], {"text": "Paid"})
     assert await shop.wait_for_decision(sent) == decision

@@ -72,10 +72,8 @@ async def use_second_factor(url: str) -> None:
     await account.register(url, "dee", "blue teapot")
     secret = (await account.start_second_factor(url, "dee"))["secret"]
     code = subprocess.check_output(["oathtool", "--totp", "--base32", secret], text=True)
-    added = await account.enable_second_factor(
-        url, "dee", "blue teapot", secret=secret, new_otp=code.strip())
-    renewed = await account.renew_recovery_codes(
-        url, "dee", "blue teapot", otp=added["recovery_codes"][0])
+    added = await account.enable_second_factor(url, "dee", "blue teapot", secret=secret, new_otp=code.strip())
+    renewed = await account.renew_recovery_codes(url, "dee", "blue teapot", otp=added["recovery_codes"][0])
     first, second, *_ = renewed["recovery_codes"]
     token = (await account.login(url, "dee", "blue teapot", otp=first))["token"]
     await account.disable_second_factor(url, "dee", "blue teapot", otp=second)
@@ -108,8 +106,7 @@ async def moderate(ann: CaucusClient, bob: CaucusServer) -> None:
     await bob.edit(conv, seq, {"text": "Tea"})
     await ann.react(conv, seq, "+")
     await ann.pin(conv, seq)
-    assert [(pin["body"], pin["reactions"]) async for pin in bob.pins(conv)] == [
-        ({"text": "Tea"}, {"+": ["ann"]})]
+    assert [(pin["body"], pin["reactions"]) async for pin in bob.pins(conv)] == [({"text": "Tea"}, {"+": ["ann"]})]
     await ann.mute(conv, "bob", until := int(time.time() + 3600) * 1000)
     assert [row.get("muted_until") async for row in ann.members(conv)] == [None, until]
     await ann.update(conv, read_only="all", history="joined")
@@ -158,9 +155,13 @@ async def write_much(ann: CaucusClient, shop: CaucusServer) -> None:
             [message] = (await shop.history("a:much", limit=1))["messages"]
             assert message["body"] == {"text": text.replace("\ud83d", "\ufffd")}
     for count, text in ((64, "я" * 1500), (65, "a")):
-        assert count == await shop.import_messages("a:much", (
-            {"from": "ann", "ts": 1_500_000_000_000, "cid": f"{count}-{i}",
-             "body": {"text": text}} for i in range(count)))
+        assert count == await shop.import_messages(
+            "a:much",
+            (
+                {"from": "ann", "ts": 1_500_000_000_000, "cid": f"{count}-{i}", "body": {"text": text}}
+                for i in range(count)
+            ),
+        )
 
 
 async def main(http_url: str, ws_url: str, key: str, token: str) -> None:

@@ -18,7 +18,7 @@ FINISHED = [(ANSWER, "done")]
 
 
 async def finish(text: str) -> AsyncIterator[str]:
-    yield ANSWER[len(text):]
+    yield ANSWER[len(text) :]
 
 
 def not_called(_: str) -> NoReturn:
@@ -34,25 +34,25 @@ async def error_of(call: Awaitable[object]) -> str | None:
 
 
 class Scene:
-    def __init__(self, shop: CaucusServer, writer: CaucusClient | CaucusServer,
-                 author: str | None) -> None:
+    def __init__(self, shop: CaucusServer, writer: CaucusClient | CaucusServer, author: str | None) -> None:
         self.shop, self.writer, self.author = shop, writer, author
 
     async def begin(self, text: str) -> None:
         """Leaves an open message in a new conversation, as a killed process does."""
         self.conv = f"a:{uuid.uuid4().hex}"
         await self.shop.put_conversation(self.conv, members=["ann"])
-        self.seq = (await self.shop.send(self.conv, {"text": ""}, cid="answer", stream=True,
-                                         author="ann"))["seq"]
+        self.seq = (await self.shop.send(self.conv, {"text": ""}, cid="answer", stream=True, author="ann"))["seq"]
         await self.shop.append(self.conv, self.seq, 0, text, author="ann")
 
     async def stream(self, source: ResumableSource, resume: Resume) -> StreamResult:
-        return await self.writer.stream(self.conv, source, cid="answer", resume=resume,
-                                        author=self.author)
+        return await self.writer.stream(self.conv, source, cid="answer", resume=resume, author=self.author)
 
     async def shown(self) -> list[tuple[str, str]]:
-        return [(message["body"]["text"], message["stream"]) for message
-                in (await self.shop.history(self.conv))["messages"] if message.get("body")]
+        return [
+            (message["body"]["text"], message["stream"])
+            for message in (await self.shop.history(self.conv))["messages"]
+            if message.get("body")
+        ]
 
 
 async def restart_in_mid_answer(scene: Scene, resume: Resume) -> None:
@@ -80,8 +80,7 @@ async def restart_after_the_close(scene: Scene, resume: Resume) -> None:
 
 async def restart_after_two_replacements(scene: Scene, resume: Resume) -> None:
     await scene.begin("Hal")
-    second = await scene.shop.send(scene.conv, {"text": ""}, cid=f"replaces-{scene.seq}",
-                                   stream=True, author="ann")
+    second = await scene.shop.send(scene.conv, {"text": ""}, cid=f"replaces-{scene.seq}", stream=True, author="ann")
     await scene.shop.delete_message(scene.conv, scene.seq)
     await scene.shop.close_message(scene.conv, second["seq"], "failed")
     end = await scene.stream(finish, resume)

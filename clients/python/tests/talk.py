@@ -55,8 +55,7 @@ async def stream(speaker: CaucusClient, listener: CaucusClient, conv: str) -> No
     assert (await writer)["status"] == "done"
 
 
-async def main(url: str, speaker_token: str, listener_token: str, listener: str,
-               count: int) -> None:
+async def main(url: str, speaker_token: str, listener_token: str, listener: str, count: int) -> None:
     half = count // 2
     async with CaucusClient(url, speaker_token) as speaker:
         async with CaucusClient(url, listener_token) as first:

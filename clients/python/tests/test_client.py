@@ -67,8 +67,7 @@ class Client(unittest.IsolatedAsyncioTestCase):
 
     async def test_a_wrong_token_ends_everything(self) -> None:
         client = CaucusClient(self.url, "old")
-        for attempt in (client.connect(), client.__anext__(), client.send("g", {}),
-                        client.command("conv.list")):
+        for attempt in (client.connect(), client.__anext__(), client.send("g", {}), client.command("conv.list")):
             with self.assertRaises(CaucusError) as raised:
                 await attempt
             self.assertEqual(raised.exception.code, "bad_token")
@@ -80,11 +79,13 @@ class Client(unittest.IsolatedAsyncioTestCase):
             writer.write(b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n")
             writer.close()
 
-        server = await self.enterAsyncContext(
-            await asyncio.start_server(refuse, "127.0.0.1", 0))
+        server = await self.enterAsyncContext(await asyncio.start_server(refuse, "127.0.0.1", 0))
         host = f"127.0.0.1:{server.sockets[0].getsockname()[1]}"
-        for url, cause in ((host, "valid URI"), (f"ws://{host}/other", "404"),
-                           (f"wss://{host}/ws", "does not speak TLS")):
+        for url, cause in (
+            (host, "valid URI"),
+            (f"ws://{host}/other", "404"),
+            (f"wss://{host}/ws", "does not speak TLS"),
+        ):
             with self.assertRaisesRegex(CaucusError, f"cannot_connect: .*{cause}"):
                 async with CaucusClient(url, "new"):
                     pass
@@ -93,8 +94,7 @@ class Client(unittest.IsolatedAsyncioTestCase):
 
     @mock.patch("caucus_chat.client.backoff", return_value=0)
     async def test_a_function_for_tokens_may_fail(self, backoff: mock.Mock) -> None:
-        token = mock.AsyncMock(
-            side_effect=["new", KeyError("token"), None, "an error page", "newer"])
+        token = mock.AsyncMock(side_effect=["new", KeyError("token"), None, "an error page", "newer"])
         async with CaucusClient(self.url, token) as client:
             self.node.good = {"newer"}
             assert self.node.socket
@@ -121,8 +121,7 @@ class Client(unittest.IsolatedAsyncioTestCase):
             assert self.node.socket
             await self.node.socket.close(4101)  # the token has expired
             await client.send("g", {})
-        self.assertEqual([one["token"] for one in self.node.ops("hello")],
-                         ["new", "newer"])
+        self.assertEqual([one["token"] for one in self.node.ops("hello")], ["new", "newer"])
 
     async def test_a_lost_answer_repeats_only_what_is_safe(self) -> None:
         async with CaucusClient(self.url, "new") as client:
@@ -148,8 +147,7 @@ class Client(unittest.IsolatedAsyncioTestCase):
     async def test_close_ends_the_events(self) -> None:
         client = CaucusClient(self.url, "new")
         await client.connect()
-        asyncio.get_running_loop().call_soon(
-            lambda: asyncio.ensure_future(client.close()))
+        asyncio.get_running_loop().call_soon(lambda: asyncio.ensure_future(client.close()))
         self.assertEqual([event async for event in client], [])
         self.assertEqual(self.node.close_code, 1000)
         with self.assertRaises(CaucusError):

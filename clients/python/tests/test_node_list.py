@@ -15,8 +15,7 @@ class SeveralNodes(unittest.IsolatedAsyncioTestCase):
         self.asked: list[str] = []
         self.probes = asyncio.Semaphore(0)
         self.enterContext(mock.patch("caucus_chat.node_list._PROBE_INTERVAL_S", 0.001))
-        server = CaucusServer([f"http://{host}" for host in hosts], "ck_1",
-                              transport=httpx.MockTransport(self.answer))
+        server = CaucusServer([f"http://{host}" for host in hosts], "ck_1", transport=httpx.MockTransport(self.answer))
         self.addAsyncCleanup(server.close)
         return server
 

@@ -17,18 +17,24 @@ LOST = None
 
 async def call_method(method: Any, **chosen: Any) -> None:
     """Calls a method with well-formed values for its other required arguments."""
-    samples = {"users": ["x"], "members": [], "ids": [], "since": {}, "content": b"",
-               "source": mock.MagicMock()}
-    result = method(**{
-        name: samples.get(name, "x")
-        for name, parameter in inspect.signature(method).parameters.items()
-        if parameter.default is parameter.empty} | chosen)
+    samples = {"users": ["x"], "members": [], "ids": [], "since": {}, "content": b"", "source": mock.MagicMock()}
+    result = method(
+        **{
+            name: samples.get(name, "x")
+            for name, parameter in inspect.signature(method).parameters.items()
+            if parameter.default is parameter.empty
+        }
+        | chosen
+    )
     await (anext(result) if inspect.isasyncgen(result) else result)
 
 
 def methods_of(sender: object) -> list[Any]:
-    return [method for name, method in inspect.getmembers(sender, inspect.ismethod)
-            if not name.startswith("_") and name not in ("as_user", "close", "command")]
+    return [
+        method
+        for name, method in inspect.getmembers(sender, inspect.ismethod)
+        if not name.startswith("_") and name not in ("as_user", "close", "command")
+    ]
 
 
 def refusal(status: int, code: str) -> httpx.Response:
@@ -39,29 +45,32 @@ class Server(unittest.IsolatedAsyncioTestCase):
     async def asyncSetUp(self) -> None:
         self.asked: list[httpx.Request] = []
         self.answers: list[Any] = []
-        self.caucus = CaucusServer("http://node", "ck_1",
-                                   transport=httpx.MockTransport(self.answer))
+        self.caucus = CaucusServer("http://node", "ck_1", transport=httpx.MockTransport(self.answer))
         self.addAsyncCleanup(self.caucus.close)
-        self.waits = self.enterContext(
-            mock.patch("caucus_chat.server.asyncio.sleep", mock.AsyncMock()))
+        self.waits = self.enterContext(mock.patch("caucus_chat.server.asyncio.sleep", mock.AsyncMock()))
 
     def answer(self, request: httpx.Request) -> httpx.Response:
         self.asked.append(request)
         answer = self.answers.pop(0)
         if answer is LOST:
             raise httpx.ReadError("lost")
-        return answer if isinstance(answer, httpx.Response) else (
-            httpx.Response(200, json=answer))
+        return answer if isinstance(answer, httpx.Response) else (httpx.Response(200, json=answer))
 
     async def test_an_upload_continues_or_begins_again(self) -> None:
         def tus(name: str, value: str) -> httpx.Response:
             return httpx.Response(200, headers={name: value})
-        self.answers = [tus("Location", "uploads/a"), LOST, httpx.Response(404),
-                        tus("Location", "uploads/b"), LOST, tus("Upload-Offset", "1"),
-                        tus("Upload-Offset", "3")]
+
+        self.answers = [
+            tus("Location", "uploads/a"),
+            LOST,
+            httpx.Response(404),
+            tus("Location", "uploads/b"),
+            LOST,
+            tus("Upload-Offset", "1"),
+            tus("Upload-Offset", "3"),
+        ]
         self.assertEqual(await self.caucus.upload("a:1", b"tea", name="x"), "b")
-        self.assertEqual([one.content for one in self.asked if one.method == "PATCH"],
-                         [b"tea", b"tea", b"ea"])
+        self.assertEqual([one.content for one in self.asked if one.method == "PATCH"], [b"tea", b"tea", b"ea"])
 
     async def test_names_the_key_the_user_and_the_ids(self) -> None:
         self.answers = [{"ok": {"seq": 1}}, {"ok": {"user": "a+b@c.d"}}]
@@ -71,8 +80,9 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(send.url.raw_path, b"/api/v1/commands")
         self.assertEqual(send.headers["Authorization"], "Bearer ck_1")
         self.assertEqual(send.headers["Caucus-User"], "ann")
-        self.assertEqual(json.loads(send.content),
-                         {"op": "msg.send", "conv": "a:order|1", "cid": "c", "body": {"text": "hi"}})
+        self.assertEqual(
+            json.loads(send.content), {"op": "msg.send", "conv": "a:order|1", "cid": "c", "body": {"text": "hi"}}
+        )
         self.assertNotIn("Caucus-User", put.headers)
         self.assertEqual(json.loads(put.content), {"op": "user.put", "user": "a+b@c.d", "name": "A"})
 
@@ -92,8 +102,10 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(json.loads(self.asked[1].content)["after"], "n")
 
     async def test_gets_the_messages_that_did_not_fit_into_a_page(self) -> None:
-        self.answers = [{"ok": {"messages": [{"seq": 4}], "more": True}},
-                        {"ok": {"messages": [{"seq": 2}], "more": False}}]
+        self.answers = [
+            {"ok": {"messages": [{"seq": 4}], "more": True}},
+            {"ok": {"messages": [{"seq": 2}], "more": False}},
+        ]
         self.assertEqual(len(await self.caucus.get_messages("a:1", [9, 4, 2])), 2)
         self.assertEqual(json.loads(self.asked[1].content)["seqs"], [2])
 
@@ -101,20 +113,17 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.answers = [LOST, {"ok": {"conv": "a:1", "added": 1}}]
         old = ImportedMessage({"from": "ann", "ts": 1, "cid": "c", "body": {}})
         self.assertEqual(await self.caucus.import_messages("a:1", [old]), 1)
-        self.assertEqual(json.loads(self.asked[1].content),
-                         {"op": "msg.import", "conv": "a:1", "messages": [old]})
+        self.assertEqual(json.loads(self.asked[1].content), {"op": "msg.import", "conv": "a:1", "messages": [old]})
 
     async def test_reports_a_refusal_at_once(self) -> None:
         for status, code in ((403, "forbidden"), (429, "quota_exceeded")):
             self.answers = [refusal(status, code)]
             with self.assertRaises(CaucusError) as raised:
                 await self.caucus.token("ann")
-            self.assertEqual((raised.exception.code, raised.exception.text),
-                             (code, "no"))
+            self.assertEqual((raised.exception.code, raised.exception.text), (code, "no"))
 
     async def test_a_repeated_deletion_may_find_nothing(self) -> None:
-        self.answers = [LOST, refusal(404, "conv_not_found"),
-                        refusal(404, "conv_not_found")]
+        self.answers = [LOST, refusal(404, "conv_not_found"), refusal(404, "conv_not_found")]
         await self.caucus.delete_conversation("a:1")
         with self.assertRaises(CaucusError):
             await self.caucus.delete_conversation("a:1")
@@ -139,19 +148,25 @@ class Server(unittest.IsolatedAsyncioTestCase):
 
     async def test_other_wrong_arguments_are_errors(self) -> None:
         caucus = self.caucus
-        for call in (caucus.put_conversation("a:1", members="ann"),
-                     caucus.send("a:1", {}, mentions="ann"),
-                     caucus.send("a:1", {"n": float("nan")}),
-                     caucus.send("a:1", {"n": b"bytes"}),
-                     anext(caucus.events(types="message")),
-                     caucus.command("conv.info", op="conv.delete"),
-                     caucus.command("conv.info", **{"as": None}),
-                     caucus.as_user("ann").command("conv.info", **{"as": "bob"})):
+        for call in (
+            caucus.put_conversation("a:1", members="ann"),
+            caucus.send("a:1", {}, mentions="ann"),
+            caucus.send("a:1", {"n": float("nan")}),
+            caucus.send("a:1", {"n": b"bytes"}),
+            anext(caucus.events(types="message")),
+            caucus.command("conv.info", op="conv.delete"),
+            caucus.command("conv.info", **{"as": None}),
+            caucus.as_user("ann").command("conv.info", **{"as": "bob"}),
+        ):
             with self.assertRaises((TypeError, ValueError)):
                 await call
         self.assertEqual(self.asked, [])
-        for url, key in (("http://node", "ck_1\n"), ("http://node", ""),
-                         ("localhost:8080", "ck_1"), ("http://node/?x", "ck_1")):
+        for url, key in (
+            ("http://node", "ck_1\n"),
+            ("http://node", ""),
+            ("localhost:8080", "ck_1"),
+            ("http://node/?x", "ck_1"),
+        ):
             with self.assertRaises(ValueError):
                 CaucusServer(url, key)
 
@@ -161,8 +176,7 @@ class Server(unittest.IsolatedAsyncioTestCase):
             writer.write(b"HTTP/1.1 400 Bad Request\r\n\r\n")
             writer.close()
 
-        server = await self.enterAsyncContext(
-            await asyncio.start_server(refuse, "127.0.0.1", 0))
+        server = await self.enterAsyncContext(await asyncio.start_server(refuse, "127.0.0.1", 0))
         port = server.sockets[0].getsockname()[1]
         async with CaucusServer(f"https://127.0.0.1:{port}", "ck_1") as caucus:
             with self.assertRaisesRegex(CaucusError, "does not speak TLS") as raised:
@@ -170,25 +184,24 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertFalse(raised.exception.retry)
 
     async def test_reads_all_pages_of_users(self) -> None:
-        self.answers = [{"ok": {"users": [{"user": "1"}], "next": "1"}},
-                        {"ok": {"users": [{"user": "2"}]}}]
-        self.assertEqual([user["user"] async for user in self.caucus.users()],
-                         ["1", "2"])
+        self.answers = [{"ok": {"users": [{"user": "1"}], "next": "1"}}, {"ok": {"users": [{"user": "2"}]}}]
+        self.assertEqual([user["user"] async for user in self.caucus.users()], ["1", "2"])
 
     async def test_the_feed_saves_each_cursor_after_its_event(self) -> None:
         self.answers = [
-            {"events": [], "next": "c0"}, LOST, refusal(503, "shutting_down"),
-            {"events": [{"seq": 1, "cursor": "c1"}, {"seq": 2, "cursor": "c2"}],
-             "next": "c3"},
-            {"events": [{"seq": 3, "cursor": "c4"}], "next": "c4"}]
+            {"events": [], "next": "c0"},
+            LOST,
+            refusal(503, "shutting_down"),
+            {"events": [{"seq": 1, "cursor": "c1"}, {"seq": 2, "cursor": "c2"}], "next": "c3"},
+            {"events": [{"seq": 3, "cursor": "c4"}], "next": "c4"},
+        ]
         done: list[Any] = []
         async for event in self.caucus.events(save=done.append, types=["message"]):
             done.append(event["seq"])
             if event["seq"] == 3:
                 break
         self.assertEqual(done, ["c0", 1, "c1", 2, "c2", "c3", 3])
-        self.assertEqual([one.url.params.get("after") for one in self.asked],
-                         [None, "c0", "c0", "c0", "c3"])
+        self.assertEqual([one.url.params.get("after") for one in self.asked], [None, "c0", "c0", "c0", "c3"])
 
     async def test_the_feed_reports_an_old_cursor(self) -> None:
         self.answers = [refusal(410, "cursor_expired")]
@@ -203,32 +216,45 @@ class Webhook(unittest.TestCase):
     SECRET = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
     BODY = '{"test": 2432232314}'
     AT = 1614265330
-    HEADERS = {"Webhook-Id": "msg_p5jXN8AQM9LWM0D4loKWxJek",
-               "Webhook-Timestamp": str(AT),
-               "Webhook-Signature": "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE="}
+    HEADERS = {
+        "Webhook-Id": "msg_p5jXN8AQM9LWM0D4loKWxJek",
+        "Webhook-Timestamp": str(AT),
+        "Webhook-Signature": "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=",
+    }
 
     def verify(self, body: str = BODY, now: int = AT, **change: str) -> Any:
-        headers = self.HEADERS | {f"Webhook-{name}": value
-                                  for name, value in change.items()}
+        headers = self.HEADERS | {f"Webhook-{name}": value for name, value in change.items()}
         return verify_webhook(self.SECRET, headers, body, now=now)
 
     def test_is_signed_as_the_standard_says(self) -> None:
-        self.assertEqual(sign_webhook(self.SECRET, self.HEADERS["Webhook-Id"], self.AT,
-                                      self.BODY), self.HEADERS["Webhook-Signature"])
+        self.assertEqual(
+            sign_webhook(self.SECRET, self.HEADERS["Webhook-Id"], self.AT, self.BODY), self.HEADERS["Webhook-Signature"]
+        )
         self.assertEqual(self.verify(), {"test": 2432232314})
         self.verify(Signature=f"v1,AAAA {self.HEADERS['Webhook-Signature']}")
 
     def test_cannot_be_checked_with_an_empty_or_a_short_secret(self) -> None:
         for secret in ("", "whsec_", "whsec_!!!!", "whsec_AAAA", None):
             with self.assertRaisesRegex(ValueError, "secret"):
-                verify_webhook(secret, self.HEADERS, self.BODY,  # type: ignore[arg-type]
-                               now=self.AT)
+                verify_webhook(
+                    secret,
+                    self.HEADERS,
+                    self.BODY,  # type: ignore[arg-type]
+                    now=self.AT,
+                )
 
     def test_is_refused_if_anything_is_wrong_with_it(self) -> None:
-        for wrong in ({"body": "{}"}, {"now": self.AT + 301}, {"now": self.AT - 301},
-                      {"Id": "msg_1"}, {"Timestamp": ""}, {"Timestamp": "x"},
-                      {"Timestamp": "9" * 5000},
-                      {"Signature": ""}, {"Signature": "v1,é"}):
+        for wrong in (
+            {"body": "{}"},
+            {"now": self.AT + 301},
+            {"now": self.AT - 301},
+            {"Id": "msg_1"},
+            {"Timestamp": ""},
+            {"Timestamp": "x"},
+            {"Timestamp": "9" * 5000},
+            {"Signature": ""},
+            {"Signature": "v1,é"},
+        ):
             with self.subTest(wrong), self.assertRaises(CaucusError):
                 self.verify(**wrong)  # type: ignore[arg-type]
 

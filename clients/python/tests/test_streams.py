@@ -92,15 +92,16 @@ class Reading(unittest.IsolatedAsyncioTestCase):
         self.addCleanup(asyncio.create_task(self.inbox.run()).cancel)
 
     async def ask(self, op: str, _: Any) -> dict[str, Any]:
-        return {"messages": [self.message]} if op == "msg.get" else {"conversations": [{
-            "conv": "g", "head": 2, "first_seq": 1, "messages": [],
-            **self.row}]}
+        return (
+            {"messages": [self.message]}
+            if op == "msg.get"
+            else {"conversations": [{"conv": "g", "head": 2, "first_seq": 1, "messages": [], **self.row}]}
+        )
 
     async def read(self, *appends: tuple[int, str]) -> list[str]:
         """Returns the texts that the program gets for these events."""
         for offset, text in appends:
-            self.inbox.take({"ev": "msg.appended", "conv": "g", "seq": 1,
-                             "offset": offset, "text": text})
+            self.inbox.take({"ev": "msg.appended", "conv": "g", "seq": 1, "offset": offset, "text": text})
         self.inbox.take({"ev": "typing"})
         texts = []
         while (event := await self.inbox.next())["ev"] != "typing":

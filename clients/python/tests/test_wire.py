@@ -54,23 +54,29 @@ class Vectors(unittest.IsolatedAsyncioTestCase):
         try:
             return sent, {"ok": await asking}
         except CaucusError as error:
-            return sent, {"err": {"code": error.code, "text": error.text,
-                                  "retry": error.retry,
-                                  "retry_after_ms": round(error.retry_after * 1000),
-                                  **given(length=error.length)}}
+            return sent, {
+                "err": {
+                    "code": error.code,
+                    "text": error.text,
+                    "retry": error.retry,
+                    "retry_after_ms": round(error.retry_after * 1000),
+                    **given(length=error.length),
+                }
+            }
 
     async def test_commands(self) -> None:
-        good = [one for one in vectors("commands")
-                if len(one["means"]) == 1 and "error" not in one["means"][0]
-                and one["json"].startswith("{")]
+        good = [
+            one
+            for one in vectors("commands")
+            if len(one["means"]) == 1 and "error" not in one["means"][0] and one["json"].startswith("{")
+        ]
         self.assertGreater(len(good), 50)
         for one in good:
             fields = json.loads(one["json"])
             op = fields.pop("op")
             fields.pop("rid", None)
             sent, _ = await self.answer(op, fields, '{"re":?,"ok":{}}')
-            self.assertEqual(sent, {"op": op, "rid": sent["rid"], **fields},
-                             one["name"])
+            self.assertEqual(sent, {"op": op, "rid": sent["rid"], **fields}, one["name"])
 
     async def test_events(self) -> None:
         for one in vectors("events"):
@@ -81,8 +87,7 @@ class Vectors(unittest.IsolatedAsyncioTestCase):
         for one in vectors("replies"):
             re = one["value"].pop("re")
             one["value"].get("err", {}).pop("status", None)  # `close_message` tells it
-            _, outcome = await self.answer(
-                "conv.info", {}, one["json"].replace(f'"re":{re}', '"re":?', 1))
+            _, outcome = await self.answer("conv.info", {}, one["json"].replace(f'"re":{re}', '"re":?', 1))
             self.assertEqual(outcome, one["value"], one["name"])
 
 
@@ -118,11 +123,13 @@ class Order(unittest.IsolatedAsyncioTestCase):
             last = min(first + fields["limit"] - 1, self.head)
             return {"messages": [self.entry(seq) for seq in range(first, last + 1)]}
         first = min(max(fields["since"].get("g", 0) + 1, self.first), self.head + 1)
-        shown = [self.entry(seq) for seq in range(first, self.head + 1)
-                 if seq not in self.edits][:50]
-        return {"conversations": [{"conv": "g", "head": self.head, "messages": shown,
-                                   "first_seq": self.first, "from_seq": first}],
-                "gone": [conv for conv in fields["since"] if conv != "g"]}
+        shown = [self.entry(seq) for seq in range(first, self.head + 1) if seq not in self.edits][:50]
+        return {
+            "conversations": [
+                {"conv": "g", "head": self.head, "messages": shown, "first_seq": self.first, "from_seq": first}
+            ],
+            "gone": [conv for conv in fields["since"] if conv != "g"],
+        }
 
     async def seqs(self, count: int) -> list[int]:
         return [(await self.inbox.next())["seq"] for _ in range(count)]
@@ -142,8 +149,7 @@ class Order(unittest.IsolatedAsyncioTestCase):
         self.inbox.catch_up()
         events = [await self.inbox.next() for _ in range(247)]
         self.assertEqual([event["seq"] for event in events], list(range(4, 251)))
-        self.assertEqual([event["seq"] for event in events if event["ev"] != "message"],
-                         [5, 250])
+        self.assertEqual([event["seq"] for event in events if event["ev"] != "message"], [5, 250])
 
     async def test_catches_up_from_first_seq(self) -> None:
         self.first = 240
@@ -186,18 +192,24 @@ class Order(unittest.IsolatedAsyncioTestCase):
 
     async def test_a_refused_cursor_brings_entries_that_reuse_a_seq(self) -> None:
         old, new = ({"conv": "g", "seq": seq, "id": id} for seq, id in ((2, "50"), (3, "70")))
-        ask = mock.AsyncMock(side_effect=2 * [
-            CaucusError("cursor_expired"), {"messages": [old, new]},
-            {"conversations": [{"conv": "g", "head": 3, "first_seq": 1, "messages": [new]}]}])
+        ask = mock.AsyncMock(
+            side_effect=2
+            * [
+                CaucusError("cursor_expired"),
+                {"messages": [old, new]},
+                {"conversations": [{"conv": "g", "head": 3, "first_seq": 1, "messages": [new]}]},
+            ]
+        )
         running = Inbox(ask, {})
         running.start_at([{"conv": "g", "head": 3, "last": {"seq": 3, "id": "60"}}], "before")
         for inbox in (running, Inbox(ask, running.position)):
             self.addCleanup(asyncio.create_task(inbox.run()).cancel)
             inbox.catch_up()
             self.assertEqual((await inbox.next())["id"], "70")
-        self.assertEqual([call.args[1] for call in ask.mock_calls if call.args[0] == "sync"],
-                         [{"cursor": "before"}, {"since": {"g": 2}},
-                          {"cursor": "before", "after": "~"}, {"since": {"g": 2}}])
+        self.assertEqual(
+            [call.args[1] for call in ask.mock_calls if call.args[0] == "sync"],
+            [{"cursor": "before"}, {"since": {"g": 2}}, {"cursor": "before", "after": "~"}, {"since": {"g": 2}}],
+        )
 
     async def test_a_damaged_cursor_falls_back_to_since_once(self) -> None:
         ask = mock.AsyncMock(side_effect=CaucusError("bad_request"))
@@ -205,12 +217,15 @@ class Order(unittest.IsolatedAsyncioTestCase):
         inbox.start_at([{"conv": "g", "head": 3}], "damaged")
         inbox.catch_up()
         await inbox.run()
-        self.assertEqual([call.args[1] for call in ask.mock_calls],
-                         [{"cursor": "damaged"}, {"since": {"g": 3}}])
+        self.assertEqual([call.args[1] for call in ask.mock_calls], [{"cursor": "damaged"}, {"since": {"g": 3}}])
 
     async def test_a_group_that_a_restore_has_lost_is_forgotten(self) -> None:
-        inbox = Inbox(mock.AsyncMock(side_effect=[
-            CaucusError("cursor_expired"), CaucusError("conv_not_found"), {"conversations": []}]), {})
+        inbox = Inbox(
+            mock.AsyncMock(
+                side_effect=[CaucusError("cursor_expired"), CaucusError("conv_not_found"), {"conversations": []}]
+            ),
+            {},
+        )
         inbox.start_at([{"conv": "g", "head": 3}], "before")
         self.addCleanup(asyncio.create_task(inbox.run()).cancel)
         inbox.catch_up()
@@ -219,10 +234,24 @@ class Order(unittest.IsolatedAsyncioTestCase):
 
     def sync_with(self, since: dict[str, int], **row: Any) -> None:
         """A new inbox gets a row of `g` that has only the newest message."""
+
         async def ask(op: str, fields: dict[str, Any]) -> dict[str, Any]:
-            return await self.ask(op, fields) if op != "sync" else {"conversations": [{
-                "conv": "g", "head": 250, "first_seq": 1, "from_seq": 250,
-                "messages": [self.entry(250)], **row}]}
+            return (
+                await self.ask(op, fields)
+                if op != "sync"
+                else {
+                    "conversations": [
+                        {
+                            "conv": "g",
+                            "head": 250,
+                            "first_seq": 1,
+                            "from_seq": 250,
+                            "messages": [self.entry(250)],
+                            **row,
+                        }
+                    ]
+                }
+            )
 
         self.inbox = Inbox(ask, since)
         self.addCleanup(asyncio.create_task(self.inbox.run()).cancel)

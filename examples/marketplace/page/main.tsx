@@ -15,15 +15,26 @@ async function getToken(user: string) {
 function Shop() {
   const [me, logIn] = useState("ann");
   const [unread, setUnread] = useState(0);
-  return <>
-    <header>
-      <h1>Marketplace</h1>
-      <output>{unread} unread</output>
-      {Object.entries(PEOPLE).map(([user, label]) =>
-        <button key={user} aria-pressed={user === me} onClick={() => logIn(user)}>{label}</button>)}
-    </header>
-    <main><CaucusChat server={server} user={me} getToken={getToken} onUnread={setUnread} /></main>
-  </>;
+  return (
+    <>
+      <header>
+        <h1>Marketplace</h1>
+        <output>{unread} unread</output>
+        {Object.entries(PEOPLE).map(([user, label]) => (
+          <button key={user} aria-pressed={user === me} onClick={() => logIn(user)}>
+            {label}
+          </button>
+        ))}
+      </header>
+      <main>
+        <CaucusChat server={server} user={me} getToken={getToken} onUnread={setUnread} />
+      </main>
+    </>
+  );
 }
 
-createRoot(document.querySelector("#shop")!).render(<StrictMode><Shop /></StrictMode>);
+createRoot(document.querySelector("#shop")!).render(
+  <StrictMode>
+    <Shop />
+  </StrictMode>,
+);

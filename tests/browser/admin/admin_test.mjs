@@ -16,10 +16,16 @@ const limit = { timeout: LIMIT_MS };
 function madeUpDay() {
   const points = Array.from({ length: 360 }, (_, i) => {
     const load = Math.max(0, 0.7 - Math.cos(i / 48) + Math.sin(i * i) / 8);
-    return { ts: 1_800_000_000_000 + i * 240_000, duration_s: 240, nodes: i < 345 ? 3 : 2,
-             messages: Math.round(900 * load), errors: i === 345 ? 30 : 0,
-             connections: Math.round(90 + 700 * load), free_bytes: 8e10 - i * 2e7,
-             ...(load > 0 && { delivery_ms: { p50: 3 + load, p99: 8 + 9 * load } }) };
+    return {
+      ts: 1_800_000_000_000 + i * 240_000,
+      duration_s: 240,
+      nodes: i < 345 ? 3 : 2,
+      messages: Math.round(900 * load),
+      errors: i === 345 ? 30 : 0,
+      connections: Math.round(90 + 700 * load),
+      free_bytes: 8e10 - i * 2e7,
+      ...(load > 0 && { delivery_ms: { p50: 3 + load, p99: 8 + 9 * load } }),
+    };
   });
   points.splice(320, 9);
   return { node: 1, step_s: 240, points };
@@ -27,8 +33,7 @@ function madeUpDay() {
 
 withNode("the page for admins", scene => {
   let base, olga, zoe, page;
-  const press = (name, within = page) =>
-    within.getByRole("button", { name, exact: true }).click();
+  const press = (name, within = page) => within.getByRole("button", { name, exact: true }).click();
   const confirm = name => press(name, page.getByRole("dialog"));
   const openTab = name => page.getByRole("link", { name }).click();
   const rowOf = (user, within = page) => within.locator(`li[data-user="${user}"]`);
@@ -41,7 +46,11 @@ withNode("the page for admins", scene => {
 
   it("opens from the menu, and finds people", limit, async () => {
     base = scene.node.url.slice(0, -1);
-    for (const [user, name] of [["zoe", "Zoë Adler"], ["ben", "Ben Okafor"], ["mia", "Mia Chen"]])
+    for (const [user, name] of [
+      ["zoe", "Zoë Adler"],
+      ["ben", "Ben Okafor"],
+      ["mia", "Mia Chen"],
+    ])
       await register(base, { user, name, password: PASSWORD });
     olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga.berg");
     ({ page } = olga);
@@ -65,8 +74,7 @@ withNode("the page for admins", scene => {
     await rowOf("zoe").getByText("admin").waitFor();
     await zoe.page.reload();
     await rowOf(olga.name, zoe.page).waitFor();
-    assert.deepEqual(await zoe.page.locator("nav a").allInnerTexts(),
-                     ["People", "Invite links", "Reports", "Groups"]);
+    assert.deepEqual(await zoe.page.locator("nav a").allInnerTexts(), ["People", "Invite links", "Reports", "Groups"]);
     assert.equal(await rowOf(olga.name, zoe.page).getByRole("button").count(), 0);
   });
 
@@ -135,8 +143,7 @@ withNode("the page for admins", scene => {
 
   it("draws curves, which the keyboard can read", limit, async () => {
     const nodes = page.getByRole("slider", { name: "Nodes up" });
-    const shows = (title, value) =>
-      page.locator(`[aria-label^="${title}"][aria-valuetext^="${value} at"]`).waitFor();
+    const shows = (title, value) => page.locator(`[aria-label^="${title}"][aria-valuetext^="${value} at"]`).waitFor();
     await openTab("Activity");
     await shows("Nodes up", 1);
     await page.route("**/activity/day", route => route.fulfill({ json: madeUpDay() }));

@@ -9,44 +9,49 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const limit = { timeout: LIMIT_MS };
 
-withNode("the tab with the settings", scene => {
-  let page;
-  const button = name => page.getByRole("button", { name, exact: true });
-  const shows = text => page.getByText(text).waitFor();
+withNode(
+  "the tab with the settings",
+  scene => {
+    let page;
+    const button = name => page.getByRole("button", { name, exact: true });
+    const shows = text => page.getByText(text).waitFor();
 
-  it("changes a setting, but none that an option fixes", limit, async () => {
-    const olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga.berg");
-    ({ page } = olga);
-    await olga.createAccount("Olga Berg");
-    await page.goto(`${scene.node.url}admin#settings`);
-    await shows("Fixed by the node’s option --invites.");
-    assert.equal(await button("Change invites").count(), 0);
-    await button("Change registration").click();
-    await page.getByLabel("Value").selectOption("invite");
-    await button("Save").click();
-    await shows("registration: invite");
-    await checkScreen(page, "admin_settings");
-  });
+    it("changes a setting, but none that an option fixes", limit, async () => {
+      const olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga.berg");
+      ({ page } = olga);
+      await olga.createAccount("Olga Berg");
+      await page.goto(`${scene.node.url}admin#settings`);
+      await shows("Fixed by the node’s option --invites.");
+      assert.equal(await button("Change invites").count(), 0);
+      await button("Change registration").click();
+      await page.getByLabel("Value").selectOption("invite");
+      await button("Save").click();
+      await shows("registration: invite");
+      await checkScreen(page, "admin_settings");
+    });
 
-  it("explains a bad value, and asks before it removes data", limit, async () => {
-    await button("Change keep-messages").click();
-    await page.getByLabel("Value").fill("6m");
-    await button("Save").click();
-    await shows("could be minutes or months");
-    await page.getByLabel("Value").fill("180d");
-    await button("Save").click();
-    await shows("This removes about 0 messages");
-    await button("Remove").click();
-    await shows("keep-messages: 180d");
-  });
+    it("explains a bad value, and asks before it removes data", limit, async () => {
+      await button("Change keep-messages").click();
+      await page.getByLabel("Value").fill("6m");
+      await button("Save").click();
+      await shows("could be minutes or months");
+      await page.getByLabel("Value").fill("180d");
+      await button("Save").click();
+      await shows("This removes about 0 messages");
+      await button("Remove").click();
+      await shows("keep-messages: 180d");
+    });
 
-  it("takes a key file", limit, async () => {
-    await button("Change jwt-issuer").click();
-    await page.getByLabel("Value").fill("issuer=shop,secret=FILE");
-    await page.getByLabel("File for secret=").setInputFiles(
-      { name: "secret", mimeType: "text/plain", buffer: Buffer.alloc(32, 200) });
-    await checkScreen(page, "admin_setting_file");
-    await button("Save").click();
-    await shows("jwt-issuer: issuer=shop,secret=FILE");
-  });
-}, ["--invites", "members"]);
+    it("takes a key file", limit, async () => {
+      await button("Change jwt-issuer").click();
+      await page.getByLabel("Value").fill("issuer=shop,secret=FILE");
+      await page
+        .getByLabel("File for secret=")
+        .setInputFiles({ name: "secret", mimeType: "text/plain", buffer: Buffer.alloc(32, 200) });
+      await checkScreen(page, "admin_setting_file");
+      await button("Save").click();
+      await shows("jwt-issuer: issuer=shop,secret=FILE");
+    });
+  },
+  ["--invites", "members"],
+);

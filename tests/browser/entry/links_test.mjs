@@ -107,8 +107,7 @@ withNode("the links that let people in", scene => {
     await open(zoe, `#i=${used.code}`, "has been used");
     await open(zoe, `#i=${code}`, "was revoked");
     await checkScreen(zoe.page, "invite_revoked");
-    await until("the end", async () =>
-      (await inviteInfo(base, { code: expiring.code })).state !== "active");
+    await until("the end", async () => (await inviteInfo(base, { code: expiring.code })).state !== "active");
     await open(zoe, `#i=${expiring.code}`, "has expired");
     await open(zoe, `#i=${code.slice(1)}`, "This link does not work");
     await press(zoe, "Continue");

@@ -6,8 +6,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 
-import { finishSignOn, login, register, renew, startSignOn }
-  from "../../../clients/javascript/caucus.js";
+import { finishSignOn, login, register, renew, startSignOn } from "../../../clients/javascript/caucus.js";
 import { Cluster } from "../../process/lib/cluster.mjs";
 import { fetch } from "../../process/lib/contract/contract_http.mjs";
 import { Node, tempDir } from "../../process/lib/node.mjs";
@@ -47,17 +46,18 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
   }
 
   /** The provider's pages would load a font from the internet. */
-  const arrive = (address, base = proxy.url) => Person.arrive(browser, base + address, "visitor", {
-    serviceWorkers: "allow",
-    before: page => page.route(/googleapis/, route => route.abort()) });
+  const arrive = (address, base = proxy.url) =>
+    Person.arrive(browser, base + address, "visitor", {
+      serviceWorkers: "allow",
+      before: page => page.route(/googleapis/, route => route.abort()),
+    });
   const button = page => page.getByRole("button", { name: "Continue with Example" });
 
   before(async () => {
     provider = await Provider.reserve();
     const secret = join(folder, "secret");
     writeFileSync(secret, `${SECRET}\n`, { mode: 0o600 });
-    const args = ["--oidc", `issuer=${provider.issuer},client_id=chat,secret=${
-      secret},label=Example,admin=staff`];
+    const args = ["--oidc", `issuer=${provider.issuer},client_id=chat,secret=${secret},label=Example,admin=staff`];
     first = await cluster.launch({ begins: true, args });
     second = await cluster.launch({ args });
     browser = await launchBrowser();
@@ -83,7 +83,8 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     const redirect_uris = [proxy.url, `http://127.0.0.1:${invitingPort}/`];
     await provider.start([
       { client_id: "chat", client_secret: SECRET, redirect_uris },
-      { client_id: "public", token_endpoint_auth_method: "none", redirect_uris }]);
+      { client_id: "public", token_endpoint_auth_method: "none", redirect_uris },
+    ]);
     provider.people.set("1", { preferred_username: "Ann@example.org", name: "Ann Lée" });
     await button(ann.page).click();
     await provider.confirmIn(ann.page, "1");
@@ -123,14 +124,20 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     await ada.page.goto(`${proxy.url}admin`);
     await ada.page.locator('li[data-user="ann"]').getByRole("button").click();
     await ada.page.getByRole("menuitem", { name: "Reset password" }).click();
-    await Promise.all([ada.page.waitForResponse(/oidc\/finish/),
-                       ada.page.getByRole("button", { name: "Continue" }).click()]);
+    await Promise.all([
+      ada.page.waitForResponse(/oidc\/finish/),
+      ada.page.getByRole("button", { name: "Continue" }).click(),
+    ]);
     await ada.page.getByRole("link", { name: "Back to the chat" }).click();
     await ada.connected();
     await command(first.http, { token: await ada.storedToken() }, "user.put", { user: "ann", disabled: false });
     await ada.choose("Log out");
-    await until("the first login to end",
-      () => command(first.http, { token }, "sync").then(() => false, () => true));
+    await until("the first login to end", () =>
+      command(first.http, { token }, "sync").then(
+        () => false,
+        () => true,
+      ),
+    );
     await ada.leave();
   });
 
@@ -139,30 +146,34 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     await ask("user.put", { user: "imported" });
     assert.deepEqual(
       [await idOf("1", "olga"), await idOf("3", "ann"), await idOf("4", "olga")],
-      ["ann", "ann2", "olga2"]);
+      ["ann", "ann2", "olga2"],
+    );
     await assert.rejects(idOf("5", "imported"), /like imported exists/);
   });
 
   it("gives and takes the role admin, and refuses a disabled person", async () => {
-    for (const [groups, role] of [[["x", "staff"], "admin"], [undefined, "member"]]) {
+    for (const [groups, role] of [
+      [["x", "staff"], "admin"],
+      [undefined, "member"],
+    ]) {
       const { user } = await signOn("3", { groups });
       const row = await ask("user.info", { user });
       assert.deepEqual([row.role, row.operator], [role, undefined]);
-      await until("the audit line", () =>
-        second.said.includes(`role=oidc op=user.put user=ann2 new_role=${role}`));
+      await until("the audit line", () => second.said.includes(`role=oidc op=user.put user=ann2 new_role=${role}`));
     }
     await ask("user.put", { user: "ann2", disabled: true });
     await assert.rejects(signOn("3", {}), /disabled/);
-    for (const line of [/op=oidc.finish user=ann2 .*address=127\S+ outcome=ok/,
-                        /op=oidc.finish address=127\S+ outcome=forbidden/])
+    for (const line of [
+      /op=oidc.finish user=ann2 .*address=127\S+ outcome=ok/,
+      /op=oidc.finish address=127\S+ outcome=forbidden/,
+    ])
       await until(`${line}`, () => line.test(second.said));
   });
 
   it("takes a code once and with its verifier, for a session of a week", async () => {
     const { url: loginUrl, attempt } = await start(first);
     const url = await provider.confirm(loginUrl, "1");
-    const finish = change =>
-      finishSignOn(first.http, { url, attempt: { ...attempt, ...change } }, fetch);
+    const finish = change => finishSignOn(first.http, { url, attempt: { ...attempt, ...change } }, fetch);
     await assert.rejects(finish({ verifier: "v".repeat(64) }), { code: "forbidden" });
     const session = await finish();
     await assert.rejects(finish(), { code: "forbidden" });
@@ -173,9 +184,11 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
   it("follows a rotation of the keys, with one fetch for many logins", async () => {
     assert.equal(provider.keyFetches, 2, "one for each node");
     provider.rotateKey();
-    const sessions = await Promise.all(
-      [1, 2, 3].map(() => signOn("6", { name: "Cleo" })));
-    assert.deepEqual(sessions.map(({ user }) => user), ["cleo", "cleo", "cleo"]);
+    const sessions = await Promise.all([1, 2, 3].map(() => signOn("6", { name: "Cleo" })));
+    assert.deepEqual(
+      sessions.map(({ user }) => user),
+      ["cleo", "cleo", "cleo"],
+    );
     assert.equal(provider.keyFetches, 3);
   });
 
@@ -196,23 +209,22 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
   });
 
   it("needs no secret, and with trust_user claims only unclaimed accounts", async t => {
-    const node = await Node.start({ args: [
-      "--oidc", `issuer=${provider.issuer},client_id=public,trust_user=true`] });
+    const node = await Node.start({ args: ["--oidc", `issuer=${provider.issuer},client_id=public,trust_user=true`] });
     t.after(() => node.remove());
     await command(node.http, await setUp(node), "user.put", { user: "Dan" });
     const enter = (sub, name) => signOn(sub, { preferred_username: name }, [node, node]);
     assert.equal((await enter("7", "Dan")).user, "Dan");
-    for (const name of ["Dan", "olga"])
-      await assert.rejects(enter("8", name), /has another way to log in/);
+    for (const name of ["Dan", "olga"]) await assert.rejects(enter("8", name), /has another way to log in/);
   });
 
   it("shows why a login is refused, and takes a link for one person", async t => {
-    const node = await Node.start({ port: invitingPort, args: [
-      "--oidc", `issuer=${provider.issuer},client_id=public,label=Example,invite=true`] });
+    const node = await Node.start({
+      port: invitingPort,
+      args: ["--oidc", `issuer=${provider.issuer},client_id=public,label=Example,invite=true`],
+    });
     t.after(() => node.remove());
     const olga = await setUp(node);
-    const { conv } = await command(node.http, olga, "conv.create",
-                                   { kind: "group", title: "Staff", members: [] });
+    const { conv } = await command(node.http, olga, "conv.create", { kind: "group", title: "Staff", members: [] });
     const { code } = await command(node.http, olga, "invite.create", { conv, max_uses: 1 });
     const eva = await arrive("/", node.http);
     await button(eva.page).click();

@@ -9,9 +9,17 @@ import { DESK, launchBrowser, Person, PHONE } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
-const GUESTS = ["Ben Okafor", "Chloé Martin", "Dmitri Volkov", "Elif Yıldız",
-                "Farah Haddad", "Gustav Sjögren", "Hana Sato", "Iñigo Ruiz",
-                "Jo O'Neill"];
+const GUESTS = [
+  "Ben Okafor",
+  "Chloé Martin",
+  "Dmitri Volkov",
+  "Elif Yıldız",
+  "Farah Haddad",
+  "Gustav Sjögren",
+  "Hana Sato",
+  "Iñigo Ruiz",
+  "Jo O'Neill",
+];
 const QUESTION = "Who brings the boards on Friday?";
 const ANSWER = "I do, and two clocks.";
 
@@ -41,8 +49,7 @@ it("ten people get from the first link to a reply", { timeout: LIMIT_MS }, async
 
   const guests = [];
   for (const [index, name] of GUESTS.entries()) {
-    const guest = await Person.arrive(browser, link, name,
-                                      { viewport: index % 3 ? PHONE : DESK });
+    const guest = await Person.arrive(browser, link, name, { viewport: index % 3 ? PHONE : DESK });
     await guest.page.getByText("Anna Berg (anna.berg) invites you").waitFor();
     await guest.createAccount(name);
     await guest.page.locator(".chat-title", { hasText: "Chess club" }).waitFor();

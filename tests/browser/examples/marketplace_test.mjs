@@ -30,8 +30,7 @@ async function write(person, text) {
 /** Runs in the page. Returns a PNG in base64. */
 function drawBicycle() {
   const canvas = document.createElement("canvas");
-  const pen = Object.assign(canvas.getContext("2d"),
-    { fillStyle: "#fdf6e9", lineWidth: 5, lineJoin: "round" });
+  const pen = Object.assign(canvas.getContext("2d"), { fillStyle: "#fdf6e9", lineWidth: 5, lineJoin: "round" });
   pen.fillRect(0, 0, 300, 150);
   pen.stroke(new Path2D("M85 60a38 38 0 1 0 .1 0M215 60a38 38 0 1 0 .1 0M108 28h26M190 24h22"));
   pen.strokeStyle = "#d22";
@@ -50,16 +49,13 @@ describe("examples/marketplace", {
     await once(model.listen(0, "127.0.0.1"), "listening");
     shop = spawn(`${HOME}start.sh`, [dirname(CAUCUSD)], {
       stdio: ["ignore", "pipe", "inherit"],
-      env: { ...process.env, PORT: await freePort(),
-             OPENAI_BASE_URL: `http://127.0.0.1:${model.address().port}/v1` } });
+      env: { ...process.env, PORT: await freePort(), OPENAI_BASE_URL: `http://127.0.0.1:${model.address().port}/v1` },
+    });
     ended = once(shop, "exit");
-    for await (const line of createInterface(shop.stdout))
-      if ((url = /marketplace is at (\S+)/.exec(line)?.[1]))
-        break;
+    for await (const line of createInterface(shop.stdout)) if ((url = /marketplace is at (\S+)/.exec(line)?.[1])) break;
     assert.ok(url, "start.sh has failed");
     browser = await launchBrowser();
-    [ann, sam] = await Promise.all(["ann", "sam"].map(
-      user => Person.arrive(browser, url, user)));
+    [ann, sam] = await Promise.all(["ann", "sam"].map(user => Person.arrive(browser, url, user)));
     await sam.page.getByRole("button", { name: "Sam" }).click();
   });
   after(async () => {
@@ -76,9 +72,13 @@ describe("examples/marketplace", {
 
   it("shows names, unread messages, and a picture", async () => {
     await open(ann, "Red racing bike");
-    await chatOf(ann).locator(".chat input[type=file]").setInputFiles({
-      name: "bike.png", mimeType: "image/png",
-      buffer: Buffer.from(await ann.page.evaluate(drawBicycle), "base64") });
+    await chatOf(ann)
+      .locator(".chat input[type=file]")
+      .setInputFiles({
+        name: "bike.png",
+        mimeType: "image/png",
+        buffer: Buffer.from(await ann.page.evaluate(drawBicycle), "base64"),
+      });
     await write(ann, "Is it the same as this one?");
     await sam.page.getByText("3 unread").waitFor();
     await open(sam, "Red racing bike");
@@ -91,13 +91,11 @@ describe("examples/marketplace", {
 
   it("removes an address, and says why it refuses a message", async () => {
     await write(ann, "Write to ann@example.org");
-    for (const person of [ann, sam])
-      await sees(person, "Write to [address removed]");
+    for (const person of [ann, sam]) await sees(person, "Write to [address removed]");
     await write(ann, "What is your IBAN?");
     await sees(ann, "Please pay through the marketplace.");
     await checkScreen(ann.page, "marketplace");
-    if (process.env.CAUCUS_SCREENSHOTS)
-      await ann.picture("marketplace");
+    if (process.env.CAUCUS_SCREENSHOTS) await ann.picture("marketplace");
     assert.equal(await chatOf(sam).getByText("IBAN").count(), 0);
     await sam.leave();
   });
@@ -107,8 +105,7 @@ describe("examples/marketplace", {
     await open(ann, "Help");
     await write(ann, "Can I return it?");
     const [, response] = await asked;
-    const say = content =>
-      response.write(`data: ${JSON.stringify({ choices: [{ delta: { content } }] })}\n\n`);
+    const say = content => response.write(`data: ${JSON.stringify({ choices: [{ delta: { content } }] })}\n\n`);
     say("Yes, ");
     await sees(ann, /Assistant.*Yes,/);
     await ann.page.reload();
@@ -120,15 +117,13 @@ describe("examples/marketplace", {
     await sees(ann, "(stopped)");
     say(", unless");
     await aborted;
-    assert.equal(await chatOf(ann).locator(".bubble .text").last().textContent(),
-                 "Yes, within 14 days");
+    assert.equal(await chatOf(ann).locator(".bubble .text").last().textContent(), "Yes, within 14 days");
     await ann.leave();
   });
 
   it("gives a buyer a token that is good for nothing else", async () => {
     const base = await (await fetch(`${url}/chat-server`)).text();
-    const { token } = await (
-      await fetch(`${url}/chat-token?user=ann`, { method: "POST" })).json();
+    const { token } = await (await fetch(`${url}/chat-token?user=ann`, { method: "POST" })).json();
     const conv = "a:order-1234";
     const attacks = [
       { op: "conv.create", kind: "direct", members: ["cyd"] },
@@ -139,9 +134,14 @@ describe("examples/marketplace", {
       { op: "msg.delete", conv, seq: 2 },
       { op: "conv.leave", conv },
     ];
-    const reply = await fetch(`${base}/api/v1/commands`, { method: "POST",
-      headers: { authorization: `Bearer ${token}` }, body: JSON.stringify(attacks) });
-    assert.deepEqual((await reply.json()).map(({ err }) => err?.code),
-                     attacks.map(() => "forbidden"));
+    const reply = await fetch(`${base}/api/v1/commands`, {
+      method: "POST",
+      headers: { authorization: `Bearer ${token}` },
+      body: JSON.stringify(attacks),
+    });
+    assert.deepEqual(
+      (await reply.json()).map(({ err }) => err?.code),
+      attacks.map(() => "forbidden"),
+    );
   });
 });

@@ -6,22 +6,21 @@ import { it } from "node:test";
 
 import { CaucusServer } from "../../../clients/javascript/server.js";
 import { button, withClub } from "../support/club.mjs";
-import { chooseFiles, giveFile, LOADED, makePhoto, makeSound, makeVideo, SECRET }
-  from "../support/files.mjs";
+import { chooseFiles, giveFile, LOADED, makePhoto, makeSound, makeVideo, SECRET } from "../support/files.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
-const pdf = (name, size) =>
-  ({ name, mimeType: "application/pdf", buffer: Buffer.alloc(size, name) });
+const pdf = (name, size) => ({ name, mimeType: "application/pdf", buffer: Buffer.alloc(size, name) });
 
 const readImage = name => readFile(new URL(`images/${name}`, import.meta.url));
 
 /** Holds back requests until the function that it returns is called. */
 async function hold(page, url, isHeld = () => true) {
   let release;
-  const released = new Promise(resolve => { release = resolve; });
+  const released = new Promise(resolve => {
+    release = resolve;
+  });
   await page.route(url, async route => {
-    if (isHeld(route.request()))
-      await released;
+    if (isHeld(route.request())) await released;
     await route.continue();
   });
   return release;
@@ -39,8 +38,13 @@ withClub("files", ["--max-file", "2MB"], club => {
 
   /** The first file of the newest message, as Ben gets it. */
   async function receive(conv) {
-    const { seq, files: [file] } = (await benOverHttp().history(conv)).messages.at(-1);
-    const { links: [{ url }] } = await benOverHttp().fileLinks([file.id]);
+    const {
+      seq,
+      files: [file],
+    } = (await benOverHttp().history(conv)).messages.at(-1);
+    const {
+      links: [{ url }],
+    } = await benOverHttp().fileLinks([file.id]);
     return { ...file, seq, bytes: Buffer.from(await (await fetch(url)).arrayBuffer()) };
   }
 
@@ -72,8 +76,12 @@ withClub("files", ["--max-file", "2MB"], club => {
     await ann.write("");
     await page.locator(".tick.sent").waitFor();
     const picture = page.locator(".stored .picture");
-    const look = () => picture.evaluate(node => [
-      node.offsetWidth, node.offsetHeight, getComputedStyle(node).backgroundImage.slice(0, 9)]);
+    const look = () =>
+      picture.evaluate(node => [
+        node.offsetWidth,
+        node.offsetHeight,
+        getComputedStyle(node).backgroundImage.slice(0, 9),
+      ]);
     assert.deepEqual(await look(), [213, 320, 'url("data']);
     release();
     await picture.locator(LOADED).waitFor();
@@ -99,11 +107,14 @@ withClub("files", ["--max-file", "2MB"], club => {
       await ann.write(format);
       await ann.seesTick(format, "sent");
       const { type, bytes } = await receive(conv);
-      const frames = await page.evaluate(async ([type, bytes]) => {
-        const decoder = new ImageDecoder({ type, data: new Uint8Array(bytes) });
-        await decoder.decode({ frameIndex: 1 });
-        return decoder.tracks.selectedTrack.frameCount;
-      }, [type, [...bytes]]);
+      const frames = await page.evaluate(
+        async ([type, bytes]) => {
+          const decoder = new ImageDecoder({ type, data: new Uint8Array(bytes) });
+          await decoder.decode({ frameIndex: 1 });
+          return decoder.tracks.selectedTrack.frameCount;
+        },
+        [type, [...bytes]],
+      );
       assert.deepEqual([type, frames, bytes.includes(SECRET)], [mimeType, 2, false]);
       await button(page, `Picture: ${name}`).locator(LOADED).click();
       await page.locator(`.viewer ${LOADED}`).waitFor();
@@ -125,12 +136,19 @@ withClub("files", ["--max-file", "2MB"], club => {
     await chooseFiles(page, [await makePhoto(page, "wide.jpg", { size: [3000, 2000] })]);
     await ann.write("");
     assert.equal(await widthIn(".picture"), 801);
-    assert.deepEqual(club.sent.flatMap(({ ids = [] }) => ids), [(await receive(conv)).thumbnail]);
+    assert.deepEqual(
+      club.sent.flatMap(({ ids = [] }) => ids),
+      [(await receive(conv)).thumbnail],
+    );
     await page.locator(".picture").click();
     assert.equal(await widthIn(".viewer"), 3000);
     const stage = page.locator(".viewer-frame");
-    for (const zoom of [() => button(page, "Zoom in").click(), () => page.keyboard.press("+"),
-                        () => page.mouse.wheel(0, -100), () => stage.dblclick()]) {
+    for (const zoom of [
+      () => button(page, "Zoom in").click(),
+      () => page.keyboard.press("+"),
+      () => page.mouse.wheel(0, -100),
+      () => stage.dblclick(),
+    ]) {
       await zoom();
       await stage.locator(".zoomed").waitFor();
       assert((await stage.locator("img").boundingBox()).width > page.viewportSize().width);
@@ -141,8 +159,7 @@ withClub("files", ["--max-file", "2MB"], club => {
 
   it("an upload shows its progress, can be cancelled, and holds up no message", async () => {
     const { ann, page } = await openGroup();
-    const release = await hold(page, "**/api/v1/uploads/*",
-                               request => request.headers()["upload-offset"] > 0);
+    const release = await hold(page, "**/api/v1/uploads/*", request => request.headers()["upload-offset"] > 0);
     await chooseFiles(page, [pdf("wrong.pdf", 300_000)]);
     await ann.write("the map");
     await page.waitForFunction(() => document.querySelector("progress")?.value > 0.4);
@@ -161,16 +178,17 @@ withClub("files", ["--max-file", "2MB"], club => {
     await button(page, "Remove huge.pdf").click();
     release();
     await ann.seesExactly(["meanwhile", "the map"]);
-    const [saved] = await Promise.all([page.waitForEvent("download"),
-      page.getByRole("link", { name: "Zürich.pdf PDF · 293 KB" }).click()]);
+    const [saved] = await Promise.all([
+      page.waitForEvent("download"),
+      page.getByRole("link", { name: "Zürich.pdf PDF · 293 KB" }).click(),
+    ]);
     assert.deepEqual(await readFile(await saved.path()), map.buffer);
   });
 
   it("an upload says that it waits while the store is away", async () => {
     const { ann, page } = await openGroup();
     let isAway = true;
-    await page.route("**/api/v1/uploads/*",
-                     route => isAway ? route.fulfill({ status: 503 }) : route.continue());
+    await page.route("**/api/v1/uploads/*", route => (isAway ? route.fulfill({ status: 503 }) : route.continue()));
     await chooseFiles(page, [pdf("map.pdf", 99)]);
     await ann.write("the map");
     await page.getByText("Waiting for the server").waitFor();
@@ -181,11 +199,13 @@ withClub("files", ["--max-file", "2MB"], club => {
   it("pictures open large until they are deleted, and a reaction stops no player", async () => {
     const { conv, page } = await openGroup();
     const ben = benOverHttp();
-    const upload = async hue => ({ preview: "AAAA", ...await ben.upload(
-      conv, new Blob([(await makePhoto(page, "", { hue })).buffer], { type: "image/jpeg" }),
-      { name: `${hue}.jpg` }) });
-    await ben.send(conv, { text: "From the top" },
-                   { files: await Promise.all([200, 20, 280].map(upload)) });
+    const upload = async hue => ({
+      preview: "AAAA",
+      ...(await ben.upload(conv, new Blob([(await makePhoto(page, "", { hue })).buffer], { type: "image/jpeg" }), {
+        name: `${hue}.jpg`,
+      })),
+    });
+    await ben.send(conv, { text: "From the top" }, { files: await Promise.all([200, 20, 280].map(upload)) });
     const { seq } = await ben.send(conv, {}, { files: [await upload(330)] });
     await page.locator(LOADED).nth(3).waitFor();
     await button(page, "Picture: 20.jpg").click();
@@ -207,8 +227,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     await page.locator("video[src]").evaluate(video => video.play());
     const sound = page.locator("audio[src]");
     await sound.evaluate(audio => Object.assign(audio, { currentTime: 2 }).play());
-    await club.ask("ben", "msg.react",
-                   { conv, seq: (await receive(conv)).seq, reaction: "👍", on: true });
+    await club.ask("ben", "msg.react", { conv, seq: (await receive(conv)).seq, reaction: "👍", on: true });
     await page.locator(".reaction").waitFor();
     assert.ok(await sound.evaluate(audio => audio.currentTime >= 2 && !audio.paused));
     await checkScreen(page, "files-messages");
@@ -245,8 +264,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     const { conv, ann, page } = await openGroup();
     await club.say("ann", conv, "hello");
     const ben = await club.visit("ben", `#/c/${encodeURIComponent(conv)}`);
-    const faces = [".chat-face", ".side", ".row"]
-      .map(place => ben.page.locator(`${place} ${LOADED}`));
+    const faces = [".chat-face", ".side", ".row"].map(place => ben.page.locator(`${place} ${LOADED}`));
     await ann.openGroup();
     await chooseFiles(page, [await makePhoto(page)], "Choose a picture");
     await ben.seesNotice("Ann Lee changed the group's picture");

@@ -4,10 +4,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { changePassword, login, logout, register, renew }
-  from "../../../clients/javascript/caucus.js";
-import { connected, oneConversation, oneGroup }
-  from "../support/client.mjs";
+import { changePassword, login, logout, register, renew } from "../../../clients/javascript/caucus.js";
+import { connected, oneConversation, oneGroup } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 const BASE = "http://node:8080";
@@ -17,8 +15,7 @@ const BASE = "http://node:8080";
 function listener(status, answer) {
   const heard = [];
   const fetch = async (url, { method, headers, body }) => {
-    heard.push({ url, method, fields: JSON.parse(body),
-                 token: headers.Authorization });
+    heard.push({ url, method, fields: JSON.parse(body), token: headers.Authorization });
     return Response.json(answer, { status });
   };
   return { fetch, heard };
@@ -31,38 +28,41 @@ describe("an account", () => {
     await register(BASE, { user: "anna", password, name: "Anna" }, fetch);
     await login(BASE, { user: "anna", password }, fetch);
     await renew(BASE, { token: "t" }, fetch);
-    await changePassword(BASE, { token: "t", password, new_password: "n" },
-                         fetch);
+    await changePassword(BASE, { token: "t", password, new_password: "n" }, fetch);
     await logout(BASE, { token: "t" }, fetch);
-    assert.deepEqual(await logout(BASE, { token: "t", everywhere: true },
-                                  fetch), { user: "anna" });
+    assert.deepEqual(await logout(BASE, { token: "t", everywhere: true }, fetch), { user: "anna" });
     assert.deepEqual(
-      heard.map(({ url, fields, token }) => [url, fields, token]), [
-        [`${BASE}/api/v1/register`, { user: "anna", password, name: "Anna" },
-         undefined],
+      heard.map(({ url, fields, token }) => [url, fields, token]),
+      [
+        [`${BASE}/api/v1/register`, { user: "anna", password, name: "Anna" }, undefined],
         [`${BASE}/api/v1/login`, { user: "anna", password }, undefined],
         [`${BASE}/api/v1/token`, {}, "Bearer t"],
-        [`${BASE}/api/v1/password`, { password, new_password: "n" },
-         "Bearer t"],
+        [`${BASE}/api/v1/password`, { password, new_password: "n" }, "Bearer t"],
         [`${BASE}/api/v1/logout`, {}, "Bearer t"],
-        [`${BASE}/api/v1/logout`, { everywhere: true }, "Bearer t"]]);
+        [`${BASE}/api/v1/logout`, { everywhere: true }, "Bearer t"],
+      ],
+    );
   });
 
-  it("fails with the node's error code, or says that the node cannot be reached",
-     async () => {
+  it("fails with the node's error code, or says that the node cannot be reached", async () => {
     const fields = { user: "anna", password: "x" };
-    const refusing = listener(
-      401, { status: 401, code: "bad_credentials", detail: "No." });
-    await assert.rejects(login(BASE, fields, refusing.fetch),
-                         { code: "bad_credentials", message: "No.", retry: false });
+    const refusing = listener(401, { status: 401, code: "bad_credentials", detail: "No." });
+    await assert.rejects(login(BASE, fields, refusing.fetch), {
+      code: "bad_credentials",
+      message: "No.",
+      retry: false,
+    });
+    await assert.rejects(renew(BASE, { token: "t" }, listener(503, { code: "unavailable" }).fetch), {
+      code: "unavailable",
+      retry: true,
+    });
+    await assert.rejects(login(BASE, fields, listener(502, {}).fetch), { code: "unavailable", retry: true });
     await assert.rejects(
-      renew(BASE, { token: "t" }, listener(503, { code: "unavailable" }).fetch),
-      { code: "unavailable", retry: true });
-    await assert.rejects(login(BASE, fields, listener(502, {}).fetch),
-                         { code: "unavailable", retry: true });
-    await assert.rejects(
-      login(BASE, fields, async () => { throw new TypeError("refused"); }),
-      { code: "disconnected", retry: true });
+      login(BASE, fields, async () => {
+        throw new TypeError("refused");
+      }),
+      { code: "disconnected", retry: true },
+    );
   });
 });
 
@@ -105,11 +105,17 @@ it("each method of the client sends its command", async () => {
   await client.history("c", { before: 2 });
   await client.conversation("c");
   await client.members("c", { limit: 1 });
-  assert.deepEqual(node.heard.map(({ rid, ...command }) => command), [
-    { op: "presence.watch", users: ["ben"] }, { op: "presence.unwatch" },
-    { op: "contact.add", user: "ben" }, { op: "contact.remove", user: "ben" },
-    { op: "contact.list", limit: 5 },
-    { op: "msg.history", conv: "c", before: 2 },
-    { op: "conv.info", conv: "c" },
-    { op: "conv.members", conv: "c", limit: 1 }]);
+  assert.deepEqual(
+    node.heard.map(({ rid, ...command }) => command),
+    [
+      { op: "presence.watch", users: ["ben"] },
+      { op: "presence.unwatch" },
+      { op: "contact.add", user: "ben" },
+      { op: "contact.remove", user: "ben" },
+      { op: "contact.list", limit: 5 },
+      { op: "msg.history", conv: "c", before: 2 },
+      { op: "conv.info", conv: "c" },
+      { op: "conv.members", conv: "c", limit: 1 },
+    ],
+  );
 });

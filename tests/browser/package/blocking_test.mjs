@@ -4,8 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { toJson } from "../../../clients/javascript/client/json.js";
-import { connected, LONG_MS, oneConversation, reconnect }
-  from "../support/client.mjs";
+import { connected, LONG_MS, oneConversation, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 const BAD = { code: "bad_request", text: "not JSON", retry: false };
@@ -17,8 +16,7 @@ function twoConversations() {
   return node;
 }
 
-const textsOf = (node, conv = "c") =>
-  node.conversations.get(conv).log.map(({ body }) => body.text);
+const textsOf = (node, conv = "c") => node.conversations.get(conv).log.map(({ body }) => body.text);
 
 /** Refuses every frame that contains `text`, like a node that cannot read it:
  * with one error for the whole frame, without a `rid`. */
@@ -27,8 +25,7 @@ function refuseFramesWith(node, text) {
   node.refused = 0;
   node.WebSocket = class extends WebSocket {
     send(frame) {
-      if (!frame.includes(text))
-        return super.send(frame);
+      if (!frame.includes(text)) return super.send(frame);
       ++node.refused;
       queueMicrotask(() => this.say({ ev: "error", ...BAD }));
     }
@@ -38,9 +35,13 @@ function refuseFramesWith(node, text) {
 describe("what is sent", () => {
   it("has no unpaired surrogates", () => {
     for (const [value, expected] of [
-      ["\ud83d", "\ufffd"], ["\ude00x", "\ufffdx"], ["😀", "😀"],
-      ["a\ud83d\ud83d\ude00", "a\ufffd😀"], ["\\ud83d", "\\ud83d"],
-      ["\\\ud83d\\", "\\\ufffd\\"], ["\n\u2028\"", "\n\u2028\""],
+      ["\ud83d", "\ufffd"],
+      ["\ude00x", "\ufffdx"],
+      ["😀", "😀"],
+      ["a\ud83d\ud83d\ude00", "a\ufffd😀"],
+      ["\\ud83d", "\\ud83d"],
+      ["\\\ud83d\\", "\\\ufffd\\"],
+      ['\n\u2028"', '\n\u2028"'],
       [{ "\udc00": ["\udc00"] }, { "\ufffd": ["\ufffd"] }],
     ])
       assert.deepEqual(JSON.parse(toJson(value)), expected);
@@ -66,17 +67,18 @@ describe("what is sent", () => {
 });
 
 describe("a frame that the node cannot read", () => {
-  it("gives up its command if there was only one, and later ones follow",
-     async () => {
+  it("gives up its command if there was only one, and later ones follow", async () => {
     const node = oneConversation();
     refuseFramesWith(node, "poison");
     const { client, timers } = await connected(node);
-    await assert.rejects(client.send("c", { text: "poison" }),
-                         { code: "bad_request", message: "not JSON" });
+    await assert.rejects(client.send("c", { text: "poison" }), { code: "bad_request", message: "not JSON" });
     await client.send("c", { text: "next" });
     await reconnect(node, timers);
     assert.equal(node.refused, 1);
-    assert.deepEqual(client.outbox.all().map(({ state }) => state), ["failed"]);
+    assert.deepEqual(
+      client.outbox.all().map(({ state }) => state),
+      ["failed"],
+    );
   });
 
   it("does not affect the other commands in it", async () => {
@@ -93,28 +95,30 @@ describe("a frame that the node cannot read", () => {
     await timers.advance(LONG_MS);
     assert.deepEqual(
       (await outcomes).map(({ status, reason }) => reason?.code ?? status),
-      ["fulfilled", "bad_request", "fulfilled", "bad_request", "no_answer"]);
-    assert.deepEqual([textsOf(node), textsOf(node, "d")],
-                     [["behind"], ["first"]]);
+      ["fulfilled", "bad_request", "fulfilled", "bad_request", "no_answer"],
+    );
+    assert.deepEqual([textsOf(node), textsOf(node, "d")], [["behind"], ["first"]]);
     assert.equal(node.opened.length, 1, "on the same connection");
   });
 
-  it("can have the cursor: then the client lists the conversations again",
-     async () => {
+  it("can have the cursor: then the client lists the conversations again", async () => {
     const node = oneConversation(1);
     refuseFramesWith(node, '"cursor"');
     const { client, timers } = await connected(node);
     await reconnect(node, timers);
-    assert.deepEqual([client.state, node.refused], ["online", 2],
-                     "once with the rollback check in its frame, and once alone");
+    assert.deepEqual(
+      [client.state, node.refused],
+      ["online", 2],
+      "once with the rollback check in its frame, and once alone",
+    );
   });
 });
 
 it("a page of sync is not requested again if the node fails with it", async () => {
   const node = oneConversation(1);
   const { client, timers } = await connected(node);
-  node.intercept = ({ op, rid }, socket) => op === "sync"
-    && (socket.say({ re: rid, err: { code: "internal", retry: true } }), true);
+  node.intercept = ({ op, rid }, socket) =>
+    op === "sync" && (socket.say({ re: rid, err: { code: "internal", retry: true } }), true);
   await reconnect(node, timers);
   assert.equal(client.state, "online");
   assert.equal(node.count("sync"), 1);
@@ -124,10 +128,8 @@ describe("a message that the node never answers", () => {
   it("is given up, while other messages are sent", async () => {
     const node = twoConversations();
     const { client, timers } = await connected(node);
-    node.intercept = ({ op, body }) => op === "msg.send"
-      && body.text === "poison";
-    const poison = assert.rejects(client.send("c", { text: "poison" }),
-                                  { code: "no_answer" });
+    node.intercept = ({ op, body }) => op === "msg.send" && body.text === "poison";
+    const poison = assert.rejects(client.send("c", { text: "poison" }), { code: "no_answer" });
     const behind = client.send("c", { text: "behind" });
     await client.send("d", { text: "beside" });
     await timers.advance(2 * LONG_MS);
@@ -153,8 +155,7 @@ describe("a message at which the connection breaks", () => {
   it("is sent last, so that the others arrive", async () => {
     const node = twoConversations();
     const { client, timers } = await connected(node);
-    node.intercept = ({ op, body }) => op === "msg.send"
-      && body.text === "poison" && (node.drop(), true);
+    node.intercept = ({ op, body }) => op === "msg.send" && body.text === "poison" && (node.drop(), true);
     client.send("c", { text: "poison" });
     client.send("d", { text: "beside" });
     await timers.advance(LONG_MS);
@@ -165,14 +166,17 @@ describe("a message at which the connection breaks", () => {
   it("is given up if the close code says that the node cannot read it", async () => {
     const node = twoConversations();
     const { client, timers } = await connected(node);
-    node.intercept = ({ op, body }) => op === "msg.send"
-      && body.text === "poison" && (node.drop(1009), true);
+    node.intercept = ({ op, body }) => op === "msg.send" && body.text === "poison" && (node.drop(1009), true);
     const outcomes = Promise.allSettled([
-      client.send("c", { text: "poison" }), client.send("c", { text: "behind" }),
-      client.send("d", { text: "beside" })]);
+      client.send("c", { text: "poison" }),
+      client.send("c", { text: "behind" }),
+      client.send("d", { text: "beside" }),
+    ]);
     await timers.advance(LONG_MS);
-    assert.deepEqual((await outcomes).map(({ status }) => status),
-                     ["rejected", "fulfilled", "fulfilled"]);
+    assert.deepEqual(
+      (await outcomes).map(({ status }) => status),
+      ["rejected", "fulfilled", "fulfilled"],
+    );
     assert.equal(client.state, "online");
   });
 });
@@ -183,8 +187,8 @@ describe("an error for a message", () => {
   async function refused(err) {
     const node = oneConversation();
     const { client, timers } = await connected(node);
-    node.intercept = ({ op, rid, body }, socket) => op === "msg.send"
-      && body.text === "refused" && (socket.say({ re: rid, err }), true);
+    node.intercept = ({ op, rid, body }, socket) =>
+      op === "msg.send" && body.text === "refused" && (socket.say({ re: rid, err }), true);
     client.send("c", { text: "refused" }).catch(() => {});
     client.send("c", { text: "behind" });
     const [entry] = client.outbox.all();
@@ -192,21 +196,26 @@ describe("an error for a message", () => {
   }
 
   it("that is final gives the message up", async () => {
-    for (const code of ["bad_request", "unknown_op", "user_not_found",
-                        "conv_not_found", "not_member", "conflict",
-                        "too_large", "forbidden", "quota_exceeded"]) {
+    for (const code of [
+      "bad_request",
+      "unknown_op",
+      "user_not_found",
+      "conv_not_found",
+      "not_member",
+      "conflict",
+      "too_large",
+      "forbidden",
+      "quota_exceeded",
+    ]) {
       const { node, entry } = await refused({ code, retry: false });
       await settled();
-      assert.deepEqual([entry.state, textsOf(node)], ["failed", ["behind"]],
-                       code);
+      assert.deepEqual([entry.state, textsOf(node)], ["failed", ["behind"]], code);
     }
   });
 
   it("that is temporary keeps the message in its place", async () => {
-    for (const code of ["rate_limited", "too_many_in_flight", "timeout",
-                        "unavailable", "shutting_down"]) {
-      const { node, timers, entry } = await refused(
-        { code, retry: true, retry_after_ms: 1000 });
+    for (const code of ["rate_limited", "too_many_in_flight", "timeout", "unavailable", "shutting_down"]) {
+      const { node, timers, entry } = await refused({ code, retry: true, retry_after_ms: 1000 });
       await timers.advance(10 * LONG_MS);
       assert.deepEqual([entry.state, textsOf(node)], ["sending", []], code);
       node.intercept = () => false;
@@ -220,15 +229,14 @@ describe("an error for a message", () => {
     const { client, timers } = await connected(node);
     // The node stores the message, but too late for its answer.
     const refusal = { code: "timeout", retry: true, retry_after_ms: 5000 };
-    node.intercept = ({ op, rid }, socket) => op === "msg.send"
-      && (socket.say({ re: rid, err: refusal }), true);
+    node.intercept = ({ op, rid }, socket) => op === "msg.send" && (socket.say({ re: rid, err: refusal }), true);
     const sent = client.send("c", { text: "late" });
     client.send("c", { text: "behind it" });
     const dropped = client.send("c", { text: "discarded" });
     client.send("c", { text: "last" });
     await settled();
-    node.intercept = ({ op, rid, body }, socket) => op === "msg.send"
-      && body.text === "discarded" && (socket.say({ re: rid, err: refusal }), true);
+    node.intercept = ({ op, rid, body }, socket) =>
+      op === "msg.send" && body.text === "discarded" && (socket.say({ re: rid, err: refusal }), true);
     const [{ cid }, , { cid: third }] = client.outbox.all();
     node.tellEntry(node.append("c", "anna", "late", cid));
     assert.equal((await sent).seq, 1);
@@ -249,8 +257,7 @@ describe("an error for a message", () => {
   });
 
   it("that is temporary, but never ends, gives the message up in the end", async () => {
-    const { node, timers, entry } = await refused(
-      { code: "internal", retry: true });
+    const { node, timers, entry } = await refused({ code: "internal", retry: true });
     await timers.advance(20_000);
     assert.equal(entry.state, "sending");
     await timers.advance(LONG_MS);
@@ -258,8 +265,7 @@ describe("an error for a message", () => {
   });
 
   it("with a wait of hours gives the message up, so that the user can decide", async () => {
-    const { entry } = await refused(
-      { code: "rate_limited", retry: true, retry_after_ms: 3_600_000 });
+    const { entry } = await refused({ code: "rate_limited", retry: true, retry_after_ms: 3_600_000 });
     await settled();
     assert.equal(entry.state, "failed");
     assert.equal(entry.outcome.retry, true);
@@ -270,8 +276,8 @@ describe("a message of long ago", () => {
   it("is not sent automatically, because the node has forgotten its cid", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
-    node.intercept = ({ op, conv, cid, body }) => op === "msg.send"
-      && (node.append(conv, "anna", body.text, cid), true);
+    node.intercept = ({ op, conv, cid, body }) =>
+      op === "msg.send" && (node.append(conv, "anna", body.text, cid), true);
     client.send("c", { text: "once" }).catch(() => {});
     await settled();
     node.intercept = () => false;
@@ -307,8 +313,7 @@ describe("an outbox", () => {
   it("takes over the messages that another page has left", async () => {
     const node = oneConversation();
     const { client } = await connected(node);
-    const left = { conv: "c", cid: "k", body: { text: "left" }, mentions: [],
-                   at: Date.now(), user: "anna" };
+    const left = { conv: "c", cid: "k", body: { text: "left" }, mentions: [], at: Date.now(), user: "anna" };
     client.takeOver([left, { ...left, cid: "l", user: "ben" }]);
     client.takeOver([left]);
     await settled();

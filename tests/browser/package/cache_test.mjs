@@ -27,20 +27,24 @@ function startOffline(storage, options) {
 it("starts offline, keeps a read mark, and then asks only what has changed", async () => {
   const { node, group, storage } = await usedOnce(70);
   const { client } = await startOffline(storage);
-  assert.deepEqual([client.me, textsOf(client).length, client.conversations.get("c").unread],
-                   ["anna", 50, 70]);
+  assert.deepEqual([client.me, textsOf(client).length, client.conversations.get("c").unread], ["anna", 50, 70]);
   client.markRead("c", 70);
   client.close();
   group.say("ben", "missed");
   const { shown } = await connected(node, { storage });
   assert.deepEqual(shown, ["missed"]);
-  assert.deepEqual(node.heard.map(({ op }) => op), ["hello", "sync", "msg.history", "mark.read"]);
+  assert.deepEqual(
+    node.heard.map(({ op }) => op),
+    ["hello", "sync", "msg.history", "mark.read"],
+  );
 });
 
 for (const [name, remove] of Object.entries({
   "a deletion": group => group.erase("ben", 1),
   "an edit": group => group.edit("ben", 1, "other"),
-  "retention": group => { group.row.first_seq = 2; },
+  retention: group => {
+    group.row.first_seq = 2;
+  },
   "the end of the membership": (group, node) => node.conversations.clear(),
   "a restored backup": (group, node) => node.addConversation("c", 0) && node.cursors.clear(),
 }))
@@ -79,7 +83,9 @@ it("a saved read mark does not undo a later unread mark", async () => {
 it("messages expire without a connection too", async () => {
   const { storage } = await usedOnce(2, group => {
     group.row.keep_messages_s = 30;
-    group.log.forEach((message, i) => { message.ts = 1_700_000_000_000 + i * LONG_MS; });
+    group.log.forEach((message, i) => {
+      message.ts = 1_700_000_000_000 + i * LONG_MS;
+    });
   });
   const { timers } = await startOffline(new MemoryStorage());
   await timers.advance(LONG_MS);
@@ -93,8 +99,7 @@ it("messages expire without a connection too", async () => {
 it("is bounded, and lists the other conversations again", async () => {
   const node = new FakeNode();
   const storage = new MemoryStorage();
-  for (let i = 0; i < 800; ++i)
-    node.addConversation(`c${i}`, 0).say("ben", "x".repeat(i % 2 * 15_000));
+  for (let i = 0; i < 800; ++i) node.addConversation(`c${i}`, 0).say("ben", "x".repeat((i % 2) * 15_000));
   for (let start = 0; start < 2; ++start) {
     const { client, timers } = await connected(node, { storage });
     await Promise.all([client.loadAllConversations(), timers.advance(LONG_MS)]);
@@ -119,8 +124,11 @@ it("fills a storage that has vanished, but not one that it has erased", async ()
 it("works with a storage that fails, hangs or is damaged", async () => {
   const { node, storage: damaged } = await usedOnce(1);
   damaged.records.set("c", "{");
-  for (const storage of [damaged, { update: () => Promise.reject(new Error("full")) },
-                         { update: () => new Promise(() => {}) }]) {
+  for (const storage of [
+    damaged,
+    { update: () => Promise.reject(new Error("full")) },
+    { update: () => new Promise(() => {}) },
+  ]) {
     const { client, timers } = await connected(node, { storage });
     await timers.advance(LONG_MS);
     assert.deepEqual([client.state, client.conversations.size], ["online", 1]);
@@ -130,8 +138,7 @@ it("works with a storage that fails, hangs or is damaged", async () => {
 it("drops another user's copy, by the token or else by the node's answer", async () => {
   const token = `x.${btoa('{"sub":"ben"}')}.x`;
   const bens = Object.assign(new FakeNode(), { user: "ben" });
-  for (const start of [storage => startOffline(storage, { token }),
-                       storage => connected(bens, { storage })]) {
+  for (const start of [storage => startOffline(storage, { token }), storage => connected(bens, { storage })]) {
     const { storage } = await usedOnce(1);
     const { client } = await start(storage);
     await client.cache.flush();

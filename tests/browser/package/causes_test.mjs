@@ -15,8 +15,9 @@ import { connected, LONG_MS, oneConversation } from "../support/client.mjs";
 import { FakeTimers } from "../support/fake_timers.mjs";
 
 describe("a wrong address", () => {
-  const site = createServer(({ url }, response) => url.startsWith("/moved")
-    ? response.writeHead(301, { Location: "/" }).end() : response.end("<html>"));
+  const site = createServer(({ url }, response) =>
+    url.startsWith("/moved") ? response.writeHead(301, { Location: "/" }).end() : response.end("<html>"),
+  );
   let host;
 
   before(async () => {
@@ -28,12 +29,10 @@ describe("a wrong address", () => {
     site.close();
   });
 
-  const serverAt = (url, options) =>
-    new CaucusServer({ url, key: "ck_1", timers: new FakeTimers(), ...options });
+  const serverAt = (url, options) => new CaucusServer({ url, key: "ck_1", timers: new FakeTimers(), ...options });
 
   it("is an error for a back end and for a login", async () => {
-    const noTls = { code: "cannot_connect", retry: false,
-                    message: /does not speak TLS/ };
+    const noTls = { code: "cannot_connect", retry: false, message: /does not speak TLS/ };
     await assert.rejects(serverAt(`https://${host}`).user("ann"), noTls);
     await assert.rejects(serverAt(`https://${host}`).events().next(), noTls);
     await assert.rejects(login(`https://${host}`, {}), noTls);
@@ -43,18 +42,21 @@ describe("a wrong address", () => {
   });
 
   it("is tried again if nobody listens, and the error says so", async () => {
-    const server = serverAt(`http://127.0.0.1:${await freePort()}`,
-                            { patienceMs: 0 });
+    const server = serverAt(`http://127.0.0.1:${await freePort()}`, { patienceMs: 0 });
     await assert.rejects(server.user("ann"), {
-      code: "disconnected", retry: true, message: /ECONNREFUSED/ });
+      code: "disconnected",
+      retry: true,
+      message: /ECONNREFUSED/,
+    });
   });
 
   it("stops a client, whose calls get the cause", async () => {
-    for (const [url, message] of [[`wss://${host}/ws`, /does not speak TLS/],
-                                  [`ws://${host}/other`, /response: 200/],
-                                  ["no address", /Invalid URL/]]) {
-      const client = new CaucusClient({ url, token: "t", WebSocket,
-                                        timers: new FakeTimers() });
+    for (const [url, message] of [
+      [`wss://${host}/ws`, /does not speak TLS/],
+      [`ws://${host}/other`, /response: 200/],
+      ["no address", /Invalid URL/],
+    ]) {
+      const client = new CaucusClient({ url, token: "t", WebSocket, timers: new FakeTimers() });
       const states = [];
       client.on("state", state => states.push(state));
       const sent = client.send("a:1", {});
@@ -74,7 +76,9 @@ describe("a wrong address", () => {
       return new node.WebSocket(new URL(url).href); // throws for the first one
     }
     const { client, timers } = await connected(node, {
-      url: ["no address", "ws://node/ws"], WebSocket: Socket });
+      url: ["no address", "ws://node/ws"],
+      WebSocket: Socket,
+    });
     await timers.advance(LONG_MS);
     assert.equal(client.state, "online");
   });

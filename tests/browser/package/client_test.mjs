@@ -4,8 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { CaucusClient } from "../../../clients/javascript/caucus.js";
-import { connected, LONG_MS, oneConversation, reconnect }
-  from "../support/client.mjs";
+import { connected, LONG_MS, oneConversation, reconnect } from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
@@ -24,27 +23,35 @@ describe("a client that starts", () => {
   it("can load older messages up to the first one", async () => {
     const { client } = await connected(oneConversation(120));
     const { log } = client.conversations.get("c");
-    while (log.hasOlder)
-      await client.loadOlder("c", 50);
-    assert.deepEqual(log.lines.map(({ seq }) => seq),
-                     Array.from({ length: 120 }, (_, i) => i + 1));
+    while (log.hasOlder) await client.loadOlder("c", 50);
+    assert.deepEqual(
+      log.lines.map(({ seq }) => seq),
+      Array.from({ length: 120 }, (_, i) => i + 1),
+    );
   });
 
   it("reports an error in an event handler, and goes on", async t => {
     const reported = [];
     const later = queueMicrotask;
-    t.mock.method(globalThis, "queueMicrotask", job => later(() => {
-      try {
-        job();
-      } catch (error) {
-        reported.push(error.message);
-      }
-    }));
+    t.mock.method(globalThis, "queueMicrotask", job =>
+      later(() => {
+        try {
+          job();
+        } catch (error) {
+          reported.push(error.message);
+        }
+      }),
+    );
     const client = new CaucusClient({
-      url: "ws://node/ws", WebSocket: oneConversation(2).WebSocket,
-      token: "good", timers: new FakeTimers() });
+      url: "ws://node/ws",
+      WebSocket: oneConversation(2).WebSocket,
+      token: "good",
+      timers: new FakeTimers(),
+    });
     let heard = 0;
-    client.on("conversation", () => { throw new Error("a bug"); });
+    client.on("conversation", () => {
+      throw new Error("a bug");
+    });
     client.on("conversation", () => ++heard);
     client.connect();
     await settled();
@@ -53,11 +60,10 @@ describe("a client that starts", () => {
 
   it("stops and says so if the node refuses its token", async () => {
     const node = oneConversation();
-    node.intercept = ({ op, rid }, socket) => op === "hello"
-      && (socket.say({ re: rid, err: { code: "bad_token", text: "" } }), true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "hello" && (socket.say({ re: rid, err: { code: "bad_token", text: "" } }), true);
     const timers = new FakeTimers();
-    const client = new CaucusClient({ url: "ws://node/ws", token: "old",
-                                      WebSocket: node.WebSocket, timers });
+    const client = new CaucusClient({ url: "ws://node/ws", token: "old", WebSocket: node.WebSocket, timers });
     let told = 0;
     client.on("unauthorized", () => ++told);
     client.connect();
@@ -102,10 +108,21 @@ describe("messages that come in", () => {
   it("are requested again if the node does not have them yet", async () => {
     const node = oneConversation();
     const { shown, timers } = await connected(node);
-    node.intercept = ({ op, rid, conv }, socket) => op === "msg.history"
-      && (socket.say({ re: rid, ok: {
-        conv, messages: [], changed: [], from_seq: 1, to_seq: 0, first_seq: 1,
-        more: false } }), true);
+    node.intercept = ({ op, rid, conv }, socket) =>
+      op === "msg.history" &&
+      (socket.say({
+        re: rid,
+        ok: {
+          conv,
+          messages: [],
+          changed: [],
+          from_seq: 1,
+          to_seq: 0,
+          first_seq: 1,
+          more: false,
+        },
+      }),
+      true);
     node.append("c", "ben", "late");
     node.tell({ ev: "heads", heads: { c: 1 } });
     await timers.advance(1000);
@@ -142,8 +159,7 @@ describe("messages that come in", () => {
     const { client, timers } = await connected(node, { longestHole: 500 });
     let restarted = 0;
     client.on("restarted", () => ++restarted);
-    for (let i = 0; i < 2000; ++i)
-      node.append("c", "ben", `flood ${i}`);
+    for (let i = 0; i < 2000; ++i) node.append("c", "ben", `flood ${i}`);
     node.tell({ ev: "heads", heads: { c: 2001 } });
     await timers.advance(1000);
     assert.equal(restarted, 1);
@@ -165,7 +181,10 @@ describe("messages that come in", () => {
     assert.deepEqual([restarted, node.count("msg.history")], [1, 1]);
     const { log } = client.conversations.get("c");
     assert.deepEqual([log.missing, log.hasOlder], [0, false]);
-    assert.deepEqual(log.lines.map(({ seq }) => seq), [8, 9]);
+    assert.deepEqual(
+      log.lines.map(({ seq }) => seq),
+      [8, 9],
+    );
   });
 
   it("are requested with `seen`, the newest head that any node has reported", async () => {
@@ -178,7 +197,10 @@ describe("messages that come in", () => {
     client.conversations.get("c").log.restart(2);
     await client.loadOlder("c", 50);
     const asked = node.heard.filter(({ op }) => op === "msg.history");
-    assert.deepEqual(asked.map(({ seen }) => seen), [2, 2]);
+    assert.deepEqual(
+      asked.map(({ seen }) => seen),
+      [2, 2],
+    );
   });
 
   it("load their conversation if the client does not know it", async () => {
@@ -198,8 +220,10 @@ describe("messages that come in", () => {
     await timers.advance(1000);
     node.tellEntry(node.append("c", "ben", "theirs"));
     await timers.advance(1000);
-    assert.deepEqual(node.heard.filter(({ op }) => op === "mark.delivered")
-      .map(({ seq }) => seq), [2]);
+    assert.deepEqual(
+      node.heard.filter(({ op }) => op === "mark.delivered").map(({ seq }) => seq),
+      [2],
+    );
   });
 });
 
@@ -218,19 +242,16 @@ describe("the user's own message", () => {
 });
 
 describe("a message that is sent", () => {
-  it("is shown once, whether its event comes before or after the answer",
-     async () => {
+  it("is shown once, whether its event comes before or after the answer", async () => {
     for (const early of [true, false]) {
       const node = oneConversation();
       const { client, shown } = await connected(node);
       node.intercept = ({ op, conv, cid, body }) => {
-        if (op === "msg.send" && early)
-          node.tellEntry(node.append(conv, "anna", body.text, cid));
+        if (op === "msg.send" && early) node.tellEntry(node.append(conv, "anna", body.text, cid));
         return false;
       };
       const ack = await client.send("c", { text: "hi" });
-      if (!early)
-        node.tellEntry(node.conversations.get("c").log[0]);
+      if (!early) node.tellEntry(node.conversations.get("c").log[0]);
       await settled();
       assert.equal(ack.seq, 1);
       assert.deepEqual(shown, ["hi"]);
@@ -241,8 +262,8 @@ describe("a message that is sent", () => {
   it("is sent again with the same cid if the answer was lost", async () => {
     const node = oneConversation();
     const { client, timers, shown } = await connected(node);
-    node.intercept = ({ op, conv, cid, body }) => op === "msg.send"
-      && (node.append(conv, "anna", body.text, cid), true);
+    node.intercept = ({ op, conv, cid, body }) =>
+      op === "msg.send" && (node.append(conv, "anna", body.text, cid), true);
     const sent = client.send("c", { text: "once" });
     await settled();
     node.intercept = () => false;
@@ -263,36 +284,37 @@ describe("a message that is sent", () => {
     node.reachable = true;
     await timers.advance(LONG_MS);
     await Promise.all(sent);
-    assert.deepEqual(node.conversations.get("c").log.map(m => m.body.text),
-                     ["a", "b", "c"]);
+    assert.deepEqual(
+      node.conversations.get("c").log.map(m => m.body.text),
+      ["a", "b", "c"],
+    );
   });
 
   it("waits as long as the node says, and no other message overtakes it", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     let refusals = 1;
-    node.intercept = ({ op, rid }, socket) => op === "msg.send"
-      && refusals-- > 0
-      && (socket.say({ re: rid, err: { code: "rate_limited", retry: true,
-                                       retry_after_ms: 3000 } }), true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "msg.send" &&
+      refusals-- > 0 &&
+      (socket.say({ re: rid, err: { code: "rate_limited", retry: true, retry_after_ms: 3000 } }), true);
     client.send("c", { text: "first" });
     client.send("c", { text: "second" });
     await timers.advance(2900);
     assert.equal(node.conversations.get("c").log.length, 0);
     await timers.advance(200);
-    assert.deepEqual(node.conversations.get("c").log.map(m => m.body.text),
-                     ["first", "second"]);
+    assert.deepEqual(
+      node.conversations.get("c").log.map(m => m.body.text),
+      ["first", "second"],
+    );
   });
 
-  it("is kept as failed if the node refuses it, until the user decides",
-     async () => {
+  it("is kept as failed if the node refuses it, until the user decides", async () => {
     const node = oneConversation();
     const { client } = await connected(node);
-    node.intercept = ({ op, rid }, socket) => op === "msg.send"
-      && (socket.say({ re: rid, err: { code: "forbidden", text: "No." } }),
-          true);
-    await assert.rejects(client.send("c", { text: "x" }),
-                         { code: "forbidden" });
+    node.intercept = ({ op, rid }, socket) =>
+      op === "msg.send" && (socket.say({ re: rid, err: { code: "forbidden", text: "No." } }), true);
+    await assert.rejects(client.send("c", { text: "x" }), { code: "forbidden" });
     const [entry] = client.outbox.of("c");
     assert.equal(entry.state, "failed");
     node.intercept = () => false;
@@ -305,7 +327,12 @@ describe("a message that is sent", () => {
   it("survives a reload of the page", async () => {
     const node = oneConversation();
     let kept = [];
-    const outboxStore = { load: () => kept, save: e => { kept = e; } };
+    const outboxStore = {
+      load: () => kept,
+      save: e => {
+        kept = e;
+      },
+    };
     const first = await connected(node, { outboxStore });
     node.reachable = false;
     node.drop();

@@ -29,17 +29,16 @@ describe("an event about presence survives the older answer to", () => {
       const node = oneConversation();
       node.contacts.add("ben");
       const { store } = await storeOf(node);
-      node.intercept = (command, socket) => command.op === op && (
-        socket.say({ ev: "presence", user: "ben", status: "busy" }),
-        socket.say({ re: command.rid, ok }), true);
+      node.intercept = (command, socket) =>
+        command.op === op &&
+        (socket.say({ ev: "presence", user: "ben", status: "busy" }), socket.say({ re: command.rid, ok }), true);
       await ask(store);
       assert.equal(store.presenceOf("ben").status, "busy");
     });
 });
 
 describe("contacts", () => {
-  it("are loaded at the start, page by page, with their presence",
-     async () => {
+  it("are loaded at the start, page by page, with their presence", async () => {
     const node = oneConversation();
     const names = Array.from({ length: 250 }, (_, i) => `user${1000 + i}`);
     names.forEach(name => node.contacts.add(name));
@@ -47,8 +46,9 @@ describe("contacts", () => {
     assert.deepEqual(store.contacts.names, names);
     assert.equal(store.presenceOf("user1200").status, "online");
     assert.deepEqual(
-      node.heard.filter(({ op }) => op === "contact.list")
-        .map(({ after }) => after), [undefined, "user1099", "user1199"]);
+      node.heard.filter(({ op }) => op === "contact.list").map(({ after }) => after),
+      [undefined, "user1099", "user1199"],
+    );
   });
 
   it("can be added, in alphabetical order, and removed", async () => {
@@ -70,9 +70,8 @@ describe("contacts", () => {
     node.contacts.add("clara");
     const { store } = await storeOf(node);
     let release;
-    node.intercept = ({ op, rid }, socket) => op === "contact.list"
-      && (release = () => socket.say(
-        { re: rid, ok: { contacts: [{ user: "clara" }] } }), true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "contact.list" && ((release = () => socket.say({ re: rid, ok: { contacts: [{ user: "clara" }] } })), true);
     const loaded = store.contacts.load();
     const added = store.contacts.add("ben");
     await settled();
@@ -88,10 +87,9 @@ describe("contacts", () => {
   it("stay the same if the node refuses a change", async () => {
     const node = oneConversation();
     const { store } = await storeOf(node);
-    node.intercept = ({ op, rid }, socket) => op === "contact.add"
-      && (socket.say({ re: rid, err: { code: "user_not_found" } }), true);
-    await assert.rejects(store.contacts.add("nobody"),
-                         { code: "user_not_found" });
+    node.intercept = ({ op, rid }, socket) =>
+      op === "contact.add" && (socket.say({ re: rid, err: { code: "user_not_found" } }), true);
+    await assert.rejects(store.contacts.add("nobody"), { code: "user_not_found" });
     assert.deepEqual(store.contacts.names, []);
   });
 
@@ -107,18 +105,24 @@ describe("the watch of a group", () => {
   const group = conv => ({ conv, kind: "group" });
 
   async function watchAt(node) {
-    const { store: { client }, timers } = await storeOf(node);
+    const {
+      store: { client },
+      timers,
+    } = await storeOf(node);
     const started = [];
-    return { timers, started, watch: new GroupWatch(
-      client, { timers, onStarted: conv => started.push(conv) }) };
+    return { timers, started, watch: new GroupWatch(client, { timers, onStarted: conv => started.push(conv) }) };
   }
 
   it("follows the open conversation", async () => {
     const node = oneConversation();
     const { watch, started } = await watchAt(node);
-    for (const [one, watched] of [[group("a"), ["a"]], [group("a"), ["a"]],
-                                  [group("b"), ["b"]], [{ conv: "d", peer: "ben" }, ["ben"]],
-                                  [{ conv: "e", peer: "cleo", last: {} }, []]]) {
+    for (const [one, watched] of [
+      [group("a"), ["a"]],
+      [group("a"), ["a"]],
+      [group("b"), ["b"]],
+      [{ conv: "d", peer: "ben" }, ["ben"]],
+      [{ conv: "e", peer: "cleo", last: {} }, []],
+    ]) {
       watch.follow(one);
       await settled();
       assert.deepEqual([...node.watched], watched);
@@ -129,8 +133,17 @@ describe("the watch of a group", () => {
   it("starts again after a refusal, a reconnect and a resync", async () => {
     const node = oneConversation();
     const { watch, started, timers } = await watchAt(node);
-    node.intercept = ({ rid }, socket) => (socket.say({ re: rid, err: {
-      code: "rate_limited", retry: true, retry_after_ms: 3000 } }), true);
+    node.intercept = ({ rid }, socket) => (
+      socket.say({
+        re: rid,
+        err: {
+          code: "rate_limited",
+          retry: true,
+          retry_after_ms: 3000,
+        },
+      }),
+      true
+    );
     watch.follow(group("a"));
     await settled();
     node.intercept = () => false;
@@ -179,8 +192,9 @@ it("a change from another device survives the answer to an older one", async () 
   const node = oneConversation();
   const { store } = await storeOf(node);
   node.intercept = ({ op, rid }, socket) => {
-    socket.say(op === "block.add" ? { ev: "block", user: "ben", on: false }
-      : { ev: "profile", user: "anna", name: "New" });
+    socket.say(
+      op === "block.add" ? { ev: "block", user: "ben", on: false } : { ev: "profile", user: "anna", name: "New" },
+    );
     socket.say({ re: rid, ok: { user: "anna", name: "Old" } });
     return true;
   };

@@ -11,16 +11,14 @@ import { FakeNode } from "../support/fake_node.mjs";
 function manyConversations() {
   const node = new FakeNode();
   node.addConversation("old", 1, { read: 1 });
-  for (let i = 0; i < 120; ++i)
-    node.addConversation(`c${100 + i}`, 2, { read: 2 });
+  for (let i = 0; i < 120; ++i) node.addConversation(`c${100 + i}`, 2, { read: 2 });
   return node;
 }
 
 /** Answers the next such command with `reply(command)`. */
 function answerOnce(node, op, reply) {
   node.intercept = (command, socket) => {
-    if (command.op !== op)
-      return false;
+    if (command.op !== op) return false;
     node.intercept = () => false;
     socket.say({ re: command.rid, ...reply(command) });
     return true;
@@ -51,8 +49,11 @@ it("brings every missed message, in pages, also of unlisted conversations", asyn
   convs.forEach(conv => node.append(conv, "ben", conv));
   await reconnect(node, timers);
   assert.deepEqual(shown, convs);
-  assert.deepEqual([node.count("conv.list"), node.count("msg.history")], [1, 1],
-                   "the only history request is the rollback check");
+  assert.deepEqual(
+    [node.count("conv.list"), node.count("msg.history")],
+    [1, 1],
+    "the only history request is the rollback check",
+  );
 });
 
 it("brings all messages since the user joined, offline or online", async () => {
@@ -89,7 +90,10 @@ it("moves the cursor once after changes in five conversations", async () => {
     since[`c${i}`] = 3;
     await timers.advance(3 * LONG_MS);
   }
-  assert.deepEqual(node.heard.filter(({ op }) => op === "sync").map(sync => sync.since), [since]);
+  assert.deepEqual(
+    node.heard.filter(({ op }) => op === "sync").map(sync => sync.since),
+    [since],
+  );
 });
 
 it("a level that overtakes an older row holds in the end", async () => {

@@ -3,8 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { connected, LONG_MS, oneConversation, oneGroup, reconnect }
-  from "../support/client.mjs";
+import { connected, LONG_MS, oneConversation, oneGroup, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 const linesOf = client => client.conversations.get("c").log.lines;
@@ -12,8 +11,7 @@ const linesOf = client => client.conversations.get("c").log.lines;
 describe("pages", () => {
   it("count messages, however many edits follow them", async () => {
     const { node, group } = oneGroup(3);
-    for (let i = 1; i <= 300; ++i)
-      group.edit("ben", 3, `edit ${i}`);
+    for (let i = 1; i <= 300; ++i) group.edit("ben", 3, `edit ${i}`);
     const { client } = await connected(node);
     assert.equal(await client.loadOlder("c"), 3);
     assert.equal(linesOf(client)[2].body.text, "edit 300");
@@ -31,7 +29,10 @@ describe("pages", () => {
     group.pin("ben", 2);
     group.say("ben", "new");
     await reconnect(node, timers);
-    assert.deepEqual(heard.map(({ seq }) => seq), [1, 2]);
+    assert.deepEqual(
+      heard.map(({ seq }) => seq),
+      [1, 2],
+    );
     assert.deepEqual(shown, ["new"], "older messages are not new");
     assert.equal(linesOf(client)[0].body.text, "second");
     assert.equal(linesOf(client)[1].pinned, true);
@@ -48,8 +49,7 @@ describe("pages", () => {
     assert.equal(linesOf(client)[0].body.text, "edited");
   });
 
-  it("correct the unread count if a message that is not loaded was deleted",
-     async () => {
+  it("correct the unread count if a message that is not loaded was deleted", async () => {
     const { node, group } = oneGroup(5);
     const { client, timers } = await connected(node);
     group.erase("ben", 2);
@@ -95,8 +95,7 @@ describe("entries before first_seq", () => {
 });
 
 describe("changes of messages", () => {
-  it("apply to their message, and fill their place in the log",
-     async () => {
+  it("apply to their message, and fill their place in the log", async () => {
     const node = oneConversation();
     const group = node.conversations.get("c");
     const { client, timers } = await connected(node);
@@ -133,8 +132,7 @@ describe("changes of messages", () => {
     const { client } = await connected(node);
     let answer = null;
     node.intercept = ({ op, rid }, socket) => {
-      if (op !== "msg.history")
-        return false;
+      if (op !== "msg.history") return false;
       const ok = group.pageBefore(4, 50);
       answer = () => socket.say({ re: rid, ok });
       return true;
@@ -151,8 +149,7 @@ describe("changes of messages", () => {
     const node = oneConversation(1);
     const group = node.conversations.get("c");
     const { client } = await connected(node);
-    const edits = [group.edit("ben", 1, "second"),
-                   group.edit("ben", 1, "third")];
+    const edits = [group.edit("ben", 1, "second"), group.edit("ben", 1, "third")];
     await client.loadOlder("c");
     for (const edit of edits) {
       node.tellEntry(edit);
@@ -164,8 +161,7 @@ describe("changes of messages", () => {
     const node = oneConversation(1);
     const group = node.conversations.get("c");
     const { client } = await connected(node);
-    const changes = [group.edit("ben", 1, "second"),
-                     group.react("ben", 1, "👍"), group.erase("ben", 1)];
+    const changes = [group.edit("ben", 1, "second"), group.react("ben", 1, "👍"), group.erase("ben", 1)];
     await client.loadOlder("c");
     for (const change of changes) {
       node.tellEntry(change);
@@ -174,8 +170,7 @@ describe("changes of messages", () => {
     }
   });
 
-  it("update the list, even if the conversation is not loaded",
-     async () => {
+  it("update the list, even if the conversation is not loaded", async () => {
     const node = oneConversation(5);
     const { client } = await connected(node);
     node.tellEntry(node.conversations.get("c").edit("ben", 5, "other words"));
@@ -189,11 +184,9 @@ describe("changes of messages", () => {
     await client.loadOlder("c");
     node.tellEntry(group.react("ben", 1, "__proto__"));
     node.tellEntry(group.react("ben", 1, "constructor"));
-    assert.deepEqual(Object.keys(linesOf(client)[0].reactions),
-                     ["__proto__", "constructor"]);
+    assert.deepEqual(Object.keys(linesOf(client)[0].reactions), ["__proto__", "constructor"]);
     node.tellEntry(group.react("ben", 1, "__proto__", false));
-    assert.deepEqual(Object.keys(linesOf(client)[0].reactions),
-                     ["constructor"]);
+    assert.deepEqual(Object.keys(linesOf(client)[0].reactions), ["constructor"]);
   });
 });
 
@@ -210,8 +203,7 @@ describe("a change that the user makes", () => {
     await client.react("c", 1, "🎉", false);
     await client.deleteMessage("c", 1);
     await settled();
-    assert.deepEqual([linesOf(client)[0].body, linesOf(client)[0].reactions],
-                     [undefined, undefined]);
+    assert.deepEqual([linesOf(client)[0].body, linesOf(client)[0].reactions], [undefined, undefined]);
   });
 
   it("is fetched if its event never arrives", async () => {
@@ -219,11 +211,9 @@ describe("a change that the user makes", () => {
     const { client, timers } = await connected(node);
     await client.loadOlder("c");
     node.intercept = ({ op, rid, conv, seq, body }, socket) => {
-      if (op !== "msg.edit")
-        return false;
+      if (op !== "msg.edit") return false;
       const made = group.edit("anna", seq, body.text);
-      socket.say({ re: rid, ok: { conv, changed: true, seq: made.seq,
-                                  id: made.id, ts: made.ts } });
+      socket.say({ re: rid, ok: { conv, changed: true, seq: made.seq, id: made.id, ts: made.ts } });
       return true;
     };
     await client.edit("c", 1, { text: "silently" });
@@ -247,10 +237,10 @@ describe("a change that the user makes", () => {
     const { node } = oneGroup(1);
     const { client, timers } = await connected(node);
     let refusals = 1;
-    node.intercept = ({ op, rid }, socket) => op === "msg.react"
-      && refusals-- > 0
-      && (socket.say({ re: rid, err: { code: "rate_limited", retry: true,
-                                       retry_after_ms: 5000 } }), true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "msg.react" &&
+      refusals-- > 0 &&
+      (socket.say({ re: rid, err: { code: "rate_limited", retry: true, retry_after_ms: 5000 } }), true);
     const done = client.react("c", 1, "👍");
     await timers.advance(4900);
     assert.equal(node.count("msg.react"), 1);
@@ -261,8 +251,7 @@ describe("a change that the user makes", () => {
   it("is refused by the client if it is too large for a frame", async () => {
     const { node } = oneGroup(1);
     const { client } = await connected(node);
-    await assert.rejects(client.edit("c", 1, { text: "ä".repeat(31_000) }),
-                         { code: "too_large" });
+    await assert.rejects(client.edit("c", 1, { text: "ä".repeat(31_000) }), { code: "too_large" });
     assert.equal(node.count("msg.edit"), 0);
     assert.equal(client.state, "online");
   });
@@ -270,15 +259,12 @@ describe("a change that the user makes", () => {
   it("fails if the node refuses it, and later if the node cannot be reached", async () => {
     const { node } = oneGroup(1);
     const { client, timers } = await connected(node);
-    node.intercept = ({ op, rid }, socket) => op === "msg.edit"
-      && (socket.say({ re: rid, err: { code: "forbidden", text: "No." } }),
-          true);
-    await assert.rejects(client.edit("c", 1, { text: "x" }),
-                         { code: "forbidden" });
+    node.intercept = ({ op, rid }, socket) =>
+      op === "msg.edit" && (socket.say({ re: rid, err: { code: "forbidden", text: "No." } }), true);
+    await assert.rejects(client.edit("c", 1, { text: "x" }), { code: "forbidden" });
     node.reachable = false;
     node.drop();
-    const failed = assert.rejects(client.edit("c", 1, { text: "x" }),
-                                  { code: "disconnected" });
+    const failed = assert.rejects(client.edit("c", 1, { text: "x" }), { code: "disconnected" });
     await timers.advance(LONG_MS);
     await failed;
   });

@@ -6,8 +6,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile }
-  from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -33,8 +32,7 @@ async function install() {
   const [, example] = /```js\n(\/\/ bot\.mjs\n.*?)```/s.exec(page);
   await writeFile(join(folder, "bot.mjs"), example);
   await mkdir(join(folder, "node_modules"));
-  await symlink(here("../../../clients/javascript"),
-                join(folder, "node_modules/caucus-chat"));
+  await symlink(here("../../../clients/javascript"), join(folder, "node_modules/caucus-chat"));
   await symlink(here("../node_modules/ws"), join(folder, "node_modules/ws"));
   return folder;
 }
@@ -45,9 +43,10 @@ class Bot {
 
   constructor(folder, base) {
     this.#process = spawn(process.execPath, ["bot.mjs"], {
-      cwd: folder, stdio: ["ignore", "pipe", "inherit"],
-      env: { ...process.env, BOT_URL: base, BOT_USER: "bot",
-             BOT_PASSWORD: PASSWORD } });
+      cwd: folder,
+      stdio: ["ignore", "pipe", "inherit"],
+      env: { ...process.env, BOT_URL: base, BOT_USER: "bot", BOT_PASSWORD: PASSWORD },
+    });
     this.#lines = createInterface(this.#process.stdout)[Symbol.asyncIterator]();
   }
 
@@ -87,13 +86,11 @@ describe("the bot of clients/javascript/README.md", {
 
   it("answers, even after a kill of the node and a revoked token", async () => {
     const base = node.url.slice(0, -1);
-    for (const user of ["anna", "bot"])
-      await register(base, { user, password: PASSWORD });
+    for (const user of ["anna", "bot"]) await register(base, { user, password: PASSWORD });
     bot = new Bot(folder, base);
     await bot.says("up to date");
     const { token } = await login(base, { user: "anna", password: PASSWORD });
-    const anna = new CaucusClient({ url: `${base.replace("http", "ws")}/ws`,
-                                    token, WebSocket });
+    const anna = new CaucusClient({ url: `${base.replace("http", "ws")}/ws`, token, WebSocket });
     const heard = [];
     let onMessage;
     anna.on("messages", ({ messages }) => {
@@ -107,7 +104,9 @@ describe("the bot of clients/javascript/README.md", {
     const answers = async count => {
       await anna.send(conv, { text: "ping" });
       while (heard.length < count)
-        await new Promise(resolve => { onMessage = resolve; });
+        await new Promise(resolve => {
+          onMessage = resolve;
+        });
     };
     await answers(1);
     await node.kill();
@@ -120,7 +119,8 @@ describe("the bot of clients/javascript/README.md", {
     await answers(3);
     assert.deepEqual(
       heard.map(({ body, mentions }) => [body.text, mentions]),
-      Array(3).fill(["@anna pong", ["anna"]]));
+      Array(3).fill(["@anna pong", ["anna"]]),
+    );
     anna.close();
     assert.equal(await bot.end(), 0);
   });

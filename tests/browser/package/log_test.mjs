@@ -8,16 +8,14 @@ import { backoffMs, verdictOf } from "../../../clients/javascript/client/backoff
 import { MessageLog } from "../../../clients/javascript/client/message_log.js";
 
 const seqs = messages => messages.map(({ seq }) => seq);
-const range = (from, to) =>
-  Array.from({ length: to - from + 1 }, (_, i) => ({ seq: from + i }));
-const page = (from, to) =>
-  ({ messages: range(from, to), from_seq: from, to_seq: to });
+const range = (from, to) => Array.from({ length: to - from + 1 }, (_, i) => ({ seq: from + i }));
+const page = (from, to) => ({ messages: range(from, to), from_seq: from, to_seq: to });
 
 /** A small random generator with a seed, so that a failure can be repeated. */
 function chance(seed) {
   let state = seed;
   return () => {
-    state = Math.imul(state ^ (state >>> 15), 0x2c1b3c6d) + 0x9e3779b9 | 0;
+    state = (Math.imul(state ^ (state >>> 15), 0x2c1b3c6d) + 0x9e3779b9) | 0;
     return (state >>> 0) / 2 ** 32;
   };
 }
@@ -75,8 +73,7 @@ describe("a message log", () => {
 
   it("ignores messages without a valid seq", () => {
     const log = new MessageLog(0);
-    for (const seq of [undefined, null, "1", 1.5, NaN, -1, 0])
-      assert.deepEqual(log.offer({ seq }), []);
+    for (const seq of [undefined, null, "1", 1.5, NaN, -1, 0]) assert.deepEqual(log.offer({ seq }), []);
   });
 });
 

@@ -6,8 +6,7 @@ import { it } from "node:test";
 import { connected, LONG_MS, oneConversation, oneGroup } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
-const marksAt = node => node.heard.filter(({ op }) => op.startsWith("mark."))
-  .map(({ op, seq }) => `${op} ${seq}`);
+const marksAt = node => node.heard.filter(({ op }) => op.startsWith("mark.")).map(({ op, seq }) => `${op} ${seq}`);
 
 it("the first read mark leaves at once, and those of the next second as one", async () => {
   const node = oneConversation(3);
@@ -21,8 +20,7 @@ it("the first read mark leaves at once, and those of the next second as one", as
 
 it("a large group gets no delivered mark", async () => {
   const { node, group } = oneGroup(1);
-  for (let i = 0; i < 99; ++i)
-    group.people.set(`user${i}`, "member");
+  for (let i = 0; i < 99; ++i) group.people.set(`user${i}`, "member");
   const { timers } = await connected(node);
   node.tellEntry(node.append("c", "ben", "two"));
   await timers.advance(LONG_MS);
@@ -37,6 +35,8 @@ it("a gathered mark leaves before `markUnread`, and before the client closes", a
   client.markRead("c", 3);
   client.close();
   await settled();
-  assert.deepEqual(marksAt(node).filter(mark => !mark.includes("delivered")),
-                   ["mark.read 1", "mark.read 2", "mark.unread 1", "mark.read 3"]);
+  assert.deepEqual(
+    marksAt(node).filter(mark => !mark.includes("delivered")),
+    ["mark.read 1", "mark.read 2", "mark.unread 1", "mark.read 3"],
+  );
 });

@@ -8,10 +8,12 @@ import { CaucusServer } from "../../../clients/javascript/server.js";
 import { FakeTimers } from "../support/fake_timers.mjs";
 
 const works = async () => Response.json({ ok: {} });
-const isDead = async () => { throw new TypeError("fetch failed"); };
+const isDead = async () => {
+  throw new TypeError("fetch failed");
+};
 const refuses = (status, code) => async () => Response.json({ code }, { status });
-const hangs = (path, { signal }) => new Promise((resolve, reject) =>
-  signal.addEventListener("abort", () => reject(signal.reason)));
+const hangs = (path, { signal }) =>
+  new Promise((resolve, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
 const isReadyBut = node => (path, options) => (path === "/readyz" ? works : node)(path, options);
 
 /** `asked` has the index of the node for each request that is no probe. */
@@ -21,12 +23,10 @@ function clusterOf(...nodes) {
   const asked = [];
   const fetch = (address, options) => {
     const { origin, pathname } = new URL(address);
-    if (pathname !== "/readyz")
-      asked.push(url.indexOf(origin));
+    if (pathname !== "/readyz") asked.push(url.indexOf(origin));
     return nodes[url.indexOf(origin)](pathname, options);
   };
-  return { url, fetch, timers, asked, nodes,
-           server: new CaucusServer({ url, key: "ck_1", fetch, timers }) };
+  return { url, fetch, timers, asked, nodes, server: new CaucusServer({ url, key: "ck_1", fetch, timers }) };
 }
 
 describe("a client with several addresses", () => {

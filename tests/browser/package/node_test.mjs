@@ -31,11 +31,13 @@ function when(client, name, wanted = () => true) {
 /** Returns a client that is registered, logged in and up to date. */
 async function arrive(user) {
   const base = node.url.slice(0, -1);
-  assert.deepEqual(await register(base, { user, password: PASSWORD }),
-                   { user });
+  assert.deepEqual(await register(base, { user, password: PASSWORD }), { user });
   const { token } = await login(base, { user, password: PASSWORD });
   const client = new CaucusClient({
-    url: `${base.replace("http", "ws")}/ws`, token, WebSocket });
+    url: `${base.replace("http", "ws")}/ws`,
+    token,
+    WebSocket,
+  });
   const ready = when(client, "ready");
   client.connect();
   await ready;
@@ -46,24 +48,24 @@ describe("the library in Node.js", {
   skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
   timeout: LIMIT_MS,
 }, () => {
-  before(async () => { node = await Caucusd.start(CAUCUSD); });
+  before(async () => {
+    node = await Caucusd.start(CAUCUSD);
+  });
   after(() => node?.stop());
 
   it("reports a wrong password with its error code", async () => {
     await register(node.url.slice(0, -1), { user: "eve", password: PASSWORD });
-    await assert.rejects(
-      login(node.url.slice(0, -1), { user: "eve", password: "wrong one" }),
-      { code: "bad_credentials" });
+    await assert.rejects(login(node.url.slice(0, -1), { user: "eve", password: "wrong one" }), {
+      code: "bad_credentials",
+    });
   });
 
   it("has every command, and an entry for each change", async () => {
     const anna = await arrive("anna");
     const ben = await arrive("ben");
     const heard = [];
-    ben.on("entries", ({ entries }) =>
-      heard.push(...entries.map(({ ev, seq }) => [seq, ev])));
-    const { conv } = await anna.create({ kind: "group", members: ["ben"],
-                                         title: "Ops" });
+    ben.on("entries", ({ entries }) => heard.push(...entries.map(({ ev, seq }) => [seq, ev])));
+    const { conv } = await anna.create({ kind: "group", members: ["ben"], title: "Ops" });
     const { seq } = await anna.send(conv, { text: "hello" });
     await anna.edit(conv, seq, { text: "hallo" });
     await ben.react(conv, seq, "👍");
@@ -78,29 +80,35 @@ describe("the library in Node.js", {
     assert.equal(clara.conversations.has(conv), false);
     assert.equal((await anna.members(conv)).members.length, 2);
     assert.equal((await anna.conversation(conv)).members, 2);
-    const last = when(ben, "entries", ({ entries }) =>
-      entries.some(({ ev }) => ev === "message.deleted"));
+    const last = when(ben, "entries", ({ entries }) => entries.some(({ ev }) => ev === "message.deleted"));
     await ben.deleteMessage(conv, seq);
     await last;
-    assert.deepEqual(heard, [
-      "message", "message.edited", "message.reaction", "conv.updated",
-      "conv.updated", "conv.member_added", "conv.member_removed",
-      "conv.member_added", "conv.member_removed", "message.deleted",
-    ].map((ev, i) => [i + 1, ev]));
+    assert.deepEqual(
+      heard,
+      [
+        "message",
+        "message.edited",
+        "message.reaction",
+        "conv.updated",
+        "conv.updated",
+        "conv.member_added",
+        "conv.member_removed",
+        "conv.member_added",
+        "conv.member_removed",
+        "message.deleted",
+      ].map((ev, i) => [i + 1, ev]),
+    );
     const { messages } = await ben.history(conv, { limit: 1, after: 0 });
     assert.equal(messages[0].body, undefined);
-    assert.equal((await anna.react(conv, seq, "👍").catch(e => e)).code,
-                 "message_not_found");
+    assert.equal((await anna.react(conv, seq, "👍").catch(e => e)).code, "message_not_found");
     [anna, ben, clara].forEach(client => client.close());
   });
 
-  it("loses no message and gets none twice while the node is killed",
-     { timeout: LIMIT_MS }, async () => {
+  it("loses no message and gets none twice while the node is killed", { timeout: LIMIT_MS }, async () => {
     const [dora, emil] = [await arrive("dora"), await arrive("emil")];
     const { conv } = await dora.create({ kind: "direct", members: ["emil"] });
     const texts = [];
-    emil.on("messages", ({ messages }) =>
-      texts.push(...messages.map(({ body }) => body.text)));
+    emil.on("messages", ({ messages }) => texts.push(...messages.map(({ body }) => body.text)));
     const all = Array.from({ length: 60 }, (_, i) => `message ${i}`);
     const acks = all.map(text => dora.send(conv, { text }));
     for (const index of [10, 35]) {
@@ -109,9 +117,11 @@ describe("the library in Node.js", {
       await node.start();
     }
     const seqs = (await Promise.all(acks)).map(({ seq }) => seq);
-    assert.deepEqual(seqs, all.map((_, i) => i + 1));
-    if (texts.length < all.length)
-      await when(emil, "messages", () => texts.length >= all.length);
+    assert.deepEqual(
+      seqs,
+      all.map((_, i) => i + 1),
+    );
+    if (texts.length < all.length) await when(emil, "messages", () => texts.length >= all.length);
     assert.deepEqual(texts, all);
     dora.close();
     emil.close();

@@ -3,13 +3,11 @@
 
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync }
-  from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
-
 
 const PACKAGE = fileURLToPath(new URL("../../../clients/javascript/", import.meta.url));
 const TSC = fileURLToPath(new URL("../node_modules/typescript/bin/tsc", import.meta.url));
@@ -42,38 +40,75 @@ export { ack, CaucusError, login, verifyWebhook };
 
 describe("the package caucus-chat", () => {
   const project = mkdtempSync(join(tmpdir(), "caucus-package-"));
-  const npm = (...args) => execFileSync("npm", args, {
-    cwd: project, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"],
-    env: { ...process.env, npm_config_cache: join(project, "cache") } });
+  const npm = (...args) =>
+    execFileSync("npm", args, {
+      cwd: project,
+      encoding: "utf8",
+      stdio: ["ignore", "pipe", "inherit"],
+      env: { ...process.env, npm_config_cache: join(project, "cache") },
+    });
 
   before(() => {
     const [{ filename }] = JSON.parse(npm("pack", PACKAGE, "--json", "--silent"));
     writeFileSync(join(project, "package.json"), '{"type":"module"}');
-    npm("install", `./${filename}`, "--offline", "--no-audit", "--no-fund",
-        "--silent");
+    npm("install", `./${filename}`, "--offline", "--no-audit", "--no-fund", "--silent");
   });
 
   after(() => rmSync(project, { recursive: true }));
 
   it("installs, and imports in node", () => {
-    const names = execFileSync(process.execPath, ["--input-type=module", "-e", `
+    const names = execFileSync(
+      process.execPath,
+      [
+        "--input-type=module",
+        "-e",
+        `
       const modules = [await import("caucus-chat"), await import("caucus-chat/server"),
                        await import("caucus-chat/store"), await import("caucus-chat/element")];
-      console.log(modules.flatMap(Object.keys).join(" "));`],
-      { cwd: project, encoding: "utf8" }).trim().split(" ");
-    for (const name of ["CaucusClient", "CaucusError", "CaucusServer", "login",
-                        "CaucusStore", "CaucusChatElement", "verifyWebhook"])
+      console.log(modules.flatMap(Object.keys).join(" "));`,
+      ],
+      { cwd: project, encoding: "utf8" },
+    )
+      .trim()
+      .split(" ");
+    for (const name of [
+      "CaucusClient",
+      "CaucusError",
+      "CaucusServer",
+      "login",
+      "CaucusStore",
+      "CaucusChatElement",
+      "verifyWebhook",
+    ])
       assert.ok(names.includes(name), name);
   });
 
-  for (const [module, resolution] of [["esnext", "bundler"], ["nodenext", "nodenext"]])
+  for (const [module, resolution] of [
+    ["esnext", "bundler"],
+    ["nodenext", "nodenext"],
+  ])
     it(`has types for a program with the module resolution "${resolution}"`, () => {
       mkdirSync(join(project, "src"), { recursive: true });
       writeFileSync(join(project, "src/program.ts"), PROGRAM);
-      const { status, stdout } = spawnSync(process.execPath, [TSC, "--strict",
-        "--noEmit", "--target", "es2022", "--lib", "es2023,dom,dom.iterable",
-        "--skipDefaultLibCheck", "--module", module, "--moduleResolution",
-        resolution, "src/program.ts"], { cwd: project, encoding: "utf8" });
+      const { status, stdout } = spawnSync(
+        process.execPath,
+        [
+          TSC,
+          "--strict",
+          "--noEmit",
+          "--target",
+          "es2022",
+          "--lib",
+          "es2023,dom,dom.iterable",
+          "--skipDefaultLibCheck",
+          "--module",
+          module,
+          "--moduleResolution",
+          resolution,
+          "src/program.ts",
+        ],
+        { cwd: project, encoding: "utf8" },
+      );
       assert.equal(status, 0, stdout);
     });
 });

@@ -16,8 +16,7 @@ async function holes() {
   convs.forEach(conv => node.addConversation(conv, 0));
   const { client, timers, shown } = await connected(node);
   const held = [];
-  node.intercept = (command, socket) => command.op === "msg.history"
-    && held.push({ command, socket });
+  node.intercept = (command, socket) => command.op === "msg.history" && held.push({ command, socket });
   convs.forEach(conv => node.append(conv, "ben", `of ${conv}`));
   node.tell({ ev: "heads", heads: Object.fromEntries(convs.map(c => [c, 1])) });
   await timers.advance(1);
@@ -29,17 +28,26 @@ it("page requests wait for their turn, and all pages arrive", async () => {
   assert.equal(held.length, IN_FLIGHT_MAX);
   while (held.length > 0) {
     assert(held.length <= IN_FLIGHT_MAX);
-    const { command: { rid, conv }, socket } = held.shift();
+    const {
+      command: { rid, conv },
+      socket,
+    } = held.shift();
     const { log } = node.conversations.get(conv);
     socket.say({ re: rid, ok: { conv, messages: log, more: false } });
     await timers.advance(1);
   }
-  assert.deepEqual(shown.sort(), convs.map(conv => `of ${conv}`));
+  assert.deepEqual(
+    shown.sort(),
+    convs.map(conv => `of ${conv}`),
+  );
 });
 
 it("a refused page request makes room for the next one", async () => {
   const { timers, held } = await holes();
-  const { command: { rid }, socket } = held[0];
+  const {
+    command: { rid },
+    socket,
+  } = held[0];
   socket.say({ re: rid, err: { code: "unavailable", text: "", retry: true } });
   await timers.advance(1);
   assert.equal(held.length, IN_FLIGHT_MAX + 1);
@@ -51,5 +59,8 @@ it("waiting page requests end with the connection", async () => {
   await reconnect(node, timers);
   await timers.advance(LONG_MS);
   assert.equal(client.state, "online");
-  assert.deepEqual(shown.sort(), convs.map(conv => `of ${conv}`));
+  assert.deepEqual(
+    shown.sort(),
+    convs.map(conv => `of ${conv}`),
+  );
 });

@@ -5,8 +5,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { Conversation } from "../../../clients/javascript/client/conversation.js";
-import { connected, LONG_MS, oneConversation, oneGroup }
-  from "../support/client.mjs";
+import { connected, LONG_MS, oneConversation, oneGroup } from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
@@ -19,11 +18,11 @@ describe("a change to a group", () => {
     node.tellEntry(group.update("ben", { title: "Lunch", open: true }));
     node.tellEntry(group.giveRole("ben", ["anna"], "admin"));
     node.tellEntry(group.remove("anna", ["dora"]));
-    assert.deepEqual([one.members, one.title, one.open, one.role],
-                     [3, "Lunch", true, "admin"]);
-    assert.deepEqual(one.log.lines.map(({ ev }) => ev),
-                     ["conv.member_added", "conv.updated", "conv.updated",
-                      "conv.member_removed"]);
+    assert.deepEqual([one.members, one.title, one.open, one.role], [3, "Lunch", true, "admin"]);
+    assert.deepEqual(
+      one.log.lines.map(({ ev }) => ev),
+      ["conv.member_added", "conv.updated", "conv.updated", "conv.member_removed"],
+    );
     assert.equal(one.unread, 1);
   });
 
@@ -41,9 +40,11 @@ describe("a change to a group", () => {
     const { node, group } = oneGroup();
     const { client, timers } = await connected(node);
     const old = group.rowFor("anna");
-    node.intercept = ({ op, rid }, socket) => op === "sync"
-      && (node.tellEntry(group.update("ben", { title: "New" })),
-          socket.say({ re: rid, ok: { conversations: [old] } }), true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "sync" &&
+      (node.tellEntry(group.update("ben", { title: "New" })),
+      socket.say({ re: rid, ok: { conversations: [old] } }),
+      true);
     node.tell({ ev: "resync", within_ms: 0 });
     await timers.advance(1);
     assert.equal(node.count("sync"), 1);
@@ -55,10 +56,10 @@ describe("a change to a group", () => {
     const { client, timers } = await connected(node);
     node.addConversation("c", 0, { kind: "group", title: "Late" });
     let refusals = 2;
-    node.intercept = ({ op, rid }, socket) => op === "conv.info"
-      && refusals-- > 0
-      && (socket.say({ re: rid, err: { code: "unavailable", retry: true } }),
-          true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "conv.info" &&
+      refusals-- > 0 &&
+      (socket.say({ re: rid, err: { code: "unavailable", retry: true } }), true);
     const added = { ev: "conv.added", conv: "c", kind: "group" };
     node.tell(added);
     await timers.advance(LONG_MS);
@@ -86,11 +87,11 @@ describe("a change to a group", () => {
   });
 
   it("removes the group for a user who is removed or leaves", async () => {
-    for (const end of [({ node, group }) =>
-                         node.tellEntry(group.remove("ben", ["anna"])),
-                       ({ client }) => client.leave("c"),
-                       ({ node }) =>
-                         node.tell({ ev: "conv.removed", conv: "c" })]) {
+    for (const end of [
+      ({ node, group }) => node.tellEntry(group.remove("ben", ["anna"])),
+      ({ client }) => client.leave("c"),
+      ({ node }) => node.tell({ ev: "conv.removed", conv: "c" }),
+    ]) {
       const { node, group } = oneGroup();
       const { client } = await connected(node);
       const removed = [];
@@ -102,8 +103,7 @@ describe("a change to a group", () => {
     }
   });
 
-  it("does not remove the group again when an old removal is loaded",
-     async () => {
+  it("does not remove the group again when an old removal is loaded", async () => {
     const { node, group } = oneGroup();
     const { client, timers } = await connected(node);
     group.remove("ben", ["anna"]);
@@ -117,8 +117,8 @@ describe("a change to a group", () => {
     const { node } = oneGroup();
     const { client, timers } = await connected(node);
     node.intercept = ({ op, rid }, socket) =>
-      ["msg.history", "conv.info"].includes(op)
-      && (socket.say({ re: rid, err: { code: "not_member", text: "" } }), true);
+      ["msg.history", "conv.info"].includes(op) &&
+      (socket.say({ re: rid, err: { code: "not_member", text: "" } }), true);
     node.tell({ ev: "heads", heads: { c: 3 } });
     await timers.advance(LONG_MS);
     assert.equal(node.count("msg.history"), 1);
@@ -138,8 +138,8 @@ describe("a change to a group", () => {
   it("removes a conversation in which the user is not a member", async () => {
     const node = new FakeNode();
     const { client, timers } = await connected(node);
-    node.intercept = ({ op, rid }, socket) => op === "conv.info"
-      && (socket.say({ re: rid, err: { code: "not_member", text: "" } }), true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "conv.info" && (socket.say({ re: rid, err: { code: "not_member", text: "" } }), true);
     node.tell({ ev: "heads", heads: { c: 4 } });
     await timers.advance(LONG_MS);
     assert.equal(client.conversations.size, 0);

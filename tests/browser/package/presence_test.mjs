@@ -10,8 +10,10 @@ describe("the presence on the screen", () => {
   function makeScene() {
     const calls = [];
     const timers = new FakeTimers();
-    const client = { state: "online", presence: (users, { unless }) =>
-      new Promise((resolve, reject) => calls.push({ users, unless, resolve, reject })) };
+    const client = {
+      state: "online",
+      presence: (users, { unless }) => new Promise((resolve, reject) => calls.push({ users, unless, resolve, reject })),
+    };
     return { calls, timers, presence: new Presence(client, { timers, onChange() {} }) };
   }
 
@@ -22,8 +24,7 @@ describe("the presence on the screen", () => {
     presence.takeEvent({ user: "bob", status: "busy" });
     calls[0].resolve({ presence: calls[0].users.map(user => ({ user, status: "online" })) });
     await settled();
-    assert.deepEqual([calls.length, presence.get("ann").status, presence.get("bob").status],
-                     [1, "online", "busy"]);
+    assert.deepEqual([calls.length, presence.get("ann").status, presence.get("bob").status], [1, "online", "busy"]);
   });
 
   it("is only confirmed after a reconnect, until `last_seen` is shown", async () => {
@@ -35,12 +36,19 @@ describe("the presence on the screen", () => {
       await settled();
       calls.at(-1).resolve({ presence: [] });
     }
-    assert.deepEqual(calls.map(({ unless }) => unless), ["offline", undefined]);
+    assert.deepEqual(
+      calls.map(({ unless }) => unless),
+      ["offline", undefined],
+    );
   });
 
   it("is asked for again after the pause that a refusal names", async () => {
     const { calls, presence, timers } = makeScene();
-    for (const [waitMs, count] of [[0, 1], [4999, 1], [1, 2]]) {
+    for (const [waitMs, count] of [
+      [0, 1],
+      [4999, 1],
+      [1, 2],
+    ]) {
       await timers.advance(waitMs);
       presence.want("ann");
       await settled();

@@ -18,11 +18,15 @@ class OpenSocket {
 describe("a socket", () => {
   it("stays closed if it is closed while the greeting ends", async () => {
     let answer;
-    const greeted = new Promise(resolve => answer = resolve);
+    const greeted = new Promise(resolve => (answer = resolve));
     let ready = 0;
     const socket = new ReconnectingSocket({
-      WebSocket: OpenSocket, timers: new FakeTimers(), url: ["http://node/"],
-      random: () => 0, onEvent() {}, onState() {},
+      WebSocket: OpenSocket,
+      timers: new FakeTimers(),
+      url: ["http://node/"],
+      random: () => 0,
+      onEvent() {},
+      onState() {},
       greet: () => greeted,
     });
     socket.connect();

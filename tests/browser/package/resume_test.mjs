@@ -4,8 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { Store } from "../../../web/state/store.js";
-import { connected, LONG_MS, oneConversation, oneGroup, reconnect }
-  from "../support/client.mjs";
+import { connected, LONG_MS, oneConversation, oneGroup, reconnect } from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
@@ -15,11 +14,12 @@ describe("a client that reconnects", () => {
     const { timers, shown } = await connected(node);
     shown.length = 0;
     node.drop();
-    for (let i = 0; i < 50; ++i)
-      node.append("c", "ben", `missed ${i}`);
+    for (let i = 0; i < 50; ++i) node.append("c", "ben", `missed ${i}`);
     await timers.advance(LONG_MS);
-    assert.deepEqual(shown,
-                     Array.from({ length: 50 }, (_, i) => `missed ${i}`));
+    assert.deepEqual(
+      shown,
+      Array.from({ length: 50 }, (_, i) => `missed ${i}`),
+    );
   });
 
   it("accepts the node's data if that was restored from an older backup", async () => {
@@ -28,8 +28,7 @@ describe("a client that reconnects", () => {
     client.markRead("c", 10);
     node.drop();
     node.addConversation("c", 5); // the same conversation, as in an older backup
-    for (const text of ["six", "seven"])
-      node.append("c", "ben", text);
+    for (const text of ["six", "seven"]) node.append("c", "ben", text);
     shown.length = 0;
     await timers.advance(LONG_MS);
     node.tellEntry(node.append("c", "ben", "eight"));
@@ -67,8 +66,7 @@ describe("a client that reconnects", () => {
     };
     let answer = null;
     node.intercept = ({ op, rid }, socket) => {
-      if (op !== "sync" || answer)
-        return false;
+      if (op !== "sync" || answer) return false;
       const one = node.conversations.get("c");
       const row = { ...one.rowFor("anna"), ...one.pageAfter(5, 20) };
       answer = () => socket.say({ re: rid, ok: { conversations: [row] } });
@@ -87,8 +85,10 @@ describe("a client that reconnects", () => {
   it("goes online and syncs later if the node cannot answer at once", async () => {
     const node = oneConversation(3);
     const { client, timers, shown } = await connected(node);
-    node.intercept = ({ op, rid }, socket) => op === "sync" && node.count("sync") === 1
-      && (socket.say({ re: rid, err: { code: "unavailable", retry: true } }), true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "sync" &&
+      node.count("sync") === 1 &&
+      (socket.say({ re: rid, err: { code: "unavailable", retry: true } }), true);
     node.drop();
     node.append("c", "ben", "missed");
     client.wake();
@@ -103,8 +103,8 @@ describe("a client that reconnects", () => {
     const { client, timers } = await connected(node);
     let told = 0;
     client.on("unauthorized", () => ++told);
-    node.intercept = ({ op, rid }, socket) => op === "hello"
-      && (socket.say({ re: rid, err: { code: "bad_token", text: "" } }), true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "hello" && (socket.say({ re: rid, err: { code: "bad_token", text: "" } }), true);
     await reconnect(node, timers);
     assert.deepEqual([told, client.state], [1, "stopped"]);
   });
@@ -125,9 +125,8 @@ describe("a client that reconnects", () => {
     const node = oneConversation();
     const { timers, shown } = await connected(node);
     let refusals = 3;
-    node.intercept = ({ op, rid }, socket) => op === "sync" && refusals-- > 0
-      && (socket.say({ re: rid, err: { code: "unavailable", retry: true } }),
-          true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "sync" && refusals-- > 0 && (socket.say({ re: rid, err: { code: "unavailable", retry: true } }), true);
     node.append("c", "ben", "silent");
     node.tell({ ev: "resync", within_ms: 1000 });
     await timers.advance(LONG_MS);
@@ -156,13 +155,11 @@ describe("a client that reconnects", () => {
     assert.equal(marks.at(-1).seq, 5);
   });
 
-  it("waits longer after each failure, and tries immediately when woken",
-     async () => {
+  it("waits longer after each failure, and tries immediately when woken", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     const waits = [];
-    client.on("state", ({ state, retryMs }) =>
-      state === "waiting" && waits.push(retryMs));
+    client.on("state", ({ state, retryMs }) => state === "waiting" && waits.push(retryMs));
     node.reachable = false;
     node.drop();
     await timers.advance(5000);
@@ -183,8 +180,7 @@ describe("a client that reconnects", () => {
     assert.equal(client.state, "online");
   });
 
-  it("loads the whole list if the node closes with code 4100",
-     async () => {
+  it("loads the whole list if the node closes with code 4100", async () => {
     const node = oneConversation(2);
     const { client, timers } = await connected(node);
     node.drop(4100);
@@ -193,8 +189,7 @@ describe("a client that reconnects", () => {
     assert.equal(node.count("conv.list"), 2);
   });
 
-  it("also notices then what the user has left, and what was restored",
-     async () => {
+  it("also notices then what the user has left, and what was restored", async () => {
     const node = oneConversation(5);
     node.addConversation("left", 2);
     node.addConversation("same", 2);
@@ -209,16 +204,14 @@ describe("a client that reconnects", () => {
     assert.equal(client.conversations.get("c").last.body.text, "two");
   });
 
-  it("forgets a conversation that the user has left, with its unsent messages",
-     async () => {
+  it("forgets a conversation that the user has left, with its unsent messages", async () => {
     const node = oneConversation(2);
     const { client, timers } = await connected(node);
     const removed = [];
     client.on("removed", ({ conv }) => removed.push(conv));
     node.drop();
     node.conversations.delete("c");
-    const sent = assert.rejects(client.send("c", { text: "still?" }),
-                                { code: "discarded" });
+    const sent = assert.rejects(client.send("c", { text: "still?" }), { code: "discarded" });
     await timers.advance(LONG_MS);
     await sent;
     assert.deepEqual(removed, ["c"]);
@@ -249,8 +242,7 @@ describe("a client that reconnects", () => {
 describe("the address of the next attempt", () => {
   const urlsOf = node => node.opened.map(url => new URL(url).host);
 
-  it("comes from a goaway, or is the first one again if nobody answers there",
-     async () => {
+  it("comes from a goaway, or is the first one again if nobody answers there", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     node.tell({ ev: "goaway", delay_ms: 100, url: "https://other:8443" });
@@ -271,11 +263,9 @@ describe("the address of the next attempt", () => {
     assert.deepEqual(urlsOf(node), ["node", "node"]);
   });
 
-  it("is the next given one after a goaway, if the client may not follow it",
-     async () => {
+  it("is the next given one after a goaway, if the client may not follow it", async () => {
     const node = oneConversation();
-    const { client, timers } = await connected(
-      node, { url: ["ws://a/ws", "ws://b/ws"], roams: false });
+    const { client, timers } = await connected(node, { url: ["ws://a/ws", "ws://b/ws"], roams: false });
     node.tell({ ev: "goaway", delay_ms: 100, url: "http://other:8080" });
     node.drop(4000);
     await timers.advance(LONG_MS);
@@ -295,8 +285,7 @@ describe("the address of the next attempt", () => {
   it("is taken from all given addresses in turn", async () => {
     const node = oneConversation();
     node.dead = ["a", "b"];
-    const { client, timers } = await connected(
-      node, { url: ["ws://a/ws", "ws://b/ws", "ws://c/ws"] });
+    const { client, timers } = await connected(node, { url: ["ws://a/ws", "ws://b/ws", "ws://c/ws"] });
     await timers.advance(LONG_MS);
     assert.deepEqual(urlsOf(node), ["a", "b", "c"]);
     assert.equal(client.state, "online");
@@ -334,12 +323,16 @@ describe("a user with several devices", () => {
     client.setActive(false);
     await timers.advance(0);
     await reconnect(node, timers);
-    assert.deepEqual(node.heard.filter(command => "active" in command)
-      .map(({ op, active }) => [op, active]), [["session.set", false], ["hello", false]]);
+    assert.deepEqual(
+      node.heard.filter(command => "active" in command).map(({ op, active }) => [op, active]),
+      [
+        ["session.set", false],
+        ["hello", false],
+      ],
+    );
   });
 
-  it("sends a status that was chosen offline with the hello, before others see the user",
-     async () => {
+  it("sends a status that was chosen offline with the hello, before others see the user", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     node.reachable = false;
@@ -348,17 +341,18 @@ describe("a user with several devices", () => {
     client.setStatus("invisible");
     node.reachable = true;
     await timers.advance(LONG_MS);
-    assert.equal(node.heard.findLast(({ op }) => op === "hello").status,
-                 "invisible");
+    assert.equal(node.heard.findLast(({ op }) => op === "hello").status, "invisible");
     assert.equal(node.count("presence.set"), 0);
     await reconnect(node, timers);
-    assert.equal(node.heard.findLast(({ op }) => op === "hello").status,
-                 undefined, "another device may have changed it since");
+    assert.equal(
+      node.heard.findLast(({ op }) => op === "hello").status,
+      undefined,
+      "another device may have changed it since",
+    );
     assert.equal(client.status, "invisible");
   });
 
-  it("keeps the status of the hello if an earlier choice had no answer",
-     async () => {
+  it("keeps the status of the hello if an earlier choice had no answer", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     node.intercept = ({ op }) => op === "presence.set";
@@ -379,10 +373,10 @@ describe("a user with several devices", () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     let refusals = 1;
-    node.intercept = ({ op, rid }, socket) => op === "presence.set"
-      && refusals-- > 0
-      && (socket.say({ re: rid, err: { code: "unavailable", retry: true } }),
-          true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "presence.set" &&
+      refusals-- > 0 &&
+      (socket.say({ re: rid, err: { code: "unavailable", retry: true } }), true);
     client.setStatus("busy");
     client.setStatus("invisible");
     await timers.advance(LONG_MS);

@@ -18,8 +18,7 @@ describe("the rights in a conversation", () => {
     "new settings": ({ node, group }) => node.tellEntry(group.update("ben", {})),
     "a new role": ({ node, group }) => node.tellEntry(group.giveRole("ben", ["anna"], "member")),
     "a change of the user's own": ({ node }) => node.tell({ ev: "rights.changed", rights: [] }),
-    "settings that were missed": ({ node, group, timers }) =>
-      group.update("ben", {}) && reconnect(node, timers),
+    "settings that were missed": ({ node, group, timers }) => group.update("ben", {}) && reconnect(node, timers),
   }))
     it(`are loaded again after ${name}`, async () => {
       const scene = await withRights();

@@ -4,15 +4,13 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { CaucusServer, signWebhook, verifyWebhook }
-  from "../../../clients/javascript/server.js";
+import { CaucusServer, signWebhook, verifyWebhook } from "../../../clients/javascript/server.js";
 import { FakeTimers } from "../support/fake_timers.mjs";
 
 const LOST = null;
 
 function refusal(status, code, headers = {}) {
-  return new Response(JSON.stringify({ status, code, detail: "no" }),
-                      { status, headers });
+  return new Response(JSON.stringify({ status, code, detail: "no" }), { status, headers });
 }
 
 /** A server that gives these answers in turn. `asked` has the requests. */
@@ -22,38 +20,41 @@ function serverWith(...answers) {
   const fetch = async (url, { method, headers, body }) => {
     asked.push({ method, url, headers, body: body && JSON.parse(body) });
     const answer = answers.shift();
-    if (answer === LOST)
-      throw new TypeError("fetch failed");
+    if (answer === LOST) throw new TypeError("fetch failed");
     return answer instanceof Response ? answer : Response.json(answer);
   };
-  const server = new CaucusServer({ url: "http://node", key: "ck_1", fetch, timers,
-                                    random: () => 0 });
+  const server = new CaucusServer({ url: "http://node", key: "ck_1", fetch, timers, random: () => 0 });
   return { server, timers, asked };
 }
 
 describe("the back end's client", () => {
-  it("needs a key", () => assert.throws(
-    () => new CaucusServer({ url: "http://node", key: undefined }),
-    /caucus admin key add/));
+  it("needs a key", () =>
+    assert.throws(() => new CaucusServer({ url: "http://node", key: undefined }), /caucus admin key add/));
 
   it("names the key, the user and the ids", async () => {
     const { server, asked } = serverWith({ seq: 1 }, { user: "a+b@c.d" });
     await server.asUser("ann").send("a:order|1", { text: "hi" }, { cid: "c" });
     await server.putUser("a+b@c.d", { name: "A" });
     assert.deepEqual(asked, [
-      { method: "POST", url: "http://node/api/v1/commands",
-        headers: { Authorization: "Bearer ck_1", "Caucus-User": "ann",
-                   "Content-Type": "application/json" },
-        body: { op: "msg.send", conv: "a:order|1", cid: "c", body: { text: "hi" } } },
-      { method: "POST", url: "http://node/api/v1/commands",
-        headers: { Authorization: "Bearer ck_1",
-                   "Content-Type": "application/json" },
-        body: { op: "user.put", user: "a+b@c.d", name: "A" } }]);
+      {
+        method: "POST",
+        url: "http://node/api/v1/commands",
+        headers: { Authorization: "Bearer ck_1", "Caucus-User": "ann", "Content-Type": "application/json" },
+        body: { op: "msg.send", conv: "a:order|1", cid: "c", body: { text: "hi" } },
+      },
+      {
+        method: "POST",
+        url: "http://node/api/v1/commands",
+        headers: { Authorization: "Bearer ck_1", "Content-Type": "application/json" },
+        body: { op: "user.put", user: "a+b@c.d", name: "A" },
+      },
+    ]);
   });
 
   it("repeats a message with the same cid until it has an answer", async () => {
-    const { server, timers, asked } = serverWith(
-      LOST, refusal(503, "unavailable", { "Retry-After": "2" }), { ok: { seq: 1 } });
+    const { server, timers, asked } = serverWith(LOST, refusal(503, "unavailable", { "Retry-After": "2" }), {
+      ok: { seq: 1 },
+    });
     const sent = server.send("a:1", { text: "hi" });
     await timers.advance(10_000);
     assert.deepEqual(await sent, { seq: 1 });
@@ -62,8 +63,7 @@ describe("the back end's client", () => {
   });
 
   it("waits as long as the server says", async () => {
-    const { server, timers, asked } = serverWith(
-      refusal(429, "rate_limited", { "Retry-After": "7" }), {});
+    const { server, timers, asked } = serverWith(refusal(429, "rate_limited", { "Retry-After": "7" }), {});
     const answer = server.user("ann");
     await timers.advance(6_999);
     assert.equal(asked.length, 1);
@@ -73,8 +73,7 @@ describe("the back end's client", () => {
 
   it("reports a refusal at once, and gives up after a while", async () => {
     const refused = serverWith(refusal(403, "forbidden"));
-    await assert.rejects(refused.server.token("ann"),
-                         { code: "forbidden", retry: false, message: "no" });
+    await assert.rejects(refused.server.token("ann"), { code: "forbidden", retry: false, message: "no" });
     const full = serverWith(refusal(429, "quota_exceeded"));
     await assert.rejects(full.server.send("a:1", {}), { code: "quota_exceeded" });
     const { server, timers } = serverWith(...Array(100).fill(LOST));
@@ -84,18 +83,15 @@ describe("the back end's client", () => {
   });
 
   it("has deleted a conversation if a repeated attempt finds none", async () => {
-    const { server, timers } = serverWith(
-      LOST, refusal(404, "conv_not_found"), refusal(404, "conv_not_found"));
+    const { server, timers } = serverWith(LOST, refusal(404, "conv_not_found"), refusal(404, "conv_not_found"));
     const deleted = server.deleteConversation("a:1");
     await timers.advance(1_000);
     await deleted;
-    await assert.rejects(server.deleteConversation("a:1"),
-                         { code: "conv_not_found" });
+    await assert.rejects(server.deleteConversation("a:1"), { code: "conv_not_found" });
   });
 
   it("imports messages, again if the answer was lost", async () => {
-    const { server, timers, asked } = serverWith(
-      LOST, { ok: { conv: "a:1", added: 1 } });
+    const { server, timers, asked } = serverWith(LOST, { ok: { conv: "a:1", added: 1 } });
     const messages = [{ from: "ann", ts: 1, cid: "c", body: {} }];
     const added = server.importMessages("a:1", messages);
     await timers.advance(1_000);
@@ -104,29 +100,41 @@ describe("the back end's client", () => {
   });
 
   it("sends any command, and reports its error", async () => {
-    const { server, asked } = serverWith(
-      { re: 1, ok: { head: 3 } }, refusal(409, "conflict"));
+    const { server, asked } = serverWith({ re: 1, ok: { head: 3 } }, refusal(409, "conflict"));
     assert.deepEqual(await server.command("conv.info", { conv: "a:1" }), { head: 3 });
-    await assert.rejects(server.command("conv.leave", { conv: "a:1" }),
-                         { code: "conflict" });
+    await assert.rejects(server.command("conv.leave", { conv: "a:1" }), { code: "conflict" });
     assert.deepEqual(asked[0].body, { op: "conv.info", rid: 1, conv: "a:1" });
   });
 });
 
 describe("a wrong argument of the back end's client", () => {
-  const BAD_IDS = ["", ".", "..", "a/b", "a/../b", "%2e%2e", "a?b", "a#b", "a\\b",
-                   "ann\n", " ", undefined, null, NaN, 7, {}, ["ann"]];
+  const BAD_IDS = [
+    "",
+    ".",
+    "..",
+    "a/b",
+    "a/../b",
+    "%2e%2e",
+    "a?b",
+    "a#b",
+    "a\\b",
+    "ann\n",
+    " ",
+    undefined,
+    null,
+    NaN,
+    7,
+    {},
+    ["ann"],
+  ];
 
   it("is an error in each place of an id, and nothing is sent", async () => {
     const { server, asked } = serverWith();
     const calls = {
       asUser: async id => server.asUser(id),
-      constructor: async id =>
-        new CaucusServer({ url: "http://node", key: "k", user: id }),
-      addMembers: id => Promise.any([server.addMembers(id, ["ann"]),
-                                    server.addMembers("a:1", [id])]),
-      removeMembers: id => Promise.any([server.removeMembers(id, ["ann"]),
-                                       server.removeMembers("a:1", [id])]),
+      constructor: async id => new CaucusServer({ url: "http://node", key: "k", user: id }),
+      addMembers: id => Promise.any([server.addMembers(id, ["ann"]), server.addMembers("a:1", [id])]),
+      removeMembers: id => Promise.any([server.removeMembers(id, ["ann"]), server.removeMembers("a:1", [id])]),
       profiles: id => server.profiles([id]),
       fileLinks: id => server.fileLinks([id]),
       searchMessages: conv => server.searchMessages({ conv }),
@@ -138,15 +146,42 @@ describe("a wrong argument of the back end's client", () => {
     const names = [CaucusServer, Object.getPrototypeOf(CaucusServer)]
       .flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype))
       .filter(name => !name.startsWith("_"))
-      .filter(name => !["notifications", "setNotifications", "countReports", "listMentions", "testPush",
-                        "users", "events", "command", "setProfile", "groups",
-                        "blocks", "reports", "beginUpload", "listUploads", "create", "listConversations",
-                        "sync", "setStatus", "presence", "contacts", "registerPush",
-                        "unregisterPush", "removeAccount", "webhooks"].includes(name));
+      .filter(
+        name =>
+          ![
+            "notifications",
+            "setNotifications",
+            "countReports",
+            "listMentions",
+            "testPush",
+            "users",
+            "events",
+            "command",
+            "setProfile",
+            "groups",
+            "blocks",
+            "reports",
+            "beginUpload",
+            "listUploads",
+            "create",
+            "listConversations",
+            "sync",
+            "setStatus",
+            "presence",
+            "contacts",
+            "registerPush",
+            "unregisterPush",
+            "removeAccount",
+            "webhooks",
+          ].includes(name),
+      );
     for (const name of names)
       for (const id of BAD_IDS)
-        await assert.rejects(calls[name]?.(id) ?? server[name](id, {}), error =>
-          (error.errors ?? [error]).every(one => one instanceof TypeError), name);
+        await assert.rejects(
+          calls[name]?.(id) ?? server[name](id, {}),
+          error => (error.errors ?? [error]).every(one => one instanceof TypeError),
+          name,
+        );
     assert.deepEqual(asked, []);
   });
 
@@ -175,39 +210,52 @@ describe("a wrong argument of the back end's client", () => {
   });
 
   it("is an error in the constructor, which never shows the key", () => {
-    for (const wrong of [{ key: "ck_secret\n" }, { key: "ck_secret\u00e9" },
-                         { url: undefined }, { url: "localhost:8080" },
-                         { url: "ws://node" }, { url: "http://node/?x" },
-                         { url: "http://u:p@node" }, { usr: "ann" }])
+    for (const wrong of [
+      { key: "ck_secret\n" },
+      { key: "ck_secret\u00e9" },
+      { url: undefined },
+      { url: "localhost:8080" },
+      { url: "ws://node" },
+      { url: "http://node/?x" },
+      { url: "http://u:p@node" },
+      { usr: "ann" },
+    ])
       assert.throws(
         () => new CaucusServer({ url: "http://node", key: "ck_1", ...wrong }),
-        error => error instanceof TypeError && !error.message.includes("secret"));
+        error => error instanceof TypeError && !error.message.includes("secret"),
+      );
   });
 });
 
 describe("the event feed", () => {
-  const askedAfter = asked => asked.map(({ url }) =>
-    new URL(url).searchParams.get("after"));
+  const askedAfter = asked => asked.map(({ url }) => new URL(url).searchParams.get("after"));
 
   it("saves where it begins, and each event after it was handled", async () => {
     const { server, asked } = serverWith(
       { events: [], next: "c0" },
-      { events: [{ seq: 1, cursor: "c1" }, { seq: 2, cursor: "c2" }], next: "c3" },
-      { events: [{ seq: 3, cursor: "c4" }], next: "c4" });
+      {
+        events: [
+          { seq: 1, cursor: "c1" },
+          { seq: 2, cursor: "c2" },
+        ],
+        next: "c3",
+      },
+      { events: [{ seq: 3, cursor: "c4" }], next: "c4" },
+    );
     const done = [];
     for await (const { seq } of server.events({ save: at => done.push(at) })) {
       done.push(seq);
-      if (seq === 3)
-        break;
+      if (seq === 3) break;
     }
     assert.deepEqual(done, ["c0", 1, "c1", 2, "c2", "c3", 3]);
     assert.deepEqual(askedAfter(asked), [null, "c0", "c3"]);
   });
 
   it("continues where it was after any failure", async () => {
-    const { server, timers, asked } = serverWith(
-      ...Array(50).fill(LOST), refusal(503, "shutting_down"),
-      { events: [{ seq: 8, cursor: "c8" }], next: "c8" });
+    const { server, timers, asked } = serverWith(...Array(50).fill(LOST), refusal(503, "shutting_down"), {
+      events: [{ seq: 8, cursor: "c8" }],
+      next: "c8",
+    });
     const next = server.events({ after: "c7", types: ["message", "mark"] }).next();
     await timers.advance(3_600_000);
     assert.equal((await next).value.seq, 8);
@@ -217,8 +265,7 @@ describe("the event feed", () => {
 
   it("reports a cursor that is too old", async () => {
     const { server } = serverWith(refusal(410, "cursor_expired"));
-    await assert.rejects(server.events({ after: "old" }).next(),
-                         { code: "cursor_expired" });
+    await assert.rejects(server.events({ after: "old" }).next(), { code: "cursor_expired" });
   });
 });
 
@@ -228,20 +275,19 @@ describe("a webhook", () => {
   const BODY = '{"test": 2432232314}';
   const SIGNATURE = "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=";
   const AT_S = 1614265330;
-  const headers = { "webhook-id": "msg_p5jXN8AQM9LWM0D4loKWxJek",
-                    "webhook-timestamp": String(AT_S),
-                    "webhook-signature": SIGNATURE };
+  const headers = {
+    "webhook-id": "msg_p5jXN8AQM9LWM0D4loKWxJek",
+    "webhook-timestamp": String(AT_S),
+    "webhook-signature": SIGNATURE,
+  };
   const verify = (change = {}, body = BODY, atS = AT_S) =>
     verifyWebhook(SECRET, { ...headers, ...change }, body, atS * 1000);
 
   it("is signed as the standard says", async () => {
-    assert.equal(await signWebhook(
-      SECRET, { id: headers["webhook-id"], timestamp: AT_S }, BODY), SIGNATURE);
+    assert.equal(await signWebhook(SECRET, { id: headers["webhook-id"], timestamp: AT_S }, BODY), SIGNATURE);
     assert.deepEqual(await verify(), { test: 2432232314 });
-    assert.deepEqual(await verify({}, new TextEncoder().encode(BODY)),
-                     { test: 2432232314 });
-    assert.deepEqual(await verifyWebhook(SECRET, new Headers(headers), BODY,
-                                         AT_S * 1000), { test: 2432232314 });
+    assert.deepEqual(await verify({}, new TextEncoder().encode(BODY)), { test: 2432232314 });
+    assert.deepEqual(await verifyWebhook(SECRET, new Headers(headers), BODY, AT_S * 1000), { test: 2432232314 });
   });
 
   it("may have signatures of several keys and kinds", async () => {
@@ -250,8 +296,10 @@ describe("a webhook", () => {
 
   it("cannot be checked with an empty or a short secret", async () => {
     for (const secret of ["", "whsec_", "whsec_!!!!", "whsec_AAAA", undefined, null])
-      for (const call of [verifyWebhook(secret, headers, BODY, AT_S * 1000),
-                          signWebhook(secret, { id: "1", timestamp: 1 }, BODY)])
+      for (const call of [
+        verifyWebhook(secret, headers, BODY, AT_S * 1000),
+        signWebhook(secret, { id: "1", timestamp: 1 }, BODY),
+      ])
         await assert.rejects(call, /secret is empty or malformed/);
   });
 

@@ -18,30 +18,51 @@ import { Caucusd } from "../support/caucusd.mjs";
 const { CAUCUSD } = process.env;
 
 it("the store follows a restricted user's fellow members, also after a reconnect", {
-  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary", timeout: 120_000,
+  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
+  timeout: 120_000,
 }, async t => {
   const node = await Caucusd.start(CAUCUSD);
   t.after(() => node.stop());
   const url = node.url.slice(0, -1);
-  const shop = new CaucusServer({ url, key: execFileSync(join(dirname(CAUCUSD), "caucus"),
-    ["admin", "key", "add", "shop", "--data", node.folder, "--url", url]).toString().trim() });
-  const [ann, sam] = await Promise.all(["ann", "sam"].map(async user => {
-    await shop.putUser(user, { name: user });
-    const client = new CaucusClient(
-      { url: `${url.replace("http", "ws")}/ws`, ...await shop.token(user), WebSocket });
-    t.after(() => client.close());
-    return client;
-  }));
-  const connect = client => new Promise(resolve => {
-    client.on("ready", resolve);
-    client.connect();
+  const shop = new CaucusServer({
+    url,
+    key: execFileSync(join(dirname(CAUCUSD), "caucus"), [
+      "admin",
+      "key",
+      "add",
+      "shop",
+      "--data",
+      node.folder,
+      "--url",
+      url,
+    ])
+      .toString()
+      .trim(),
   });
+  const [ann, sam] = await Promise.all(
+    ["ann", "sam"].map(async user => {
+      await shop.putUser(user, { name: user });
+      const client = new CaucusClient({
+        url: `${url.replace("http", "ws")}/ws`,
+        ...(await shop.token(user)),
+        WebSocket,
+      });
+      t.after(() => client.close());
+      return client;
+    }),
+  );
+  const connect = client =>
+    new Promise(resolve => {
+      client.on("ready", resolve);
+      client.connect();
+    });
   const store = new CaucusStore(ann);
-  const becomes = (read, expected) => new Promise(resolve => {
-    const check = () => isDeepStrictEqual(read(), expected) && resolve();
-    store.subscribe(check);
-    check();
-  });
+  const becomes = (read, expected) =>
+    new Promise(resolve => {
+      const check = () => isDeepStrictEqual(read(), expected) && resolve();
+      store.subscribe(check);
+      check();
+    });
   const conv = "a:order";
   store.watchConversation(conv); // before it exists
   store.watchReceipts(conv);

@@ -27,14 +27,14 @@ async function withStore(count = 2) {
 /** Lets the node answer `op` with what `reply(command)` returns. */
 function answer(node, op, reply) {
   node.intercept = (command, socket) => {
-    if (command.op === op)
-      socket.say({ re: command.rid, ...reply(command) });
+    if (command.op === op) socket.say({ re: command.rid, ...reply(command) });
     return command.op === op;
   };
 }
 
-const capitals = ({ users }) =>
-  ({ ok: { profiles: users.map(user => ({ user, name: user.toUpperCase(), about: "" })) } });
+const capitals = ({ users }) => ({
+  ok: { profiles: users.map(user => ({ user, name: user.toUpperCase(), about: "" })) },
+});
 
 describe("a snapshot", () => {
   it("never changes, and the next one shares what is the same", async () => {
@@ -48,7 +48,9 @@ describe("a snapshot", () => {
     assert.equal(after.messages[0], before.messages[0]);
     assert.equal(after.unsent, before.unsent);
     assert.equal(store.conversation("other"), other);
-    assert.throws(() => { after.messages[0].body.text = ""; }, TypeError);
+    assert.throws(() => {
+      after.messages[0].body.text = "";
+    }, TypeError);
   });
 
   it("has the first page, and then older ones", async () => {
@@ -80,12 +82,13 @@ describe("a snapshot", () => {
 
   it("follows a streamed message", async () => {
     const { node, store } = await withStore(0);
-    node.tellEntry(node.conversations.get("c").put(
-      "ben", { cid: "1", body: { text: "a" }, stream: "open" }));
+    node.tellEntry(node.conversations.get("c").put("ben", { cid: "1", body: { text: "a" }, stream: "open" }));
     const before = store.conversation("c");
     node.tell({ ev: "msg.appended", conv: "c", seq: 1, offset: 1, text: "b" });
-    assert.deepEqual([before, store.conversation("c")]
-      .map(({ messages }) => messages[0].body.text), ["a", "ab"]);
+    assert.deepEqual(
+      [before, store.conversation("c")].map(({ messages }) => messages[0].body.text),
+      ["a", "ab"],
+    );
   });
 
   it("is null before the user is added, and after the user is removed", async () => {
@@ -125,9 +128,12 @@ function importHooks() {
 
 it("<CaucusChat> renders on a server", async () => {
   const { CaucusChat } = await importHooks();
-  assert.equal(renderToString(createElement(
-    CaucusChat, { server: "/chat", user: "ann", className: "wide", getToken: () => "token" })),
-               '<caucus-chat server="/chat" user="ann" class="wide"></caucus-chat>');
+  assert.equal(
+    renderToString(
+      createElement(CaucusChat, { server: "/chat", user: "ann", className: "wide", getToken: () => "token" }),
+    ),
+    '<caucus-chat server="/chat" user="ann" class="wide"></caucus-chat>',
+  );
 });
 
 it("the hooks show typing, presence and receipts, and end their watches", async () => {
@@ -140,8 +146,9 @@ it("the hooks show typing, presence and receipts, and end their watches", async 
   const Chat = () => [useTyping("c"), usePresence("ben")?.status, useReceipts("c")[0]?.read].join();
   const main = document.querySelector("main");
   const root = createRoot(main);
-  await act(async () => root.render(createElement(
-    StrictMode, null, createElement(CaucusProvider, { client }, createElement(Chat)))));
+  await act(async () =>
+    root.render(createElement(StrictMode, null, createElement(CaucusProvider, { client }, createElement(Chat)))),
+  );
   await act(settled);
   assert.deepEqual(node.watched, new Set(["c", "ben"]));
   await act(async () => {
@@ -156,8 +163,7 @@ it("the hooks show typing, presence and receipts, and end their watches", async 
 });
 
 it("a React hook renders again when its result changes, and only then", async () => {
-  const { CaucusProvider, useConversation, useInbox, useProfile, useUnreadTotal }
-    = await importHooks();
+  const { CaucusProvider, useConversation, useInbox, useProfile, useUnreadTotal } = await importHooks();
   const { window, document } = parseHTML("<main></main>");
   Object.assign(globalThis, { window, IS_REACT_ACT_ENVIRONMENT: true });
   const node = oneConversation(1);
@@ -178,15 +184,22 @@ it("a React hook renders again when its result changes, and only then", async ()
     return main.textContent;
   };
 
-  assert.equal(await textAfter(() => createRoot(main).render(createElement(
-    StrictMode, null, createElement(CaucusProvider, { client }, createElement(Badge),
-                                    createElement(Chat))))), "1 in 2, BEN: text 1");
+  assert.equal(
+    await textAfter(() =>
+      createRoot(main).render(
+        createElement(
+          StrictMode,
+          null,
+          createElement(CaucusProvider, { client }, createElement(Badge), createElement(Chat)),
+        ),
+      ),
+    ),
+    "1 in 2, BEN: text 1",
+  );
   assert.equal(node.count("msg.history"), 1);
-  assert.equal(await textAfter(() => node.tellEntry(node.append("c", "cat", "hi"))),
-               "2 in 2, CAT: hi");
+  assert.equal(await textAfter(() => node.tellEntry(node.append("c", "cat", "hi"))), "2 in 2, CAT: hi");
   renders = 0;
-  assert.equal(await textAfter(() => node.tellEntry(node.append("other", "ben", "ho"))),
-               "3 in 2, CAT: hi");
+  assert.equal(await textAfter(() => node.tellEntry(node.append("other", "ben", "ho"))), "3 in 2, CAT: hi");
   assert.equal(renders, 0);
 });
 
@@ -197,13 +210,17 @@ it("random bodies and data pass the store and the hooks, in every state", async 
   const node = oneConversation(1);
   const { client } = await connected(node);
   let shown;
-  const Chat = () => { shown = useConversation("c"); };
-  await act(async () => createRoot(document.querySelector("main")).render(
-    createElement(CaucusProvider, { client }, createElement(Chat))));
-  const tell = fields => act(() => {
-    node.tellEntry(node.conversations.get("c").put("ben", fields));
-    return settled();
-  });
+  const Chat = () => {
+    shown = useConversation("c");
+  };
+  await act(async () =>
+    createRoot(document.querySelector("main")).render(createElement(CaucusProvider, { client }, createElement(Chat))),
+  );
+  const tell = fields =>
+    act(() => {
+      node.tellEntry(node.conversations.get("c").put("ben", fields));
+      return settled();
+    });
   for (let i = 0; i < 100; ++i) {
     const [body, data] = [randomObject(), randomObject()];
     await tell({ cid: `c${i}`, body: randomObject(), ...(i % 2 && { stream: "open" }) });

@@ -16,8 +16,7 @@ function nodeWithTokens(days) {
   const token_s = days * 24 * 3600;
   const renewals = [];
   node.intercept = ({ op, rid, token }, socket) => {
-    if (op === "hello")
-      socket.say({ re: rid, ok: { user: "anna", limits: {}, token_s } });
+    if (op === "hello") socket.say({ re: rid, ok: { user: "anna", limits: {}, token_s } });
     if (op === "token.renew") {
       renewals.push(token);
       socket.say({ re: rid, ok: { token_s } });
@@ -31,9 +30,13 @@ describe("a login of 30 days", () => {
   const token = `.${btoa(JSON.stringify({ auth_time: 1, iat: 1, exp: 1 + 30 * 24 * 3600 }))}.`;
 
   it("is renewed once it is a day old, and only once if the server rejects that", async t => {
-    for (const [ageHours, waitHours] of [[92, 0], [0, 24]]) {
-      const { mock } = t.mock.method(globalThis, "fetch",
-        async () => Response.json({ code: "forbidden" }, { status: 403 }));
+    for (const [ageHours, waitHours] of [
+      [92, 0],
+      [0, 24],
+    ]) {
+      const { mock } = t.mock.method(globalThis, "fetch", async () =>
+        Response.json({ code: "forbidden" }, { status: 403 }),
+      );
       const { node } = nodeWithTokens(30 - ageHours / 24);
       const { client, timers } = await connected(node, { token });
       if (waitHours > 0) {
@@ -56,7 +59,8 @@ describe("a token that expires", () => {
     const { node, renewals } = nodeWithTokens(7);
     let made = 0;
     const { client, timers } = await connected(node, {
-      renewToken: async token => ({ token: `${token}${++made}` }) });
+      renewToken: async token => ({ token: `${token}${++made}` }),
+    });
     const told = [];
     client.on("token", ({ token }) => told.push(token));
     await timers.advance(3.9 * DAY_MS);
@@ -70,11 +74,11 @@ describe("a token that expires", () => {
     client.close();
   });
 
-  it("is replaced immediately if it expires soon, but not again and again",
-     async () => {
+  it("is replaced immediately if it expires soon, but not again and again", async () => {
     const { node, renewals } = nodeWithTokens(1);
     const { client, timers } = await connected(node, {
-      renewToken: async () => ({ token: "next" }) });
+      renewToken: async () => ({ token: "next" }),
+    });
     await timers.advance(1);
     assert.equal(renewals.length, 1);
     await timers.advance(0.4 * DAY_MS);
@@ -84,15 +88,19 @@ describe("a token that expires", () => {
     client.close();
   });
 
-  it("is requested again after a temporary error, but not after a refusal",
-     async () => {
+  it("is requested again after a temporary error, but not after a refusal", async () => {
     const { node, renewals } = nodeWithTokens(1);
     let asked = 0;
-    const failures = [new TypeError("fetch failed"),
-                      new CaucusError("unavailable", "", { retry: true }),
-                      new CaucusError("forbidden")];
+    const failures = [
+      new TypeError("fetch failed"),
+      new CaucusError("unavailable", "", { retry: true }),
+      new CaucusError("forbidden"),
+    ];
     const { client, timers } = await connected(node, {
-      renewToken: async () => { throw failures[asked++]; } });
+      renewToken: async () => {
+        throw failures[asked++];
+      },
+    });
     await timers.advance(DAY_MS / 2);
     assert.equal(asked, 3);
     assert.deepEqual(renewals, []);
@@ -100,12 +108,18 @@ describe("a token that expires", () => {
   });
 
   it("is requested again within a second after one failure", async () => {
-    for (const fail of [() => { throw new Error("500"); }, async () => ({}),
-                        () => Promise.reject(undefined)]) {
+    for (const fail of [
+      () => {
+        throw new Error("500");
+      },
+      async () => ({}),
+      () => Promise.reject(undefined),
+    ]) {
       const { node, renewals } = nodeWithTokens(1);
       const answers = [fail, async () => ({ token: "next" })];
       const { client, timers } = await connected(node, {
-        renewToken: () => answers.shift()() });
+        renewToken: () => answers.shift()(),
+      });
       await timers.advance(1000);
       assert.deepEqual(renewals, ["next"]);
       client.close();
@@ -117,7 +131,8 @@ describe("a token that expires", () => {
     let asked = 0;
     let renew = () => new Promise(() => {}); // the first call hangs
     const { client, timers } = await connected(node, {
-      renewToken: () => (++asked, renew()) });
+      renewToken: () => (++asked, renew()),
+    });
     client.on("unauthorized", () => assert.fail("it has given up"));
     node.drop(4101);
     const sent = client.send("c", { text: "waits" });
@@ -128,18 +143,20 @@ describe("a token that expires", () => {
     renew = async () => ({ token: "next" });
     await timers.advance(LONG_MS);
     assert.equal((await sent).seq, 2);
-    assert.deepEqual(node.heard.filter(({ op }) => op === "hello")
-      .map(({ token }) => token), ["good", "next"]);
+    assert.deepEqual(
+      node.heard.filter(({ op }) => op === "hello").map(({ token }) => token),
+      ["good", "next"],
+    );
     client.close();
   });
 
   it("ends the client if the node refuses each new one", async () => {
     const node = oneConversation();
-    node.intercept = ({ rid }, socket) =>
-      (socket.say({ re: rid, err: { code: "bad_token" } }), true);
+    node.intercept = ({ rid }, socket) => (socket.say({ re: rid, err: { code: "bad_token" } }), true);
     let made = 0;
     const { client, timers } = await connected(node, {
-      renewToken: async () => ({ token: `${++made}` }) });
+      renewToken: async () => ({ token: `${++made}` }),
+    });
     let told = 0;
     client.on("unauthorized", () => ++told);
     await timers.advance(10 * LONG_MS);
@@ -150,7 +167,8 @@ describe("a token that expires", () => {
     const { node } = nodeWithTokens(7);
     let asked = 0;
     const { client, timers } = await connected(node, {
-      renewToken: async () => ({ token: `${++asked}` }) });
+      renewToken: async () => ({ token: `${++asked}` }),
+    });
     client.close();
     await timers.advance(7 * DAY_MS);
     await settled();

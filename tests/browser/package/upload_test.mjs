@@ -18,35 +18,54 @@ async function upload(fault, signal) {
   async function fetch(url, request) {
     const { method, body, headers } = request;
     const id = method === "POST" ? files.push(Buffer.alloc(0)) - 1 : url.split("/").at(-1);
-    if (headers["Upload-Offset"] === files[id].length)
-      files[id] = Buffer.concat([files[id], Buffer.from(body)]);
-    return fault(methods.push(method), request) || new Response(null, {
-      headers: { Location: `uploads/${id}`, "Upload-Offset": files[id].length } });
+    if (headers["Upload-Offset"] === files[id].length) files[id] = Buffer.concat([files[id], Buffer.from(body)]);
+    return (
+      fault(methods.push(method), request) ||
+      new Response(null, {
+        headers: { Location: `uploads/${id}`, "Upload-Offset": files[id].length },
+      })
+    );
   }
   let outcome;
   new Upload("c", new Blob([BYTES]), {
-    fetch, timers, signal, random: () => 0.5, findTarget: () => ({ base: "" }),
-  }).run().then(({ id }) => { outcome = files[id]; }, error => { outcome = error; });
-  while (!outcome)
-    await timers.advance(1000);
+    fetch,
+    timers,
+    signal,
+    random: () => 0.5,
+    findTarget: () => ({ base: "" }),
+  })
+    .run()
+    .then(
+      ({ id }) => {
+        outcome = files[id];
+      },
+      error => {
+        outcome = error;
+      },
+    );
+  while (!outcome) await timers.advance(1000);
   return { outcome, methods: methods.join(" ") };
 }
 
 describe("an upload", () => {
   const faults = {
     "a lost answer": () => Promise.reject(new Error("reset")),
-    "a silent node": ({ signal }) => new Promise(
-      (_, reject) => signal.addEventListener("abort", () => reject(signal.reason))),
+    "a silent node": ({ signal }) =>
+      new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason))),
     "a conflict": () => refuse(409, "conflict"),
   };
   for (const [name, fault] of Object.entries(faults))
-    it(`continues after ${name}`, async () => assert.deepEqual(
-      await upload((number, request) => number === 3 && fault(request)),
-      { outcome: BYTES, methods: "POST PATCH PATCH HEAD PATCH" }));
+    it(`continues after ${name}`, async () =>
+      assert.deepEqual(await upload((number, request) => number === 3 && fault(request)), {
+        outcome: BYTES,
+        methods: "POST PATCH PATCH HEAD PATCH",
+      }));
 
-  it("begins again if its node has died", async () => assert.deepEqual(
-    await upload(number => ({ 2: refuse(503), 3: refuse(404) })[number]),
-    { outcome: BYTES, methods: "POST PATCH HEAD POST PATCH PATCH PATCH" }));
+  it("begins again if its node has died", async () =>
+    assert.deepEqual(await upload(number => ({ 2: refuse(503), 3: refuse(404) })[number]), {
+      outcome: BYTES,
+      methods: "POST PATCH HEAD POST PATCH PATCH PATCH",
+    }));
 
   it("ends at once without quota", async () => {
     const { outcome, methods } = await upload(() => refuse(429, "quota_exceeded"));
@@ -60,8 +79,7 @@ describe("an upload", () => {
 
   it("is deleted when it is cancelled", async () => {
     const control = new AbortController();
-    const { outcome, methods } = await upload(
-      number => number === 2 && control.abort(), control.signal);
+    const { outcome, methods } = await upload(number => number === 2 && control.abort(), control.signal);
     assert.deepEqual([outcome.name, methods], ["AbortError", "POST PATCH DELETE"]);
   });
 });

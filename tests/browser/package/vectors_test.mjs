@@ -8,8 +8,7 @@ import { Connection } from "../../../clients/javascript/client/connection.js";
 import { toJson } from "../../../clients/javascript/client/json.js";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
-const vectors = name => JSON.parse(readFileSync(
-  new URL(`../../vectors/${name}.json`, import.meta.url), "utf8"));
+const vectors = name => JSON.parse(readFileSync(new URL(`../../vectors/${name}.json`, import.meta.url), "utf8"));
 
 /** An open connection. `sent` has the frames that it sends. */
 async function open() {
@@ -17,8 +16,10 @@ async function open() {
   const heard = [];
   let socket;
   const connection = new Connection({
-    url: "ws://node/ws", timers: new FakeTimers(),
-    onEvent: event => heard.push(event), onEnd: () => {},
+    url: "ws://node/ws",
+    timers: new FakeTimers(),
+    onEvent: event => heard.push(event),
+    onEnd: () => {},
     WebSocket: class {
       constructor() {
         socket = this;
@@ -28,7 +29,8 @@ async function open() {
         sent.push(text);
       }
       close() {}
-    } });
+    },
+  });
   await connection.opened();
   return { connection, sent, heard, say: text => socket.onmessage({ data: text }) };
 }
@@ -36,8 +38,9 @@ async function open() {
 describe("the examples in tests/vectors", () => {
   it("are commands that the client sends", async () => {
     const { connection, sent, say } = await open();
-    const good = vectors("commands").filter(({ json, means }) =>
-      means.length === 1 && !means[0].error && !json.startsWith("["));
+    const good = vectors("commands").filter(
+      ({ json, means }) => means.length === 1 && !means[0].error && !json.startsWith("["),
+    );
     assert.ok(good.length > 50);
     for (const { name, json } of good) {
       // Halves of an emoji are replaced before they are sent.
@@ -63,8 +66,9 @@ describe("the examples in tests/vectors", () => {
     const { connection, sent, say } = await open();
     for (const { name, json, value } of vectors("replies")) {
       const answer = connection.request("conv.info").then(
-        ok => ({ ok }), ({ name: _, message, ...fields }) =>
-          ({ err: { ...fields, text: message } }));
+        ok => ({ ok }),
+        ({ name: _, message, ...fields }) => ({ err: { ...fields, text: message } }),
+      );
       await settled();
       const { rid } = JSON.parse(sent.pop());
       say(json.replace(/"re":\d+/, `"re":${rid}`));

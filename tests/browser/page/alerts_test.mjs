@@ -21,7 +21,9 @@ function recordAlerts() {
     constructor(title, { body, tag, data }) {
       shown.push(Object.assign(this, { tag, data, text: `${title}: ${body}` }));
     }
-    close() { this.isClosed = true; }
+    close() {
+      this.isClosed = true;
+    }
   };
   const { start } = OscillatorNode.prototype;
   OscillatorNode.prototype.start = function (at) {
@@ -34,23 +36,30 @@ function recordAlerts() {
 async function meet(scene, ...titles) {
   const [anna] = await scene.people("anna");
   const base = scene.node.url.slice(0, -1);
-  const [phone, ben, tom] = await Promise.all(["anna", "ben", "tom"].map(async name => {
-    const account = { user: scene.name(name), password: PASSWORD };
-    if (name !== "anna")
-      await register(base, account);
-    return Client.open({ ws: `${base.replace("http", "ws")}/ws` },
-                       await login(base, account));
-  }));
-  const convs = await Promise.all(titles.map(async title => (await ben.ask(
-    "conv.create", { kind: "group", title, members: [anna.name, tom.user] })).conv));
+  const [phone, ben, tom] = await Promise.all(
+    ["anna", "ben", "tom"].map(async name => {
+      const account = { user: scene.name(name), password: PASSWORD };
+      if (name !== "anna") await register(base, account);
+      return Client.open({ ws: `${base.replace("http", "ws")}/ws` }, await login(base, account));
+    }),
+  );
+  const convs = await Promise.all(
+    titles.map(
+      async title => (await ben.ask("conv.create", { kind: "group", title, members: [anna.name, tom.user] })).conv,
+    ),
+  );
   return { anna, phone, ben, tom, convs };
 }
 
 withNode("notifications", scene => {
-  it("of a window without the focus follow levels, blocks and the sound's switch",
-     { timeout: LIMIT_MS }, async () => {
-    const { anna, phone, ben, tom, convs: [lunch, board, hikes] }
-      = await meet(scene, "Lunch", "Board", "Hikes");
+  it("of a window without the focus follow levels, blocks and the sound's switch", { timeout: LIMIT_MS }, async () => {
+    const {
+      anna,
+      phone,
+      ben,
+      tom,
+      convs: [lunch, board, hikes],
+    } = await meet(scene, "Lunch", "Board", "Hikes");
     const { page } = anna;
     const bell = page.getByRole("button", { name: /^Notifications:/ });
     const mentions = [anna.name];
@@ -61,13 +70,18 @@ withNode("notifications", scene => {
     await anna.open("Lunch");
     await bell.click();
     await page.getByRole("menuitem", { name: "Silence for an hour" }).click();
-    await anna.row("Lunch").getByRole("img", { name: /^Silenced until/ }).waitFor();
+    await anna
+      .row("Lunch")
+      .getByRole("img", { name: /^Silenced until/ })
+      .waitFor();
     const { notify } = await phone.ask("conv.info", { conv: lunch });
     assert.equal(Math.round((notify.until - Date.now()) / 600_000), 6);
 
     await switchSound();
     await page.evaluate(recordAlerts);
-    await page.evaluate(() => { document.hasFocus = () => false; });
+    await page.evaluate(() => {
+      document.hasFocus = () => false;
+    });
     await ben.send(lunch, "Soup today");
     await tom.send(hikes, "Look at me", { mentions });
     await ben.send(board, "Please **sign**", { mentions });
@@ -77,10 +91,11 @@ withNode("notifications", scene => {
     await switchSound();
     await ben.send(hikes, "Sunday?");
     await page.waitForFunction(() => notes > 0 && shown.length > 1);
-    assert.deepEqual(await page.evaluate(() => shown.map(({ text }) => text)),
-      [`Board: ${ben.user}: Please sign`, `Hikes: ${ben.user}: Sunday?`]);
-    assert.deepEqual(
-      await page.locator(".row:has(.at) .row-name").allTextContents(), ["Board"]);
+    assert.deepEqual(await page.evaluate(() => shown.map(({ text }) => text)), [
+      `Board: ${ben.user}: Please sign`,
+      `Hikes: ${ben.user}: Sunday?`,
+    ]);
+    assert.deepEqual(await page.locator(".row:has(.at) .row-name").allTextContents(), ["Board"]);
     await bell.click();
     await checkScreen(page, "levels");
 
@@ -91,9 +106,15 @@ withNode("notifications", scene => {
     await scene.leave(anna);
   });
 
-  it("are offered once, follow the settings, and an idle person is away and reads nothing",
-     { timeout: LIMIT_MS }, async () => {
-    const { anna, phone, ben, convs: [conv] } = await meet(scene, "Lunch");
+  it("are offered once, follow the settings, and an idle person is away and reads nothing", {
+    timeout: LIMIT_MS,
+  }, async () => {
+    const {
+      anna,
+      phone,
+      ben,
+      convs: [conv],
+    } = await meet(scene, "Lunch");
     const { page } = anna;
     await page.evaluate(recordAlerts);
     await anna.open("Lunch");
@@ -138,8 +159,7 @@ withNode("notifications", scene => {
     await ben.send(conv, "A secret");
     await ben.event("away", ({ status }) => status === "away");
     await page.waitForFunction(() => shown.length > 0);
-    assert.deepEqual(await page.evaluate(() => shown.map(({ text }) => text)),
-                     [`Lunch: ${ben.user}: New message`]);
+    assert.deepEqual(await page.evaluate(() => shown.map(({ text }) => text)), [`Lunch: ${ben.user}: New message`]);
     assert.match(await page.title(), /^\(1\)/);
     await page.keyboard.press("Shift");
     await page.waitForFunction(() => shown[0].isClosed);
@@ -157,7 +177,11 @@ withNode("notifications", scene => {
   });
 
   it("do not repeat what has come since the last visit", { timeout: LIMIT_MS }, async () => {
-    const { anna, ben, convs: [lunch, board] } = await meet(scene, "Lunch", "Board");
+    const {
+      anna,
+      ben,
+      convs: [lunch, board],
+    } = await meet(scene, "Lunch", "Board");
     const { page } = anna;
     await anna.row("Board").waitFor();
     await waitUntilStored(page, "Board");
@@ -172,11 +196,14 @@ withNode("notifications", scene => {
     await scene.leave(anna);
   });
 
-  it("a message stays unread until its conversation is opened again",
-     { timeout: LIMIT_MS }, async () => {
-    const { anna, phone, ben, convs: [conv] } = await meet(scene, "Lunch", "Board");
-    for (const text of ["one", "two", "three"])
-      await ben.send(conv, text);
+  it("a message stays unread until its conversation is opened again", { timeout: LIMIT_MS }, async () => {
+    const {
+      anna,
+      phone,
+      ben,
+      convs: [conv],
+    } = await meet(scene, "Lunch", "Board");
+    for (const text of ["one", "two", "three"]) await ben.send(conv, text);
     await anna.open("Lunch");
     await phone.event("the mark", ({ read }) => read === 3);
     await anna.act("two", "More");
@@ -190,8 +217,10 @@ withNode("notifications", scene => {
     await badge.waitFor();
     await anna.open("Lunch");
     await badge.waitFor({ state: "detached" });
-    const cleared = await phone.event("the end of the mark", event =>
-      event.ev === "conv.preferences" && !event.unread_from);
+    const cleared = await phone.event(
+      "the end of the mark",
+      event => event.ev === "conv.preferences" && !event.unread_from,
+    );
     assert.equal(cleared.unread, 0);
     await scene.leave(anna);
   });

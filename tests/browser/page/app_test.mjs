@@ -15,25 +15,27 @@ const CATALOGUE_BYTES_MAX = 20_000;
 
 /** The requests of this view that went over the network. */
 function transfersOf(page) {
-  return page.evaluate(() => performance.getEntries()
-    .filter(entry => entry.transferSize > 0)
-    .map(({ name, transferSize }) => ({ name, bytes: transferSize })));
+  return page.evaluate(() =>
+    performance
+      .getEntries()
+      .filter(entry => entry.transferSize > 0)
+      .map(({ name, transferSize }) => ({ name, bytes: transferSize })),
+  );
 }
 
 function waitForWorker(page) {
-  return page.waitForFunction(
-    () => navigator.serviceWorker.controller?.state === "activated");
+  return page.waitForFunction(() => navigator.serviceWorker.controller?.state === "activated");
 }
 
 /** Serves the node's page as the build `site.build`. With none, answers 502. */
 async function startSite(node) {
   const site = createServer(async ({ url }, answer) => {
-    if (!site.build)
-      return answer.writeHead(502).end();
+    if (!site.build) return answer.writeHead(502).end();
     const reply = await fetch(new URL(url.replace(/app\d-/, "app-"), node.url));
     answer.setHeader("content-type", reply.headers.get("content-type"));
-    answer.end((await reply.text()).replaceAll('"app-', `"app${site.build}-`)
-      .replace('"version":"', `$&${site.build}`));
+    answer.end(
+      (await reply.text()).replaceAll('"app-', `"app${site.build}-`).replace('"version":"', `$&${site.build}`),
+    );
   });
   await once(site.listen(0, "127.0.0.1"), "listening");
   return site.unref();
@@ -43,21 +45,22 @@ withNode("the page as an app", scene => {
   const arrive = (url, serviceWorkers = "allow") =>
     Person.arrive(scene.browser, url, scene.name("anna"), { serviceWorkers });
 
-  it("the first view takes five small requests, and the next loads no file again",
-     { timeout: LIMIT_MS }, async t => {
+  it("the first view takes five small requests, and the next loads no file again", { timeout: LIMIT_MS }, async t => {
     const anna = await arrive(scene.node.url, "block");
     await anna.page.waitForLoadState("networkidle");
     const first = await transfersOf(anna.page);
     const total = first.reduce((sum, { bytes }) => sum + bytes, 0);
     t.diagnostic(`${first.length} requests, ${total} bytes`);
-    assert.ok(first.length <= REQUESTS_MAX && total < BYTES_MAX,
-              JSON.stringify(first));
+    assert.ok(first.length <= REQUESTS_MAX && total < BYTES_MAX, JSON.stringify(first));
     await anna.register();
     await anna.page.reload();
     await anna.connected();
     const next = await transfersOf(anna.page);
     assert.ok(next.length <= REQUESTS_MAX);
-    assert.deepEqual(next.filter(({ name }) => /\.(js|css)$/.test(name)), []);
+    assert.deepEqual(
+      next.filter(({ name }) => /\.(js|css)$/.test(name)),
+      [],
+    );
     await anna.leave();
   });
 
@@ -67,8 +70,10 @@ withNode("the page as an app", scene => {
     const all = await transfersOf(anna.page);
     const catalogues = all.filter(({ name }) => name.includes("/catalogue."));
     t.diagnostic(JSON.stringify(catalogues));
-    assert.ok(all.length <= REQUESTS_MAX + 1 && catalogues.length === 1
-              && catalogues[0].bytes < CATALOGUE_BYTES_MAX, JSON.stringify(all));
+    assert.ok(
+      all.length <= REQUESTS_MAX + 1 && catalogues.length === 1 && catalogues[0].bytes < CATALOGUE_BYTES_MAX,
+      JSON.stringify(all),
+    );
     await anna.leave();
   });
 
@@ -76,18 +81,18 @@ withNode("the page as an app", scene => {
     const get = path => fetch(scene.node.url + path);
     const { icons } = await (await get("app.webmanifest")).json();
     assert.ok(icons.some(({ purpose }) => purpose === "maskable"));
-    const [, apple] = /"apple-touch-icon" href="(.*)"/.exec(
-      await (await get("")).text());
+    const [, apple] = /"apple-touch-icon" href="(.*)"/.exec(await (await get("")).text());
     for (const { src, sizes } of [...icons, { src: apple, sizes: "180x180" }]) {
       const png = new DataView(await (await get(src)).arrayBuffer());
       assert.equal(`${png.getUint32(16)}x${png.getUint32(20)}`, sizes);
     }
-    assert.match(await (await get("licenses.txt")).text(),
-                 /markdown-it [\d.]+\s+Copyright.*Evan Wallace\s+Permission is/s);
+    assert.match(
+      await (await get("licenses.txt")).text(),
+      /markdown-it [\d.]+\s+Copyright.*Evan Wallace\s+Permission is/s,
+    );
   });
 
-  it("axe-core finds nothing in the account's menu and dialogs",
-     { timeout: LIMIT_MS }, async () => {
+  it("axe-core finds nothing in the account's menu and dialogs", { timeout: LIMIT_MS }, async () => {
     const [anna] = await scene.people("anna");
     const { page } = anna;
     for (const [name, open] of Object.entries({
@@ -103,8 +108,7 @@ withNode("the page as an app", scene => {
     await anna.leave();
   });
 
-  it("a reload brings a new build, and its worker drops the old one",
-     { timeout: LIMIT_MS }, async () => {
+  it("a reload brings a new build, and its worker drops the old one", { timeout: LIMIT_MS }, async () => {
     const site = Object.assign(await startSite(scene.node), { build: 1 });
     const url = `http://127.0.0.1:${site.address().port}/`;
     const anna = await arrive(url);
@@ -117,11 +121,16 @@ withNode("the page as an app", scene => {
     assert.match(await script(), /^app2-/);
     const worker = await started;
     await page.goto("about:blank");
-    assert.equal(await worker.evaluate(async () => {
-      while (self.serviceWorker.state !== "activated")
-        await new Promise(resolve => { self.serviceWorker.onstatechange = resolve; });
-      return (await caches.keys()).length;
-    }), 1);
+    assert.equal(
+      await worker.evaluate(async () => {
+        while (self.serviceWorker.state !== "activated")
+          await new Promise(resolve => {
+            self.serviceWorker.onstatechange = resolve;
+          });
+        return (await caches.keys()).length;
+      }),
+      1,
+    );
     site.build = null;
     await page.goto(url);
     await page.getByLabel("Password", { exact: true }).waitFor();
@@ -129,15 +138,13 @@ withNode("the page as an app", scene => {
     await anna.leave();
   });
 
-  it("without a network the page starts, says so, and connects later",
-     { timeout: LIMIT_MS }, async () => {
+  it("without a network the page starts, says so, and connects later", { timeout: LIMIT_MS }, async () => {
     const anna = await arrive(scene.node.url);
     const { page, context } = anna;
     const startOffline = async () => {
       await context.setOffline(true);
       await page.reload();
-      await page.getByRole("status").filter({ hasText: "You are offline." })
-        .waitFor();
+      await page.getByRole("status").filter({ hasText: "You are offline." }).waitFor();
     };
     await waitForWorker(page);
     await startOffline();

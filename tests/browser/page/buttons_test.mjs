@@ -10,12 +10,25 @@ import { button, withClub } from "../support/club.mjs";
 import { command } from "../support/over_http.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
-const actions = [{ id: "yes", label: "Approve" }, { id: "no", label: "Reject" }];
+const actions = [
+  { id: "yes", label: "Approve" },
+  { id: "no", label: "Reject" },
+];
 
 /** Waits until the buttons read like "Tea 1*, Coffee 0". A star marks the pressed one. */
-const showsChoices = (page, expected) => until(expected, async () => expected ===
-  await page.locator(".choices button").evaluateAll(buttons => buttons.map(one =>
-    one.innerText.replace(/\s+/g, " ").trim() + (one.ariaPressed === "true" ? "*" : "")).join(", ")));
+const showsChoices = (page, expected) =>
+  until(
+    expected,
+    async () =>
+      expected ===
+      (await page
+        .locator(".choices button")
+        .evaluateAll(buttons =>
+          buttons
+            .map(one => one.innerText.replace(/\s+/g, " ").trim() + (one.ariaPressed === "true" ? "*" : ""))
+            .join(", "),
+        )),
+  );
 
 withClub("buttons", [], club => {
   const act = (user, conv, seq, action) => club.ask(user, "msg.act", { conv, seq, action, cid: randomUUID() });
@@ -24,7 +37,8 @@ withClub("buttons", [], club => {
     const conv = await club.group("ann", "News", ["ben", "zola"]);
     await club.ask("ann", "conv.update", { conv, read_only: "members" });
     const [{ page: ann }, { page: ben }] = await Promise.all(
-      ["ann", "ben"].map(user => club.visit(user, `#/c/${conv}`)));
+      ["ann", "ben"].map(user => club.visit(user, `#/c/${conv}`)),
+    );
     await button(ann, "New poll").click();
     await ann.getByLabel("Question").fill("What shall we drink?");
     await ann.getByLabel("Option 1").fill("Tea");
@@ -60,18 +74,24 @@ withClub("buttons", [], club => {
     const conv = await club.group("olga", "Releases", ["ann", "ben", "zola"]);
     const seq = await club.say("olga", conv, "Deploy 1.4?", { actions, once: true, for: ["ann", "ben"] });
     const [{ page: ann }, { page: zola }] = await Promise.all(
-      ["ann", "zola"].map(user => club.visit(user, `#/c/${conv}`)));
+      ["ann", "zola"].map(user => club.visit(user, `#/c/${conv}`)),
+    );
     await zola.getByText("Only for Ann Lee and Ben Ott").waitFor();
     assert(await button(zola, "Approve").isDisabled());
     await checkScreen(ann, "approval");
 
     await button(ann, "Approve").click({ trial: true });
-    await ann.evaluate(() => new MutationObserver((_, observer) => { // a click 0.4 s after the edit
-      if (![...document.querySelectorAll(".message")].some(row => row.textContent.includes("Deploy 1.5?")))
-        return;
-      observer.disconnect();
-      setTimeout(() => { document.querySelector(".choices button").click(); window.hasClicked = true; }, 400);
-    }).observe(document.body, { subtree: true, childList: true, characterData: true }));
+    await ann.evaluate(() =>
+      new MutationObserver((_, observer) => {
+        // a click 0.4 s after the edit
+        if (![...document.querySelectorAll(".message")].some(row => row.textContent.includes("Deploy 1.5?"))) return;
+        observer.disconnect();
+        setTimeout(() => {
+          document.querySelector(".choices button").click();
+          window.hasClicked = true;
+        }, 400);
+      }).observe(document.body, { subtree: true, childList: true, characterData: true }),
+    );
     await club.ask("olga", "msg.edit", { conv, seq, body: { text: "Deploy 1.5?" } });
     await until("the early click", () => ann.evaluate(() => window.hasClicked));
     await button(ann, "Reject").click();
@@ -90,8 +110,13 @@ withClub("buttons", [], club => {
     const conv = await club.group("olga", "Refunds", ["ann"]);
     const seq = await club.say("olga", conv, "Pay 40?", { actions, once: true });
     const { page } = await club.visit("ann", `#/c/${conv}`);
-    await command(club.base, { token: await addKey({ http: club.base, data: club.node.folder }, "shop") }, "msg.act",
-      { as: "ann", conv, seq, action: "yes", cid: "c" });
+    await command(club.base, { token: await addKey({ http: club.base, data: club.node.folder }, "shop") }, "msg.act", {
+      as: "ann",
+      conv,
+      seq,
+      action: "yes",
+      cid: "c",
+    });
     await page.getByText("The API key shop chose “Approve” on behalf of Ann Lee.").waitFor();
   });
 });

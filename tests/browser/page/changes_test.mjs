@@ -8,8 +8,7 @@ import { it } from "node:test";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 withNode("what is done to a message", scene => {
-  it("both users see an edit, even after a reload",
-     { timeout: LIMIT_MS }, async () => {
+  it("both users see an edit, even after a reload", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("Helo");
     await ben.sees("Helo");
@@ -27,8 +26,7 @@ withNode("what is done to a message", scene => {
     await scene.leave(anna, ben);
   });
 
-  it("a deleted text disappears for everybody",
-     { timeout: LIMIT_MS }, async () => {
+  it("a deleted text disappears for everybody", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("Too much said");
     await anna.write("This stays");
@@ -47,8 +45,7 @@ withNode("what is done to a message", scene => {
     await scene.leave(anna, ben);
   });
 
-  it("reactions are counted, and a click removes one's own",
-     { timeout: LIMIT_MS }, async () => {
+  it("reactions are counted, and a click removes one's own", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("Cake?");
     await ben.sees("Cake?");
@@ -58,8 +55,7 @@ withNode("what is done to a message", scene => {
     const both = `❤️ 2: ${anna.name} and ${ben.name}`;
     await anna.seesReaction("Cake?", both);
     await ben.seesReaction("Cake?", both);
-    await ben.message("Cake?").locator('.reaction[aria-pressed="true"]')
-      .click();
+    await ben.message("Cake?").locator('.reaction[aria-pressed="true"]').click();
     await anna.seesReaction("Cake?", `❤️ 1: ${anna.name}`);
     await ben.page.reload();
     await ben.connected();
@@ -67,8 +63,7 @@ withNode("what is done to a message", scene => {
     await scene.leave(anna, ben);
   });
 
-  it("changes are not unread, and users who were away see them",
-     { timeout: LIMIT_MS }, async () => {
+  it("changes are not unread, and users who were away see them", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("one");
     await anna.write("two");
@@ -90,8 +85,7 @@ withNode("what is done to a message", scene => {
     await scene.leave(anna, ben);
   });
 
-  it("an edit survives a kill of the node at that moment",
-     { timeout: LIMIT_MS }, async () => {
+  it("an edit survives a kill of the node at that moment", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("before");
     await ben.sees("before");

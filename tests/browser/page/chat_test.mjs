@@ -10,8 +10,7 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 withNode("two people in two browsers", scene => {
   it("register, find each other and talk", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await pairByForms(scene.browser, scene.node.url,
-                                          "anna", "ben");
+    const [anna, ben] = await pairByForms(scene.browser, scene.node.url, "anna", "ben");
     await anna.write("Hello Ben");
     await ben.sees("Hello Ben");
     await ben.write("Hello Anna");
@@ -19,20 +18,21 @@ withNode("two people in two browsers", scene => {
     await anna.write("<b>not bold</b> & https://example.org/");
     await ben.sees("<b>not bold</b> & https://example.org/");
     assert.equal(await ben.page.locator(".bubble b").count(), 0);
-    const all = ["Hello Ben", "Hello Anna",
-                 "<b>not bold</b> & https://example.org/"];
+    const all = ["Hello Ben", "Hello Anna", "<b>not bold</b> & https://example.org/"];
     await anna.seesExactly(all);
     await ben.seesExactly(all);
     await scene.leave(anna, ben);
   });
 
-  it("see who is online, who types and what was read",
-     { timeout: LIMIT_MS }, async () => {
+  it("see who is online, who types and what was read", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.seesStatus("Online");
-    await Promise.all([ // it is shown only for some seconds
-      ben.begin("I am about to"), anna.seesStatus("typing"),
-      anna.page.locator(".typing-bubble").waitFor()]);
+    await Promise.all([
+      // it is shown only for some seconds
+      ben.begin("I am about to"),
+      anna.seesStatus("typing"),
+      anna.page.locator(".typing-bubble").waitFor(),
+    ]);
     await anna.write("Take your time");
     await anna.seesTick("Take your time", "read");
     await ben.page.locator("#composer").press("Enter");
@@ -44,8 +44,7 @@ withNode("two people in two browsers", scene => {
     await anna.leave();
   });
 
-  it("see how many messages are unread and where they begin",
-     { timeout: LIMIT_MS }, async () => {
+  it("see how many messages are unread and where they begin", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("first");
     await ben.sees("first");
@@ -78,8 +77,7 @@ withNode("two people in two browsers", scene => {
     await scene.leave(...people);
   });
 
-  it("lose no message and see none twice when the node is killed",
-     { timeout: LIMIT_MS }, async () => {
+  it("lose no message and see none twice when the node is killed", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("before");
     await ben.sees("before");
@@ -101,15 +99,13 @@ withNode("two people in two browsers", scene => {
     await scene.leave(anna, ben);
   });
 
-  it("get all messages that were sent while they were offline",
-     { timeout: LIMIT_MS }, async () => {
+  it("get all messages that were sent while they were offline", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("one");
     await ben.sees("one");
     await cutOff(ben);
     const missed = Array.from({ length: 12 }, (_, i) => `missed ${i}`);
-    for (const text of missed)
-      await anna.write(text);
+    for (const text of missed) await anna.write(text);
     await anna.seesTick("missed 11", "sent");
     await restore(ben);
     await ben.sees("missed 11");
@@ -118,8 +114,7 @@ withNode("two people in two browsers", scene => {
     await scene.leave(anna, ben);
   });
 
-  it("can scroll up to older messages without losing their place",
-     { timeout: LIMIT_MS }, async () => {
+  it("can scroll up to older messages without losing their place", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben", { viewport: PHONE });
     const total = 180;
     await fill(anna, total);
@@ -132,14 +127,16 @@ withNode("two people in two browsers", scene => {
     await ben.page.locator(".scroller").press("Home");
     await ben.sees("line 1");
     const texts = await ben.texts();
-    assert.deepEqual(texts, texts.map((_, i) => `line ${i + 1}`));
+    assert.deepEqual(
+      texts,
+      texts.map((_, i) => `line ${i + 1}`),
+    );
     await ben.page.getByLabel("Go to the newest message").click();
     await ben.page.locator(".jump:not(.shown)").waitFor({ state: "attached" });
     await scene.leave(anna, ben);
   });
 
-  it("can log in again after a logout and a wrong password",
-     { timeout: LIMIT_MS }, async () => {
+  it("can log in again after a logout and a wrong password", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("still here?");
     await ben.sees("still here?");
@@ -173,25 +170,27 @@ async function restore(person) {
 /** Sends `count` numbered messages quickly, with a client that uses the page's
  * session. */
 async function fill(person, count) {
-  await person.page.evaluate(async ({ last }) => {
-    const { CaucusClient: Client } = await import("/caucus.js");
-    const { token } = JSON.parse(localStorage.getItem("caucus.session"));
-    const client = new Client({ url: `ws://${location.host}/ws`, token });
-    const ready = new Promise(resolve => client.on("ready", resolve));
-    client.connect();
-    await ready;
-    const [conv] = client.conversations.keys();
-    await Promise.all(Array.from({ length: last },
-                                 (_, i) => client.send(conv, { text: `line ${i + 1}` })));
-    client.close();
-  }, { last: count });
+  await person.page.evaluate(
+    async ({ last }) => {
+      const { CaucusClient: Client } = await import("/caucus.js");
+      const { token } = JSON.parse(localStorage.getItem("caucus.session"));
+      const client = new Client({ url: `ws://${location.host}/ws`, token });
+      const ready = new Promise(resolve => client.on("ready", resolve));
+      client.connect();
+      await ready;
+      const [conv] = client.conversations.keys();
+      await Promise.all(Array.from({ length: last }, (_, i) => client.send(conv, { text: `line ${i + 1}` })));
+      client.close();
+    },
+    { last: count },
+  );
 }
 
 /** Scrolls up to the first message, page by page. The message at the top must
  * stay in its place each time. */
 async function scrollToStart({ page }) {
   const start = page.locator(".history-start", { hasText: "beginning" });
-  while (await start.count() === 0) {
+  while ((await start.count()) === 0) {
     const drift = await page.evaluate(scrollUpOnce);
     assert.ok(drift < 2, `the reader's place moved by ${drift} pixels`);
   }
@@ -204,18 +203,17 @@ async function scrollUpOnce() {
   const start = scroller.querySelector(".history-start");
   scroller.scrollTop = 50;
   scroller.dispatchEvent(new Event("scroll")); // draws the rows there now
-  const top = [...list.children].find(
-    node => node.dataset.seq && node.offsetTop >= scroller.scrollTop);
+  const top = [...list.children].find(node => node.dataset.seq && node.offsetTop >= scroller.scrollTop);
   // Measured from the top of the scroller, because a banner above it may be
   // closing. The row itself loses its top padding when an older message joins it.
-  const where = () => list.querySelector(`[data-seq="${top.dataset.seq}"] .bubble`)
-    .getBoundingClientRect().top - scroller.getBoundingClientRect().top;
+  const where = () =>
+    list.querySelector(`[data-seq="${top.dataset.seq}"] .bubble`).getBoundingClientRect().top -
+    scroller.getBoundingClientRect().top;
   const was = where();
   const oldest = list.querySelector("[data-seq]");
   await new Promise(resolve => {
     const look = () => {
-      if (list.querySelector("[data-seq]") === oldest && !start.textContent)
-        return;
+      if (list.querySelector("[data-seq]") === oldest && !start.textContent) return;
       observer.disconnect();
       resolve();
     };

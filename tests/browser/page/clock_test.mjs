@@ -18,31 +18,34 @@ it("no file of the page reads the browser's date, except for drafts and idleness
     .map(({ name }) => `${name}/`);
   const readers = ["", ...folders]
     .flatMap(folder => readdirSync(new URL(folder, WEB)).map(name => folder + name))
-    .filter(path => path.endsWith(".js")
-      && /Date\.now|new Date\(\)/.test(readFileSync(new URL(path, WEB), "utf8")));
+    .filter(path => path.endsWith(".js") && /Date\.now|new Date\(\)/.test(readFileSync(new URL(path, WEB), "utf8")));
   assert.deepEqual(readers, ["device.js", "state/written.js"]); // use `client.nodeTime()`
 });
 
 withNode("a browser whose clock is wrong", scene => {
   for (const days of [8, -8])
-    it(`by ${days} days stays logged in, and shows the node's times`,
-       { timeout: LIMIT_MS }, async () => {
+    it(`by ${days} days stays logged in, and shows the node's times`, { timeout: LIMIT_MS }, async () => {
       const [anna, ben] = await scene.pair("anna", "ben");
       await ben.write("Hello");
       await anna.sees("Hello");
       await scene.leave(ben);
       const wrong = await Person.arrive(scene.browser, anna.page.url(), anna.name, {
-        before: page => page.addInitScript(offset => {
-          const { now } = Date;
-          Date.now = () => now() + offset;
-        }, days * DAY_MS) });
+        before: page =>
+          page.addInitScript(offset => {
+            const { now } = Date;
+            Date.now = () => now() + offset;
+          }, days * DAY_MS),
+      });
       await wrong.logIn();
       await wrong.page.reload();
       await wrong.connected();
       await wrong.sees("Hello");
       await wrong.page.getByText(/Last seen (just now|\d min ago)/).waitFor();
       // The test may run at midnight.
-      await wrong.page.getByText(/^(Today|Yesterday)$/).first().waitFor();
+      await wrong.page
+        .getByText(/^(Today|Yesterday)$/)
+        .first()
+        .waitFor();
       await scene.leave(anna, wrong);
     });
 });

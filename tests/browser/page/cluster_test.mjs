@@ -21,27 +21,42 @@ let browser;
 
 /** Makes a token like `caucus admin token` (decisions/0010-admin-tokens.md). */
 async function adminToken() {
-  const part = object =>
-    Buffer.from(JSON.stringify(object)).toString("base64url");
+  const part = object => Buffer.from(JSON.stringify(object)).toString("base64url");
   const now = Math.floor(Date.now() / 1000);
-  const text = `${part({ alg: "HS256", typ: "JWT" })}.`
-    + part({ iss: "caucus", role: "admin", iat: now, exp: now + 600 });
+  const text =
+    `${part({ alg: "HS256", typ: "JWT" })}.` + part({ iss: "caucus", role: "admin", iat: now, exp: now + 600 });
   const key = await readFile(join(node.folder, "token.key"));
-  return `${text}.${createHmac("sha256", key).update(text)
-    .digest("base64url")}`;
+  return `${text}.${createHmac("sha256", key).update(text).digest("base64url")}`;
 }
 
 function row(number, fields = {}) {
-  return { node: number, state: "active", client_url: `http://n${number}`,
-           cluster_address: `n${number}:9000`, up: true, connections: 3,
-           leaders: 22, replicas: 65, placed: 65, lag: 0, ...fields };
+  return {
+    node: number,
+    state: "active",
+    client_url: `http://n${number}`,
+    cluster_address: `n${number}:9000`,
+    up: true,
+    connections: 3,
+    leaders: 22,
+    replicas: 65,
+    placed: 65,
+    lag: 0,
+    ...fields,
+  };
 }
 
 function cluster(nodes, unsettled = 0) {
-  return { cluster: "c0ffee", cluster_version: 4, controller: 0, unsettled,
-           health: unsettled ? "warning" : "ok", summary: "survives no failure",
-           advice: unsettled ? ["start node 2, or run `caucus admin remove 2`"] : [],
-           problems: unsettled ? [`${unsettled} groups on the move`] : [], nodes };
+  return {
+    cluster: "c0ffee",
+    cluster_version: 4,
+    controller: 0,
+    unsettled,
+    health: unsettled ? "warning" : "ok",
+    summary: "survives no failure",
+    advice: unsettled ? ["start node 2, or run `caucus admin remove 2`"] : [],
+    problems: unsettled ? [`${unsettled} groups on the move`] : [],
+    nodes,
+  };
 }
 
 /** Opens the status page. It asks for a token first. */
@@ -49,7 +64,8 @@ async function arrive() {
   const person = await Person.arrive(browser, `${node.url}cluster.html`, "op");
   const { page } = person;
   return {
-    person, page,
+    person,
+    page,
     card: number => page.locator(`.node[data-node="${number}"]`),
     async enter(token) {
       await page.getByLabel("Token").fill(token);
@@ -89,15 +105,15 @@ describe("the status page", {
 
   it("shows changes, and says if it cannot reach the cluster", async () => {
     const { person, page, card, enter, sees } = await arrive();
-    let answer = { status: 200,
-                   json: cluster([row(0), row(1), row(2)]) };
+    let answer = { status: 200, json: cluster([row(0), row(1), row(2)]) };
     await page.route(PATH, route => route.fulfill(answer));
     await enter("any");
     await card(2).getByText("link up").waitFor();
     assert.equal(await page.locator(".node").count(), 3);
-    answer = { status: 200, json: cluster(
-      [row(0), row(1, { state: "draining", leaders: 0, lag: 7 }),
-       row(2, { up: false, zone: "c" })], 12) };
+    answer = {
+      status: 200,
+      json: cluster([row(0), row(1, { state: "draining", leaders: 0, lag: 7 }), row(2, { up: false, zone: "c" })], 12),
+    };
     await card(2).getByText("link down").waitFor();
     await card(1).getByText("draining").waitFor();
     await card(1).getByText("3 clients, lag 7").waitFor();
@@ -117,8 +133,7 @@ describe("the status page", {
     await page.route(PATH, route => route.fulfill(answer));
     await enter("any");
     await sees("OK: survives no failure");
-    answer = { status: 401,
-               json: { code: "token_expired", detail: "the token is old" } };
+    answer = { status: 401, json: { code: "token_expired", detail: "the token is old" } };
     await sees("the token is old");
     await page.reload();
     await page.getByLabel("Token").waitFor();

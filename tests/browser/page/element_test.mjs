@@ -12,13 +12,22 @@ import { Site } from "../support/site.mjs";
 /** Without a node the tests are skipped, and nothing would stop it. */
 const site = process.env.CAUCUSD ? await Site.start() : {};
 
-const set = (page, id, name, value) => page.locator(id).evaluate((chat, [name, value]) =>
-  value === null ? chat.removeAttribute(name) : chat.setAttribute(name, value), [name, value]);
-const reports = (page, id, count) =>
-  page.waitForFunction(([id, count]) => unread[id] === count, [id, count]);
-const hasStyle = (page, ...wanted) => page.frames()[1].waitForFunction(([selector, name, value]) =>
-  [...document.querySelectorAll(selector)].some(
-    element => getComputedStyle(element)[name] === value), wanted);
+const set = (page, id, name, value) =>
+  page
+    .locator(id)
+    .evaluate(
+      (chat, [name, value]) => (value === null ? chat.removeAttribute(name) : chat.setAttribute(name, value)),
+      [name, value],
+    );
+const reports = (page, id, count) => page.waitForFunction(([id, count]) => unread[id] === count, [id, count]);
+const hasStyle = (page, ...wanted) =>
+  page
+    .frames()[1]
+    .waitForFunction(
+      ([selector, name, value]) =>
+        [...document.querySelectorAll(selector)].some(element => getComputedStyle(element)[name] === value),
+      wanted,
+    );
 
 withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
   let visitor;
@@ -35,14 +44,14 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
         addEventListener("unread", ({ target, detail }) => unread[target.id] = detail.count);
         document.querySelectorAll("caucus-chat").forEach(chat => chat.getToken = getToken);
       </script>`;
-    visitor = await Person.arrive(club.browser, site.origin, "visitor",
-                                  { before: page => page.exposeFunction("getToken", getToken) });
+    visitor = await Person.arrive(club.browser, site.origin, "visitor", {
+      before: page => page.exposeFunction("getToken", getToken),
+    });
     return visitor.page;
   }
 
   it("shows the inbox beside one conversation, each with its unread count", async () => {
-    const [tea, bikes] = [await club.group("ben", "Tea", ["ann"]),
-                          await club.group("ben", "Bicycles", ["ann"])];
+    const [tea, bikes] = [await club.group("ben", "Tea", ["ann"]), await club.group("ben", "Bicycles", ["ann"])];
     await club.say("ben", tea, "Sencha or Assam?");
     await club.say("ben", bikes, "It has new tyres.");
     const page = await visit(`<caucus-chat id="all" user="ann"></caucus-chat>
@@ -74,12 +83,16 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
       <script>document.hasFocus = () => false</script>`);
     await page.frameLocator("iframe").locator("#composer").waitFor();
     // Playwright gives every frame the focus.
-    await page.frames()[1].evaluate(() => { document.hasFocus = () => false; });
+    await page.frames()[1].evaluate(() => {
+      document.hasFocus = () => false;
+    });
     for (const count of [1, 2]) {
       await club.say("ben", conv, "Are you there?");
       await reports(page, "one", count);
     }
-    await page.evaluate(() => { document.hasFocus = () => true; });
+    await page.evaluate(() => {
+      document.hasFocus = () => true;
+    });
     await reports(page, "one", 0);
   });
 
@@ -115,8 +128,11 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
     await page.frameLocator("iframe").locator("#composer").waitFor();
     await hasStyle(page, ".own .bubble", "backgroundColor", "rgb(160, 82, 45)");
     await hasStyle(page, ".chat-head", "backgroundColor", "rgb(255, 250, 240)");
-    for (const [name, value] of [["backgroundColor", "rgb(250, 240, 230)"],
-                                 ["color", "rgb(51, 34, 17)"], ["fontFamily", "serif"]])
+    for (const [name, value] of [
+      ["backgroundColor", "rgb(250, 240, 230)"],
+      ["color", "rgb(51, 34, 17)"],
+      ["fontFamily", "serif"],
+    ])
       await hasStyle(page, "body", name, value);
     await checkScreen(page, "element-themed");
     await set(page, "#one", "style", null);
@@ -131,12 +147,10 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
   it("survives a move, a change of user, and a logout", async () => {
     const conv = await club.group("ben", "Secret", ["ann"]);
     let holdBack = null;
-    const page = await visit(`<caucus-chat id="one" user="ann" conv="${conv}"></caucus-chat>`,
-      async user => {
-        if (user === "ben")
-          await new Promise(resolve => holdBack(resolve));
-        return club.sessions[user].token;
-      });
+    const page = await visit(`<caucus-chat id="one" user="ann" conv="${conv}"></caucus-chat>`, async user => {
+      if (user === "ben") await new Promise(resolve => holdBack(resolve));
+      return club.sessions[user].token;
+    });
     const frame = page.frameLocator("iframe");
     const composer = frame.locator("#composer");
     await composer.fill("a draft");
@@ -148,7 +162,9 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
     await composer.waitFor();
     assert.equal(await composer.inputValue(), "a draft");
 
-    const isAsked = new Promise(resolve => { holdBack = resolve; });
+    const isAsked = new Promise(resolve => {
+      holdBack = resolve;
+    });
     await set(page, "#one", "user", "ben");
     const answerLate = await isAsked;
     assert.equal(await composer.count(), 0);
@@ -167,8 +183,10 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
       chat.setAttribute("label", "Another frame");
     });
     await frame.getByText("You are logged out.").waitFor();
-    assert.deepEqual(await page.frames()[1].evaluate(
-      () => Object.keys(localStorage).filter(key => key.includes("/zola/"))), []);
+    assert.deepEqual(
+      await page.frames()[1].evaluate(() => Object.keys(localStorage).filter(key => key.includes("/zola/"))),
+      [],
+    );
     await set(page, "#one", "user", "zola");
     await frame.getByText("Who am I?").first().waitFor();
   });
@@ -186,20 +204,30 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
 
   it("answers only its own frame, and only at the node's origin", async () => {
     let asked = 0;
-    const page = await visit(`<caucus-chat id="one" user="ann" conv="a:1"></caucus-chat>`,
-                             user => ++asked && club.sessions[user].token);
+    const page = await visit(
+      `<caucus-chat id="one" user="ann" conv="a:1"></caucus-chat>`,
+      user => ++asked && club.sessions[user].token,
+    );
     await page.frameLocator("iframe").getByText("You are not in this conversation").waitFor();
     site.html = "<!doctype html><title>Other</title>";
     await page.frames()[1].goto(`${site.origin}/other`);
     const before = asked;
-    await page.evaluate(() => new Promise(resolve => {
-      const frame = document.querySelector("#one").shadowRoot.querySelector("iframe");
-      addEventListener("message", ({ data }) => data === "done" && resolve());
-      frame.contentWindow.eval(`parent.postMessage({ caucus: "ready" }, "*")`);
-      dispatchEvent(new MessageEvent("message", {
-        source: window, origin: new URL(frame.src).origin, data: { caucus: "ready" } }));
-      postMessage("done");
-    }));
+    await page.evaluate(
+      () =>
+        new Promise(resolve => {
+          const frame = document.querySelector("#one").shadowRoot.querySelector("iframe");
+          addEventListener("message", ({ data }) => data === "done" && resolve());
+          frame.contentWindow.eval(`parent.postMessage({ caucus: "ready" }, "*")`);
+          dispatchEvent(
+            new MessageEvent("message", {
+              source: window,
+              origin: new URL(frame.src).origin,
+              data: { caucus: "ready" },
+            }),
+          );
+          postMessage("done");
+        }),
+    );
     await page.evaluate(() => getToken("ann")); // arrives after any call of the element
     assert.equal(asked, before + 1);
   });
@@ -219,7 +247,9 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
 
   it("leaves /caucus.js for pages with an interface of their own", async () => {
     const page = await visit("");
-    assert.equal(await page.evaluate(async url => typeof (await import(url)).CaucusClient,
-                                     `${club.base}/caucus.js`), "function");
+    assert.equal(
+      await page.evaluate(async url => typeof (await import(url)).CaucusClient, `${club.base}/caucus.js`),
+      "function",
+    );
   });
 });

@@ -28,9 +28,12 @@ const encode = part => Buffer.from(JSON.stringify(part)).toString("base64url");
 
 function tokenFor(user) {
   const now = Math.floor(Date.now() / 1000);
-  const text = [{ alg: "HS256", typ: "JWT" },
-                { iss: "shop", aud: "chat", sub: user, iat: now,
-                  exp: now + TOKEN_S }].map(encode).join(".");
+  const text = [
+    { alg: "HS256", typ: "JWT" },
+    { iss: "shop", aud: "chat", sub: user, iat: now, exp: now + TOKEN_S },
+  ]
+    .map(encode)
+    .join(".");
   const signature = createHmac("sha256", SECRET).update(text);
   return `${text}.${signature.digest("base64url")}`;
 }
@@ -75,8 +78,11 @@ function showFrame(url) {
 /** A client of this user outside the browser. Resolves when it is ready. */
 async function connect(node, user) {
   const client = new CaucusClient({
-    url: `${node.url.replace("http", "ws")}ws`, token: tokenFor(user),
-    WebSocket, renewToken: async () => ({ token: tokenFor(user) }) });
+    url: `${node.url.replace("http", "ws")}ws`,
+    token: tokenFor(user),
+    WebSocket,
+    renewToken: async () => ({ token: tokenFor(user) }),
+  });
   const ready = new Promise(resolve => client.on("ready", resolve));
   client.connect();
   await ready;
@@ -85,11 +91,11 @@ async function connect(node, user) {
 
 /** Resolves when somebody else's message with this text arrives. */
 function hear(client, text) {
-  return new Promise(resolve => client.on("messages", ({ messages }) => {
-    if (messages.some(({ body, from }) =>
-      body?.text === text && from !== client.me))
-      resolve();
-  }));
+  return new Promise(resolve =>
+    client.on("messages", ({ messages }) => {
+      if (messages.some(({ body, from }) => body?.text === text && from !== client.me)) resolve();
+    }),
+  );
 }
 
 describe("pages of other sites", {
@@ -109,16 +115,19 @@ describe("pages of other sites", {
     await writeFile(secret, SECRET, { mode: 0o600 });
     [friend, stranger] = [await Site.start(), await Site.start()];
     node = await Caucusd.start(CAUCUSD, [
-      "--allow-origin", friend.origin,
-      "--allow-origin", `http://*.shop.localhost:${new URL(friend.origin).port}`,
-      "--jwt-issuer", `issuer=shop,audience=chat,secret=${secret}`]);
+      "--allow-origin",
+      friend.origin,
+      "--allow-origin",
+      `http://*.shop.localhost:${new URL(friend.origin).port}`,
+      "--jwt-issuer",
+      `issuer=shop,audience=chat,secret=${secret}`,
+    ]);
     closed = await Caucusd.start(CAUCUSD);
     browser = await launchBrowser();
   });
   after(async () => {
     await browser?.close();
-    for (const each of [node, closed, friend, stranger])
-      await each?.stop();
+    for (const each of [node, closed, friend, stranger]) await each?.stop();
     await rm(folder, { recursive: true, force: true });
   });
 
@@ -132,19 +141,26 @@ describe("pages of other sites", {
 
   it("an allowed page can use HTTP and read errors", () =>
     visit(friend, async page => {
-      const headers = { "Authorization": `Bearer ${tokenFor("ann")}`,
-                        "Content-Type": "application/json" };
-      const asked = (path, options) =>
-        page.evaluate(ask, [`${node.url}${path}`, options]);
+      const headers = { Authorization: `Bearer ${tokenFor("ann")}`, "Content-Type": "application/json" };
+      const asked = (path, options) => page.evaluate(ask, [`${node.url}${path}`, options]);
       assert.equal(await asked("api/v1/sync", { headers }), "200");
       assert.equal(await asked("api/v1/sync"), "401 bad_token");
-      assert.equal(await asked("api/v1/login", {
-        method: "POST", headers,
-        body: JSON.stringify({ user: "ann", password: "a wrong one" }) }),
-                   "401 bad_credentials");
+      assert.equal(
+        await asked("api/v1/login", {
+          method: "POST",
+          headers,
+          body: JSON.stringify({ user: "ann", password: "a wrong one" }),
+        }),
+        "401 bad_credentials",
+      );
       for (const method of ["PUT", "DELETE"])
-        assert.notEqual(await asked("api/v1/nothing", {
-          method, headers: { ...headers, "Caucus-User": "ann" } }), "blocked");
+        assert.notEqual(
+          await asked("api/v1/nothing", {
+            method,
+            headers: { ...headers, "Caucus-User": "ann" },
+          }),
+          "blocked",
+        );
     }));
 
   it("an allowed page can open a WebSocket", () =>
@@ -156,23 +172,29 @@ describe("pages of other sites", {
   it("endpoints for operators stay closed to an allowed page", () =>
     visit(friend, async page => {
       for (const path of ["api/v1/admin/cluster", "metrics"])
-        assert.equal(await page.evaluate(ask, [`${node.url}${path}`]),
-                     "blocked");
+        assert.equal(await page.evaluate(ask, [`${node.url}${path}`]), "blocked");
     }));
 
   it("without the option, and for strangers, all is closed", async () => {
-    for (const [site, other] of [[friend, closed], [stranger, node]])
+    for (const [site, other] of [
+      [friend, closed],
+      [stranger, node],
+    ])
       await visit(site, async page => {
         for (const path of ["api/v1/sync", "api/v1/register", "", "metrics"])
-          assert.equal(await page.evaluate(ask, [`${other.url}${path}`]),
-                       "blocked");
-        assert.equal(await page.evaluate(ask, [`${other.url}api/v1/sync`, {
-          headers: { Authorization: `Bearer ${tokenFor("ann")}` } }]),
-                     "blocked");
+          assert.equal(await page.evaluate(ask, [`${other.url}${path}`]), "blocked");
+        assert.equal(
+          await page.evaluate(ask, [
+            `${other.url}api/v1/sync`,
+            {
+              headers: { Authorization: `Bearer ${tokenFor("ann")}` },
+            },
+          ]),
+          "blocked",
+        );
         const url = `${other.url.replace("http", "ws")}ws`;
         assert.equal(await page.evaluate(opensSocket, url), false);
-        assert.deepEqual(await page.evaluate(
-          showFrame, `${other.url}embed.html#conv=a:1`), []);
+        assert.deepEqual(await page.evaluate(showFrame, `${other.url}embed.html#conv=a:1`), []);
       });
   });
 
@@ -189,27 +211,27 @@ describe("pages of other sites", {
       </script>`;
   }
 
-  it("a page shows a conversation in a frame, and renews its token",
-     async () => {
+  it("a page shows a conversation in a frame, and renews its token", async () => {
     (await connect(node, "ann")).close(); // creates the user
     const ben = await connect(node, "ben");
     const { conv } = await ben.create({ kind: "direct", members: ["ann"] });
     await ben.send(conv, { text: "Hello Ann" });
     publish(conv);
-    const hasRead = new Promise(resolve => ben.on("mark", ({ user, read }) =>
-      user === "ann" && read > 0 && resolve()));
+    const hasRead = new Promise(resolve => ben.on("mark", ({ user, read }) => user === "ann" && read > 0 && resolve()));
     let renew; // called when the frame asks after its first token has expired
-    const isRenewed = new Promise(resolve => { renew = resolve; });
+    const isRenewed = new Promise(resolve => {
+      renew = resolve;
+    });
     const start = Date.now();
     const ann = await Person.arrive(browser, friend.origin, "ann", {
-      before: page => page.exposeFunction("fetchChatToken", () => {
-        if (Date.now() - start > TOKEN_S * 1000)
-          renew();
-        return tokenFor("ann");
-      }) });
+      before: page =>
+        page.exposeFunction("fetchChatToken", () => {
+          if (Date.now() - start > TOKEN_S * 1000) renew();
+          return tokenFor("ann");
+        }),
+    });
     const frame = ann.page.frameLocator("#chat");
-    const shown = text => frame.locator(".bubble .text", { hasText: text })
-      .waitFor();
+    const shown = text => frame.locator(".bubble .text", { hasText: text }).waitFor();
     await shown("Hello Ann");
     await frame.locator("#composer").click(); // reading needs the focus
     await hasRead;
@@ -245,13 +267,12 @@ describe("pages of other sites", {
     publish(conv);
     let user = "ada";
     const person = await Person.arrive(browser, friend.origin, user, {
-      before: page => page.exposeFunction("fetchChatToken",
-                                          () => tokenFor(user)) });
+      before: page => page.exposeFunction("fetchChatToken", () => tokenFor(user)),
+    });
     const frame = person.page.frameLocator("#chat");
     const composer = frame.locator("#composer");
-    const tell = message => person.page.evaluate(
-      data => frames[0].postMessage(data, "*"), message);
-    const logIn = name => tell({ caucus: "token", token: tokenFor(user = name) });
+    const tell = message => person.page.evaluate(data => frames[0].postMessage(data, "*"), message);
+    const logIn = name => tell({ caucus: "token", token: tokenFor((user = name)) });
     /** Writes a message. Returns its author. */
     const write = async text => {
       const heard = hear(cleo, text);
@@ -277,8 +298,7 @@ describe("pages of other sites", {
     await cleo.update(conv, { read_only: "all" });
     await frame.getByText("This conversation is read-only.").waitFor();
     assert.equal(await composer.isVisible(), false);
-    for (const client of [...clients, cleo])
-      client.close();
+    for (const client of [...clients, cleo]) client.close();
     await person.leave();
   });
 
@@ -295,24 +315,36 @@ describe("pages of other sites", {
     const page = await browser.newPage();
     await page.exposeFunction("fetchChatToken", () => tokenFor("dan"));
     await page.goto(`http://tea.shop.localhost:${new URL(friend.origin).port}`);
-    const reports = count => page.waitForFunction(([conv, count]) =>
-      window.unread?.conv === conv && window.unread.count === count, [conv, count]);
+    const reports = count =>
+      page.waitForFunction(
+        ([conv, count]) => window.unread?.conv === conv && window.unread.count === count,
+        [conv, count],
+      );
     for (const count of [1, 2]) {
       await eva.send(conv, { text: "See https://shop.example" });
       await reports(count);
     }
-    await page.locator("#chat").evaluate(chat => { chat.hidden = false; });
+    await page.locator("#chat").evaluate(chat => {
+      chat.hidden = false;
+    });
     const [, frame] = page.frames();
     await frame.locator("#composer").click();
     await reports(0);
     await frame.locator("#composer").fill("Thanks, `tea` is *fine*");
     await frame.locator("#composer").press("Enter");
-    const hasColour = (...wanted) => frame.waitForFunction(([selector, colour]) =>
-      [...document.querySelectorAll(selector)].some(element =>
-        getComputedStyle(element).backgroundColor === colour), wanted);
+    const hasColour = (...wanted) =>
+      frame.waitForFunction(
+        ([selector, colour]) =>
+          [...document.querySelectorAll(selector)].some(
+            element => getComputedStyle(element).backgroundColor === colour,
+          ),
+        wanted,
+      );
     await hasColour(".bubble", "rgb(255, 212, 0)");
     await hasColour("body", "rgb(14, 17, 23)");
-    await page.locator("#chat").evaluate((chat, src) => { chat.src = src; }, url);
+    await page.locator("#chat").evaluate((chat, src) => {
+      chat.src = src;
+    }, url);
     await hasColour(".bubble", "rgb(53, 82, 214)");
     await hasColour("body", "rgb(243, 244, 248)");
     eva.close();
@@ -323,14 +355,17 @@ describe("pages of other sites", {
     publish("a:1");
     const page = await browser.newPage();
     const sent = [];
-    page.on("websocket", socket => socket.on(
-      "framesent", ({ payload }) => sent.push(String(payload))));
+    page.on("websocket", socket => socket.on("framesent", ({ payload }) => sent.push(String(payload))));
     const good = [];
     const bad = tokenFor("eve");
     let admit;
-    const admitted = new Promise(resolve => { admit = resolve; });
+    const admitted = new Promise(resolve => {
+      admit = resolve;
+    });
     let asked;
-    const isAsked = new Promise(resolve => { asked = resolve; });
+    const isAsked = new Promise(resolve => {
+      asked = resolve;
+    });
     await page.exposeFunction("fetchChatToken", async () => {
       asked();
       await admitted;
@@ -340,13 +375,10 @@ describe("pages of other sites", {
     await page.goto(friend.origin);
     await isAsked;
     await page.evaluate(showFrame, stranger.origin);
-    const other = page.frames().find(
-      frame => frame.url().startsWith(stranger.origin));
-    await other.evaluate(token => parent.frames[0].postMessage(
-      { caucus: "token", token }, "*"), bad);
+    const other = page.frames().find(frame => frame.url().startsWith(stranger.origin));
+    await other.evaluate(token => parent.frames[0].postMessage({ caucus: "token", token }, "*"), bad);
     admit();
-    await page.frameLocator("#chat")
-      .getByText("You are not in this conversation").waitFor();
+    await page.frameLocator("#chat").getByText("You are not in this conversation").waitFor();
     assert(sent.some(text => good.some(token => text.includes(token))));
     assert(!sent.some(text => text.includes(bad)));
     await page.close();

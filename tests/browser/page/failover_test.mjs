@@ -16,8 +16,7 @@ describe("the page in a cluster of three nodes", { timeout: LIMIT_MS }, () => {
   const cluster = new Cluster();
   let browser;
   before(async () => {
-    for (let i = 0; i < 3; ++i)
-      await cluster.launch({ begins: i === 0 });
+    for (let i = 0; i < 3; ++i) await cluster.launch({ begins: i === 0 });
     browser = await launchBrowser();
     await cluster.ready();
     await cluster.settled();
@@ -32,9 +31,9 @@ describe("the page in a cluster of three nodes", { timeout: LIMIT_MS }, () => {
     const proxy = await Proxy.start(first, "/");
     const told = async url => ({
       urls: (await (await fetch(`${url}api/v1/nodes`)).json()).urls.toSorted(),
-      policy: (await globalThis.fetch(url)).headers.get("Content-Security-Policy") });
-    const [direct, proxied] = await Promise.all([`${first.http}/`, proxy.url].map(told))
-      .finally(() => proxy.stop());
+      policy: (await globalThis.fetch(url)).headers.get("Content-Security-Policy"),
+    });
+    const [direct, proxied] = await Promise.all([`${first.http}/`, proxy.url].map(told)).finally(() => proxy.stop());
     assert.deepEqual(direct.urls, others.map(node => node.http).toSorted());
     assert.match(direct.policy, /connect-src/);
     assert.deepEqual(proxied.urls, []);
@@ -43,10 +42,10 @@ describe("the page in a cluster of three nodes", { timeout: LIMIT_MS }, () => {
 
   it("is the only other origin that a node accepts, and not for operators", async () => {
     const [first, second] = cluster.nodes;
-    await assert.rejects(
-      Client.connect(second, { headers: { origin: "http://127.0.0.1:1" } }), /403/);
-    const { status } = await globalThis.fetch(`${second.http}/api/v1/admin/cluster`,
-                                              { headers: { origin: first.http } });
+    await assert.rejects(Client.connect(second, { headers: { origin: "http://127.0.0.1:1" } }), /403/);
+    const { status } = await globalThis.fetch(`${second.http}/api/v1/admin/cluster`, {
+      headers: { origin: first.http },
+    });
     assert.equal(status, 403);
   });
 
@@ -72,8 +71,9 @@ describe("the page in a cluster of three nodes", { timeout: LIMIT_MS }, () => {
     await anna.write("a picture");
     await anna.message("a picture").locator(LOADED).waitFor();
 
-    const revoked = anna.page.waitForResponse(response =>
-      response.url().endsWith("/logout") && response.request().method() === "POST");
+    const revoked = anna.page.waitForResponse(
+      response => response.url().endsWith("/logout") && response.request().method() === "POST",
+    );
     await anna.choose("Log out");
     assert.equal((await revoked).status(), 200);
     await anna.logIn(password);

@@ -7,24 +7,30 @@ import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const CODE = 'if (a < b)\n  show("<img src=x>");';
-const TEXT = "**The plan** for _Friday_, ~~not~~ at www.example.org\n"
-  + `- run \`make\`\n- bring cake\n> Less is more\n\`\`\`\n${CODE}\n\`\`\``;
+const TEXT =
+  "**The plan** for _Friday_, ~~not~~ at www.example.org\n" +
+  `- run \`make\`\n- bring cake\n> Less is more\n\`\`\`\n${CODE}\n\`\`\``;
 
 withNode("formatting and emoji", scene => {
-  it("a message is formatted, its preview is plain, and its code can be copied",
-     { timeout: LIMIT_MS }, async () => {
+  it("a message is formatted, its preview is plain, and its code can be copied", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await ben.write(TEXT);
     await anna.row("The plan for Friday, not at www.example.org run make").waitFor();
     const text = anna.page.locator(".other .text");
-    assert.equal(await text.locator("a").getAttribute("href"),
-                 "https://www.example.org");
-    assert.deepEqual(
-      await text.locator("strong, em, s, li, blockquote, img").allTextContents(),
-      ["The plan", "Friday", "not", "run make", "bring cake", "Less is more"]);
+    assert.equal(await text.locator("a").getAttribute("href"), "https://www.example.org");
+    assert.deepEqual(await text.locator("strong, em, s, li, blockquote, img").allTextContents(), [
+      "The plan",
+      "Friday",
+      "not",
+      "run make",
+      "bring cake",
+      "Less is more",
+    ]);
     // Without the right to write, the button falls back to the selection.
-    for (const [{ context, page }, rights] of [[anna, ["clipboard-write"]],
-                                               [ben, []]]) {
+    for (const [{ context, page }, rights] of [
+      [anna, ["clipboard-write"]],
+      [ben, []],
+    ]) {
       await context.grantPermissions(["clipboard-read", ...rights]);
       // Both pages share one clipboard.
       await anna.page.evaluate(() => navigator.clipboard.writeText("old"));
@@ -37,8 +43,7 @@ withNode("formatting and emoji", scene => {
     await scene.leave(anna, ben);
   });
 
-  it("emoji come from codes, from the search and from the recent ones",
-     { timeout: LIMIT_MS }, async () => {
+  it("emoji come from codes, from the search and from the recent ones", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     const { page } = anna;
     await anna.begin("Hi :smil");
@@ -58,8 +63,7 @@ withNode("formatting and emoji", scene => {
     await anna.react(sent, "More emoji");
     const recent = picker.getByRole("group", { name: "Recent" });
     assert.equal(await recent.textContent(), "Recent🍕🎉😄");
-    for (const key of ["ArrowDown", "ArrowRight", "Enter"])
-      await page.keyboard.press(key);
+    for (const key of ["ArrowDown", "ArrowRight", "Enter"]) await page.keyboard.press(key);
     await ben.seesReaction(sent, `🎉 1: ${anna.name}`);
     await scene.leave(anna, ben);
   });

@@ -8,8 +8,7 @@ import { it } from "node:test";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 withNode("users who know each other", scene => {
-  it("can mention each other, and users who were away see it",
-     { timeout: LIMIT_MS }, async () => {
+  it("can mention each other, and users who were away see it", { timeout: LIMIT_MS }, async () => {
     const [anna, ben, clara] = await scene.people("anna", "ben", "clara");
     await anna.startConversation([ben.name, clara.name], "Lunch");
     await ben.open("Lunch");
@@ -21,14 +20,12 @@ withNode("users who know each other", scene => {
     await ben.page.keyboard.press("Enter");
     const text = `Ask @${clara.name} please`;
     await anna.sees(text);
-    assert.equal(await anna.message(text).locator(".mention").textContent(),
-                 `@${clara.name}`);
+    assert.equal(await anna.message(text).locator(".mention").textContent(), `@${clara.name}`);
     await anna.write("I do");
     await ben.sees("I do");
     await clara.page.goto(scene.node.url);
     await clara.connected();
-    const mark = person => person.row("Lunch")
-      .getByRole("img", { name: "You are mentioned" });
+    const mark = person => person.row("Lunch").getByRole("img", { name: "You are mentioned" });
     // The mention is older than the newest message.
     await mark(clara).waitFor();
     assert.equal(await mark(anna).count(), 0);
@@ -42,8 +39,7 @@ withNode("users who know each other", scene => {
     await scene.leave(anna, ben, clara);
   });
 
-  it("can keep contacts and see their status, without asking them",
-     { timeout: LIMIT_MS }, async () => {
+  it("can keep contacts and see their status, without asking them", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.people("anna", "ben");
     await anna.page.getByRole("button", { name: "Contacts" }).click();
     const row = anna.page.locator(`.contacts-dialog [data-user="${ben.name}"]`);
@@ -69,11 +65,12 @@ withNode("users who know each other", scene => {
     await ben.open(anna.name);
     await ben.sees("Found you");
     await anna.page.getByRole("button", { name: "Keep as a contact" }).click();
-    await anna.page.locator('[aria-pressed="false"]').and(
-      anna.page.getByRole("button", { name: "Keep as a contact" })).waitFor();
+    await anna.page
+      .locator('[aria-pressed="false"]')
+      .and(anna.page.getByRole("button", { name: "Keep as a contact" }))
+      .waitFor();
     await anna.page.getByRole("button", { name: "Contacts" }).click();
-    await anna.page.locator(".contacts-dialog")
-      .getByText("No contacts yet.").waitFor();
+    await anna.page.locator(".contacts-dialog").getByText("No contacts yet.").waitFor();
     assert.equal(await row.count(), 0);
     await scene.leave(anna, ben);
   });

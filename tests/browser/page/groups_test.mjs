@@ -25,8 +25,7 @@ async function groupOfTwo(scene, ...strangers) {
 }
 
 withNode("a group", scene => {
-  it("can have new members, who can read the earlier messages",
-     { timeout: LIMIT_MS }, async () => {
+  it("can have new members, who can read the earlier messages", { timeout: LIMIT_MS }, async () => {
     const [anna, ben, clara] = await groupOfTwo(scene, "clara");
     await (await anna.openGroup()).getByLabel("Add people").fill(clara.name);
     await anna.page.getByRole("button", { name: "Add", exact: true }).click();
@@ -45,8 +44,7 @@ withNode("a group", scene => {
     await scene.leave(anna, ben, clara);
   });
 
-  it("can remove members, who then see nothing of it",
-     { timeout: LIMIT_MS }, async () => {
+  it("can remove members, who then see nothing of it", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await groupOfTwo(scene);
     const dialog = await anna.openGroup();
     await dialog.getByRole("button", { name: `Remove ${ben.name}` }).click();
@@ -62,14 +60,12 @@ withNode("a group", scene => {
     await ben.connected();
     assert.equal(await ben.row("Lunch").count(), 0);
     await ben.page.getByText("You are not in this conversation").waitFor();
-    await ben.page.getByRole("button", { name: "Join" })
-      .filter({ visible: true }).click();
+    await ben.page.getByRole("button", { name: "Join" }).filter({ visible: true }).click();
     await wasTold(ben, /\w/);
     await scene.leave(anna, ben);
   });
 
-  it("needs an owner, who can make another one and leave",
-     { timeout: LIMIT_MS }, async () => {
+  it("needs an owner, who can make another one and leave", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await groupOfTwo(scene);
     const dialog = await anna.openGroup();
     const leaveGroup = async () => {
@@ -96,8 +92,7 @@ withNode("a group", scene => {
   it("lets an admin do what the role allows", { timeout: LIMIT_MS }, async () => {
     const [anna, ben, clara] = await groupOfTwo(scene, "clara");
     await ben.openGroup();
-    assert.equal(await ben.page.getByLabel("Add people")
-      .filter({ visible: true }).count(), 0);
+    assert.equal(await ben.page.getByLabel("Add people").filter({ visible: true }).count(), 0);
     await anna.openGroup();
     await anna.page.getByLabel(`Role of ${ben.name}`).selectOption("admin");
     await ben.page.getByLabel("Add people").fill(clara.name);
@@ -115,19 +110,16 @@ withNode("a group", scene => {
     await scene.leave(anna, ben, clara);
   });
 
-  it("can be joined by its link if it is open, and can get a new title",
-     { timeout: LIMIT_MS }, async () => {
+  it("can be joined by its link if it is open, and can get a new title", { timeout: LIMIT_MS }, async () => {
     const [anna, ben, clara] = await groupOfTwo(scene, "clara");
     const link = anna.page.url();
     await clara.page.goto(link);
-    const join = clara.page.getByRole("button", { name: "Join" })
-      .filter({ visible: true });
+    const join = clara.page.getByRole("button", { name: "Join" }).filter({ visible: true });
     await join.click();
     await wasTold(clara, /\w/);
     const dialog = await anna.openGroup();
     await dialog.getByLabel("listed for everyone").check();
-    await ben.seesNotice(
-      `${anna.name} changed the group: “Lunch”, open to everyone`);
+    await ben.seesNotice(`${anna.name} changed the group: “Lunch”, open to everyone`);
     await join.click();
     await clara.sees("Where?");
     await ben.seesNotice(`${clara.name} joined`);
@@ -154,7 +146,10 @@ withNode("a group", scene => {
     await anna.openGroup();
     await anna.member(ben.name).getByText("Do not disturb").waitFor();
     await ben.chooseStatus("Invisible");
-    await anna.member(ben.name).getByText(/Last seen|Offline/).waitFor();
+    await anna
+      .member(ben.name)
+      .getByText(/Last seen|Offline/)
+      .waitFor();
     await scene.leave(anna, ben);
   });
 });

@@ -6,8 +6,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
-  from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
@@ -37,22 +36,22 @@ describe("docs/guides/embed.md", {
   let browser;
 
   /** Replaces the ports of the guide by those of this test. */
-  const hereAndNow = text => text.replace(/8080|300[012]/g, old =>
-    ({ 8080: node.port, 3000: port, 3001: hookPort, 3002: checkPort })[old]);
+  const hereAndNow = text =>
+    text.replace(/8080|300[012]/g, old => ({ 8080: node.port, 3000: port, 3001: hookPort, 3002: checkPort })[old]);
 
   /** Runs a command of the guide that sets this variable. */
   function set(name) {
-    const [, command] = new RegExp(
-      `export ${name}=.*caucus (admin [^)]*)`).exec(GUIDE);
-    secrets[name] = execFileSync(join(dirname(CAUCUSD), "caucus"), [
-      ...hereAndNow(command).split(" "), "--data", node.folder,
-      "--url", `http://127.0.0.1:${node.port}`], { encoding: "utf8" }).trim();
+    const [, command] = new RegExp(`export ${name}=.*caucus (admin [^)]*)`).exec(GUIDE);
+    secrets[name] = execFileSync(
+      join(dirname(CAUCUSD), "caucus"),
+      [...hereAndNow(command).split(" "), "--data", node.folder, "--url", `http://127.0.0.1:${node.port}`],
+      { encoding: "utf8" },
+    ).trim();
   }
 
   /** Writes a file of the guide. */
   function write(name) {
-    const [, text] = new RegExp(
-      `\`\`\`\\w+\n((?://|<!--) ${name}.*?)\`\`\``, "s").exec(GUIDE);
+    const [, text] = new RegExp(`\`\`\`\\w+\n((?://|<!--) ${name}.*?)\`\`\``, "s").exec(GUIDE);
     writeFileSync(join(folder, name), hereAndNow(text));
   }
 
@@ -60,8 +59,10 @@ describe("docs/guides/embed.md", {
   function run(name) {
     write(name);
     const program = spawn(process.execPath, [name], {
-      cwd: folder, stdio: ["ignore", "pipe", "inherit"],
-      env: { ...process.env, ...secrets } });
+      cwd: folder,
+      stdio: ["ignore", "pipe", "inherit"],
+      env: { ...process.env, ...secrets },
+    });
     programs.push(program);
     return createInterface(program.stdout)[Symbol.asyncIterator]();
   }
@@ -81,26 +82,22 @@ describe("docs/guides/embed.md", {
   }
 
   const until = async probe => {
-    while (!await probe())
-      await new Promise(resolve => setTimeout(resolve, 50));
+    while (!(await probe())) await new Promise(resolve => setTimeout(resolve, 50));
   };
 
   before(async () => {
     port = await freePort();
     hookPort = await freePort();
     checkPort = await freePort();
-    node = await Caucusd.start(CAUCUSD, [
-      "--allow-origin", `http://localhost:${port}`, "--webhook-private"]);
+    node = await Caucusd.start(CAUCUSD, ["--allow-origin", `http://localhost:${port}`, "--webhook-private"]);
     browser = await launchBrowser();
     mkdirSync(join(folder, "node_modules"));
-    symlinkSync(here("../../../clients/javascript"),
-                join(folder, "node_modules/caucus-chat"));
+    symlinkSync(here("../../../clients/javascript"), join(folder, "node_modules/caucus-chat"));
     set("CAUCUS_KEY");
     set("HOOK_SECRET");
   });
   after(async () => {
-    for (const program of programs)
-      program.kill();
+    for (const program of programs) program.kill();
     await browser?.close();
     await node?.stop();
     rmSync(folder, { recursive: true });
@@ -119,24 +116,26 @@ describe("docs/guides/embed.md", {
     write("chat.html");
     run("shop.mjs");
     const pageUrl = `http://localhost:${port}/chat.html`;
-    await until(() => fetch(pageUrl).then(({ ok }) => ok, () => false));
+    await until(() =>
+      fetch(pageUrl).then(
+        ({ ok }) => ok,
+        () => false,
+      ),
+    );
     const { ann, texts, say } = await visit();
     await texts.getByText("Your parcel has left.").waitFor();
     await ann.page.waitForFunction(() => document.title === "0 unread");
     await say("Thank you!");
     await texts.getByText("Thank you!").waitFor();
     for (const line of ["shop: Your parcel has left.", "ann: Thank you!"])
-      for (const lines of [heard, hooked])
-        assert.equal((await lines.next()).value, `a:order-1234: ${line}`);
+      for (const lines of [heard, hooked]) assert.equal((await lines.next()).value, `a:order-1234: ${line}`);
     await ann.leave();
   });
 
   it("has a page that shows the messages after 300 edits of one", async () => {
-    const shop = new CaucusServer({ url: `http://127.0.0.1:${node.port}`,
-                                    key: secrets.CAUCUS_KEY });
+    const shop = new CaucusServer({ url: `http://127.0.0.1:${node.port}`, key: secrets.CAUCUS_KEY });
     for (let i = 1; i <= 300; ++i)
-      await shop.command("msg.edit", { conv: "a:order-1234", seq: 1,
-                                       body: { text: `${i} km to go` } });
+      await shop.command("msg.edit", { conv: "a:order-1234", seq: 1, body: { text: `${i} km to go` } });
     const { ann, texts } = await visit();
     await texts.nth(1).waitFor();
     assert.deepEqual(await texts.allTextContents(), ["300 km to go", "Thank you!"]);

@@ -14,22 +14,31 @@ const PLAIN = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 const ACCENTED = "áƀçďéƒğĥíĵķľɱñóþɋŕšţúʋŵχýžÁƁÇĎÉƑĞĤÍĴĶĽṀÑÓÞɊŔŠŢÚƲŴΧÝŽ";
 /** What stays in plain letters: the test's people, keys, and technical names. */
 const UNTRANSLATED = new RegExp(
-  "Caucus|olga|berg|ann|lee|ben|ott|mile|zola|Ctrl|Alt|Shift|Enter|Esc|\\bK\\b|billing|archive|https"
-  + "|(ws|http)://\\S+", "gi");
+  "Caucus|olga|berg|ann|lee|ben|ott|mile|zola|Ctrl|Alt|Shift|Enter|Esc|\\bK\\b|billing|archive|https" +
+    "|(ws|http)://\\S+",
+  "gi",
+);
 
 /** Has no plain letter, and is 35 % longer. */
 function pseudo(text) {
-  return text.replace(/\{\w+\}|[a-z]+/gi, word => word[0] === "{" ? word
-    : [...word].map(letter => ACCENTED[PLAIN.indexOf(letter)]).join("")
-      + "é".repeat(Math.round(word.length * 0.35)));
+  return text.replace(/\{\w+\}|[a-z]+/gi, word =>
+    word[0] === "{"
+      ? word
+      : [...word].map(letter => ACCENTED[PLAIN.indexOf(letter)]).join("") + "é".repeat(Math.round(word.length * 0.35)),
+  );
 }
 
 /** It takes the place of Japanese, whose dates have no plain letters either. */
 function servePseudoLanguage(page) {
-  const catalogue = Object.fromEntries([...extractMessages()].map(([key, { msgid, msgid_plural }]) =>
-    [key, msgid_plural ? { other: pseudo(msgid_plural) } : pseudo(msgid)]));
-  return page.route("**/catalogue.ja-*", route => route.fulfill(
-    { contentType: "text/javascript", body: `export default ${JSON.stringify(catalogue)}` }));
+  const catalogue = Object.fromEntries(
+    [...extractMessages()].map(([key, { msgid, msgid_plural }]) => [
+      key,
+      msgid_plural ? { other: pseudo(msgid_plural) } : pseudo(msgid),
+    ]),
+  );
+  return page.route("**/catalogue.ja-*", route =>
+    route.fulfill({ contentType: "text/javascript", body: `export default ${JSON.stringify(catalogue)}` }),
+  );
 }
 
 /** Runs in the page. Returns all texts and accessible names that claim the page's language. */
@@ -39,7 +48,9 @@ function listTexts() {
     .flatMap(element => [
       ...[...element.childNodes].map(node => node.nodeValue),
       ...["aria-label", "aria-valuetext", "title", "placeholder", "alt"].map(name => element.getAttribute(name)),
-    ]).concat(document.title).filter(Boolean);
+    ])
+    .concat(document.title)
+    .filter(Boolean);
 }
 
 /** Runs in the page. Returns the translated texts that are cut off or leave their box. */
@@ -47,18 +58,20 @@ function listMisfits() {
   const isOutside = (text, box) => text.left < box.left - 1 || text.right > box.right + 1;
   const misfits = [];
   const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
-  for (let node; (node = texts.nextNode());) {
+  for (let node; (node = texts.nextNode()); ) {
     const parent = node.parentElement;
     // These lines have the texts of people too, and are meant to end in an ellipsis.
-    if (!node.data.includes("é") || !parent.checkVisibility({ visibilityProperty: true })
-        || parent.closest(".visually-hidden, .row-preview, .chat-subtitle"))
+    if (
+      !node.data.includes("é") ||
+      !parent.checkVisibility({ visibilityProperty: true }) ||
+      parent.closest(".visually-hidden, .row-preview, .chat-subtitle")
+    )
       continue;
     const range = new Range();
     range.selectNode(node);
     for (let box = parent; box; box = box.matches("dialog, [popover]") ? null : box.parentElement) {
       const { overflowX, display } = getComputedStyle(box);
-      if (box.matches("nav") && overflowX === "auto")
-        break; // a row of tabs scrolls
+      if (box.matches("nav") && overflowX === "auto") break; // a row of tabs scrolls
       if (display !== "contents" && isOutside(range.getBoundingClientRect(), box.getBoundingClientRect())) {
         misfits.push(`"${node.data}" in ${box.localName}.${box.className}`);
         break;
@@ -70,7 +83,8 @@ function listMisfits() {
 
 async function listFindings(page) {
   const findings = (await page.evaluate(listTexts))
-    .filter(text => /[a-z]/i.test(text.replace(UNTRANSLATED, ""))).map(text => `not translated: ${text}`);
+    .filter(text => /[a-z]/i.test(text.replace(UNTRANSLATED, "")))
+    .map(text => `not translated: ${text}`);
   for (const size of [PHONE, DESK]) {
     await page.setViewportSize(size);
     findings.push(...(await page.evaluate(listMisfits)).map(text => `no room at ${size.width}: ${text}`));
@@ -84,16 +98,23 @@ withClub("the page's languages", [], club => {
     const seq = await club.say("ann", conv, "2");
     await club.say("olga", conv, "3", { reply_to: seq });
     await club.ask("ben", "msg.report", { conv, seq });
-    const olga = await Person.arrive(club.browser, club.node.url, "olga",
-                                     { locale: "ja", before: servePseudoLanguage });
+    const olga = await Person.arrive(club.browser, club.node.url, "olga", {
+      locale: "ja",
+      before: servePseudoLanguage,
+    });
     const { page } = olga;
     const findings = new Set();
     const check = async selector => {
       await page.locator(selector).first().waitFor();
       (await listFindings(page)).forEach(finding => findings.add(finding));
     };
-    const click = text => page.getByText(pseudo(text), { exact: true })
-      .or(page.getByTitle(pseudo(text), { exact: true })).locator("visible=true").first().click();
+    const click = text =>
+      page
+        .getByText(pseudo(text), { exact: true })
+        .or(page.getByTitle(pseudo(text), { exact: true }))
+        .locator("visible=true")
+        .first()
+        .click();
 
     await check("#password");
     await click("Register");
@@ -103,8 +124,14 @@ withClub("the page's languages", [], club => {
     await check(".row");
     await page.locator(".row").click();
     await check(".replies");
-    for (const name of ["New conversation", "Contacts", "Group and members", "Find messages and files",
-                        "Mark all as read", "Account and status"]) {
+    for (const name of [
+      "New conversation",
+      "Contacts",
+      "Group and members",
+      "Find messages and files",
+      "Mark all as read",
+      "Account and status",
+    ]) {
       await click(name);
       await check("dialog[open], :popover-open");
       await page.keyboard.press("Escape");
@@ -120,12 +147,20 @@ withClub("the page's languages", [], club => {
       await page.keyboard.press("Escape");
     }
     for (const [tab, selector] of Object.entries({
-      people: "[data-user]", invites: "form", reports: ".report", groups: ".record-actions",
-      keys: "form", webhooks: "form" })) {
+      people: "[data-user]",
+      invites: "form",
+      reports: ".report",
+      groups: ".record-actions",
+      keys: "form",
+      webhooks: "form",
+    })) {
       await page.goto(`${club.node.url}admin#${tab}`);
       await check(`.admin-tabs:has([href="#${tab}"][aria-current]) ${selector}`);
     }
-    for (const [path, selector] of [["cluster.html", "#token"], ["embed.html", "[dir] .loading"]]) {
+    for (const [path, selector] of [
+      ["cluster.html", "#token"],
+      ["embed.html", "[dir] .loading"],
+    ]) {
       await page.goto(club.node.url + path);
       await check(selector);
     }
@@ -144,14 +179,14 @@ withClub("the page's languages", [], club => {
     await club.say("ann", conv, "hello");
     const { page } = await club.visit("ann", `#/c/${conv}`, { locale: "ar" });
     const leftOf = async selector => (await page.locator(selector).boundingBox()).x;
-    assert.ok(await leftOf(".sidebar") > DESK.width / 2);
-    assert.ok(await leftOf(".own .bubble") < DESK.width / 4);
+    assert.ok((await leftOf(".sidebar")) > DESK.width / 2);
+    assert.ok((await leftOf(".own .bubble")) < DESK.width / 4);
     await checkScreen(page, "arabic");
     await page.locator(".own .bubble").hover();
     await button(page, "تفاعل").press("ArrowLeft");
     assert.equal(await page.evaluate(() => document.activeElement.title), "رد");
     await button(page, "المزيد").click();
-    assert.ok(await leftOf(".menu:popover-open") < DESK.width / 2);
+    assert.ok((await leftOf(".menu:popover-open")) < DESK.width / 2);
 
     await page.goto(`${club.node.url}#/settings`);
     await page.getByLabel("اللغة").selectOption({ label: "Deutsch" });
@@ -165,11 +200,17 @@ withClub("the page's languages", [], club => {
     const ben = await club.visit("ben", `#/c/${conv}`, { locale: "de", serviceWorkers: "allow" });
     const { page, context } = ben;
     await page.waitForFunction(() => navigator.serviceWorker.controller?.state === "activated");
-    assert.equal(await context.serviceWorkers()[0].evaluate(() => new Promise(resolve => {
-      self.registration.getNotifications = async () => [];
-      self.registration.showNotification = (_title, { body }) => resolve(body);
-      takePush({ conv: "d:ann:ben", kind: "direct", from: "ann", seq: 1, unread: 2 });
-    })), "2 neue Nachrichten");
+    assert.equal(
+      await context.serviceWorkers()[0].evaluate(
+        () =>
+          new Promise(resolve => {
+            self.registration.getNotifications = async () => [];
+            self.registration.showNotification = (_title, { body }) => resolve(body);
+            takePush({ conv: "d:ann:ben", kind: "direct", from: "ann", seq: 1, unread: 2 });
+          }),
+      ),
+      "2 neue Nachrichten",
+    );
 
     await club.node.kill();
     await page.reload();

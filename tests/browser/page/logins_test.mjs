@@ -12,8 +12,9 @@ import { PASSWORD, Person } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-const IPHONE = "Mozilla/5.0 (iPhone; CPU iPhone OS 17_5 like Mac OS X) AppleWebKit/605.1.15 "
-  + "(KHTML, like Gecko) Version/17.5 Mobile/15E148 Safari/604.1";
+const IPHONE =
+  "Mozilla/5.0 (iPhone; CPU iPhone OS 17_5 like Mac OS X) AppleWebKit/605.1.15 " +
+  "(KHTML, like Gecko) Version/17.5 Mobile/15E148 Safari/604.1";
 const PROGRAM = `<img src=x>${"w".repeat(100)}`;
 
 withNode("the user's own logins", scene => {
@@ -23,14 +24,20 @@ withNode("the user's own logins", scene => {
     const phone = await Person.arrive(scene.browser, scene.node.url, "anna", { userAgent: IPHONE });
     await phone.logIn();
     await login(new URL(scene.node.url).origin, { user: "anna", password: PASSWORD }, (url, options) =>
-      fetch(url, { ...options, headers: { ...options.headers, "User-Agent": PROGRAM } }));
+      fetch(url, { ...options, headers: { ...options.headers, "User-Agent": PROGRAM } }),
+    );
 
     await anna.chooseSetting("Your logins");
     const dialog = anna.page.getByRole("dialog");
     const rows = dialog.getByRole("listitem");
     await rows.first().getByText("This device").waitFor();
-    assert.deepEqual(await rows.locator("strong").allTextContents().then(names => names.slice(1)),
-                     [`${PROGRAM.slice(0, 50)}…`, "Safari on iPhone"]);
+    assert.deepEqual(
+      await rows
+        .locator("strong")
+        .allTextContents()
+        .then(names => names.slice(1)),
+      [`${PROGRAM.slice(0, 50)}…`, "Safari on iPhone"],
+    );
     assert.match(await rows.last().textContent(), /127\.0\.0\.1Logged in: /);
     await checkScreen(anna.page, "logins");
 
@@ -50,8 +57,8 @@ withNode("the user's own logins", scene => {
     await scene.leave(anna, phone);
   });
 
-  const listLogins = token => fetch(`${scene.node.url}api/v1/logins`,
-                                    { headers: { Authorization: `Bearer ${token}` } });
+  const listLogins = token =>
+    fetch(`${scene.node.url}api/v1/logins`, { headers: { Authorization: `Bearer ${token}` } });
 
   it("are renewed by use, but admin actions then need the password", { timeout: LIMIT_MS }, async () => {
     const olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga");
@@ -62,7 +69,7 @@ withNode("the user's own logins", scene => {
     async function returnTo(tab) {
       await olga.storedToken(old);
       await page.goto(`${scene.node.url}admin?${tab}#${tab}`);
-      await until("a renewal", async () => await olga.storedToken() !== old);
+      await until("a renewal", async () => (await olga.storedToken()) !== old);
     }
     async function enterPassword(password) {
       await page.getByLabel("Your password").fill(password);

@@ -19,8 +19,7 @@ async function anotherDevice(scene, person) {
 }
 
 withNode("the user's own account", scene => {
-  it("can get a new password: this page stays logged in, other devices do not",
-     { timeout: LIMIT_MS }, async () => {
+  it("can get a new password: this page stays logged in, other devices do not", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     const phone = await anotherDevice(scene, anna);
     const tab = await anna.context.newPage();
@@ -36,8 +35,7 @@ withNode("the user's own account", scene => {
     await current.press("Enter");
     await anna.page.getByText("Password changed.").waitFor();
     await phone.page.getByText(ENDED).waitFor();
-    await tab.locator('.banner[data-state="online"]')
-      .waitFor({ state: "attached" });
+    await tab.locator('.banner[data-state="online"]').waitFor({ state: "attached" });
     await anna.connected();
     await anna.write("Still here");
     await ben.sees("Still here");
@@ -52,8 +50,7 @@ withNode("the user's own account", scene => {
   });
 
   it("may have any id that the API accepts", { timeout: LIMIT_MS }, async () => {
-    const arrive = (name, hash = "") =>
-      Person.arrive(scene.browser, scene.node.url + hash, name);
+    const arrive = (name, hash = "") => Person.arrive(scene.browser, scene.node.url + hash, name);
     const ids = ["Bob", "bob", "dora@shop.example", "_a|b+c=d~"];
     for (const id of ids) {
       const { text } = await caucus("admin", "invite", id, "--data", scene.node.folder);
@@ -74,8 +71,7 @@ withNode("the user's own account", scene => {
     await scene.leave(bob, dora, phone);
   });
 
-  it("can be logged out everywhere, after a question",
-     { timeout: LIMIT_MS }, async () => {
+  it("can be logged out everywhere, after a question", { timeout: LIMIT_MS }, async () => {
     const [anna] = await scene.people("anna");
     const phone = await anotherDevice(scene, anna);
     await anna.chooseSetting("Log out everywhere");

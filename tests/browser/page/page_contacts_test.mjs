@@ -21,7 +21,9 @@ async function annaAt(options = {}) {
 describe("contacts on the page", {
   skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
-  before(async () => { browser = await launchBrowser(); });
+  before(async () => {
+    browser = await launchBrowser();
+  });
   after(() => browser?.close());
   beforeEach(() => {
     node = new FakeNode();
@@ -30,8 +32,7 @@ describe("contacts on the page", {
     node.contacts.add("dora");
   });
 
-  it("can be added and removed with the keyboard", { timeout: LIMIT_MS },
-     async () => {
+  it("can be added and removed with the keyboard", { timeout: LIMIT_MS }, async () => {
     const anna = await annaAt();
     const { page } = anna;
     await page.getByRole("button", { name: "Contacts" }).press("Enter");
@@ -47,48 +48,42 @@ describe("contacts on the page", {
     await field.fill("emil");
     await field.press("Enter");
     await row("emil").waitFor();
-    await dialog.getByRole("button", { name: "Add ben to your contacts" })
-      .press("Enter");
+    await dialog.getByRole("button", { name: "Add ben to your contacts" }).press("Enter");
     await row("ben").waitFor();
     await dialog.getByRole("button", { name: "Remove clara" }).press("Enter");
     await row("clara").waitFor({ state: "detached" });
-    await dialog.getByRole("button", { name: "Remove dora" })
-      .and(page.locator(":focus")).waitFor();
+    await dialog.getByRole("button", { name: "Remove dora" }).and(page.locator(":focus")).waitFor();
     assert.deepEqual([...node.contacts].sort(), ["ben", "dora", "emil"]);
     await anna.leave();
   });
 
   it("report a user whom the node does not know", { timeout: LIMIT_MS }, async () => {
-    node.intercept = ({ op, rid }, socket) => op === "contact.add"
-      && (socket.say({ re: rid, err: { code: "user_not_found" } }), true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "contact.add" && (socket.say({ re: rid, err: { code: "user_not_found" } }), true);
     const anna = await annaAt();
     await anna.page.getByRole("button", { name: "Contacts" }).click();
     await anna.page.getByLabel("Add a contact").fill("nobody");
     await anna.page.getByLabel("Add a contact").press("Enter");
-    await anna.page.getByRole("alert")
-      .getByText("Nobody here is called nobody.").waitFor();
+    await anna.page.getByRole("alert").getByText("Nobody here is called nobody.").waitFor();
     await anna.leave();
   });
 
   it("can start a conversation, and fit on a phone", { timeout: LIMIT_MS }, async () => {
-    node.intercept = ({ op, rid }, socket) => op === "conv.create"
-      && (socket.say({ re: rid, ok: { conv: "d", created: false } }), true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "conv.create" && (socket.say({ re: rid, ok: { conv: "d", created: false } }), true);
     const anna = await annaAt({ viewport: PHONE, hasTouch: true });
     const { page } = anna;
     await page.getByRole("button", { name: "Contacts" }).tap();
-    const wide = await page.evaluate(() => document.querySelector(
-      ".contacts-dialog").scrollWidth <= innerWidth);
+    const wide = await page.evaluate(() => document.querySelector(".contacts-dialog").scrollWidth <= innerWidth);
     assert.ok(wide);
     await page.getByRole("button", { name: /^C?\s*clara/ }).tap();
     await page.locator(".contacts-dialog").waitFor({ state: "hidden" });
     await anna.sees("text 1");
-    assert.deepEqual(node.heard.findLast(({ op }) => op === "conv.create")
-      .members, ["clara"]);
+    assert.deepEqual(node.heard.findLast(({ op }) => op === "conv.create").members, ["clara"]);
     await anna.leave();
   });
 
-  it("can be added and removed at the top of a conversation",
-     { timeout: LIMIT_MS }, async () => {
+  it("can be added and removed at the top of a conversation", { timeout: LIMIT_MS }, async () => {
     const anna = await annaAt({ hash: "#/c/d" });
     const keep = anna.page.getByRole("button", { name: "Keep as a contact" });
     for (const kept of [true, false]) {

@@ -9,8 +9,7 @@ import { buildSync } from "../../../web/node_modules/esbuild/lib/main.js";
 import { FakeNode } from "../support/fake_node.mjs";
 import { arriveAt } from "../support/fake_page.mjs";
 import { chromiumIsHere, launchBrowser } from "../support/person.mjs";
-import { MESSAGE_LENGTH, textOfLength, TEXTS }
-  from "../support/worst_texts.mjs";
+import { MESSAGE_LENGTH, textOfLength, TEXTS } from "../support/worst_texts.mjs";
 
 const LIMIT_MS = 600_000;
 /** The limit of CPU time. Quadratic code would take a second, and more on a slow
@@ -22,20 +21,24 @@ const MIXED_DIRECTIONS = { unit: "aא", drawnMs: 1500 };
 let browser;
 
 /** The bundle exports nothing, so the test makes a script of its own. */
-const { outputFiles: [SCRIPT] } = buildSync({
-  entryPoints: [fileURLToPath(
-    new URL("../../../web/views/formatted_text.js", import.meta.url))],
-  bundle: true, write: false, external: ["emoji-table"], globalName: "window.view",
-  define: { "import.meta.url": "location.href" } });
+const {
+  outputFiles: [SCRIPT],
+} = buildSync({
+  entryPoints: [fileURLToPath(new URL("../../../web/views/formatted_text.js", import.meta.url))],
+  bundle: true,
+  write: false,
+  external: ["emoji-table"],
+  globalName: "window.view",
+  define: { "import.meta.url": "location.href" },
+});
 
 /** Runs in the page: builds a message, makes the browser lay it out, and
  * removes it. */
 function draw({ text, mentions }) {
   const node = document.querySelector(".message").cloneNode(true);
-  const buildMention = textContent => Object.assign(
-    document.createElement("span"), { className: "mention", textContent });
-  node.querySelector(".text").replaceChildren(
-    ...window.view.formattedText({ body: { text }, mentions }, buildMention));
+  const buildMention = textContent =>
+    Object.assign(document.createElement("span"), { className: "mention", textContent });
+  node.querySelector(".text").replaceChildren(...window.view.formattedText({ body: { text }, mentions }, buildMention));
   document.querySelector(".messages").append(node);
   node.getBoundingClientRect(); // forces a layout
   node.remove();
@@ -52,11 +55,14 @@ async function clockOf(page) {
   };
 }
 
-before(async () => { browser = chromiumIsHere() && await launchBrowser(); });
+before(async () => {
+  browser = chromiumIsHere() && (await launchBrowser());
+});
 after(() => browser?.close());
 
 it("the page draws the slowest messages quickly", {
-  skip: chromiumIsHere() ? false : "needs Chromium", timeout: LIMIT_MS,
+  skip: chromiumIsHere() ? false : "needs Chromium",
+  timeout: LIMIT_MS,
 }, async () => {
   const node = new FakeNode();
   node.addConversation("c", 1);
@@ -64,18 +70,16 @@ it("the page draws the slowest messages quickly", {
   await anna.sees("text 1");
   await anna.page.evaluate(SCRIPT.text);
   const clockMs = await clockOf(anna.page);
-  const mentions = Array.from({ length: 50 }, (_, i) => `a${i}`)
-    .concat("anna", "a");
+  const mentions = Array.from({ length: 50 }, (_, i) => `a${i}`).concat("anna", "a");
   for (const parts of TEXTS) {
     const text = textOfLength(MESSAGE_LENGTH, parts);
     let best = Infinity;
     for (let i = 0; i < 5 && best > DRAWN_MS / 8; ++i) {
       const began = await clockMs();
       await anna.page.evaluate(draw, { text, mentions });
-      best = Math.min(best, await clockMs() - began);
+      best = Math.min(best, (await clockMs()) - began);
     }
-    const limit = parts[1] === MIXED_DIRECTIONS.unit
-      ? MIXED_DIRECTIONS.drawnMs : DRAWN_MS;
+    const limit = parts[1] === MIXED_DIRECTIONS.unit ? MIXED_DIRECTIONS.drawnMs : DRAWN_MS;
     assert.ok(best < limit, `${JSON.stringify(parts)}: ${best} ms`);
   }
   await anna.leave();

@@ -23,35 +23,38 @@ async function annaInGroup(options = {}) {
 describe("mentioning users", {
   skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
-  before(async () => { browser = await launchBrowser(); });
+  before(async () => {
+    browser = await launchBrowser();
+  });
   after(() => browser?.close());
   beforeEach(() => {
     node = new FakeNode();
     group = node.addConversation("g", 0, { kind: "group", title: "Lunch" });
-    group.people = new Map(["anna", "ben", "clara", "claus"].map(
-      name => [name, "member"]));
+    group.people = new Map(["anna", "ben", "clara", "claus"].map(name => [name, "member"]));
     group.say("ben", "When?");
     group.row.read = 1;
   });
 
-  it("suggests the members after an @, for the keyboard too",
-     { timeout: LIMIT_MS }, async () => {
+  it("suggests the members after an @, for the keyboard too", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     const { page } = anna;
     const box = page.getByRole("textbox", { name: "Message" });
     const list = page.getByRole("listbox", { name: "People to mention" });
     await box.pressSequentially("Hi @");
     await list.waitFor();
-    assert.deepEqual(await list.getByRole("option").allTextContents().then(
-      all => all.map(text => text.replace(/^[A-Z]/, ""))),
-                     ["ben", "clara", "claus"]);
+    assert.deepEqual(
+      await list
+        .getByRole("option")
+        .allTextContents()
+        .then(all => all.map(text => text.replace(/^[A-Z]/, ""))),
+      ["ben", "clara", "claus"],
+    );
     await box.pressSequentially("cl");
     const option = name => list.getByRole("option", { name });
     assert.equal(await option("clara").getAttribute("aria-selected"), "true");
     await box.press("ArrowDown");
     assert.equal(await option("claus").getAttribute("aria-selected"), "true");
-    assert.equal(await box.getAttribute("aria-activedescendant"),
-                 await option("claus").getAttribute("id"));
+    assert.equal(await box.getAttribute("aria-activedescendant"), await option("claus").getAttribute("id"));
     await page.getByText("2 people to mention").waitFor({ state: "attached" });
     await box.press("Enter");
     assert.equal(await box.inputValue(), "Hi @claus ");
@@ -65,13 +68,11 @@ describe("mentioning users", {
     await anna.sees("Hi @claus and @ben");
     const sent = node.heard.findLast(({ op }) => op === "msg.send");
     assert.deepEqual(sent.mentions, ["claus", "ben"]);
-    assert.deepEqual(await page.locator(".own .mention").allTextContents(),
-                     ["@claus", "@ben"]);
+    assert.deepEqual(await page.locator(".own .mention").allTextContents(), ["@claus", "@ben"]);
     await anna.leave();
   });
 
-  it("accepts a suggestion by touch, and keeps the focus",
-     { timeout: LIMIT_MS }, async () => {
+  it("accepts a suggestion by touch, and keeps the focus", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup({ viewport: PHONE, hasTouch: true });
     const box = anna.page.getByRole("textbox", { name: "Message" });
     await box.tap();
@@ -82,23 +83,26 @@ describe("mentioning users", {
     await anna.leave();
   });
 
-  it("highlights mentions, and marks the conversation if the user is mentioned",
-     { timeout: LIMIT_MS }, async () => {
+  it("highlights mentions, and marks the conversation if the user is mentioned", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     const { page } = anna;
     await page.goto(`${new URL(page.url()).origin}/#/`);
-    node.tellEntry(group.put("ben", {
-      cid: "x", body: { text: "@anna, not @eve, see https://e.org/@anna" },
-      mentions: ["anna"] }));
-    const mark = anna.row("Lunch").getByRole("img",
-                                             { name: "You are mentioned" });
+    node.tellEntry(
+      group.put("ben", {
+        cid: "x",
+        body: { text: "@anna, not @eve, see https://e.org/@anna" },
+        mentions: ["anna"],
+      }),
+    );
+    const mark = anna.row("Lunch").getByRole("img", { name: "You are mentioned" });
     await mark.waitFor();
-    await page.locator("[aria-live]").getByText(/^ben mentions you in Lunch: /)
+    await page
+      .locator("[aria-live]")
+      .getByText(/^ben mentions you in Lunch: /)
       .waitFor({ state: "attached" });
     await anna.open("Lunch");
     const message = page.locator(".message.names-me");
-    assert.deepEqual(await message.locator(".mention").allTextContents(),
-                     ["@anna"]);
+    assert.deepEqual(await message.locator(".mention").allTextContents(), ["@anna"]);
     await message.locator(".mention.mine").waitFor();
     await mark.waitFor({ state: "detached" });
     await anna.leave();

@@ -26,23 +26,23 @@ const barOf = ({ page }, text) => page.locator(".pin-bar", { hasText: text });
 describe("pinned messages", {
   skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
-  before(async () => { browser = await launchBrowser(); });
+  before(async () => {
+    browser = await launchBrowser();
+  });
   after(() => browser?.close());
   beforeEach(() => {
     node = new FakeNode();
     group = node.addLunchGroup();
   });
 
-  it("are in a bar and a list, where they can be unpinned",
-     { timeout: LIMIT_MS }, async () => {
+  it("are in a bar and a list, where they can be unpinned", { timeout: LIMIT_MS }, async () => {
     group.pin("ben", 1);
     const anna = await annaInGroup();
     await barOf(anna, "ben: When?").waitFor();
     await anna.act("At noon", "Pin");
     await barOf(anna, "anna: At noon").click();
     const list = anna.page.getByRole("dialog", { name: "Pinned messages" });
-    assert.deepEqual(await list.locator(".text").allTextContents(),
-                     ["At noon", "When?"]);
+    assert.deepEqual(await list.locator(".text").allTextContents(), ["At noon", "When?"]);
     await list.getByRole("button", { name: "Unpin" }).first().click();
     await barOf(anna, "ben: When?").waitFor();
     await list.getByRole("button", { name: "Close" }).click();
@@ -51,8 +51,7 @@ describe("pinned messages", {
     await anna.leave();
   });
 
-  it("follow what happened while the page was offline", { timeout: LIMIT_MS },
-     async () => {
+  it("follow what happened while the page was offline", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     await anna.sees("At noon");
     group.pin("ben", 1);

@@ -23,24 +23,24 @@ async function annaInGroup() {
 }
 
 function refuse(op, code, text) {
-  node.intercept = (command, socket) => command.op === op
-    && (socket.say({ re: command.rid, err: { code, text } }), true);
+  node.intercept = (command, socket) =>
+    command.op === op && (socket.say({ re: command.rid, err: { code, text } }), true);
 }
 
 describe("the page", {
   skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
-  before(async () => { browser = await launchBrowser(); });
+  before(async () => {
+    browser = await launchBrowser();
+  });
   after(() => browser?.close());
   beforeEach(() => {
     node = new FakeNode();
     group = node.addLunchGroup();
   });
 
-  it("lists older conversations when the end of the list comes into view",
-     { timeout: LIMIT_MS }, async () => {
-    for (let i = 0; i < 104; ++i)
-      node.addConversation(`old${i}`, 0);
+  it("lists older conversations when the end of the list comes into view", { timeout: LIMIT_MS }, async () => {
+    for (let i = 0; i < 104; ++i) node.addConversation(`old${i}`, 0);
     const anna = await annaInGroup();
     const hasRows = count => anna.page.locator(`.rows > [aria-setsize="${count}"]`).first().waitFor();
     await hasRows(100);
@@ -50,18 +50,15 @@ describe("the page", {
     await anna.leave();
   });
 
-  it("makes a message's buttons and reactions usable with the keyboard",
-     { timeout: LIMIT_MS }, async () => {
+  it("makes a message's buttons and reactions usable with the keyboard", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     const { page } = anna;
     await page.getByRole("region", { name: "Messages" }).focus();
     await page.keyboard.press("ArrowUp");
     await page.keyboard.press("ArrowUp");
     await page.keyboard.press("Enter");
-    await page.getByRole("button", { name: "React" }).and(
-      page.locator(":focus")).waitFor();
-    assert.equal(await page.getByRole("button", { name: "Edit", exact: true })
-      .count(), 0, "it is not hers");
+    await page.getByRole("button", { name: "React" }).and(page.locator(":focus")).waitFor();
+    assert.equal(await page.getByRole("button", { name: "Edit", exact: true }).count(), 0, "it is not hers");
     await page.keyboard.press("Enter");
     await page.keyboard.press("ArrowRight");
     await page.keyboard.press("Enter");
@@ -75,8 +72,7 @@ describe("the page", {
     await anna.leave();
   });
 
-  it("edits the user's last message with ArrowUp in the empty box",
-     { timeout: LIMIT_MS }, async () => {
+  it("edits the user's last message with ArrowUp in the empty box", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     const box = anna.page.getByRole("textbox", { name: "Message" });
     await box.press("ArrowUp");
@@ -97,8 +93,7 @@ describe("the page", {
     refuse("msg.react", "too_large", "This message has enough reactions.");
     const anna = await annaInGroup();
     await anna.react("When?", "Party");
-    await anna.page.getByRole("alert").getByText(
-      "This message has enough reactions.").waitFor();
+    await anna.page.getByRole("alert").getByText("This message has enough reactions.").waitFor();
     refuse("conv.update", "conflict", "no owner");
     await anna.openGroup();
     const picker = anna.page.getByLabel("Role of anna");
@@ -108,14 +103,15 @@ describe("the page", {
     await anna.leave();
   });
 
-  it("keeps a choice until the node has answered, whatever else happens",
-     { timeout: LIMIT_MS }, async () => {
+  it("keeps a choice until the node has answered, whatever else happens", { timeout: LIMIT_MS }, async () => {
     let held;
-    node.intercept = (command, socket) => command.op === "conv.update"
-      && (held = () => {
+    node.intercept = (command, socket) =>
+      command.op === "conv.update" &&
+      ((held = () => {
         node.intercept = () => false;
         socket.send(JSON.stringify(command));
-      }, true);
+      }),
+      true);
     const anna = await annaInGroup();
     await anna.openGroup();
     const box = anna.page.getByRole("checkbox");
@@ -124,17 +120,15 @@ describe("the page", {
     await anna.sees("Soon?");
     assert.equal(await box.isChecked(), true);
     held();
-    await anna.seesNotice(
-      "You changed the group: “Lunch”, open to everyone");
+    await anna.seesNotice("You changed the group: “Lunch”, open to everyone");
     assert.equal(await box.isChecked(), true);
-    node.intercept = ({ op, rid, conv }, socket) => op === "conv.update"
-      && (socket.say({ re: rid, ok: { conv, changed: false } }), true);
+    node.intercept = ({ op, rid, conv }, socket) =>
+      op === "conv.update" && (socket.say({ re: rid, ok: { conv, changed: false } }), true);
     await box.click(); // somebody else was faster
     node.tellEntry(group.update("ben", { open: false }));
     await anna.seesNotice("ben closed the group to others");
     node.tellEntry(group.update("ben", { open: true }));
-    await anna.page.waitForFunction(
-      () => document.getElementById("group-open").checked);
+    await anna.page.waitForFunction(() => document.getElementById("group-open").checked);
     refuse("conv.update", "forbidden", "Not now.");
     await box.click();
     await anna.page.getByText("Not now.").waitFor();
@@ -142,45 +136,43 @@ describe("the page", {
     await anna.leave();
   });
 
-  it("continues in every tab when the user has logged in again in one of them",
-     { timeout: LIMIT_MS }, async () => {
+  it("continues in every tab when the user has logged in again in one of them", { timeout: LIMIT_MS }, async () => {
     const anna = await arriveAt(node, browser);
     await anna.connected();
     node.drop(4101);
     await anna.page.getByText("Your session has ended.").waitFor();
     const tab = await anna.context.newPage();
-    await tab.route("http://caucus.test/**", route => route.fulfill(
-      { body: "", contentType: "text/html" }));
+    await tab.route("http://caucus.test/**", route => route.fulfill({ body: "", contentType: "text/html" }));
     await tab.goto("http://caucus.test/other");
-    await tab.evaluate(() => localStorage.setItem(
-      "caucus.session", JSON.stringify({ user: "anna", token: "newer",
-                                         expires_ms: Date.now() + 1e9 })));
+    await tab.evaluate(() =>
+      localStorage.setItem(
+        "caucus.session",
+        JSON.stringify({ user: "anna", token: "newer", expires_ms: Date.now() + 1e9 }),
+      ),
+    );
     await anna.connected();
-    assert.equal(node.heard.findLast(({ op }) => op === "hello").token,
-                 "newer");
+    assert.equal(node.heard.findLast(({ op }) => op === "hello").token, "newer");
     await anna.leave();
   });
 
-  it("offers only the actions that the user's role allows",
-     { timeout: LIMIT_MS }, async () => {
-    group.people = new Map([["anna", "member"], ["ben", "owner"]]);
+  it("offers only the actions that the user's role allows", { timeout: LIMIT_MS }, async () => {
+    group.people = new Map([
+      ["anna", "member"],
+      ["ben", "owner"],
+    ]);
     const anna = await annaInGroup();
     await anna.openGroup();
     const dialog = anna.page.getByRole("dialog");
     await dialog.getByRole("button", { name: "Leave group" }).waitFor();
-    for (const label of ["Title", "Add people", "Open:",
-                         "Role of ben", "Remove ben"])
-      assert.equal(await dialog.getByLabel(label).filter({ visible: true })
-        .count(), 0, label);
+    for (const label of ["Title", "Add people", "Open:", "Role of ben", "Remove ben"])
+      assert.equal(await dialog.getByLabel(label).filter({ visible: true }).count(), 0, label);
     node.tellEntry(group.giveRole("ben", ["anna"], "admin"));
     await dialog.getByLabel("Add people").waitFor();
     await anna.leave();
   });
 
-  it("stays at the same message when earlier ones are edited",
-     { timeout: LIMIT_MS }, async () => {
-    for (let i = 0; i < 60; ++i)
-      group.say("ben", `line ${i}`);
+  it("stays at the same message when earlier ones are edited", { timeout: LIMIT_MS }, async () => {
+    for (let i = 0; i < 60; ++i) group.say("ben", `line ${i}`);
     group.row.read = group.log.length;
     const anna = await annaInGroup();
     await anna.sees("line 59");
@@ -191,30 +183,27 @@ describe("the page", {
     node.tellEntry(group.edit("ben", 20, "a much longer line\n".repeat(5)));
     node.tellEntry(group.react("ben", 21, "👍"));
     await anna.page.getByText("(edited)").waitFor();
-    assert.ok(Math.abs(await top() - was) < 2);
+    assert.ok(Math.abs((await top()) - was) < 2);
     await anna.leave();
   });
 
-  it("loads a refused page of messages again, but not immediately",
-     { timeout: LIMIT_MS }, async () => {
+  it("loads a refused page of messages again, but not immediately", { timeout: LIMIT_MS }, async () => {
     let refusals = 2;
-    node.intercept = ({ op, rid }, socket) => op === "msg.history"
-      && refusals-- > 0
-      && (socket.say({ re: rid, err: { code: "rate_limited", retry: true } }),
-          true);
+    node.intercept = ({ op, rid }, socket) =>
+      op === "msg.history" &&
+      refusals-- > 0 &&
+      (socket.say({ re: rid, err: { code: "rate_limited", retry: true } }), true);
     const anna = await annaInGroup();
     await anna.seesExactly(["When?", "At noon"]);
     assert.equal(node.count("msg.history"), 3);
     await anna.leave();
   });
 
-  it("says that the user was removed, and offers to join again",
-     { timeout: LIMIT_MS }, async () => {
+  it("says that the user was removed, and offers to join again", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     node.tellEntry(group.remove("ben", ["anna"]));
     await anna.page.getByText("You are no longer in “Lunch”.").waitFor();
-    await anna.page.getByRole("button", { name: "Join", exact: true })
-      .filter({ visible: true }).click();
+    await anna.page.getByRole("button", { name: "Join", exact: true }).filter({ visible: true }).click();
     await anna.sees("At noon");
     await anna.seesNotice("You joined");
     await anna.leave();

@@ -6,8 +6,7 @@ import { after, before, beforeEach, describe, it } from "node:test";
 
 import { FakeNode } from "../support/fake_node.mjs";
 import { arriveAt, openTab } from "../support/fake_page.mjs";
-import { chromiumIsHere, launchBrowser, PASSWORD, PHONE }
-  from "../support/person.mjs";
+import { chromiumIsHere, launchBrowser, PASSWORD, PHONE } from "../support/person.mjs";
 
 const LIMIT_MS = 600_000;
 
@@ -25,11 +24,14 @@ async function annaInGroup(options = {}) {
 const boxOf = ({ page }) => page.getByRole("textbox", { name: "Message" });
 
 /** Waits until the box has this text. */
-const boxHas = ({ page }, text) => page.waitForFunction(
-  wanted => document.getElementById("composer")?.value === wanted, text);
+const boxHas = ({ page }, text) =>
+  page.waitForFunction(wanted => document.getElementById("composer")?.value === wanted, text);
 
-const texts = () => group.lines().filter(({ ev }) => ev === undefined)
-  .map(({ body }) => body.text);
+const texts = () =>
+  group
+    .lines()
+    .filter(({ ev }) => ev === undefined)
+    .map(({ body }) => body.text);
 
 /** Makes the node unreachable until the test changes that. */
 async function loseNode(person) {
@@ -39,33 +41,38 @@ async function loseNode(person) {
 }
 
 function refuseMessages(err) {
-  node.intercept = (command, socket) => command.op === "msg.send"
-    && (socket.say({ re: command.rid, err }), true);
+  node.intercept = (command, socket) => command.op === "msg.send" && (socket.say({ re: command.rid, err }), true);
 }
 
 /** Sends a key event as an input method does. */
 function press(locator, key, fields) {
-  return locator.evaluate((input, [name, more]) => input.dispatchEvent(
-    new KeyboardEvent("keydown", { key: name, bubbles: true, cancelable: true,
-                                   ...more })), [key, fields]);
+  return locator.evaluate(
+    (input, [name, more]) =>
+      input.dispatchEvent(new KeyboardEvent("keydown", { key: name, bubbles: true, cancelable: true, ...more })),
+    [key, fields],
+  );
 }
 
 describe("what the user has written", {
   skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
-  before(async () => { browser = await launchBrowser(); });
+  before(async () => {
+    browser = await launchBrowser();
+  });
   after(() => browser?.close());
   beforeEach(() => {
     node = new FakeNode();
     group = node.addConversation("g", 0, { kind: "group", title: "Lunch" });
-    group.people = new Map([["anna", "owner"], ["ben", "member"]]);
+    group.people = new Map([
+      ["anna", "owner"],
+      ["ben", "member"],
+    ]);
     group.say("ben", "When?");
     group.row.read = 1;
     node.addConversation("d", 1, { peer: "clara" });
   });
 
-  it("is still in the box after a reload, in its conversation",
-     { timeout: LIMIT_MS }, async () => {
+  it("is still in the box after a reload, in its conversation", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     await boxOf(anna).fill("At noon, I\nthink");
     await anna.open("clara");
@@ -83,8 +90,7 @@ describe("what the user has written", {
     await anna.leave();
   });
 
-  it("is still an edit after a reload", { timeout: LIMIT_MS },
-     async () => {
+  it("is still an edit after a reload", { timeout: LIMIT_MS }, async () => {
     group.say("anna", "At noon");
     const anna = await annaInGroup();
     await boxOf(anna).fill("begun");
@@ -100,12 +106,10 @@ describe("what the user has written", {
     await anna.leave();
   });
 
-  it("is sent after a reload, in order and once", { timeout: LIMIT_MS },
-     async () => {
+  it("is sent after a reload, in order and once", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     await loseNode(anna);
-    for (const text of ["one", "two", "three"])
-      await anna.write(text);
+    for (const text of ["one", "two", "three"]) await anna.write(text);
     await anna.page.reload();
     node.reachable = true;
     await anna.connected();
@@ -114,8 +118,7 @@ describe("what the user has written", {
     await anna.leave();
   });
 
-  it("is sent by another tab if its own tab was closed", { timeout: LIMIT_MS },
-     async () => {
+  it("is sent by another tab if its own tab was closed", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     await loseNode(anna);
     const tab = await openTab(node, anna, "#/c/g");
@@ -125,13 +128,13 @@ describe("what the user has written", {
     node.reachable = true;
     await tab.locator(".tick.sent").waitFor();
     assert.deepEqual(texts(), ["When?", "from a tab that closes"]);
-    await tab.waitForFunction(
-      () => document.getElementById("composer").value === "and a draft");
+    await tab.waitForFunction(() => document.getElementById("composer").value === "and a draft");
     await anna.leave();
   });
 
-  it("waits for its user after an expired session, and is not sent for another one",
-     { timeout: LIMIT_MS }, async () => {
+  it("waits for its user after an expired session, and is not sent for another one", {
+    timeout: LIMIT_MS,
+  }, async () => {
     const anna = await annaInGroup();
     await loseNode(anna);
     await anna.write("anna's words");
@@ -140,18 +143,15 @@ describe("what the user has written", {
     await page.route("**/api/v1/login", route => {
       const { user } = route.request().postDataJSON();
       node.user = user;
-      return route.fulfill({ json: { user, token: `of ${user}`,
-                                     expires_ms: Date.now() + 1e9 } });
+      return route.fulfill({ json: { user, token: `of ${user}`, expires_ms: Date.now() + 1e9 } });
     });
     const logIn = async name => {
       await page.getByText("Your session has ended.").waitFor();
       anna.name = name;
       await anna.logIn(PASSWORD);
     };
-    node.intercept = ({ op, rid, token }, socket) => op === "hello"
-      && token === "good"
-      && (socket.say({ re: rid, err: { code: "token_expired", text: "" } }),
-          true);
+    node.intercept = ({ op, rid, token }, socket) =>
+      op === "hello" && token === "good" && (socket.say({ re: rid, err: { code: "token_expired", text: "" } }), true);
     node.reachable = true;
     await logIn("ben");
     await anna.open("Lunch");
@@ -162,13 +162,15 @@ describe("what the user has written", {
     await anna.open("Lunch");
     await anna.sees("anna's words");
     await page.locator(".tick.sent").waitFor();
-    assert.deepEqual(group.log.map(({ from }) => from), ["ben", "anna"]);
+    assert.deepEqual(
+      group.log.map(({ from }) => from),
+      ["ben", "anna"],
+    );
     await boxHas(anna, "anna's draft");
     await anna.leave();
   });
 
-  it("is deleted by a logout, after a question",
-     { timeout: LIMIT_MS }, async () => {
+  it("is deleted by a logout, after a question", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     node.intercept = ({ op }) => op === "conv.draft"; // a draft that the node has is not lost
     await boxOf(anna).fill("a secret");
@@ -187,8 +189,7 @@ describe("what the user has written", {
     await anna.leave();
   });
 
-  it("can be put back into the box if the node refuses it", { timeout: LIMIT_MS },
-     async () => {
+  it("can be put back into the box if the node refuses it", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     const { page } = anna;
     refuseMessages({ code: "too_large", text: "Too long.", retry: false });
@@ -202,19 +203,16 @@ describe("what the user has written", {
     await page.getByText("Not sent. Too long.").nth(1).waitFor();
     await anna.connected();
     await boxOf(anna).fill("begun");
-    await anna.message("refused one").getByRole("button", { name: "Edit" })
-      .click();
+    await anna.message("refused one").getByRole("button", { name: "Edit" }).click();
     await boxHas(anna, "refused one\nbegun");
-    await anna.message("refused two").getByRole("button", { name: "Discard" })
-      .click();
+    await anna.message("refused two").getByRole("button", { name: "Discard" }).click();
     await page.locator(".failure").first().waitFor({ state: "detached" });
     assert.deepEqual(texts(), ["When?", "behind them"]);
     assert.equal(await page.locator(".failure").count(), 0);
     await anna.leave();
   });
 
-  it("is not sent by the Enter key that ends a word in an input method",
-     { timeout: LIMIT_MS }, async () => {
+  it("is not sent by the Enter key that ends a word in an input method", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     const box = boxOf(anna);
     await box.fill("お昼");
@@ -236,10 +234,8 @@ describe("what the user has written", {
     await anna.leave();
   });
 
-  it("can have several lines on a touch screen, where only the button sends",
-     { timeout: LIMIT_MS }, async () => {
-    const anna = await annaInGroup(
-      { viewport: PHONE, hasTouch: true, isMobile: true });
+  it("can have several lines on a touch screen, where only the button sends", { timeout: LIMIT_MS }, async () => {
+    const anna = await annaInGroup({ viewport: PHONE, hasTouch: true, isMobile: true });
     const box = boxOf(anna);
     await box.pressSequentially("one");
     await box.press("Enter");
@@ -254,13 +250,12 @@ describe("what the user has written", {
     await anna.leave();
   });
 
-  it("is not lost if the node refuses an edit", { timeout: LIMIT_MS },
-     async () => {
+  it("is not lost if the node refuses an edit", { timeout: LIMIT_MS }, async () => {
     group.say("anna", "At noon");
     const anna = await annaInGroup();
-    node.intercept = (command, socket) => command.op === "msg.edit"
-      && (socket.say({ re: command.rid,
-                       err: { code: "forbidden", text: "Not now." } }), true);
+    node.intercept = (command, socket) =>
+      command.op === "msg.edit" &&
+      (socket.say({ re: command.rid, err: { code: "forbidden", text: "Not now." } }), true);
     await anna.edit("At noon", "a long and careful text");
     await anna.page.getByText("Not now.").waitFor();
     await anna.page.getByText("Editing").waitFor();

@@ -10,8 +10,7 @@ import { launchBrowser, PHONE } from "../support/person.mjs";
 
 const { CAUCUSD, CAUCUS_SCREENSHOTS } = process.env;
 const LIMIT_MS = 600_000;
-const ON_PHONE = { viewport: PHONE, deviceScaleFactor: 2, isMobile: true,
-                   hasTouch: true };
+const ON_PHONE = { viewport: PHONE, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
 const DARK = { colorScheme: "dark" };
 
 /** The author, the text, and the index of the line that it answers. */
@@ -19,8 +18,11 @@ const DIRECT = [
   ["ben", "Hi Anna, did you get the tickets?"],
   ["anna", "Yes! Two seats, row 14. The booking code is `QX7-14B`"],
   ["ben", "You are the best 🎉"],
-  ["ben", "The plan for **Friday**:\n- 9:14, train from platform 3\n"
-    + "- 12:30, lunch at the market\n- ~~13:00~~ 15:00, check-in"],
+  [
+    "ben",
+    "The plan for **Friday**:\n- 9:14, train from platform 3\n" +
+      "- 12:30, lunch at the market\n- ~~13:00~~ 15:00, check-in",
+  ],
   ["ben", "Should I ask the hotel to keep our bags until then?"],
   ["ben", "The rest is at www.example.org/lisbon"],
   ["anna", "Yes please. I want my hands free for the camera", 4],
@@ -28,8 +30,11 @@ const DIRECT = [
 ];
 
 const GROUP = [
-  ["clara", "I found a place for **Saturday**:\n- Rua da Esperança 100\n"
-    + "- 20:30, a table for four\n\nThe menu: www.example.org/tasca"],
+  [
+    "clara",
+    "I found a place for **Saturday**:\n- Rua da Esperança 100\n" +
+      "- 20:30, a table for four\n\nThe menu: www.example.org/tasca",
+  ],
   ["dmitri", "I land at 18:05. Is it far?", 0],
   ["ben", "@anna the door code is `4711#`"],
   ["clara", "Twenty minutes by taxi 🚕", 1],
@@ -44,14 +49,18 @@ let club;
 async function talk(conv, lines) {
   const seqs = [];
   for (const [name, text, original] of lines)
-    seqs.push(await club.say(name, text, {
-      conv, reply_to: seqs[original], mentions: text.match(/(?<=@)\w+/g) ?? [] }));
+    seqs.push(
+      await club.say(name, text, {
+        conv,
+        reply_to: seqs[original],
+        mentions: text.match(/(?<=@)\w+/g) ?? [],
+      }),
+    );
   return seqs;
 }
 
 async function talkDirectly(user, lines) {
-  const { conv } = await club.clients.anna.ask(
-    "conv.create", { kind: "direct", members: [user] });
+  const { conv } = await club.clients.anna.ask("conv.create", { kind: "direct", members: [user] });
   await club.clients.anna.ask("contact.add", { user });
   await club.ask(user, "mark.read", { conv, seq: (await talk(conv, lines)).at(-1) });
 }
@@ -65,10 +74,8 @@ async function prepareClub() {
   await talkDirectly("clara", [["clara", "The draft is in the shared folder"]]);
   await talk(await club.createGroup("Book club"), [["ben", "@anna your pick?"]]);
   const seqs = await talk(club.conv, GROUP);
-  for (const name of ["anna", "ben"])
-    await club.ask(name, "msg.react", { seq: seqs[0], reaction: "❤️", on: true });
-  for (const name of ["ben", "clara", "dmitri"])
-    await club.ask(name, "mark.read", { seq: seqs.at(-1) });
+  for (const name of ["anna", "ben"]) await club.ask(name, "msg.react", { seq: seqs[0], reaction: "❤️", on: true });
+  for (const name of ["ben", "clara", "dmitri"]) await club.ask(name, "mark.read", { seq: seqs.at(-1) });
 }
 
 /** Opens the group on another device of Anna. */
@@ -86,8 +93,7 @@ async function lookAtDirect(anna, picture) {
 }
 
 describe("pictures", {
-  skip: CAUCUSD && CAUCUS_SCREENSHOTS === "1" ? false
-    : "set CAUCUS_SCREENSHOTS=1 and CAUCUSD",
+  skip: CAUCUSD && CAUCUS_SCREENSHOTS === "1" ? false : "set CAUCUS_SCREENSHOTS=1 and CAUCUSD",
   timeout: LIMIT_MS,
 }, () => {
   before(async () => {
@@ -122,8 +128,7 @@ describe("pictures", {
   });
 
   it("on a phone", async () => {
-    await onDevice({ ...ON_PHONE, ...DARK },
-                   anna => anna.picture("group_phone_dark"));
+    await onDevice({ ...ON_PHONE, ...DARK }, anna => anna.picture("group_phone_dark"));
     await onDevice(ON_PHONE, async (anna, page) => {
       await page.getByRole("button", { name: "Back to the list" }).click();
       await anna.row("Book club").waitFor();

@@ -10,13 +10,15 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 withNode("behind a proxy that serves the node in a folder", scene => {
   let proxy;
-  before(async () => { proxy = await Proxy.start(scene.node, "/chat/"); });
+  before(async () => {
+    proxy = await Proxy.start(scene.node, "/chat/");
+  });
   after(() => proxy?.stop());
 
-  it("two users register and talk, and no request leaves the folder",
-     { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await Promise.all(["anna", "ben"].map(
-      name => Person.arrive(scene.browser, proxy.url, scene.name(name))));
+  it("two users register and talk, and no request leaves the folder", { timeout: LIMIT_MS }, async () => {
+    const [anna, ben] = await Promise.all(
+      ["anna", "ben"].map(name => Person.arrive(scene.browser, proxy.url, scene.name(name))),
+    );
     await anna.register();
     await ben.register();
     await anna.startConversation([ben.name]);
@@ -25,12 +27,17 @@ withNode("behind a proxy that serves the node in a folder", scene => {
     await ben.sees("Hello Ben");
     await anna.page.reload();
     await anna.sees("Hello Ben");
-    assert.deepEqual(proxy.strays.filter(path => path !== "/favicon.ico"), []);
+    assert.deepEqual(
+      proxy.strays.filter(path => path !== "/favicon.ico"),
+      [],
+    );
     await scene.leave(anna, ben);
   });
 
-  for (const [header, options, event] of [["Host", { host: "upstream" }, "origin_refused"],
-                                          ["Upgrade", {}, "proxy_upgrade_missing"]])
+  for (const [header, options, event] of [
+    ["Host", { host: "upstream" }, "origin_refused"],
+    ["Upgrade", {}, "proxy_upgrade_missing"],
+  ])
     it(`the web client and the log name a missing ${header} header`, { timeout: LIMIT_MS }, async t => {
       const broken = await Proxy.start(scene.node, "/", { dropsUpgrade: true, ...options });
       t.after(() => broken.stop());
@@ -42,17 +49,13 @@ withNode("behind a proxy that serves the node in a folder", scene => {
       await anna.leave();
     });
 
-  it("the page installs itself and its push worker for that folder only",
-     { timeout: LIMIT_MS }, async () => {
-    const anna = await Person.arrive(scene.browser, proxy.url,
-                                     scene.name("anna"),
-                                     { serviceWorkers: "allow" });
+  it("the page installs itself and its push worker for that folder only", { timeout: LIMIT_MS }, async () => {
+    const anna = await Person.arrive(scene.browser, proxy.url, scene.name("anna"), { serviceWorkers: "allow" });
     const { start, scope } = await anna.page.evaluate(async () => {
       const link = document.querySelector("link[rel=manifest]").href;
       const manifest = await (await fetch(link)).json();
       const worker = await navigator.serviceWorker.ready;
-      return { start: new URL(manifest.start_url, link).href,
-               scope: worker.scope };
+      return { start: new URL(manifest.start_url, link).href, scope: worker.scope };
     });
     assert.equal(start, proxy.url);
     assert.equal(scope, proxy.url);

@@ -18,15 +18,14 @@ withClub("after a rollback", [], club => {
     await ben.act("lost!", "Edit");
     await ben.begin(" and edited");
     let isOffline = true;
-    await page.routeWebSocket(/\/ws$/, socket => isOffline ? socket.close() : socket.connectToServer());
+    await page.routeWebSocket(/\/ws$/, socket => (isOffline ? socket.close() : socket.connectToServer()));
     await waitUntilStored(page, "lost!");
     await page.reload();
     await ben.seesExactly(["lost!"]);
 
     await rollBack();
     const texts = Array.from({ length: 20 }, (_, i) => `new ${i}`);
-    for (const text of texts)
-      await club.say(text === texts[0] ? "ben" : "ann", conv, text);
+    for (const text of texts) await club.say(text === texts[0] ? "ben" : "ann", conv, text);
     isOffline = false;
     await page.reload();
     await ben.seesExactly(texts);

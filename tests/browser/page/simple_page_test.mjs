@@ -25,8 +25,7 @@ test("the page works on caucus-redis, and shows only what it can do", {
   await bob.sees("Hello Ann!");
   await bob.choose("Settings");
   await bob.page.getByLabel("Sound").waitFor();
-  assert.deepEqual(await bob.page.locator(".settings-body button").allTextContents(),
-                   ["Keyboard shortcuts"]);
+  assert.deepEqual(await bob.page.locator(".settings-body button").allTextContents(), ["Keyboard shortcuts"]);
   await ann.leave();
   await bob.leave();
 });

@@ -14,11 +14,10 @@ withClub("the page in a tunnel", [], club => {
     const { page } = await club.visit("olga", `#/c/${encodeURIComponent(conv)}`);
     await waitUntilStored(page, "News");
     let isCut = true;
-    await page.routeWebSocket(/ws/, socket => isCut ? socket.close() : socket.connectToServer());
+    await page.routeWebSocket(/ws/, socket => (isCut ? socket.close() : socket.connectToServer()));
     await page.reload();
     await page.getByText("No connection.").waitFor();
-    for (let i = 0; i < 12; ++i)
-      await club.say("ben", conv, `Item ${i}${"\nand more".repeat(9)}`);
+    for (let i = 0; i < 12; ++i) await club.say("ben", conv, `Item ${i}${"\nand more".repeat(9)}`);
     isCut = false;
     await page.evaluate(() => dispatchEvent(new Event("online")));
     await page.waitForFunction(() => /^\((9|10|11)\)/.test(document.title));
@@ -29,12 +28,10 @@ withClub("the page in a tunnel", [], club => {
     await club.ask("ann", "block.add", { user: "zola" });
     await club.say("zola", conv, "Rude words");
     const seq = await club.say("ben", conv, "The code is 4711");
-    const ann = await club.visit("ann", `#/c/${encodeURIComponent(conv)}`,
-                                 { serviceWorkers: "allow" });
+    const ann = await club.visit("ann", `#/c/${encodeURIComponent(conv)}`, { serviceWorkers: "allow" });
     const { page, context } = ann;
     await page.waitForFunction(() => navigator.serviceWorker.controller?.state === "activated");
-    for (const text of ["Rude words", "Ben Ott", "Émile Zola"])
-      await waitUntilStored(page, text);
+    for (const text of ["Rude words", "Ben Ott", "Émile Zola"]) await waitUntilStored(page, text);
     await club.node.kill();
 
     await page.reload();
@@ -53,13 +50,14 @@ withClub("the page in a tunnel", [], club => {
 
     club.sent = [];
     await club.node.start();
-    for (const tab of [second, page])
-      await tab.evaluate(() => dispatchEvent(new Event("online")));
+    for (const tab of [second, page]) await tab.evaluate(() => dispatchEvent(new Event("online")));
     await ann.message("The view").locator(LOADED).waitFor();
     await waitUntilStored(page, "draftKey", false);
     const { messages } = await club.ask("ben", "msg.history", { conv, after: seq });
-    assert.deepEqual(messages.map(({ mentions, files }) => mentions?.[0] ?? files[0].name).sort(),
-                     ["ben", "hills.jpg"]);
+    assert.deepEqual(messages.map(({ mentions, files }) => mentions?.[0] ?? files[0].name).sort(), [
+      "ben",
+      "hills.jpg",
+    ]);
     assert.ok(!club.sent.some(({ op }) => op === "conv.list"));
 
     await club.ask("ben", "msg.delete", { conv, seq });

@@ -10,7 +10,11 @@ import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
 describe("a file of a stranger", () => {
   it("is a card if it could run, or is too large to load unasked", () => {
-    for (const [type, size] of [["image/svg+xml", 1], ["text/html", 1], ["image/png", 9e7]])
+    for (const [type, size] of [
+      ["image/svg+xml", 1],
+      ["text/html", 1],
+      ["image/png", 9e7],
+    ])
       assert.equal(kindOf({ type, size }), "file");
   });
 
@@ -19,8 +23,7 @@ describe("a file of a stranger", () => {
     assert.equal(fileNameOf({ name: "a\u202egpj\n.exe" }), "agpj.exe");
   });
 
-  it("has a short size", () => assert.deepEqual(
-    [0, 1234, 100 << 20].map(sizeText), ["0 bytes", "1.2 KB", "100 MB"]));
+  it("has a short size", () => assert.deepEqual([0, 1234, 100 << 20].map(sizeText), ["0 bytes", "1.2 KB", "100 MB"]));
 });
 
 describe("the addresses of files", () => {
@@ -28,9 +31,13 @@ describe("the addresses of files", () => {
     const timers = new FakeTimers();
     const asked = [];
     const client = {
-      state: "online", url: "ws://one/chat/ws", nodeTime: () => timers.now(),
-      fileLinks: async ids => ({ links: [
-        { id: "a", path: `/${asked.push(ids)}`, expires: timers.now() + 30 * 60_000 }] }) };
+      state: "online",
+      url: "ws://one/chat/ws",
+      nodeTime: () => timers.now(),
+      fileLinks: async ids => ({
+        links: [{ id: "a", path: `/${asked.push(ids)}`, expires: timers.now() + 30 * 60_000 }],
+      }),
+    };
     const links = new FileLinks(client, () => {}, timers);
     const draw = () => ["a", "gone"].map(id => links.urlOf(id));
     draw();
@@ -47,13 +54,20 @@ describe("the addresses of files", () => {
 
 describe("an MP4 file", () => {
   const box = (type, content) => `\0\0\0${String.fromCharCode(8 + content.length)}${type}${content}`;
-  const film = tag => Buffer.from(box("ftyp", "isom") + "\0\0\0\x01mdat\0\0\0\0\0\0\0\x14udta"
-    + box("moov", box("trak", box("tkhd", "size") + tag("meta")) + tag("udta")) + tag("uuid"));
+  const film = tag =>
+    Buffer.from(
+      box("ftyp", "isom") +
+        "\0\0\0\x01mdat\0\0\0\0\0\0\0\x14udta" +
+        box("moov", box("trak", box("tkhd", "size") + tag("meta")) + tag("udta")) +
+        tag("uuid"),
+    );
   const tagged = film(type => box(type, "Paris"));
 
-  it("loses its tags, and nothing moves", async () => assert.deepEqual(
-    Buffer.from(await (await removeMp4Metadata(new Blob([tagged]))).arrayBuffer()),
-    film(() => box("free", "\0".repeat(5)))));
+  it("loses its tags, and nothing moves", async () =>
+    assert.deepEqual(
+      Buffer.from(await (await removeMp4Metadata(new Blob([tagged]))).arrayBuffer()),
+      film(() => box("free", "\0".repeat(5))),
+    ));
 
   it("keeps its size or is refused, whichever byte is damaged", async () => {
     for (const index of tagged.keys())

@@ -12,8 +12,7 @@ import { CATALOGUES } from "../../../web/i18n/catalogues.js";
 const read = path => readFileSync(new URL(`../../../web/${path}`, import.meta.url), "utf8");
 const messages = extractMessages();
 // As the bundler does. The modules below read the list when they are imported.
-for (const [tag, catalogue] of readCatalogues(messages, read))
-  CATALOGUES[tag] = async () => ({ default: catalogue });
+for (const [tag, catalogue] of readCatalogues(messages, read)) CATALOGUES[tag] = async () => ({ default: catalogue });
 CATALOGUES.fr = () => Promise.reject(new Error("no network"));
 const { direction, language, setLanguage, t } = await import("../../../web/i18n/i18n.js");
 const { errorText } = await import("../../../web/i18n/errors.js");
@@ -25,26 +24,50 @@ const PROSE = /^[A-Z][a-z]|[a-z]{2} [a-z]{2}/;
 const KEY = /^(Arrow\w+|Page(Up|Down)|Enter|Esc(ape)?|Home|End|Tab|Backspace|Shift|Ctrl|Alt)$/;
 const CSS = /^(quiet|primary) danger$|^icon icon-|\.icon-|system-ui|color-mix|px solid/;
 /** Names, words of protocols, and errors that no person sees. */
-const NOT_SHOWN = ["Caucus", "CaucusError", "Bearer ", "Files", "no pushes", "you are muted",
-                   "The page belongs to another build.", "Edge", "Opera", "Samsung Internet", "Firefox",
-                   "Chrome", "Safari", "Android", "Windows", "Mac", "CrOS", "ChromeOS", "Linux"];
+const NOT_SHOWN = [
+  "Caucus",
+  "CaucusError",
+  "Bearer ",
+  "Files",
+  "no pushes",
+  "you are muted",
+  "The page belongs to another build.",
+  "Edge",
+  "Opera",
+  "Samsung Internet",
+  "Firefox",
+  "Chrome",
+  "Safari",
+  "Android",
+  "Windows",
+  "Mac",
+  "CrOS",
+  "ChromeOS",
+  "Linux",
+];
 const FILES_WITHOUT_TEXTS = ["files/mp4.js", "ui/markdown/code_blocks.js"];
 
 test("the source has no English text outside the catalogue", () => {
   const found = [];
   visitScripts((node, ancestors, file) => {
     const text = node.type === "TemplateElement" ? node.value.cooked : node.value;
-    if (typeof text === "string" && PROSE.test(text) && !KEY.test(text) && !CSS.test(text)
-        && !NOT_SHOWN.includes(text) && !FILES_WITHOUT_TEXTS.includes(file)
-        && !ancestors.some(one => isTranslation(one) || ["class", "rel"].includes(one.key?.name)))
+    if (
+      typeof text === "string" &&
+      PROSE.test(text) &&
+      !KEY.test(text) &&
+      !CSS.test(text) &&
+      !NOT_SHOWN.includes(text) &&
+      !FILES_WITHOUT_TEXTS.includes(file) &&
+      !ancestors.some(one => isTranslation(one) || ["class", "rel"].includes(one.key?.name))
+    )
       found.push(`${file}: ${text}`);
   });
   assert.deepEqual(found, []);
 });
 
 test("a missing or fuzzy translation is left out, and a wrong placeholder is an error", () => {
-  const compile = entry => compileCatalogue(
-    "de", `msgid ""\nmsgstr "Plural-Forms: nplurals=2; plural=n != 1;\\n"\n\n${entry}`, messages);
+  const compile = entry =>
+    compileCatalogue("de", `msgid ""\nmsgstr "Plural-Forms: nplurals=2; plural=n != 1;\\n"\n\n${entry}`, messages);
   assert.deepEqual(compile('msgid "Send"\nmsgstr "Senden"'), { Send: "Senden" });
   assert.deepEqual(compile('msgid "Send"\nmsgstr ""'), {});
   assert.deepEqual(compile('#, fuzzy\nmsgid "Send"\nmsgstr "Senden"'), {});
@@ -54,8 +77,12 @@ test("a missing or fuzzy translation is left out, and a wrong placeholder is an 
 
 test("the first language with a catalogue wins, and English is the fallback", async () => {
   for (const [tags, tag, text] of [
-    [["sv", "no tag", null, "de-AT", "es"], "de-AT", "Senden"], [["en-GB", "de"], "en-GB", "Send"],
-    ["zh-CN", "zh-CN", "发送"], ["sv", "en", "Send"], ["fr", "en", "Send"]]) {
+    [["sv", "no tag", null, "de-AT", "es"], "de-AT", "Senden"],
+    [["en-GB", "de"], "en-GB", "Send"],
+    ["zh-CN", "zh-CN", "发送"],
+    ["sv", "en", "Send"],
+    ["fr", "en", "Send"],
+  ]) {
     await setLanguage(tags);
     assert.deepEqual([language(), t("Send")], [tag, text]);
   }
@@ -64,8 +91,14 @@ test("the first language with a catalogue wins, and English is the fallback", as
 test("Arabic runs from right to left, and has six plural forms", async () => {
   await setLanguage("ar-u-nu-latn");
   assert.equal(direction(), "rtl");
-  assert.deepEqual([0, 1, 2, 3, 11, 100].map(membersText),
-                   ["لا أعضاء", "عضو واحد", "عضوان", "3 أعضاء", "11 عضوًا", "100 عضو"]);
+  assert.deepEqual([0, 1, 2, 3, 11, 100].map(membersText), [
+    "لا أعضاء",
+    "عضو واحد",
+    "عضوان",
+    "3 أعضاء",
+    "11 عضوًا",
+    "100 عضو",
+  ]);
 });
 
 test("a name in the other direction is isolated", async () => {
@@ -78,9 +111,14 @@ test("a name in the other direction is isolated", async () => {
 
 test("every error code of the contract and of the client has a text", async () => {
   const codes = ["protocol.d.ts", "types.d.ts"].flatMap(file =>
-    read(`../clients/javascript/${file}`).match(/export type (ErrorCode|TokenReason) =[^;]+/g)
-      .flatMap(type => type.match(/(?<=")\w+(?=")/g)));
+    read(`../clients/javascript/${file}`)
+      .match(/export type (ErrorCode|TokenReason) =[^;]+/g)
+      .flatMap(type => type.match(/(?<=")\w+(?=")/g)),
+  );
   assert.ok(["bad_request", "password_reset", "disconnected"].every(code => codes.includes(code)));
   await setLanguage("de");
-  assert.deepEqual(codes.filter(code => errorText(new CaucusError(code, "English")) === "English"), []);
+  assert.deepEqual(
+    codes.filter(code => errorText(new CaucusError(code, "English")) === "English"),
+    [],
+  );
 });

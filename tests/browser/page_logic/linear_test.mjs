@@ -5,17 +5,14 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { toJson } from "../../../clients/javascript/client/json.js";
-import { beginningOf, hueOf, initialsOf, linkParts, textOf }
-  from "../../../web/ui/format.js";
+import { beginningOf, hueOf, initialsOf, linkParts, textOf } from "../../../web/ui/format.js";
 import { withIds } from "../../../web/mentions/resolver.js";
-import { begunAt, mentionParts, suggestions }
-  from "../../../web/ui/mentions.js";
+import { begunAt, mentionParts, suggestions } from "../../../web/ui/mentions.js";
 import { codeAt } from "../../../web/emoji/search.js";
 import { contextOf } from "../../../web/search/context.js";
 import { parseText } from "../../../web/ui/markdown.js";
 import { convOf, namesIn } from "../../../web/ui/names.js";
-import { MESSAGE_LENGTH, textOfLength, TEXTS }
-  from "../support/worst_texts.mjs";
+import { MESSAGE_LENGTH, textOfLength, TEXTS } from "../support/worst_texts.mjs";
 
 const LONGER = 8;
 /** For a slow machine: most take a few milliseconds. */
@@ -29,11 +26,15 @@ const USERS = Array.from({ length: 50 }, (_, i) => `a${i}`).concat("anna", "a");
 const isUser = name => USERS.includes(name);
 
 const FORMATTERS = {
-  linkParts, initialsOf, hueOf, namesIn, convOf, toJson,
+  linkParts,
+  initialsOf,
+  hueOf,
+  namesIn,
+  convOf,
+  toJson,
   beginningOf: text => beginningOf(text),
   parseText: text => parseText(text, isUser),
-  contextOf: text => contextOf(
-    { files: [{ name: text }], matches: [{ file: 0, start: 0, end: text.length / 2 }] }),
+  contextOf: text => contextOf({ files: [{ name: text }], matches: [{ file: 0, start: 0, end: text.length / 2 }] }),
   codeAt: text => codeAt(text, text.length),
   textOf: text => textOf({ body: { text } }),
   withIds: text => withIds(text, new Map([["ann", "Ann Lee"]])),
@@ -67,16 +68,13 @@ describe("the time for a text is in proportion to its length", () => {
       // The page calls `withIds` only for a text with an @. Others would just test the parser again.
       for (const parts of TEXTS.filter(parts => name !== "withIds" || `${parts}`.includes("@"))) {
         const what = `${name} of ${JSON.stringify(parts)}`;
-        const shortMs = timeOf(
-          format, textOfLength(MESSAGE_LENGTH, parts), noiseMs);
+        const shortMs = timeOf(format, textOfLength(MESSAGE_LENGTH, parts), noiseMs);
         assert.ok(shortMs < MESSAGE_MAX_MS, `${what}: ${shortMs} ms`);
         // Allows four times more than proportional time. Quadratic time would
         // be eight times more.
         const allowedMs = 4 * LONGER * Math.max(shortMs, noiseMs);
-        const longMs = timeOf(
-          format, textOfLength(LONGER * MESSAGE_LENGTH, parts), allowedMs);
-        assert.ok(longMs < allowedMs,
-                  `${what}: ${shortMs} ms, then ${longMs} ms`);
+        const longMs = timeOf(format, textOfLength(LONGER * MESSAGE_LENGTH, parts), allowedMs);
+        assert.ok(longMs < allowedMs, `${what}: ${shortMs} ms, then ${longMs} ms`);
       }
     });
 });

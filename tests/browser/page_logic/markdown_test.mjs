@@ -13,10 +13,8 @@ takeCodes(readEmoji());
 const plain = text => plainText(parseText(text));
 
 function show({ text, user, tag, href, children }) {
-  if (!tag)
-    return user ? `{${user}}` : text;
-  return `<${[tag, href].filter(Boolean).join(" ")}|${
-    children.map(show).join("")}>`;
+  if (!tag) return user ? `{${user}}` : text;
+  return `<${[tag, href].filter(Boolean).join(" ")}|${children.map(show).join("")}>`;
 }
 
 function check(text, expected = text) {
@@ -37,9 +35,21 @@ test("the line below a quote or a list is not part of it", () => {
 });
 
 test("ordinary text stays as it was typed", () => {
-  for (const text of ["a\n  b\n\nc", "snake_case_name", "2 * 3 * 4", "#1", "42.",
-                      "-", "a\n---", "[a]: b", "<img src=x>", "C:\\dir", "a \\\nb",
-                      "awww.nice", "main.py"])
+  for (const text of [
+    "a\n  b\n\nc",
+    "snake_case_name",
+    "2 * 3 * 4",
+    "#1",
+    "42.",
+    "-",
+    "a\n---",
+    "[a]: b",
+    "<img src=x>",
+    "C:\\dir",
+    "a \\\nb",
+    "awww.nice",
+    "main.py",
+  ])
     check(text);
 });
 
@@ -81,15 +91,23 @@ test("paths, patterns, code and smileys keep their signs", () => {
 });
 
 test("a list keeps its numbers, and signs that may mean something", () => {
-  for (const text of ["3. Mai\n10. Mai\n17. Mai", "+ on\n- off", "- a\n- b\n+ c",
-                      "007) a\n1) b\n1) c", "- 5 degrees", "* typo", "1. a\n2.",
-                      "- 5 °C\n- 3 °C", "- $5\n- $3", "* 5 * * * a\n* 6 * * * b"])
+  for (const text of [
+    "3. Mai\n10. Mai\n17. Mai",
+    "+ on\n- off",
+    "- a\n- b\n+ c",
+    "007) a\n1) b\n1) c",
+    "- 5 degrees",
+    "* typo",
+    "1. a\n2.",
+    "- 5 °C\n- 3 °C",
+    "- $5\n- $3",
+    "* 5 * * * a\n* 6 * * * b",
+  ])
     assert.equal(plain(text), text.replaceAll("\n", " "));
 });
 
 test("a code block may begin and end anywhere in a line", () => {
-  check("```cd /srv/app\nrm -r cache```\nok @ann?",
-        "<pre|cd /srv/app\nrm -r cache>ok {ann}?");
+  check("```cd /srv/app\nrm -r cache```\nok @ann?", "<pre|cd /srv/app\nrm -r cache>ok {ann}?");
   check("try ```a\n\n# B\n- *c*``` or ```d```", "try<pre|a\n\n# B\n- *c*>or<pre|d>");
   check("```ls\npwd\n``` ```go``` ```js x\ny```", "<pre|ls\npwd><pre|go><pre|js x\ny>");
   check("> ```\n> a\n>\n> b\n> ```", "<blockquote|<pre|a\n\nb>>");
@@ -102,14 +120,14 @@ test("a code block may begin and end anywhere in a line", () => {
 
 test("bold needs no blanks in Japanese, Chinese and Korean", () => {
   check("これは**「重要」**です", "これは<strong|「重要」>です");
-  check("**注意：**请看**这个。**好 **A(b)**는",
-        "<strong|注意：>请看<strong|这个。>好 <strong|A(b)>는");
+  check("**注意：**请看**这个。**好 **A(b)**는", "<strong|注意：>请看<strong|这个。>好 <strong|A(b)>는");
 });
 
 test("a mail address is a link, but a login at a host is not", () => {
-  check("_ann@example.org_, jo_ß+x@www.b.de.",
-        "<em|<a mailto:ann@example.org|ann@example.org>>, "
-        + "<a mailto:jo_ß+x@www.b.de|jo_ß+x@www.b.de>.");
+  check(
+    "_ann@example.org_, jo_ß+x@www.b.de.",
+    "<em|<a mailto:ann@example.org|ann@example.org>>, " + "<a mailto:jo_ß+x@www.b.de|jo_ß+x@www.b.de>.",
+  );
   check("git@a.example.org:app db://u:key@example.org @bob@example.org react@19.3.1");
 });
 
@@ -122,33 +140,35 @@ test("a known code is its emoji, except in code and addresses", () => {
 test("the escapes that rc.1's hooks and importers have stored vanish", () => {
   const text = String.raw`\# 2\*3 \_\_init\_\_.py C:\tmp\\\*.log \\\nas ¯\\\_(ツ)\_/¯`;
   for (const source of [{ hook: "CI" }, { imported: true, cid: "slack-1.2" }])
-    assert.equal(summaryOf({ ...source, body: { text } }),
-                 String.raw`# 2*3 __init__.py C:\tmp\*.log \\nas ¯\_(ツ)_/¯`);
+    assert.equal(summaryOf({ ...source, body: { text } }), String.raw`# 2*3 __init__.py C:\tmp\*.log \\nas ¯\_(ツ)_/¯`);
   // Somebody has typed this one, before the server was exported.
   assert.equal(summaryOf({ imported: true, cid: "a1", body: { text } }), text);
 });
 
 test("a star inside a word or a formula is no formatting", () => {
-  for (const text of ["2*3*4", "a*b + c*d", "2**8 or 2**16", "¯\\_(ツ)_/¯",
-                      "Spieler*innen und Trainer*innen"])
+  for (const text of ["2*3*4", "a*b + c*d", "2**8 or 2**16", "¯\\_(ツ)_/¯", "Spieler*innen und Trainer*innen"])
     check(text);
   check("*2*3* **un**fair 很*好*的", "<em|2*3> <strong|un>fair 很<em|好>的");
 });
 
 test("addresses become links, and have no formatting inside", () => {
   check("(www.a.org).", "(<a https://www.a.org|www.a.org>).");
-  check("[a](www.a.org) [](http://b)",
-        "<a https://www.a.org|a> <a http://b|http://b>");
+  check("[a](www.a.org) [](http://b)", "<a https://www.a.org|a> <a http://b|http://b>");
   const url = "http://a/__init__.py/*/x/*/y";
-  check(`_${url}_ **${url}**`,
-        `<em|<a ${url}|${url}>> <strong|<a ${url}|${url}>>`);
+  check(`_${url}_ **${url}**`, `<em|<a ${url}|${url}>> <strong|<a ${url}|${url}>>`);
 });
 
 test("a link that names another host also shows where it leads", () => {
   check("[http://a](http://b)", "<a http://b|http://a <bdi|(b)>>");
   check("[*www.a* b](http://b)", "<a http://b|<em|www.a> b <bdi|(b)>>");
-  for (const label of ["bank.example/login", "bank\u200b.\u200bexample", "bank\u2024example",
-                       "10.0.0.1", "ann@bank.example", "evil.example.org"])
+  for (const label of [
+    "bank.example/login",
+    "bank\u200b.\u200bexample",
+    "bank\u2024example",
+    "10.0.0.1",
+    "ann@bank.example",
+    "evil.example.org",
+  ])
     for (const href of ["https://evil.example", "https://bank.example@evil.example/a"])
       assert.equal(plain(`[${label}](${href})`), `${label} (evil.example)`);
   assert.equal(plain("[a@b.org](mailto:c@d.org)"), "a@b.org (c@d.org)");
@@ -156,31 +176,37 @@ test("a link that names another host also shows where it leads", () => {
 });
 
 test("an address in pieces, or with a login, shows its true host too", () => {
-  for (const text of ["[bank](E)[.](E)[example](E)", "bank.[example/login](E)", "[bank](E).example",
-                      "**[bank](E)**`.example`", "[bank\u2009.\u2009example](E)",
-                      `[bank](E)${"\u200b".repeat(500)}.example`, "https://bank.example[/login](E)",
-                      "https://bank.example@evil.example/", "[](https://bank.example@evil.example)"])
+  for (const text of [
+    "[bank](E)[.](E)[example](E)",
+    "bank.[example/login](E)",
+    "[bank](E).example",
+    "**[bank](E)**`.example`",
+    "[bank\u2009.\u2009example](E)",
+    `[bank](E)${"\u200b".repeat(500)}.example`,
+    "https://bank.example[/login](E)",
+    "https://bank.example@evil.example/",
+    "[](https://bank.example@evil.example)",
+  ])
     assert.match(plain(text.replaceAll("E", "https://evil.example")), / \(evil\.example\)/, text);
-  assert.equal(plain("b.org: [plan](http://a.org). ([a.org](http://a.org)), http://a.org/@b"),
-               "b.org: plan. (a.org), http://a.org/@b");
+  assert.equal(
+    plain("b.org: [plan](http://a.org). ([a.org](http://a.org)), http://a.org/@b"),
+    "b.org: plan. (a.org), http://a.org/@b",
+  );
 });
 
 test("a link leads only to the web or to mail, and an image is only a link", () => {
-  for (const url of ["javascript:alert(1)", "data:text/html,x", "#/c/x", "//a"])
-    check(`[a](${url}) <${url}>`);
+  for (const url of ["javascript:alert(1)", "data:text/html,x", "#/c/x", "//a"]) check(`[a](${url}) <${url}>`);
   check("![a](http://b)", "!<a http://b|a>");
 });
 
 test("mentions work inside formatting, but not in code", () => {
-  check("**@ann** _@ann_ @_bot_ `@ann` @bob",
-        "<strong|{ann}> <em|{ann}> {_bot_} <code|@ann> @bob");
+  check("**@ann** _@ann_ @_bot_ `@ann` @bob", "<strong|{ann}> <em|{ann}> {_bot_} <code|@ann> @bob");
 });
 
 test("too much formatting loses no word", () => {
   check("*a* ".repeat(1001));
   for (let depth = 1; depth < 30; ++depth)
-    for (const mark of ["> ", "- ", "> - ", "["])
-      assert.match(plain(`a\n${mark.repeat(depth)}deep`), /deep/);
+    for (const mark of ["> ", "- ", "> - ", "["]) assert.match(plain(`a\n${mark.repeat(depth)}deep`), /deep/);
 });
 
 test("plain text has one line and no markup", () => {
@@ -189,15 +215,19 @@ test("plain text has one line and no markup", () => {
 
 test("an emoji is found by its code, its name or a related word", () => {
   const table = readEmoji();
-  for (const [query, emoji] of [["smile", "😄"], [":+1:", "👍"], ["heart", "❤️"],
-                                ["Popper par", "🎉"], ["pepperoni", "🍕"],
-                                ["qqq", undefined]])
+  for (const [query, emoji] of [
+    ["smile", "😄"],
+    [":+1:", "👍"],
+    ["heart", "❤️"],
+    ["Popper par", "🎉"],
+    ["pepperoni", "🍕"],
+    ["qqq", undefined],
+  ])
     assert.equal(searchEmoji(table, query)[0]?.emoji, emoji);
 });
 
 test("times, smileys and code are no codes of emoji", () => {
-  assert.deepEqual(codeAt("a :Smi b", 6),
-                   { start: 2, code: "smi", isClosed: false });
+  assert.deepEqual(codeAt("a :Smi b", 6), { start: 2, code: "smi", isClosed: false });
   for (const text of ["10:30", ":D", ":-D", "std::cat", "`a :cat", "```\n:cat:"])
     assert.equal(codeAt(text, text.length), null, text);
 });

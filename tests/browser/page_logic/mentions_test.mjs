@@ -7,8 +7,7 @@ import { describe, it } from "node:test";
 import { withIds } from "../../../web/mentions/resolver.js";
 import { Store } from "../../../web/state/store.js";
 import { mentionsIn } from "../../../web/ui/markdown.js";
-import { begunAt, mentionParts, suggestions }
-  from "../../../web/ui/mentions.js";
+import { begunAt, mentionParts, suggestions } from "../../../web/ui/mentions.js";
 import { connected, oneGroup, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
@@ -24,13 +23,25 @@ async function storeOf(node) {
 describe("a mention", () => {
   it("is found at the beginning of a word, whatever follows it", () => {
     for (const [text, ...users] of [
-      ["@ben", "ben"], ["hi @Ben!", "ben"], ["(@ben.b), @clara: look",
-       "ben.b", "clara"], ["see @ben. Or @ben.b.", "ben", "ben.b"],
-      ["@ben @ben @clara", "ben", "clara"], ["@ben-", "ben"], ["@benx"],
-      ["mail ben@ann.org"], ["a@ben"], ["@@ben"], ["https://x.org/@ben"],
-      ["ü@ben"], ["@nobody and @"],
-      ["请@ben看一下", "ben"], ["＠benさん、@ann님", "ben", "ann"], ["@bené"],
-      ["wait...@ben", "ben"], ["❤️@ben", "ben"], ["@ben's", "ben"],
+      ["@ben", "ben"],
+      ["hi @Ben!", "ben"],
+      ["(@ben.b), @clara: look", "ben.b", "clara"],
+      ["see @ben. Or @ben.b.", "ben", "ben.b"],
+      ["@ben @ben @clara", "ben", "clara"],
+      ["@ben-", "ben"],
+      ["@benx"],
+      ["mail ben@ann.org"],
+      ["a@ben"],
+      ["@@ben"],
+      ["https://x.org/@ben"],
+      ["ü@ben"],
+      ["@nobody and @"],
+      ["请@ben看一下", "ben"],
+      ["＠benさん、@ann님", "ben", "ann"],
+      ["@bené"],
+      ["wait...@ben", "ben"],
+      ["❤️@ben", "ben"],
+      ["@ben's", "ben"],
     ])
       assert.deepEqual(mentionsIn(text, isUser), users, text);
   });
@@ -38,25 +49,46 @@ describe("a mention", () => {
   it("can name users whose ids a product has made", () => {
     assert.deepEqual(
       mentionsIn("@Bob, @_x", name => ["bob", "Bob", "_x"].includes(name)),
-      ["Bob", "_x"]);
+      ["Bob", "_x"],
+    );
     const ids = ["ann@example.org", "kJ8sF", "auth0|5f", "ben"];
     for (const [text, ...users] of [
-      ["see @ann@example.org.", "ann@example.org"], ["@kJ8sF!", "kJ8sF"],
-      ["@auth0|5f, @ben+1", "auth0|5f", "ben"], ["@ben.=x", "ben"],
-      ["@ben@clara", "ben"], ["@kj8sf"],
+      ["see @ann@example.org.", "ann@example.org"],
+      ["@kJ8sF!", "kJ8sF"],
+      ["@auth0|5f, @ben+1", "auth0|5f", "ben"],
+      ["@ben.=x", "ben"],
+      ["@ben@clara", "ben"],
+      ["@kj8sf"],
     ])
-      assert.deepEqual(mentionsIn(text, id => ids.includes(id)), users, text);
+      assert.deepEqual(
+        mentionsIn(text, id => ids.includes(id)),
+        users,
+        text,
+      );
     assert.deepEqual(begunAt("@ann@ex", 7), { start: 0, begun: "ann@ex" });
     assert.deepEqual(suggestions("kj", ids), ["kJ8sF"]);
   });
 
   it("may be a name that was typed through, if only one member has it", () => {
-    const people = new Map(Object.entries({
-      u1: "Anna Lee", u2: "Jörg Ott", u3: "Jörg Uhl", u4: "山田 太郎", ben: "", u5: "ben look" }));
+    const people = new Map(
+      Object.entries({
+        u1: "Anna Lee",
+        u2: "Jörg Ott",
+        u3: "Jörg Uhl",
+        u4: "山田 太郎",
+        ben: "",
+        u5: "ben look",
+      }),
+    );
     for (const [typed, text = typed, ambiguous] of [
-      ["@Anna, hi", "@u1, hi"], ["**@anna lee** and @Jorg Ott.", "**@u1** and @u2."],
-      ["请@山田太郎看", "请@u4看"], ["@Ben!", "@ben!"], ["@ben look"], ["@Annabel"],
-      ["`@Anna` x.org/@Anna @Anna", "`@Anna` x.org/@Anna @u1"], ["@Jörg?", undefined, "Jörg"],
+      ["@Anna, hi", "@u1, hi"],
+      ["**@anna lee** and @Jorg Ott.", "**@u1** and @u2."],
+      ["请@山田太郎看", "请@u4看"],
+      ["@Ben!", "@ben!"],
+      ["@ben look"],
+      ["@Annabel"],
+      ["`@Anna` x.org/@Anna @Anna", "`@Anna` x.org/@Anna @u1"],
+      ["@Jörg?", undefined, "Jörg"],
     ])
       assert.deepEqual(withIds(typed, people), { text, ambiguous });
   });
@@ -64,14 +96,20 @@ describe("a mention", () => {
   it("is sent for at most as many users as the node allows", () => {
     const names = Array.from({ length: 60 }, (_, i) => `user${i}`);
     const text = names.map(name => `@${name}`).join(" ");
-    assert.deepEqual(mentionsIn(text, name => names.includes(name)),
-                     names.slice(0, 50));
+    assert.deepEqual(
+      mentionsIn(text, name => names.includes(name)),
+      names.slice(0, 50),
+    );
   });
 
   it("splits a text into parts without losing any of it", () => {
     assert.deepEqual(mentionParts("Hi @Ben, and @ann.", isUser), [
-      { text: "Hi " }, { text: "@Ben", user: "ben" }, { text: ", and " },
-      { text: "@ann", user: "ann" }, { text: "." }]);
+      { text: "Hi " },
+      { text: "@Ben", user: "ben" },
+      { text: ", and " },
+      { text: "@ann", user: "ann" },
+      { text: "." },
+    ]);
     assert.deepEqual(mentionParts("none", isUser), [{ text: "none" }]);
   });
 
@@ -82,9 +120,16 @@ describe("a mention", () => {
     assert.equal(begunAt("ben@x", 5), null);
     assert.deepEqual(suggestions("n", USERS), ["ann", "ben", "ben.b"]);
     assert.deepEqual(suggestions("be", USERS), ["ben", "ben.b"]);
-    for (const [name, typed] of [["山田太郎", "太郎"], ["山田 太郎", "山田太"], ["الكريم", "کریم"],
-                                 ["\u06BE\u06C0\u06C3\u06D5", "\u0647".repeat(4)]])
-      assert.deepEqual(suggestions(typed, ["ann"], () => name), ["ann"]);
+    for (const [name, typed] of [
+      ["山田太郎", "太郎"],
+      ["山田 太郎", "山田太"],
+      ["الكريم", "کریم"],
+      ["\u06BE\u06C0\u06C3\u06D5", "\u0647".repeat(4)],
+    ])
+      assert.deepEqual(
+        suggestions(typed, ["ann"], () => name),
+        ["ann"],
+      );
     assert.deepEqual(suggestions("a", USERS), ["ann", "clara"]);
   });
 });
@@ -97,8 +142,7 @@ describe("a message with a mention", () => {
     await settled();
     store.send("@ben and @clara and @anna");
     await settled();
-    assert.deepEqual(node.heard.findLast(({ op }) => op === "msg.send").mentions,
-                     ["ben"]);
+    assert.deepEqual(node.heard.findLast(({ op }) => op === "msg.send").mentions, ["ben"]);
   });
 
   it("marks the conversation until it is read", async () => {
@@ -107,8 +151,7 @@ describe("a message with a mention", () => {
     const one = client.conversations.get("c");
     node.tellEntry(group.say("ben", "nobody"));
     assert.equal(one.mentions("anna"), false);
-    node.tellEntry(group.put("ben", { cid: "x", body: { text: "@anna" },
-                                      mentions: ["anna"] }));
+    node.tellEntry(group.put("ben", { cid: "x", body: { text: "@anna" }, mentions: ["anna"] }));
     node.tellEntry(group.say("ben", "and more"));
     assert.equal(one.mentions("anna"), true);
     client.markRead("c", 3);
@@ -119,8 +162,7 @@ describe("a message with a mention", () => {
     const { node, group } = oneGroup();
     const { client, timers } = await connected(node);
     node.drop();
-    const { seq } = group.put("ben", { cid: "x", body: { text: "@anna" },
-                                       mentions: ["anna"] });
+    const { seq } = group.put("ben", { cid: "x", body: { text: "@anna" }, mentions: ["anna"] });
     await reconnect(node, timers);
     const one = client.conversations.get("c");
     assert.equal(one.mentions("anna"), true);
@@ -134,12 +176,17 @@ describe("a message with a mention", () => {
     group.say("ben", "and more");
     const { client, timers } = await connected(node);
     node.drop();
-    Object.assign(group.row, { mentioned: [{ seq, from: "ben" }], unread_from: seq,
-      notify: { level: "nothing", until: 100, then: "mentions" } });
+    Object.assign(group.row, {
+      mentioned: [{ seq, from: "ben" }],
+      unread_from: seq,
+      notify: { level: "nothing", until: 100, then: "mentions" },
+    });
     await reconnect(node, timers);
     const one = client.conversations.get("c");
-    assert.deepEqual([one.mentioned, one.unreadFrom, one.levelAt(99), one.levelAt(100)],
-                     [[{ seq, from: "ben" }], seq, "nothing", "mentions"]);
+    assert.deepEqual(
+      [one.mentioned, one.unreadFrom, one.levelAt(99), one.levelAt(100)],
+      [[{ seq, from: "ben" }], seq, "nothing", "mentions"],
+    );
     node.tellEntry(group.erase("ben", seq));
     assert.deepEqual(one.mentioned, []);
   });

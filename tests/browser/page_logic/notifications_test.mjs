@@ -15,29 +15,40 @@ function fakeBrowser({ permission = "granted", refuses = false } = {}) {
   let subscription = null;
   const pushManager = {
     getSubscription: async () => subscription,
-    subscribe: async ({ applicationServerKey }) => subscription = {
-      key: applicationServerKey,
-      toJSON: () => ({ endpoint: "https://push.example/1",
-                       keys: { p256dh: "P", auth: "A" } }),
-      unsubscribe: async () => { subscription = null; },
-    },
+    subscribe: async ({ applicationServerKey }) =>
+      (subscription = {
+        key: applicationServerKey,
+        toJSON: () => ({ endpoint: "https://push.example/1", keys: { p256dh: "P", auth: "A" } }),
+        unsubscribe: async () => {
+          subscription = null;
+        },
+      }),
   };
   const kept = new Map();
-  const client = { request: async (op, fields) => {
-    asked.push([op, fields]);
-    if (refuses)
-      throw new Error("no");
-  } };
+  const client = {
+    request: async (op, fields) => {
+      asked.push([op, fields]);
+      if (refuses) throw new Error("no");
+    },
+  };
   const notifications = new Notifications(client, {
-    workers: { register: async () => {}, ready: Promise.resolve({ pushManager }),
-               getRegistration: async () => ({ pushManager }) },
+    workers: {
+      register: async () => {},
+      ready: Promise.resolve({ pushManager }),
+      getRegistration: async () => ({ pushManager }),
+    },
     ask: async () => permission,
     key: async () => "KEY",
-    storage: { getItem: name => kept.get(name),
-               setItem: (name, value) => kept.set(name, value) },
+    storage: { getItem: name => kept.get(name), setItem: (name, value) => kept.set(name, value) },
   });
-  return { notifications, asked, subscribed: () => subscription,
-           refuse: () => { refuses = true; } };
+  return {
+    notifications,
+    asked,
+    subscribed: () => subscription,
+    refuse: () => {
+      refuses = true;
+    },
+  };
 }
 
 test("a device can turn notifications on and off", async () => {
@@ -46,8 +57,7 @@ test("a device can turn notifications on and off", async () => {
   assert.equal(subscribed().key, "KEY");
   const [[op, { device, ...rest }]] = asked;
   assert.equal(op, "push.register");
-  assert.deepEqual(rest, { kind: "webpush", url: "https://push.example/1",
-                           p256dh: "P", auth: "A" });
+  assert.deepEqual(rest, { kind: "webpush", url: "https://push.example/1", p256dh: "P", auth: "A" });
   assert.equal(await notifications.toggle(), false);
   assert.equal(subscribed(), null);
   assert.deepEqual(asked[1], ["push.unregister", { device }]);
@@ -65,16 +75,15 @@ test("if the node refuses, notifications stay off", async () => {
   assert.equal(subscribed(), null);
 });
 
-test("after a new password, a device with notifications is registered again",
-  async () => {
-    const { notifications, asked } = fakeBrowser();
-    await notifications.keepOn();
-    assert.deepEqual(asked, []);
-    await notifications.turnOn();
-    await notifications.keepOn();
-    assert.equal(asked.length, 2);
-    assert.deepEqual(asked[1], asked[0]);
-  });
+test("after a new password, a device with notifications is registered again", async () => {
+  const { notifications, asked } = fakeBrowser();
+  await notifications.keepOn();
+  assert.deepEqual(asked, []);
+  await notifications.turnOn();
+  await notifications.keepOn();
+  assert.equal(asked.length, 2);
+  assert.deepEqual(asked[1], asked[0]);
+});
 
 test("an error of the node does not turn notifications off", async () => {
   const { notifications, subscribed, refuse } = fakeBrowser();
@@ -88,12 +97,19 @@ test("an error of the node does not turn notifications off", async () => {
 function workerHandlers(registration, fetch, clients) {
   const handlers = {};
   const self = {
-    addEventListener: (name, handler) => { handlers[name] = handler; },
-    registration, clients,
+    addEventListener: (name, handler) => {
+      handlers[name] = handler;
+    },
+    registration,
+    clients,
   };
-  runInNewContext(readFileSync(
-    new URL("../../../web/push_worker.js", import.meta.url), "utf8"),
-      { self, fetch, t, tn, followPageLanguage: async () => "en" });
+  runInNewContext(readFileSync(new URL("../../../web/push_worker.js", import.meta.url), "utf8"), {
+    self,
+    fetch,
+    t,
+    tn,
+    followPageLanguage: async () => "en",
+  });
   return handlers;
 }
 
@@ -105,50 +121,60 @@ test("a rejected test shows the push service's response", async () => {
 
 test("if the browser changes the subscription, the worker subscribes again", async () => {
   const asked = [];
-  const handlers = workerHandlers(
-    { pushManager: { subscribe: async options => asked.push(options) } },
-    async () => ({ json: async () => ({ key: "OF THE NODE" }) }));
-  for (const what of [
-    { oldSubscription: { options: { applicationServerKey: "OLD" } } }, {},
-    { newSubscription: {} }]) {
+  const handlers = workerHandlers({ pushManager: { subscribe: async options => asked.push(options) } }, async () => ({
+    json: async () => ({ key: "OF THE NODE" }),
+  }));
+  for (const what of [{ oldSubscription: { options: { applicationServerKey: "OLD" } } }, {}, { newSubscription: {} }]) {
     let done;
-    handlers.pushsubscriptionchange(
-      { ...what, waitUntil: promise => { done = promise; } });
+    handlers.pushsubscriptionchange({
+      ...what,
+      waitUntil: promise => {
+        done = promise;
+      },
+    });
     await done;
   }
-  assert.deepEqual(asked.map(each => each.applicationServerKey),
-                   ["OLD", "OF THE NODE"]);
+  assert.deepEqual(
+    asked.map(each => each.applicationServerKey),
+    ["OLD", "OF THE NODE"],
+  );
 });
 
 test("the worker takes over pages that were open before it", async () => {
   let claimed = false;
   const handlers = workerHandlers({}, null, {
-    claim: async () => { claimed = true; } });
+    claim: async () => {
+      claimed = true;
+    },
+  });
   let done;
-  handlers.activate({ waitUntil: promise => { done = promise; } });
+  handlers.activate({
+    waitUntil: promise => {
+      done = promise;
+    },
+  });
   await done;
   assert.equal(claimed, true);
 });
 
-test("the worker keeps one notification for each conversation, and each message sounds once",
-  async () => {
-    const shown = new Map();
-    const handlers = workerHandlers({
-      showNotification: async (title, options) => shown.set(options.tag,
-        { title, ...options, close: () => shown.delete(options.tag) }),
-      getNotifications: async ({ tag }) => shown.has(tag) ? [shown.get(tag)] : [],
-    });
-    const push = async payload => {
-      await new Promise(waitUntil => handlers.push({ data: { json: () => payload }, waitUntil }));
-      const { title, body, renotify } = shown.get(payload.conv) ?? {};
-      return [title, body, renotify];
-    };
-    const direct = { conv: "d:ann:bob", kind: "direct", from: "ann", seq: 1, unread: 1 };
-    const group = { ...direct, conv: "g:1", kind: "group", title: "Tea", unread: 3 };
-    assert.deepEqual(await push(direct), ["ann", "1 new message", true]);
-    assert.deepEqual(await push(direct), ["ann", "1 new message", false]);
-    assert.deepEqual(await push(group), ["Tea", "3 new messages, the last one from ann", true]);
-    assert.deepEqual(await push({ ...group, seq: 2, text: "Hi" }), ["Tea", "ann: Hi", true]);
-    await push({ type: "clear", conv: "g:1" });
-    assert.deepEqual([...shown.keys()], [direct.conv]);
+test("the worker keeps one notification for each conversation, and each message sounds once", async () => {
+  const shown = new Map();
+  const handlers = workerHandlers({
+    showNotification: async (title, options) =>
+      shown.set(options.tag, { title, ...options, close: () => shown.delete(options.tag) }),
+    getNotifications: async ({ tag }) => (shown.has(tag) ? [shown.get(tag)] : []),
   });
+  const push = async payload => {
+    await new Promise(waitUntil => handlers.push({ data: { json: () => payload }, waitUntil }));
+    const { title, body, renotify } = shown.get(payload.conv) ?? {};
+    return [title, body, renotify];
+  };
+  const direct = { conv: "d:ann:bob", kind: "direct", from: "ann", seq: 1, unread: 1 };
+  const group = { ...direct, conv: "g:1", kind: "group", title: "Tea", unread: 3 };
+  assert.deepEqual(await push(direct), ["ann", "1 new message", true]);
+  assert.deepEqual(await push(direct), ["ann", "1 new message", false]);
+  assert.deepEqual(await push(group), ["Tea", "3 new messages, the last one from ann", true]);
+  assert.deepEqual(await push({ ...group, seq: 2, text: "Hi" }), ["Tea", "ann: Hi", true]);
+  await push({ type: "clear", conv: "g:1" });
+  assert.deepEqual([...shown.keys()], [direct.conv]);
+});

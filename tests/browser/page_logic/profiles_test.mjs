@@ -16,12 +16,13 @@ function fakeClient(methods) {
 function profilesOf(names) {
   const asked = [];
   const timers = new FakeTimers();
-  const client = fakeClient({ profiles: async users => {
-    asked.push(users);
-    await client.beforeAnswer?.();
-    return { profiles: users.filter(user => user in names)
-      .map(user => ({ user, name: names[user], about: "" })) };
-  } });
+  const client = fakeClient({
+    profiles: async users => {
+      asked.push(users);
+      await client.beforeAnswer?.();
+      return { profiles: users.filter(user => user in names).map(user => ({ user, name: names[user], about: "" })) };
+    },
+  });
   return { client, asked, timers, profiles: new Profiles(client, () => {}, timers) };
 }
 
@@ -33,17 +34,40 @@ describe("names", () => {
     await settled();
     assert.deepEqual(draw().slice(0, 2), ["Ann", "u1"]);
     await settled();
-    assert.deepEqual(asked.map(users => users.length), [100, 50]);
+    assert.deepEqual(
+      asked.map(users => users.length),
+      [100, 50],
+    );
   });
 
   it("have the id beside them if they could be somebody else's", async () => {
-    const names = { a: "Zoë", b: "zo\u200be", ben: "", c: "Ben", d: "Zoë (@a)",
-                    e: "You", fay: "Fay", g: "F\u0430y", h: "Иван Lee" };
+    const names = {
+      a: "Zoë",
+      b: "zo\u200be",
+      ben: "",
+      c: "Ben",
+      d: "Zoë (@a)",
+      e: "You",
+      fay: "Fay",
+      g: "F\u0430y",
+      h: "Иван Lee",
+    };
     const { profiles, client } = profilesOf(names);
     await profiles.load(Object.keys(names));
-    assert.deepEqual(Object.keys(names).map(user => profiles.nameOf(user)), [
-      "Zoë (@a)", "zo\u200be (@b)", "ben", "Ben (@c)", "Zoë (@a) (@d)", "You (@e)",
-      "Fay", "F\u0430y (@g)", "Иван Lee"]);
+    assert.deepEqual(
+      Object.keys(names).map(user => profiles.nameOf(user)),
+      [
+        "Zoë (@a)",
+        "zo\u200be (@b)",
+        "ben",
+        "Ben (@c)",
+        "Zoë (@a) (@d)",
+        "You (@e)",
+        "Fay",
+        "F\u0430y (@g)",
+        "Иван Lee",
+      ],
+    );
     client.emit("profile", { user: "b", name: "Bea", about: "" });
     assert.equal(profiles.nameOf("a"), "Zoë");
   });
@@ -88,8 +112,7 @@ describe("names", () => {
 });
 
 it("the list of blocks keeps changes that come while it loads", async () => {
-  const client = fakeClient({ blocks: async ({ after }) =>
-    after ? { users: ["b"] } : { users: ["a"], next: "a" } });
+  const client = fakeClient({ blocks: async ({ after }) => (after ? { users: ["b"] } : { users: ["a"], next: "a" }) });
   const blocks = new Blocks(client, () => {});
   client.emit("ready");
   client.emit("block", { user: "a", on: false });

@@ -3,10 +3,17 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { beginningOf, hueOf, initialsOf, linkParts, listNames,
-         presenceText, textOf, typingText } from "../../../web/ui/format.js";
-import { convOf, linkOf, namesIn, userIn, withNames }
-  from "../../../web/ui/names.js";
+import {
+  beginningOf,
+  hueOf,
+  initialsOf,
+  linkParts,
+  listNames,
+  presenceText,
+  textOf,
+  typingText,
+} from "../../../web/ui/format.js";
+import { convOf, linkOf, namesIn, userIn, withNames } from "../../../web/ui/names.js";
 import { noticeText } from "../../../web/ui/notices.js";
 import { rowsOf, tickOf } from "../../../web/ui/rows.js";
 
@@ -21,28 +28,36 @@ const said = (seq, from, ts) => ({ seq, from, ts, body: { text: "x" } });
 
 describe("rows of a conversation", () => {
   it("have a date before the first message of each day", () => {
-    const types = rows([said(1, "ben", NOON), said(2, "ben", NOON + MIN),
-                        said(3, "ben", NOON + 24 * 60 * MIN)])
-      .map(({ type }) => type);
+    const types = rows([said(1, "ben", NOON), said(2, "ben", NOON + MIN), said(3, "ben", NOON + 24 * 60 * MIN)]).map(
+      ({ type }) => type,
+    );
     assert.deepEqual(types, ["day", "message", "message", "day", "message"]);
   });
 
   it("group what one user writes within five minutes", () => {
-    const groups = rows([said(1, "ben", NOON), said(2, "ben", NOON + MIN),
-                         said(3, "ben", NOON + 20 * MIN),
-                         said(4, "anna", NOON + 21 * MIN)])
-      .slice(1).map(({ first, last }) => [first, last]);
-    assert.deepEqual(groups, [[true, false], [false, true], [true, true],
-                              [true, true]]);
+    const groups = rows([
+      said(1, "ben", NOON),
+      said(2, "ben", NOON + MIN),
+      said(3, "ben", NOON + 20 * MIN),
+      said(4, "anna", NOON + 21 * MIN),
+    ])
+      .slice(1)
+      .map(({ first, last }) => [first, last]);
+    assert.deepEqual(groups, [
+      [true, false],
+      [false, true],
+      [true, true],
+      [true, true],
+    ]);
   });
 
   it("have one divider above the first unread message of others", () => {
-    const messages = [said(1, "ben", NOON), said(2, "anna", NOON),
-                      said(3, "ben", NOON), said(4, "ben", NOON)];
+    const messages = [said(1, "ben", NOON), said(2, "anna", NOON), said(3, "ben", NOON), said(4, "ben", NOON)];
     const found = rows(messages, { readUpTo: 1 });
-    assert.deepEqual(found.map(({ type }) => type),
-                     ["day", "message", "message", "divider", "message",
-                      "message"]);
+    assert.deepEqual(
+      found.map(({ type }) => type),
+      ["day", "message", "message", "divider", "message", "message"],
+    );
     assert.equal(found[3].seq, 3);
   });
 
@@ -60,8 +75,7 @@ describe("rows of a conversation", () => {
 });
 
 describe("a change to a group", () => {
-  const notice = (fields, earlier) =>
-    noticeText({ from: "ben", ...fields }, "anna", earlier);
+  const notice = (fields, earlier) => noticeText({ from: "ben", ...fields }, "anna", earlier);
   const added = { ev: "conv.member_added" };
   const removed = { ev: "conv.member_removed" };
   const updated = { ev: "conv.updated" };
@@ -70,57 +84,80 @@ describe("a change to a group", () => {
     for (const [expected, entry, earlier] of [
       ["ben joined", { ...added, members: ["ben"] }],
       ["ben added clara and you", { ...added, members: ["clara", "anna"] }],
-      ["You added a, b and 3 others",
-       { ...added, from: "anna", members: ["a", "b", "c", "d", "e"] }],
+      ["You added a, b and 3 others", { ...added, from: "anna", members: ["a", "b", "c", "d", "e"] }],
       ["ben left", { ...removed, members: ["ben"] }],
       ["ben removed dora", { ...removed, members: ["dora"] }],
-      ["ben made you an owner",
-       { ...updated, members: ["anna"], role: "owner" }],
-      ["You made yourself an admin",
-       { ...updated, from: "anna", members: ["anna"], role: "admin" }],
-      ["You made ben and dora members",
-       { ...updated, from: "anna", members: ["ben", "dora"], role: "member" }],
-      ["ben changed the group: “Lunch”, closed to others",
-       { ...updated, title: "Lunch", open: false }],
-      ["ben named the group “Dinner”",
-       { ...updated, title: "Dinner", open: false },
-       { title: "Lunch", open: false }],
-      ["ben opened the group to everyone",
-       { ...updated, title: "Lunch", open: true },
-       { title: "Lunch", open: false }],
-      ["ben named the group “Tea” and closed the group to others",
-       { ...updated, title: "Tea", open: false },
-       { title: "Lunch", open: true }],
+      ["ben made you an owner", { ...updated, members: ["anna"], role: "owner" }],
+      ["You made yourself an admin", { ...updated, from: "anna", members: ["anna"], role: "admin" }],
+      ["You made ben and dora members", { ...updated, from: "anna", members: ["ben", "dora"], role: "member" }],
+      ["ben changed the group: “Lunch”, closed to others", { ...updated, title: "Lunch", open: false }],
+      ["ben named the group “Dinner”", { ...updated, title: "Dinner", open: false }, { title: "Lunch", open: false }],
+      ["ben opened the group to everyone", { ...updated, title: "Lunch", open: true }, { title: "Lunch", open: false }],
+      [
+        "ben named the group “Tea” and closed the group to others",
+        { ...updated, title: "Tea", open: false },
+        { title: "Lunch", open: true },
+      ],
     ])
       assert.equal(notice(entry, earlier), expected);
   });
 
   it("is shown between the messages, and separates their groups", () => {
-    const found = rows([
-      said(1, "ben", NOON),
-      { seq: 2, ts: NOON, from: "ben", ...updated, title: "A", open: false },
-      { seq: 3, ts: NOON, from: "ben", ...updated, title: "B", open: false },
-      said(4, "ben", NOON)], { readUpTo: 1 });
-    assert.deepEqual(found.map(({ type, text }) => text ?? type), [
-      "day", "message", "ben changed the group: “A”, closed to others",
-      "ben named the group “B”", "divider", "message"]);
+    const found = rows(
+      [
+        said(1, "ben", NOON),
+        { seq: 2, ts: NOON, from: "ben", ...updated, title: "A", open: false },
+        { seq: 3, ts: NOON, from: "ben", ...updated, title: "B", open: false },
+        said(4, "ben", NOON),
+      ],
+      { readUpTo: 1 },
+    );
+    assert.deepEqual(
+      found.map(({ type, text }) => text ?? type),
+      [
+        "day",
+        "message",
+        "ben changed the group: “A”, closed to others",
+        "ben named the group “B”",
+        "divider",
+        "message",
+      ],
+    );
     assert.deepEqual([found[1].last, found[5].first], [true, true]);
   });
 
   it("is left out if only rights, the check or data have changed", () => {
-    const changes = [{ check: "a" }, { check: "b" }, { right_overrides: { pin: true } },
-                     { data: {} }, { check: "c", title: "B" }];
-    const found = rows(changes.map((change, i) => (
-      { seq: i + 1, ts: NOON, from: "ben", ...updated, title: "A", open: false, ...change })));
-    assert.deepEqual(found.map(({ type, text }) => text ?? type),
-                     ["day", "ben changed the settings", "ben named the group “B”"]);
+    const changes = [
+      { check: "a" },
+      { check: "b" },
+      { right_overrides: { pin: true } },
+      { data: {} },
+      { check: "c", title: "B" },
+    ];
+    const found = rows(
+      changes.map((change, i) => ({
+        seq: i + 1,
+        ts: NOON,
+        from: "ben",
+        ...updated,
+        title: "A",
+        open: false,
+        ...change,
+      })),
+    );
+    assert.deepEqual(
+      found.map(({ type, text }) => text ?? type),
+      ["day", "ben changed the settings", "ben named the group “B”"],
+    );
   });
 });
 
 describe("ticks", () => {
-  const members = (...marks) => new Map([
-    ["anna", { delivered: 9, read: 9 }],
-    ...marks.map(([delivered, read], i) => [`u${i}`, { delivered, read }])]);
+  const members = (...marks) =>
+    new Map([
+      ["anna", { delivered: 9, read: 9 }],
+      ...marks.map(([delivered, read], i) => [`u${i}`, { delivered, read }]),
+    ]);
 
   it("need the marks of all other members", () => {
     assert.equal(tickOf(5, members([5, 5], [5, 5]), "anna"), "read");
@@ -140,14 +177,17 @@ describe("texts", () => {
     assert.deepEqual(linkParts(text), [
       { text: "see " },
       { text: "https://a.example/x?y=1", href: "https://a.example/x?y=1" },
-      { text: ", or javascript:alert(1)." }]);
+      { text: ", or javascript:alert(1)." },
+    ]);
   });
 
   it("link an address as people write it, without the text around it", () => {
     const wiki = "https://en.wikipedia.org/wiki/Mercury_(planet)";
     for (const [text, ...links] of [
-      [wiki, wiki], [`(${wiki})`, wiki], [`See ${wiki}, (or ${wiki}).`, wiki,
-       wiki], ["(see https://a.org/x.)", "https://a.org/x"],
+      [wiki, wiki],
+      [`(${wiki})`, wiki],
+      [`See ${wiki}, (or ${wiki}).`, wiki, wiki],
+      ["(see https://a.org/x.)", "https://a.org/x"],
       ["https://a.org/x?a[]=1&b={2}!", "https://a.org/x?a[]=1&b={2}"],
       ["[here](https://a.org/x)", "https://a.org/x"],
       ["<https://a.org/x>", "https://a.org/x"],
@@ -156,18 +196,21 @@ describe("texts", () => {
       ["HTTPS://A.org/x", "HTTPS://A.org/x"],
       ["http://[::1]:8080/x", "http://[::1]:8080/x"],
       ["请看https://a.org/x。谢谢", "https://a.org/x"],
-      ["（https://a.org/x）、「https://b.org/y」", "https://a.org/x",
-       "https://b.org/y"],
-      ["https://a.org/x，https://b.org/y！", "https://a.org/x",
-       "https://b.org/y"],
-      ["https://ja.wikipedia.org/wiki/ジョン・レノン？",
-       "https://ja.wikipedia.org/wiki/ジョン・レノン"],
+      ["（https://a.org/x）、「https://b.org/y」", "https://a.org/x", "https://b.org/y"],
+      ["https://a.org/x，https://b.org/y！", "https://a.org/x", "https://b.org/y"],
+      ["https://ja.wikipedia.org/wiki/ジョン・レノン？", "https://ja.wikipedia.org/wiki/ジョン・レノン"],
       ["https://a.org/x\u202egnp.exe", "https://a.org/x"],
-      ["http://"], ["http://."], ["http://["], ["ftp://a.org/"],
+      ["http://"],
+      ["http://."],
+      ["http://["],
+      ["ftp://a.org/"],
     ]) {
       const parts = linkParts(text);
-      assert.deepEqual(parts.filter(({ href }) => href).map(({ href }) => href),
-                       links, text);
+      assert.deepEqual(
+        parts.filter(({ href }) => href).map(({ href }) => href),
+        links,
+        text,
+      );
       assert.equal(parts.map(({ text: part }) => part).join(""), text);
     }
   });
@@ -180,16 +223,13 @@ describe("texts", () => {
   });
 
   it("say when a user was last online", () => {
-    const seen = minutes => presenceText(
-      { status: "offline", last_seen: NOON - minutes * MIN }, NOON);
+    const seen = minutes => presenceText({ status: "offline", last_seen: NOON - minutes * MIN }, NOON);
     assert.equal(seen(0), "Last seen just now");
     assert.equal(seen(7), "Last seen 7 min ago");
     assert.match(seen(90), /^Last seen today at /);
     assert.match(seen(24 * 60), /^Last seen yesterday at /);
-    assert.equal(presenceText({ status: "offline", last_seen: 0 }, NOON),
-                 "Offline");
-    assert.equal(presenceText({ status: "online", last_seen: 0 }, NOON),
-                 "Online");
+    assert.equal(presenceText({ status: "offline", last_seen: 0 }, NOON), "Offline");
+    assert.equal(presenceText({ status: "online", last_seen: 0 }, NOON), "Online");
   });
 
   it("say that a message was deleted, or has no text", () => {
@@ -207,9 +247,7 @@ describe("texts", () => {
   it("drop a capital only from a name that the node does not know", async () => {
     const find = async names => {
       const unknown = names.find(name => !["Bob", "bob", "ann"].includes(name));
-      if (unknown)
-        throw Object.assign(new Error(`no such user: ${unknown}`),
-                            { code: "user_not_found" });
+      if (unknown) throw Object.assign(new Error(`no such user: ${unknown}`), { code: "user_not_found" });
       return names;
     };
     assert.deepEqual(await withNames(["Bob", "Ann"], find), ["Bob", "ann"]);
@@ -218,31 +256,28 @@ describe("texts", () => {
   });
 
   it("recognise names and links of groups", () => {
-    assert.deepEqual(namesIn(" Ben, clara;d.e  Ünal _x"),
-                     { good: ["Ben", "clara", "d.e", "_x"], bad: ["Ünal"] });
-    assert.deepEqual(namesIn("ann+1@example.org kJ8sF, .. a/b"),
-                     { good: ["ann+1@example.org", "kJ8sF"], bad: ["..", "a/b"] });
+    assert.deepEqual(namesIn(" Ben, clara;d.e  Ünal _x"), { good: ["Ben", "clara", "d.e", "_x"], bad: ["Ünal"] });
+    assert.deepEqual(namesIn("ann+1@example.org kJ8sF, .. a/b"), {
+      good: ["ann+1@example.org", "kJ8sF"],
+      bad: ["..", "a/b"],
+    });
     const conv = "g:7/a b";
     assert.equal(convOf(linkOf(conv, "https://x.example")), conv);
     assert.equal(convOf(" abc123 "), "abc123");
-    for (const noLink of ["", "two words", "https://x.example/", "#/c/%"])
-      assert.equal(convOf(noLink), null);
+    for (const noLink of ["", "two words", "https://x.example/", "#/c/%"]) assert.equal(convOf(noLink), null);
   });
 
   it("tell whose token it is", () => {
     const claims = Buffer.from('{"sub":"ann~~?"}').toString("base64url");
     assert.equal(userIn(`e30.${claims}.x`), "ann~~?");
-    for (const text of ["", "x", "a.b.c", "e30.e30.x", `ck_${claims}`])
-      assert.equal(userIn(text), "");
+    for (const text of ["", "x", "a.b.c", "e30.e30.x", `ck_${claims}`]) assert.equal(userIn(text), "");
   });
 
   it("name a few users who are typing, but not many", () => {
     assert.equal(typingText([], "group"), "");
     assert.equal(typingText(["ben"], "direct"), "typing");
-    assert.equal(typingText(["ben", "eva"], "group"),
-                 "ben and eva are typing");
-    assert.equal(typingText(["a", "b", "c"], "group"),
-                 "Several people are typing");
+    assert.equal(typingText(["ben", "eva"], "group"), "ben and eva are typing");
+    assert.equal(typingText(["a", "b", "c"], "group"), "Several people are typing");
   });
 
   it("give each name the same colour and letters every time", () => {

@@ -8,8 +8,9 @@ import { contextOf } from "../../../web/search/context.js";
 /** Bars enclose the matches: the node's in `marked`, and the page's in the result. */
 function show(marked) {
   let end = 0;
-  const matches = marked.split("|")
-    .map(part => ({ start: end, end: end += Buffer.byteLength(part) }))
+  const matches = marked
+    .split("|")
+    .map(part => ({ start: end, end: (end += Buffer.byteLength(part)) }))
     .filter((_, i) => i % 2);
   const body = { text: marked.replaceAll("|", "") };
   return contextOf({ body, matches, mentions: ["ann"] }, () => "Ann Lee").join("|");

@@ -22,18 +22,15 @@ globalThis.fetch = async (url, { headers }) => {
 const { remember, rememberedSession } = await import("../../../web/api.js");
 const { Session } = await import("../../../web/session.js");
 
-const sessionOf = (user, token) => (
-  { user, token, expires_ms: Date.now() + 1e9 });
+const sessionOf = (user, token) => ({ user, token, expires_ms: Date.now() + 1e9 });
 
 /** A tab of Anna, who logged in with the token "first". */
 function openTab() {
   const client = new Emitter();
   client.close = () => {};
   const ended = [];
-  const session = new Session(remember(sessionOf("anna", "first")), client,
-                              { onEnd: expired => ended.push(expired) });
-  return { session, ended,
-           renew: token => client.emit("token", sessionOf("anna", token)) };
+  const session = new Session(remember(sessionOf("anna", "first")), client, { onEnd: expired => ended.push(expired) });
+  return { session, ended, renew: token => client.emit("token", sessionOf("anna", token)) };
 }
 
 describe("a logout", () => {

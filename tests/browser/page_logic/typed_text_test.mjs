@@ -31,20 +31,19 @@ test("a message and a pin show every letter and digit", () => {
     assertShown(text, draw({ body: { text } }));
 });
 
-test("a stream shows them after each append", () => checkTexts(100, whole => {
-  let text = "";
-  for (const character of whole)
-    assertShown(text += character, draw({ body: { text } }));
-}));
+test("a stream shows them after each append", () =>
+  checkTexts(100, whole => {
+    let text = "";
+    for (const character of whole) assertShown((text += character), draw({ body: { text } }));
+  }));
 
 test("previews, quotes and notifications show them", () =>
   checkTexts(5000, (text, message) => assertShown(text, summaryOf(message, Infinity))));
 
-test("a search result shows them, or says that it is cut", () => checkTexts(1000, rest => {
-  const text = `found\n${rest}`;
-  const shown = contextOf({ body: { text }, matches: [{ start: 0, end: 5 }] }).join("");
-  if (shown.endsWith("…"))
-    assert.ok(shown.length > 200);
-  else
-    assertShown(text, shown);
-}));
+test("a search result shows them, or says that it is cut", () =>
+  checkTexts(1000, rest => {
+    const text = `found\n${rest}`;
+    const shown = contextOf({ body: { text }, matches: [{ start: 0, end: 5 }] }).join("");
+    if (shown.endsWith("…")) assert.ok(shown.length > 200);
+    else assertShown(text, shown);
+  }));

@@ -23,8 +23,7 @@ class Storage {
   }
 
   get used() {
-    return [...this.#items].reduce(
-      (sum, [key, value]) => sum + key.length + value.length, 0);
+    return [...this.#items].reduce((sum, [key, value]) => sum + key.length + value.length, 0);
   }
 
   key(i) {
@@ -37,8 +36,7 @@ class Storage {
 
   setItem(key, value) {
     const before = this.getItem(key)?.length ?? -key.length;
-    if (this.used - before + value.length > this.room)
-      throw new Error("QuotaExceededError");
+    if (this.used - before + value.length > this.room) throw new Error("QuotaExceededError");
     this.#items.set(key, value);
   }
 
@@ -47,20 +45,20 @@ class Storage {
   }
 }
 
-const entry = (cid, at = Date.now()) => (
-  { cid, conv: "c", body: { text: cid }, mentions: [], at });
+const entry = (cid, at = Date.now()) => ({ cid, conv: "c", body: { text: cid }, mentions: [], at });
 const cids = entries => entries.map(({ cid }) => cid);
 
 describe("unsent messages", () => {
   it("of two tabs do not overwrite each other, and keep their order", () => {
     const storage = new Storage();
-    const [one, two] = [new Written("anna", storage),
-                        new Written("anna", storage)];
+    const [one, two] = [new Written("anna", storage), new Written("anna", storage)];
     one.save(["b", "a", "c"].map(cid => entry(cid)));
     two.save([entry("x")]);
     one.save([entry("a"), entry("c")]);
-    assert.deepEqual(cids(new Written("anna", storage).load()).filter(
-      cid => cid !== "x"), ["a", "c"]);
+    assert.deepEqual(
+      cids(new Written("anna", storage).load()).filter(cid => cid !== "x"),
+      ["a", "c"],
+    );
     assert.equal(storage.length, 3);
     two.save([]);
     assert.equal(storage.length, 2);
@@ -68,8 +66,7 @@ describe("unsent messages", () => {
 
   it("are taken over from another tab that has not sent them for a while", () => {
     const storage = new Storage();
-    const [one, two] = [new Written("anna", storage),
-                        new Written("anna", storage)];
+    const [one, two] = [new Written("anna", storage), new Written("anna", storage)];
     one.save([entry("old", Date.now() - 60_000), entry("new")]);
     assert.deepEqual(cids(two.leftBehind()), ["old"]);
     assert.deepEqual(two.leftBehind(), []);
@@ -80,16 +77,13 @@ describe("unsent messages", () => {
   it("that the node refused are not sent again after a reload", async () => {
     const storage = new Storage();
     const node = oneConversation();
-    node.intercept = ({ op, rid }, socket) => op === "msg.send"
-      && (socket.say({ re: rid, err: { code: "forbidden", text: "No." } }),
-          true);
-    const first = await connected(
-      node, { outboxStore: new Written("anna", storage) });
+    node.intercept = ({ op, rid }, socket) =>
+      op === "msg.send" && (socket.say({ re: rid, err: { code: "forbidden", text: "No." } }), true);
+    const first = await connected(node, { outboxStore: new Written("anna", storage) });
     await assert.rejects(first.client.send("c", { text: "x" }));
     first.client.close();
     node.intercept = () => false;
-    const { client, timers } = await connected(
-      node, { outboxStore: new Written("anna", storage) });
+    const { client, timers } = await connected(node, { outboxStore: new Written("anna", storage) });
     await reconnect(node, timers);
     const [kept] = client.outbox.all();
     assert.deepEqual([kept.state, kept.outcome.message], ["failed", "No."]);
@@ -104,8 +98,7 @@ describe("unsent messages", () => {
     const written = new Written("anna", new Storage());
     assert.equal(written.isFull, false);
     const long = "x".repeat(15_000);
-    written.save(Array.from({ length: 140 }, (_, i) => (
-      { ...entry(`${i}`), body: { text: long } })));
+    written.save(Array.from({ length: 140 }, (_, i) => ({ ...entry(`${i}`), body: { text: long } })));
     assert.equal(written.isFull, true);
     written.save([]);
     assert.equal(written.isFull, false);
@@ -124,8 +117,7 @@ describe("drafts", () => {
     assert.equal(anna.isEmpty, false);
     anna.forget();
     assert.equal(anna.isEmpty, true);
-    assert.deepEqual([anna.draft("c").text, annabel.draft("c").text],
-                     ["", "annabel's"]);
+    assert.deepEqual([anna.draft("c").text, annabel.draft("c").text], ["", "annabel's"]);
   });
 
   it("are not stored after the logout, when an edit under way fails", () => {
@@ -133,7 +125,9 @@ describe("drafts", () => {
     const written = new Written("anna", storage);
     written.forget();
     written.keepDraft("c", {
-      text: "", edited: { message: { conv: "c", seq: 1 }, text: "secret" } });
+      text: "",
+      edited: { message: { conv: "c", seq: 1 }, text: "secret" },
+    });
     written.save([entry("late")]);
     assert.equal(storage.length, 0);
   });
@@ -149,8 +143,7 @@ describe("drafts", () => {
   it("are deleted to make room for new ones and for messages", () => {
     const storage = new Storage(50_000);
     const written = new Written("anna", storage);
-    for (let i = 0; i < 300; ++i)
-      written.keepDraft(`${i}`, { text: "x" });
+    for (let i = 0; i < 300; ++i) written.keepDraft(`${i}`, { text: "x" });
     assert.equal(storage.length, 100);
     assert.equal(written.draft("299").text, "x");
     written.keepDraft("long", { text: "y".repeat(47_000) });
@@ -167,8 +160,11 @@ describe("drafts on the node", () => {
     const one = { conv: "c", unknown: false, draft };
     const waiting = [];
     const client = Object.assign(new Emitter(), {
-      state: "online", knows: () => true, conversations: new Map([["c", one]]),
-      setDraft: (_, sent) => new Promise(resolve => waiting.push(() => resolve(one.draft = sent))) });
+      state: "online",
+      knows: () => true,
+      conversations: new Map([["c", one]]),
+      setDraft: (_, sent) => new Promise(resolve => waiting.push(() => resolve((one.draft = sent)))),
+    });
     const drafts = new Drafts(client, new Written("anna", storage), () => {});
     client.emit("ready");
     const write = (key, text) => {
@@ -197,7 +193,10 @@ describe("drafts on the node", () => {
     const { drafts, write, answer } = openTab({ text: "room", threads: { 3: null } });
     write("c/7", "thread");
     await answer();
-    assert.deepEqual(["c", "c/7", "c/3"].map(key => drafts.get(key).text), ["room", "thread", ""]);
+    assert.deepEqual(
+      ["c", "c/7", "c/3"].map(key => drafts.get(key).text),
+      ["room", "thread", ""],
+    );
   });
 
   it("that are too long stay here, and do not hold up the end of another", async () => {

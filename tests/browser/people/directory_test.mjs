@@ -30,8 +30,7 @@ withClub("the directory", [], club => {
     await page.locator("#new-conversation").click();
     await dialog.getByLabel("Or join an open group").fill("ch");
     await dialog.getByText("Rowing").waitFor({ state: "detached" });
-    assert.deepEqual(await dialog.locator(".records strong").allTextContents(),
-                     ["Chess"]);
+    assert.deepEqual(await dialog.locator(".records strong").allTextContents(), ["Chess"]);
     await button(dialog, "Join").click();
     await ann.seesNotice("You joined");
     const group = await ann.openGroup();
@@ -65,8 +64,7 @@ withClub("the directory", [], club => {
 
   it("completes a mention of a member whom the page has not loaded", async () => {
     const members = Array.from({ length: 100 }, (_, i) => `m${i}`);
-    for (const user of members)
-      await club.ask("olga", "user.put", { user });
+    for (const user of members) await club.ask("olga", "user.put", { user });
     const conv = await club.group("ben", "Everybody", [...members, "zola"]);
     const ben = await club.visit("ben", `#/c/${conv}`);
     await ben.seesStatus("online");
@@ -84,7 +82,9 @@ withClub("without a directory", ["--directory", "off"], club => {
     await ann.row("Benno").waitFor();
     await ann.startConversation(["ben"]);
     await ann.page.locator(".chat-title", { hasText: "Ben Ott" }).waitFor();
-    assert.deepEqual(club.sent.filter(
-      ({ op }) => ["user.search", "group.list"].includes(op)), []);
+    assert.deepEqual(
+      club.sent.filter(({ op }) => ["user.search", "group.list"].includes(op)),
+      [],
+    );
   });
 });

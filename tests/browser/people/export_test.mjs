@@ -16,17 +16,20 @@ withNode("a person's own data", scene => {
     const [ann, bob] = await scene.pair("ann", "bob");
     await bob.write("Not hers");
     await ann.sees("Not hers");
-    await ann.page.locator("input[type=file][multiple]").first().setInputFiles(
-      { name: "notes.txt", mimeType: "text/plain", buffer: Buffer.from("tea") });
+    await ann.page
+      .locator("input[type=file][multiple]")
+      .first()
+      .setInputFiles({ name: "notes.txt", mimeType: "text/plain", buffer: Buffer.from("tea") });
     await ann.write("Mine");
     await bob.page.locator(".file-card").waitFor();
     await ann.chooseSetting("Download my data");
-    const [download] = await Promise.all([ann.page.waitForEvent("download"),
-      ann.page.getByRole("button", { name: "Download", exact: true }).click()]);
+    const [download] = await Promise.all([
+      ann.page.waitForEvent("download"),
+      ann.page.getByRole("button", { name: "Download", exact: true }).click(),
+    ]);
     const files = JSON.parse(execFileSync("python3", ["-c", UNZIP, await download.path()]));
     const message = JSON.parse(files[JSON.parse(files["conversations.jsonl"]).messages]);
-    assert.deepEqual([message.number, message.body.text, files[message.files[0].path]],
-                     [2, "Mine", "tea"]);
+    assert.deepEqual([message.number, message.body.text, files[message.files[0].path]], [2, "Mine", "tea"]);
     assert.equal(JSON.parse(files["users.jsonl"]).user, scene.name("ann"));
     await checkScreen(ann.page, "own_data");
     await scene.leave(ann, bob);

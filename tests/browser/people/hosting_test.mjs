@@ -31,7 +31,9 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
     await button(page, "Copy link").click();
     await button(page, "Copied").waitFor();
     const link = await page.evaluate(() => navigator.clipboard.readText());
-    const { invites: [invite] } = await club.ask("olga", "invite.list");
+    const {
+      invites: [invite],
+    } = await club.ask("olga", "invite.list");
     assert.equal(link, `${club.base}/#i=${invite.code}`);
     assert.equal(invite.max_uses, 1);
     assert.equal(Math.round((invite.expires - invite.created) / 3600_000), 24);
@@ -61,8 +63,7 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
     const { page } = olga;
     await openTab(olga, "Invite links");
     await button(page, "Create link").click();
-    await button(page.getByRole("dialog", { name: "Link to this server" }), "Close")
-      .click();
+    await button(page.getByRole("dialog", { name: "Link to this server" }), "Close").click();
     const row = page.locator(`[data-id="${id}"]`, { hasText: "by Ben Ott" });
     await row.waitFor();
     assert.equal(await button(row, "Show").count(), 0);
@@ -99,8 +100,7 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
     const olga = await club.visit("olga", "admin");
     const report = hasText => olga.page.locator(".report", { hasText });
     await openTab(olga, "Reports");
-    assert.match(await report("A scam").textContent(),
-                 /by Ann Lee .*Ben Ott \(@ben\)Buy my coins/);
+    assert.match(await report("A scam").textContent(), /by Ann Lee .*Ben Ott \(@ben\)Buy my coins/);
     await checkScreen(olga.page, "admin_reports");
     await button(report("Rude"), "Close report").click();
     await report("Rude").waitFor({ state: "detached" });
@@ -137,11 +137,15 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
 
     await page.reload();
     await olga.sees("Trust me");
-    assert.deepEqual(await page.locator(".message .author").allTextContents(),
-                     ["Alerts program", "Ann Lee program"]);
+    assert.deepEqual(await page.locator(".message .author").allTextContents(), ["Alerts program", "Ann Lee program"]);
     assert.match(await olga.row("Ops").textContent(), /\(program\) Ann Lee: Trust me/);
-    assert.equal(await page.locator(".bubble").first().evaluate(
-      bubble => getComputedStyle(bubble).borderLeftColor), "rgb(208, 0, 0)");
+    assert.equal(
+      await page
+        .locator(".bubble")
+        .first()
+        .evaluate(bubble => getComputedStyle(bubble).borderLeftColor),
+      "rgb(208, 0, 0)",
+    );
     await checkScreen(page, "hook_messages");
   });
 });

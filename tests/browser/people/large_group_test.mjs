@@ -10,8 +10,7 @@ import { checkScreen } from "../support/screens.mjs";
 withClub("a large group", [], club => {
   it("shows new names, presence, and who has read a message", async () => {
     const crowd = Array.from({ length: 100 }, (_, i) => `user${i}`);
-    for (const user of crowd)
-      await club.ask("olga", "user.put", { user });
+    for (const user of crowd) await club.ask("olga", "user.put", { user });
     const conv = await club.group("ann", "Hall", ["ben", ...crowd, "zola"]);
     await club.say("ben", conv, "When?");
     const seq = await club.say("ann", conv, "At eight");
@@ -24,22 +23,19 @@ withClub("a large group", [], club => {
     }
 
     await ann.openGroup();
-    const ben = await Client.open(
-      { ws: `ws://127.0.0.1:${club.node.port}/ws` }, club.sessions.ben);
+    const ben = await Client.open({ ws: `ws://127.0.0.1:${club.node.port}/ws` }, club.sessions.ben);
     await ben.ask("presence.set", { status: "busy" });
     await ann.member("ben").getByText("Do not disturb").waitFor();
     await ben.close();
     await ann.closeGroup();
 
-    for (const user of ["ben", "zola"])
-      await club.ask(user, "mark.read", { conv, seq });
+    for (const user of ["ben", "zola"]) await club.ask(user, "mark.read", { conv, seq });
     await page.locator(".tick").click();
     const readers = page.getByRole("dialog", { name: "Who has read" });
     await readers.getByText("Ben Lind").waitFor();
     await checkScreen(page, "readers_large");
     await button(readers, "Show more").click();
     await readers.getByText("Émile Zola").waitFor();
-    assert.deepEqual(await readers.locator("bdi").allTextContents(),
-                     ["Ben Lind", "Émile Zola"]);
+    assert.deepEqual(await readers.locator("bdi").allTextContents(), ["Ben Lind", "Émile Zola"]);
   });
 });

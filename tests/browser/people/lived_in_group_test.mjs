@@ -13,8 +13,7 @@ withClub("a lived-in group", ["--server-name", "Lakeside Rowing"], club => {
     const crowd = Array.from({ length: 100 }, (_, i) => `rower${i}`);
     await Promise.all(crowd.map(user => club.ask("olga", "user.put", { user })));
     conv = await club.group("ben", "Regatta", ["ann", ...crowd, "zola"]);
-    const id = await upload({ http: club.base }, club.sessions.ben.token, "8:00",
-                            { conv, filename: "schedule.pdf" });
+    const id = await upload({ http: club.base }, club.sessions.ben.token, "8:00", { conv, filename: "schedule.pdf" });
     await club.say("ben", conv, "The boats leave early", { files: [{ id }] });
     await club.say("zola", conv, "Which boats?");
     await club.say("ann", conv, "All of them");
@@ -22,9 +21,11 @@ withClub("a lived-in group", ["--server-name", "Lakeside Rowing"], club => {
 
   it("is searched by person and date, and lists its files", async () => {
     const { page } = await club.visit("ann", `#/c/${conv}`);
-    const finds = (...texts) => page.waitForFunction(wanted => wanted
-      === [...document.querySelectorAll(".result-text")].map(node => node.textContent).join(),
-    texts.join());
+    const finds = (...texts) =>
+      page.waitForFunction(
+        wanted => wanted === [...document.querySelectorAll(".result-text")].map(node => node.textContent).join(),
+        texts.join(),
+      );
     await button(page, "Find messages and files").click();
     const today = await page.evaluate(() => new Date().toLocaleDateString("sv"));
     await page.getByLabel("Last day").fill(today);
@@ -47,8 +48,7 @@ withClub("a lived-in group", ["--server-name", "Lakeside Rowing"], club => {
   it("gets a new owner from an admin, who finds a member and sets a topic", async () => {
     const ann = await club.visit("ann", `#/c/${conv}`);
     await ann.page.locator(".author", { hasText: "Ben Ott" }).waitFor();
-    for (const user of ["ben", "zola"])
-      await club.ask("olga", "user.put", { user, disabled: true });
+    for (const user of ["ben", "zola"]) await club.ask("olga", "user.put", { user, disabled: true });
     await ann.page.locator(".author", { hasText: "Ben Ott (disabled)" }).waitFor();
     const { page } = await club.visit("olga", "admin#groups");
     await button(page, "Manage").click();

@@ -9,122 +9,129 @@ import { GroupScene } from "../support/group_scene.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-const buttonsIn = part => part.locator("button:visible")
-  .evaluateAll(buttons => buttons.map(button => button.ariaLabel ?? button.textContent));
+const buttonsIn = part =>
+  part.locator("button:visible").evaluateAll(buttons => buttons.map(button => button.ariaLabel ?? button.textContent));
 
-withNode("moderation", scene => {
-  it("an owner mutes a member and changes the rules, and a member sees why she cannot write",
-     { timeout: LIMIT_MS }, async () => {
-    const club = await GroupScene.found(scene);
-    const seq = await club.say("clara", "Old news");
-    const anna = await club.arrive();
-    const { page, name: user } = anna;
-    await anna.openGroup();
-    await page.getByRole("button", { name: "Mute Ben Okafor" }).click();
-    await page.getByRole("menuitem", { name: "Mute for an hour" }).click();
-    await page.getByText("You muted Ben Okafor until").waitFor();
-    await assert.rejects(club.say("ben", "Hello?"), /muted/);
-    await page.getByLabel("Newcomers see").selectOption("Nothing earlier");
-    await page.getByLabel("Who can write").selectOption("Only admins");
-    await page.getByText("You changed the settings: only admins can write").waitFor();
-    await page.getByRole("button", { name: "Leave group" }).focus();
-    await checkScreen(page, "moderation");
-    await anna.closeGroup();
+withNode(
+  "moderation",
+  scene => {
+    it("an owner mutes a member and changes the rules, and a member sees why she cannot write", {
+      timeout: LIMIT_MS,
+    }, async () => {
+      const club = await GroupScene.found(scene);
+      const seq = await club.say("clara", "Old news");
+      const anna = await club.arrive();
+      const { page, name: user } = anna;
+      await anna.openGroup();
+      await page.getByRole("button", { name: "Mute Ben Okafor" }).click();
+      await page.getByRole("menuitem", { name: "Mute for an hour" }).click();
+      await page.getByText("You muted Ben Okafor until").waitFor();
+      await assert.rejects(club.say("ben", "Hello?"), /muted/);
+      await page.getByLabel("Newcomers see").selectOption("Nothing earlier");
+      await page.getByLabel("Who can write").selectOption("Only admins");
+      await page.getByText("You changed the settings: only admins can write").waitFor();
+      await page.getByRole("button", { name: "Leave group" }).focus();
+      await checkScreen(page, "moderation");
+      await anna.closeGroup();
 
-    await club.ask("anna", "conv.update", { members: [scene.name("clara")], role: "owner" });
-    await club.ask("anna", "conv.leave");
-    await page.getByText("You are not in this conversation").waitFor();
-    await club.ask("clara", "conv.add", { members: [user] });
-    await club.say("clara", "As I said", { reply_to: seq });
-    for (const text of ["Only admins can write here.", "before you joined", "Not available"])
-      await page.getByText(text).waitFor();
-    assert.equal(await page.locator("#composer").isVisible(), false);
+      await club.ask("anna", "conv.update", { members: [scene.name("clara")], role: "owner" });
+      await club.ask("anna", "conv.leave");
+      await page.getByText("You are not in this conversation").waitFor();
+      await club.ask("clara", "conv.add", { members: [user] });
+      await club.say("clara", "As I said", { reply_to: seq });
+      for (const text of ["Only admins can write here.", "before you joined", "Not available"])
+        await page.getByText(text).waitFor();
+      assert.equal(await page.locator("#composer").isVisible(), false);
 
-    await club.ask("clara", "conv.mute", { user, until: Date.now() + LIMIT_MS });
-    await club.ask("clara", "conv.update", { read_only: "off" });
-    await page.getByText("You are muted until").waitFor();
-    await checkScreen(page, "muted");
-    await club.ask("clara", "conv.mute", { user, until: Date.now() + 1000 });
-    await page.locator("#composer").waitFor();
-    await anna.act("As I said", "More");
-    await page.getByRole("menuitem", { name: "Open thread" }).click();
-    await page.locator(".thread").getByText("As I said").waitFor();
-    await page.locator("#thread-composer").fill("I missed that");
-    await page.keyboard.press("Enter");
-    await club.clients.clara.event("her reply", event => event.from === user && event.thread === seq);
-    await club.close();
-  });
+      await club.ask("clara", "conv.mute", { user, until: Date.now() + LIMIT_MS });
+      await club.ask("clara", "conv.update", { read_only: "off" });
+      await page.getByText("You are muted until").waitFor();
+      await checkScreen(page, "muted");
+      await club.ask("clara", "conv.mute", { user, until: Date.now() + 1000 });
+      await page.locator("#composer").waitFor();
+      await anna.act("As I said", "More");
+      await page.getByRole("menuitem", { name: "Open thread" }).click();
+      await page.locator(".thread").getByText("As I said").waitFor();
+      await page.locator("#thread-composer").fill("I missed that");
+      await page.keyboard.press("Enter");
+      await club.clients.clara.event("her reply", event => event.from === user && event.thread === seq);
+      await club.close();
+    });
 
-  it("an admin removes an author who has left, and a removed member reads why she cannot join",
-     { timeout: LIMIT_MS }, async () => {
-    const club = await GroupScene.found(scene);
-    await club.ask("anna", "conv.update", { open: true });
-    await club.say("ben", "Buy now");
-    await club.ask("ben", "conv.leave");
-    const anna = await club.arrive();
-    const { page } = anna;
-    await anna.act("Buy now", "More");
-    await page.getByRole("menuitem", { name: "Remove the author" }).click();
-    await page.getByRole("button", { name: "Remove", exact: true }).click();
-    await page.getByText("Removed from this group.").waitFor();
-    await assert.rejects(club.ask("ben", "conv.join"), /removed/);
+    it("an admin removes an author who has left, and a removed member reads why she cannot join", {
+      timeout: LIMIT_MS,
+    }, async () => {
+      const club = await GroupScene.found(scene);
+      await club.ask("anna", "conv.update", { open: true });
+      await club.say("ben", "Buy now");
+      await club.ask("ben", "conv.leave");
+      const anna = await club.arrive();
+      const { page } = anna;
+      await anna.act("Buy now", "More");
+      await page.getByRole("menuitem", { name: "Remove the author" }).click();
+      await page.getByRole("button", { name: "Remove", exact: true }).click();
+      await page.getByText("Removed from this group.").waitFor();
+      await assert.rejects(club.ask("ben", "conv.join"), /removed/);
 
-    await club.ask("anna", "conv.update", { members: [scene.name("clara")], role: "owner" });
-    await club.ask("clara", "conv.remove", { members: [anna.name] });
-    await page.getByRole("button", { name: "Join", exact: true }).click();
-    await page.getByText("Only an admin can add you to this group").waitFor();
-    await club.close();
-  });
+      await club.ask("anna", "conv.update", { members: [scene.name("clara")], role: "owner" });
+      await club.ask("clara", "conv.remove", { members: [anna.name] });
+      await page.getByRole("button", { name: "Join", exact: true }).click();
+      await page.getByText("Only an admin can add you to this group").waitFor();
+      await club.close();
+    });
 
-  it("a block folds what the blocked person posts through a hook", { timeout: LIMIT_MS }, async () => {
-    const club = await GroupScene.found(scene);
-    await club.ask("anna", "conv.update", { members: [scene.name("ben")], role: "admin" });
-    const { path } = await club.ask("ben", "hook.create", { name: "News" });
-    await fetch(new URL(path, scene.node.url), { method: "POST", body: '{"text":"Me again"}' });
-    const anna = await club.arrive();
-    await anna.sees("Me again");
-    await club.clients.anna.ask("block.add", { user: scene.name("ben") });
-    await anna.page.locator(".folded").waitFor();
-    await club.close();
-  });
+    it("a block folds what the blocked person posts through a hook", { timeout: LIMIT_MS }, async () => {
+      const club = await GroupScene.found(scene);
+      await club.ask("anna", "conv.update", { members: [scene.name("ben")], role: "admin" });
+      const { path } = await club.ask("ben", "hook.create", { name: "News" });
+      await fetch(new URL(path, scene.node.url), { method: "POST", body: '{"text":"Me again"}' });
+      const anna = await club.arrive();
+      await anna.sees("Me again");
+      await club.clients.anna.ask("block.add", { user: scene.name("ben") });
+      await anna.page.locator(".folded").waitFor();
+      await club.close();
+    });
 
-  it("a restricted user sees no forbidden button, and reads why a check has refused",
-     { timeout: LIMIT_MS }, async t => {
-    const node = { http: new URL(scene.node.url).origin, data: scene.node.folder };
-    const shop = backEnd(node, await addKey(node, "shop"));
-    const club = await GroupScene.found(scene);
-    await club.say("anna", "I promise");
-    const anna = await club.arrive();
-    const { page } = anna;
-    await anna.sees("I promise");
-    await shop("PUT", `users/${anna.name}`, { restricted: true });
-    await page.getByRole("button", { name: "Add files" }).waitFor({ state: "hidden" });
-    await anna.message("I promise").hover();
-    assert.deepEqual(await buttonsIn(page.locator(".message-actions")), ["Reply", "More"]);
-    await page.getByTitle("Account and status").click();
-    assert.doesNotMatch(String(await buttonsIn(page)),
-                        /New conversation|contact|Invite/i);
-    await page.getByRole("menuitem", { name: "Settings" }).click();
-    await page.getByLabel("Sound").waitFor();
-    assert.doesNotMatch(String(await buttonsIn(page)), /Your profile|Delete account/);
-    await page.goBack();
-    await anna.openGroup();
-    assert.doesNotMatch(String(await buttonsIn(page)), /Leave|Add|Invite|picture/);
-    await anna.closeGroup();
+    it("a restricted user sees no forbidden button, and reads why a check has refused", {
+      timeout: LIMIT_MS,
+    }, async t => {
+      const node = { http: new URL(scene.node.url).origin, data: scene.node.folder };
+      const shop = backEnd(node, await addKey(node, "shop"));
+      const club = await GroupScene.found(scene);
+      await club.say("anna", "I promise");
+      const anna = await club.arrive();
+      const { page } = anna;
+      await anna.sees("I promise");
+      await shop("PUT", `users/${anna.name}`, { restricted: true });
+      await page.getByRole("button", { name: "Add files" }).waitFor({ state: "hidden" });
+      await anna.message("I promise").hover();
+      assert.deepEqual(await buttonsIn(page.locator(".message-actions")), ["Reply", "More"]);
+      await page.getByTitle("Account and status").click();
+      assert.doesNotMatch(String(await buttonsIn(page)), /New conversation|contact|Invite/i);
+      await page.getByRole("menuitem", { name: "Settings" }).click();
+      await page.getByLabel("Sound").waitFor();
+      assert.doesNotMatch(String(await buttonsIn(page)), /Your profile|Delete account/);
+      await page.goBack();
+      await anna.openGroup();
+      assert.doesNotMatch(String(await buttonsIn(page)), /Leave|Add|Invite|picture/);
+      await anna.closeGroup();
 
-    const checker = await WebhookReceiver.start();
-    t.after(() => checker.stop());
-    checker.decide = () => ({ action: "refuse", reason: "No phone numbers." });
-    checker.secret = (await shop("PUT", "webhooks/rules",
-      { url: checker.url, check: { timeout_ms: 5000 } })).webhooks[0].secret;
-    await shop("PUT", `conversations/${club.conv}`, { check: "rules" });
-    await anna.write("Call 555 0100");
-    await page.getByText("Not sent. No phone numbers.").waitFor();
+      const checker = await WebhookReceiver.start();
+      t.after(() => checker.stop());
+      checker.decide = () => ({ action: "refuse", reason: "No phone numbers." });
+      checker.secret = (
+        await shop("PUT", "webhooks/rules", { url: checker.url, check: { timeout_ms: 5000 } })
+      ).webhooks[0].secret;
+      await shop("PUT", `conversations/${club.conv}`, { check: "rules" });
+      await anna.write("Call 555 0100");
+      await page.getByText("Not sent. No phone numbers.").waitFor();
 
-    await shop("PUT", `users/${anna.name}`, { rights: { start: true } });
-    await page.getByRole("button", { name: "New conversation" }).click();
-    await page.getByLabel("Make it a group").check();
-    assert(await page.locator("#new-open").isHidden());
-    await club.close();
-  });
-}, ["--webhook-private"]);
+      await shop("PUT", `users/${anna.name}`, { rights: { start: true } });
+      await page.getByRole("button", { name: "New conversation" }).click();
+      await page.getByLabel("Make it a group").check();
+      assert(await page.locator("#new-open").isHidden());
+      await club.close();
+    });
+  },
+  ["--webhook-private"],
+);

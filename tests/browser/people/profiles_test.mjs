@@ -10,8 +10,7 @@ withClub("people on the page", [], club => {
   it("have names everywhere, which follow changes and cost few requests", async () => {
     const conv = await club.group("ben", "Choir", ["ann"]);
     await club.ask("ben", "conv.add", { conv, members: ["zola"] });
-    for (let i = 0; i < 8; ++i)
-      await club.say(i % 2 ? "ben" : "zola", conv, `Verse ${i}`);
+    for (let i = 0; i < 8; ++i) await club.say(i % 2 ? "ben" : "zola", conv, `Verse ${i}`);
     const seq = await club.say("ben", conv, "Hi @ann", { mentions: ["ann"] });
     await club.ask("zola", "msg.react", { conv, seq, reaction: "👍", on: true });
     const ann = await club.visit("ann", `#/c/${conv}`);
@@ -20,8 +19,14 @@ withClub("people on the page", [], club => {
     await ann.seesReaction("Hi @Ann Lee", "👍 1: Émile Zola");
     await ann.row("Ben Ott: Hi @Ann Lee").waitFor();
     // The list asks for Ben before the group's watch begins, so he is asked for again.
-    assert.match(club.sent.filter(({ op }) => op === "profile.get")
-      .flatMap(({ users }) => users).sort().join(), /^ann,ben,(ben,)?zola$/);
+    assert.match(
+      club.sent
+        .filter(({ op }) => op === "profile.get")
+        .flatMap(({ users }) => users)
+        .sort()
+        .join(),
+      /^ann,ben,(ben,)?zola$/,
+    );
     await club.ask("ben", "typing", { conv, on: true });
     await ann.seesStatus("Ben Ott is typing");
 
@@ -40,8 +45,9 @@ withClub("people on the page", [], club => {
     await checkScreen(page, "own_profile");
     await button(page, "Save").click();
     await page.locator(".me-name", { hasText: "Ann Li" }).waitFor();
-    assert.deepEqual(await club.ask("ben", "profile.get", { users: ["ann"] }),
-                     { profiles: [{ user: "ann", name: "Ann Li", about: "Alto" }] });
+    assert.deepEqual(await club.ask("ben", "profile.get", { users: ["ann"] }), {
+      profiles: [{ user: "ann", name: "Ann Li", about: "Alto" }],
+    });
   });
 
   it("can be blocked, which folds their words wherever a group shows them", async () => {

@@ -53,15 +53,16 @@ withNode("removing a person", scene => {
     await rowOf("mia").getByRole("button").click();
     await page.getByRole("menuitem", { name: "Remove", exact: true }).click();
     // The progress may be over before a busy test looks, so the page watches for it.
-    await page.evaluate(() => new MutationObserver(() => {
-      window.sawProgress ||= /Removing: \d+%/.test(document.body.textContent);
-    }).observe(document.body, { childList: true, subtree: true }));
+    await page.evaluate(() =>
+      new MutationObserver(() => {
+        window.sawProgress ||= /Removing: \d+%/.test(document.body.textContent);
+      }).observe(document.body, { childList: true, subtree: true }),
+    );
     await confirmRemoval(olga, "Erase the messages", "mia");
     await page.waitForFunction(() => window.sawProgress);
     await rowOf("ben").getByRole("button", { name: "Erase the messages" }).click();
     await olga.confirm("Erase");
-    for (const user of ["mia", "ben"])
-      await rowOf(user).getByText("messages erased").waitFor();
+    for (const user of ["mia", "ben"]) await rowOf(user).getByText("messages erased").waitFor();
     assert.equal(await rowOf("mia").locator("strong").textContent(), "Former member");
     await checkScreen(page, "admin_removed");
   });

@@ -19,10 +19,13 @@ async function openAt(seq, count, options) {
 }
 
 it("an excerpt takes the events that have overtaken its last page", async () => {
-  const { node, group, reading: { excerpt } } = await openAt(1, 70);
+  const {
+    node,
+    group,
+    reading: { excerpt },
+  } = await openAt(1, 70);
   node.intercept = ({ op, rid, after, limit }, socket) => {
-    if (op !== "msg.history")
-      return false;
+    if (op !== "msg.history") return false;
     const ok = group.pageAfter(after, limit);
     node.tellEntry(group.erase("ben", 45));
     node.tellEntry(group.say("ben", "overtakes"));
@@ -32,30 +35,29 @@ it("an excerpt takes the events that have overtaken its last page", async () => 
   await excerpt.loadNewer();
   node.tellEntry(group.say("ben", "follows"));
   assert.ok(excerpt.bySeq.get(45).deleted);
-  assert.deepEqual(excerpt.lines.slice(70).map(({ body }) => body.text),
-                   ["overtakes", "follows"]);
+  assert.deepEqual(
+    excerpt.lines.slice(70).map(({ body }) => body.text),
+    ["overtakes", "follows"],
+  );
 });
 
 it("an excerpt drops lines at its far end, and loads them again", async () => {
-  const { reading: { excerpt } } = await openAt(1, 1100);
+  const {
+    reading: { excerpt },
+  } = await openAt(1, 1100);
   const extent = ({ lines }) => [lines[0].seq, lines.at(-1).seq, lines.length];
-  while (excerpt.hasNewer)
-    assert.ok(await excerpt.loadNewer());
+  while (excerpt.hasNewer) assert.ok(await excerpt.loadNewer());
   assert.deepEqual(extent(excerpt), [101, 1100, 1000]);
-  while (excerpt.hasOlder)
-    assert.ok(await excerpt.loadOlder());
+  while (excerpt.hasOlder) assert.ok(await excerpt.loadOlder());
   assert.deepEqual(extent(excerpt), [1, 1000, 1000]);
   assert.ok(excerpt.hasNewer);
 });
 
 for (const missed of [0, 400])
-  it(`an excerpt shows a deletion that was missed with ${missed} messages`,
-     async () => {
-    const { node, group, timers, reading }
-      = await openAt(5, 200, { longestHole: 100 });
+  it(`an excerpt shows a deletion that was missed with ${missed} messages`, async () => {
+    const { node, group, timers, reading } = await openAt(5, 200, { longestHole: 100 });
     reading.takeTarget();
-    for (let i = 0; i < missed; ++i)
-      group.say("ben", "more");
+    for (let i = 0; i < missed; ++i) group.say("ben", "more");
     group.erase("ben", 5);
     await reconnect(node, timers);
     assert.ok(reading.excerpt.bySeq.get(5).deleted);

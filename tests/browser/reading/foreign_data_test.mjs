@@ -13,8 +13,8 @@ import { Site } from "../support/site.mjs";
 
 const ODD_BODY = { text: { length: { toString: 1 } } };
 const PLACEHOLDER = "Unsupported message";
-const PATHS = String.raw`del C:\tmp\*.log on \\nas\team\_old, edit __init__.py`
-  + " in src/*/a/*.js, count(*), sum(*), rm *.*";
+const PATHS =
+  String.raw`del C:\tmp\*.log on \\nas\team\_old, edit __init__.py` + " in src/*/a/*.js, count(*), sum(*), rm *.*";
 
 /** Without a node the tests are skipped, and nothing would stop it. */
 const site = process.env.CAUCUSD ? await Site.start() : {};
@@ -55,8 +55,14 @@ async function writeInAllStates(club, user, conv, body) {
   await club.ask(user, "profile.set", { name: randomName(), about: randomName() });
   await club.ask("olga", "conv.update", { conv, title: randomName(), data: body });
   const shown = typeof body.text === "string" ? body.text : PLACEHOLDER;
-  return [[seq, shown], [open, `found ${text}`], [closed, "found"], [edited, shown],
-          [deleted, "Message deleted"], [reply, shown]];
+  return [
+    [seq, shown],
+    [open, `found ${text}`],
+    [closed, "found"],
+    [edited, shown],
+    [deleted, "Message deleted"],
+    [reply, shown],
+  ];
 }
 
 withClub("data of other people", ["--allow-origin", site.origin], club => {
@@ -68,16 +74,14 @@ withClub("data of other people", ["--allow-origin", site.origin], club => {
     const olga = await club.visit("olga", `#/c/${conv}`);
     const { page } = olga;
     const frame = await openFrame(club, olga, conv);
-    const bodies = [ODD_BODY, { text: `7${randomText()}` },
-                    ...Array.from({ length: 4 }, () => randomObject())];
+    const bodies = [ODD_BODY, { text: `7${randomText()}` }, ...Array.from({ length: 4 }, () => randomObject())];
     const expected = [];
     for (const [i, body] of bodies.entries())
-      expected.push(...await writeInAllStates(club, users[i % users.length], conv, body));
+      expected.push(...(await writeInAllStates(club, users[i % users.length], conv, body)));
     const last = await club.say("ann", conv, "last");
     async function checkRows(view) {
       await rowAt(view, last).waitFor();
-      for (const [seq, text] of expected)
-        assertShown(text, await rowAt(view, seq).locator(".text").textContent());
+      for (const [seq, text] of expected) assertShown(text, await rowAt(view, seq).locator(".text").textContent());
     }
     await checkRows(frame);
     await checkRows(page);
@@ -87,17 +91,30 @@ withClub("data of other people", ["--allow-origin", site.origin], club => {
       await view.locator(".replies").first().click();
       await view.getByRole("region", { name: "Replies" }).locator(".message").nth(1).waitFor();
       await view.getByTitle("Pinned messages").dispatchEvent("click");
-      await button(view, "Unpin").nth(bodies.length - 1).waitFor();
+      await button(view, "Unpin")
+        .nth(bodies.length - 1)
+        .waitFor();
     }
     await page.keyboard.press("Escape");
     await (await olga.openGroup()).locator('[data-user="zola"]').waitFor();
     await olga.closeGroup();
     await page.getByRole("searchbox", { name: "Search", exact: true }).fill("found");
-    await page.locator("a.result").nth(bodies.length - 1).waitFor();
+    await page
+      .locator("a.result")
+      .nth(bodies.length - 1)
+      .waitFor();
     await page.goto(`${club.base}/admin`);
-    for (const [name, count] of [["People", 4], ["Groups", 1], ["Reports", bodies.length]]) {
+    for (const [name, count] of [
+      ["People", 4],
+      ["Groups", 1],
+      ["Reports", bodies.length],
+    ]) {
       await page.getByRole("link", { name: new RegExp(`^${name}`) }).click();
-      await page.getByRole("list", { name }).locator("> li").nth(count - 1).waitFor();
+      await page
+        .getByRole("list", { name })
+        .locator("> li")
+        .nth(count - 1)
+        .waitFor();
     }
   });
 
@@ -142,8 +159,11 @@ withClub("data of other people", ["--allow-origin", site.origin], club => {
       ["3. Mai\n10. Mai\n2026. Mai\n\n+ on\n- off", "3. Mai10. Mai2026. Mai+ on- off"],
       ["```cd /srv/app\nrm -r cache```\nok?", "cd /srv/app\nrm -r cacheok?"],
       [PATHS, PATHS],
-      ["これは**「重要」**です [bank.example/login](https://evil.example) ann@example.org :tada:",
-       "これは「重要」です bank.example/login (evil.example) ann@example.org 🎉"]];
+      [
+        "これは**「重要」**です [bank.example/login](https://evil.example) ann@example.org :tada:",
+        "これは「重要」です bank.example/login (evil.example) ann@example.org 🎉",
+      ],
+    ];
     const { path } = await club.ask("olga", "hook.create", { conv, name: "CI" });
     for (const [text] of texts) {
       await fetch(club.base + path, { method: "POST", body: JSON.stringify({ text }) });

@@ -12,13 +12,14 @@ const LIMIT = { timeout: LIMIT_MS };
 const button = (within, name) => within.getByRole("button", { name, exact: true });
 
 withNode("finding one's way", scene => {
-  it("a link leads through the login to an old message, and a jump marks nothing as read",
-     LIMIT, async () => {
+  it("a link leads through the login to an old message, and a jump marks nothing as read", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const seqs = await club.fill("line", 500);
     const anna = await club.arrive({
-      seq: seqs[60], loggedIn: false,
-      permissions: ["clipboard-read", "clipboard-write"] });
+      seq: seqs[60],
+      loggedIn: false,
+      permissions: ["clipboard-read", "clipboard-write"],
+    });
     const { page } = anna;
     await anna.logIn();
     await club.reached(seqs[60]);
@@ -27,8 +28,7 @@ withNode("finding one's way", scene => {
     await anna.act("line 61", "More");
     await page.getByRole("menuitem", { name: "Copy link" }).click();
     await page.getByText("Copied.").waitFor();
-    assert.equal(await page.evaluate(() => navigator.clipboard.readText()),
-                 club.linkTo(seqs[61]));
+    assert.equal(await page.evaluate(() => navigator.clipboard.readText()), club.linkTo(seqs[61]));
     await anna.react("line 61", "Heart");
     await anna.message("line 61").locator(".reaction").waitFor();
     assert.equal(club.count("mark.read"), 0);
@@ -36,7 +36,10 @@ withNode("finding one's way", scene => {
     await club.scrollUntil("Messages", "bottom", seqs[110]);
     const texts = await anna.texts();
     const first = Number(texts[0].split(" ")[1]);
-    assert.deepEqual(texts, texts.map((_, i) => `line ${first + i}`));
+    assert.deepEqual(
+      texts,
+      texts.map((_, i) => `line ${first + i}`),
+    );
     await button(page, /^Go to the newest message, \d+ unread/).click();
     await anna.sees("line 499");
     await anna.row("Chess club").locator(".badge").waitFor({ state: "detached" });
@@ -48,8 +51,7 @@ withNode("finding one's way", scene => {
     await club.close();
   });
 
-  it("many unread messages open at the first one, and only those in view become read",
-     LIMIT, async () => {
+  it("many unread messages open at the first one, and only those in view become read", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const seqs = await club.fill("line", 130);
     const anna = await club.arrive();
@@ -63,20 +65,21 @@ withNode("finding one's way", scene => {
     await club.close();
   });
 
-  it("buttons lead to a mention, the first unread message and a pin",
-     LIMIT, async () => {
+  it("buttons lead to a mention, the first unread message and a pin", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const pinned = await club.say("anna", "The door code is 4711");
     await club.ask("anna", "msg.pin", { seq: pinned, on: true });
-    const seqs = await club.fill("line", 200, i =>
-      i === 70 && { mentions: [club.session.user] });
+    const seqs = await club.fill("line", 200, i => i === 70 && { mentions: [club.session.user] });
     const anna = await club.arrive({ seq: seqs[150] });
     const { page } = anna;
     const mention = button(page, "Go to the next mention");
     const unread = button(page, "Go to the first unread message");
     await unread.waitFor();
     await checkScreen(page, "jump_buttons");
-    for (const [jump, seq] of [[mention, seqs[70]], [unread, seqs[0]]]) {
+    for (const [jump, seq] of [
+      [mention, seqs[70]],
+      [unread, seqs[0]],
+    ]) {
       await jump.click();
       await club.reached(seq);
       await jump.waitFor({ state: "hidden" });
@@ -107,15 +110,17 @@ withNode("finding one's way", scene => {
     await club.close();
   });
 
-  it("keys walk the list, find conversations and people, and explain themselves",
-     LIMIT, async () => {
+  it("keys walk the list, find conversations and people, and explain themselves", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     await club.register("zola", "Émile Zola");
     await club.createGroup("Emigrés");
     await laterTimestamp();
     await club.say("anna", "Mine");
     const anna = await club.arrive();
-    const { page, page: { keyboard } } = anna;
+    const {
+      page,
+      page: { keyboard },
+    } = anna;
     const isOpen = hasText => page.locator(".chat-title", { hasText }).waitFor();
     await anna.sees("Mine");
     await anna.row("Emigrés").waitFor();

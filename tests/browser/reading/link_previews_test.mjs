@@ -12,65 +12,79 @@ const sites = await WebSites.start();
 Object.assign(sites.pages, {
   "/final": article({ title: "The &lt;b&gt;final&lt;/b&gt;", description: "Game 14", picture: "/board.png" }),
   "/cloak": redirect("http://www.chess.test/final"),
-  "/board.png": html(pixel, "image/png") });
+  "/board.png": html(pixel, "image/png"),
+});
 const url = "http://chess.test/final";
 
-withNode("link previews", scene => {
-  it("the writer sees the card and can remove it; a reader calls no other host", { timeout: LIMIT_MS }, async () => {
-    const club = await GroupScene.found(scene);
-    const anna = await club.arrive();
-    const { page } = anna;
-    const draftCard = page.locator(".composer .link-card");
-    await anna.begin(`Without ${url}`);
-    await draftCard.getByText("The <b>final</b>").waitFor();
-    await page.getByRole("button", { name: "Remove the preview" }).click();
-    await page.keyboard.type(" please\n");
-    await anna.seesTick(`Without ${url} please`, "sent");
-    await page.locator("#composer").fill(`\`http://chess.test/code\` and ${url}, http://chess.test/second`);
-    await draftCard.locator("img[data-state=loaded]").waitFor();
-    await checkScreen(page, "link_preview_draft");
-    await page.locator("#composer").press("Enter");
-    await page.locator(".message[data-seq] .link-card").waitFor();
-    assert.equal(await draftCard.count(), 0);
-    const { messages } = await club.ask("ben", "msg.history");
-    assert.deepEqual(messages.map(({ link_preview }) => link_preview?.url), [undefined, url]);
-    assert.equal((await club.clients.anna.ask("file.list")).files.length, 1);
+withNode(
+  "link previews",
+  scene => {
+    it("the writer sees the card and can remove it; a reader calls no other host", { timeout: LIMIT_MS }, async () => {
+      const club = await GroupScene.found(scene);
+      const anna = await club.arrive();
+      const { page } = anna;
+      const draftCard = page.locator(".composer .link-card");
+      await anna.begin(`Without ${url}`);
+      await draftCard.getByText("The <b>final</b>").waitFor();
+      await page.getByRole("button", { name: "Remove the preview" }).click();
+      await page.keyboard.type(" please\n");
+      await anna.seesTick(`Without ${url} please`, "sent");
+      await page.locator("#composer").fill(`\`http://chess.test/code\` and ${url}, http://chess.test/second`);
+      await draftCard.locator("img[data-state=loaded]").waitFor();
+      await checkScreen(page, "link_preview_draft");
+      await page.locator("#composer").press("Enter");
+      await page.locator(".message[data-seq] .link-card").waitFor();
+      assert.equal(await draftCard.count(), 0);
+      const { messages } = await club.ask("ben", "msg.history");
+      assert.deepEqual(
+        messages.map(({ link_preview }) => link_preview?.url),
+        [undefined, url],
+      );
+      assert.equal((await club.clients.anna.ask("file.list")).files.length, 1);
 
-    // As a reader: the row has its final height before the card's code is here.
-    const hosts = new Set();
-    const fetches = sites.requests.length;
-    page.on("request", request => hosts.add(new URL(request.url()).host));
-    let release;
-    const held = new Promise(resolve => { release = resolve; });
-    await page.route(/link_previews/, route => held.then(() => route.continue()));
-    await page.reload();
-    const row = page.locator(".message:has(.link-box)");
-    const { height } = await row.boundingBox();
-    assert.equal(await row.locator(".link-card").count(), 0);
-    release();
-    await row.locator("img[data-state=loaded]").waitFor();
-    assert.equal((await row.boundingBox()).height, height);
-    assert.equal(await row.locator(".link-card").getAttribute("href"), url);
-    assert.deepEqual([[...hosts], sites.requests.length], [[new URL(scene.node.url).host], fetches]);
-    await checkScreen(page, "link_preview");
+      // As a reader: the row has its final height before the card's code is here.
+      const hosts = new Set();
+      const fetches = sites.requests.length;
+      page.on("request", request => hosts.add(new URL(request.url()).host));
+      let release;
+      const held = new Promise(resolve => {
+        release = resolve;
+      });
+      await page.route(/link_previews/, route => held.then(() => route.continue()));
+      await page.reload();
+      const row = page.locator(".message:has(.link-box)");
+      const { height } = await row.boundingBox();
+      assert.equal(await row.locator(".link-card").count(), 0);
+      release();
+      await row.locator("img[data-state=loaded]").waitFor();
+      assert.equal((await row.boundingBox()).height, height);
+      assert.equal(await row.locator(".link-card").getAttribute("href"), url);
+      assert.deepEqual([[...hosts], sites.requests.length], [[new URL(scene.node.url).host], fetches]);
+      await checkScreen(page, "link_preview");
 
-    await club.ask("anna", "msg.edit", { seq: messages[1].seq, body: { text: "Never mind" } });
-    await anna.sees("Never mind");
-    assert.equal(await row.count(), 0);
-    await club.close();
-  });
+      await club.ask("anna", "msg.edit", { seq: messages[1].seq, body: { text: "Never mind" } });
+      await anna.sees("Never mind");
+      assert.equal(await row.count(), 0);
+      await club.close();
+    });
 
-  it("a card lends its name neither to a redirect nor to another link", { timeout: LIMIT_MS }, async () => {
-    const club = await GroupScene.found(scene);
-    const { page } = await club.arrive();
-    for (const [link, text] of [[url, `[${url}](http://evil.test/)`], ["http://evil.test/cloak", "[Log in](http://evil.test/cloak)"]]) {
-      const { code } = await club.ask("ben", "link.preview", { url: link });
-      await club.ask("ben", "msg.send", { cid: link, body: { text }, link_preview: code });
-    }
-    await page.locator(".link-box[hidden]").waitFor({ state: "attached" });
-    await page.locator(".link-card:visible").waitFor();
-    assert.deepEqual(await page.locator(".link-card:visible small").allTextContents(), ["evil.test", "chess.test"]);
-    await checkScreen(page, "link_preview_redirect");
-    await club.close();
-  });
-}, [], { ...sites.variables, LD_PRELOAD: sites.library });
+    it("a card lends its name neither to a redirect nor to another link", { timeout: LIMIT_MS }, async () => {
+      const club = await GroupScene.found(scene);
+      const { page } = await club.arrive();
+      for (const [link, text] of [
+        [url, `[${url}](http://evil.test/)`],
+        ["http://evil.test/cloak", "[Log in](http://evil.test/cloak)"],
+      ]) {
+        const { code } = await club.ask("ben", "link.preview", { url: link });
+        await club.ask("ben", "msg.send", { cid: link, body: { text }, link_preview: code });
+      }
+      await page.locator(".link-box[hidden]").waitFor({ state: "attached" });
+      await page.locator(".link-card:visible").waitFor();
+      assert.deepEqual(await page.locator(".link-card:visible small").allTextContents(), ["evil.test", "chess.test"]);
+      await checkScreen(page, "link_preview_redirect");
+      await club.close();
+    });
+  },
+  [],
+  { ...sites.variables, LD_PRELOAD: sites.library },
+);

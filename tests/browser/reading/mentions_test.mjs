@@ -17,8 +17,7 @@ withNode("mentions", scene => {
     await anna.write("Ask @Clara Ruiz, not @nobody.");
     await anna.edit("Ask @Clara Ruiz, not @nobody.", "请@Ben看一下, and @everyone too");
     await anna.sees("请@Ben Okafor看一下, and @everyone too");
-    assert.deepEqual(await page.locator(".own .mention").allTextContents(),
-                     ["@Ben Okafor", "@everyone"]);
+    assert.deepEqual(await page.locator(".own .mention").allTextContents(), ["@Ben Okafor", "@everyone"]);
     const own = (await club.ask("ben", "msg.history")).messages.at(-1);
     assert.deepEqual([own.mentions, own.mentions_all], [[scene.name("ben")], "everyone"]);
     await club.say("clara", "I will", { reply_to: own.seq });
@@ -28,8 +27,7 @@ withNode("mentions", scene => {
     await badge.waitFor({ state: "detached" });
     await page.goto(`${scene.node.url}#/`);
     const me = scene.name("anna");
-    await club.ask("ben", "msg.edit",
-                   { seq: old, body: { text: `Who brings the clocks, @${me}?` }, mentions: [me] });
+    await club.ask("ben", "msg.edit", { seq: old, body: { text: `Who brings the clocks, @${me}?` }, mentions: [me] });
     await badge.waitFor();
     await page.getByRole("button", { name: "Mentions and replies" }).click();
     const rows = page.getByRole("dialog").getByRole("link");

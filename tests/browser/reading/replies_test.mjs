@@ -16,8 +16,7 @@ const LIMIT = { timeout: LIMIT_MS };
 const button = (within, name) => within.getByRole("button", { name, exact: true });
 
 withNode("replies", scene => {
-  it("quote old originals with one request, follow them, and lead to them",
-     LIMIT, async () => {
+  it("quote old originals with one request, follow them, and lead to them", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const old = await club.fill("line", 120);
     await club.fill("answer", 10, i => ({ reply_to: old[i] }));
@@ -54,9 +53,12 @@ withNode("replies", scene => {
     await page.keyboard.type("Mine too\n");
     await button(page, "3 replies").waitFor();
     assert.deepEqual(await thread.locator(".text").allTextContents(), [
-      "Who brings the clocks on Friday?", "I have two", "We need four", "Mine too"]);
-    assert.deepEqual(await thread.locator(".quote span").allTextContents(),
-                     ["I have two"]);
+      "Who brings the clocks on Friday?",
+      "I have two",
+      "We need four",
+      "Mine too",
+    ]);
+    assert.deepEqual(await thread.locator(".quote span").allTextContents(), ["I have two"]);
     await checkScreen(page, "thread");
     await thread.getByLabel("Also send to the conversation").check();
     await thread.getByRole("textbox").pressSequentially("All set\n");
@@ -73,15 +75,13 @@ withNode("replies", scene => {
     await club.close();
   });
 
-  it("of a long thread come in pages; on a phone, the list behind stays unread",
-     LIMIT, async () => {
+  it("of a long thread come in pages; on a phone, the list behind stays unread", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const first = await club.say("ben", "Count");
     await club.fill("number", 60, () => ({ reply_to: first }));
     await club.ask("anna", "mark.read", { seq: first + 60 });
     await club.say("anna", "Enough", { reply_to: first });
-    const anna = await club.arrive({ viewport: PHONE, hasTouch: true,
-                                     isMobile: true });
+    const anna = await club.arrive({ viewport: PHONE, hasTouch: true, isMobile: true });
     const { page } = anna;
     await anna.message("Enough").locator(".text").tap();
     await button(page, "More").tap();
@@ -99,19 +99,23 @@ withNode("replies", scene => {
 
   it("can be sent and read with the package", LIMIT, async t => {
     const club = await GroupScene.found(scene);
-    const { conv, session: { token } } = club;
+    const {
+      conv,
+      session: { token },
+    } = club;
     const { url } = scene.node;
     const server = new CaucusServer({ url, key: token });
-    const client = new CaucusClient(
-      { url: `${url.replace("http", "ws")}ws`, token, WebSocket });
+    const client = new CaucusClient({ url: `${url.replace("http", "ws")}ws`, token, WebSocket });
     t.after(() => client.close());
     client.connect();
     const thread = await club.say("ben", "one");
     const { seq } = await server.send(conv, { text: "two" }, { reply_to: thread });
     await client.send(conv, { text: "three" }, [], { reply_to: seq });
-    for (const { messages } of [await server.history(conv, { thread }),
-                                await client.history(conv, { thread })])
-      assert.deepEqual(messages.map(({ reply_to }) => reply_to), [thread, seq]);
+    for (const { messages } of [await server.history(conv, { thread }), await client.history(conv, { thread })])
+      assert.deepEqual(
+        messages.map(({ reply_to }) => reply_to),
+        [thread, seq],
+      );
     assert.equal((await client.getMessages(conv, [thread])).messages[0].replies, 2);
     await club.close();
   });

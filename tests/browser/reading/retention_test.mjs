@@ -8,8 +8,7 @@ import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 withNode("retention", scene => {
-  it("an owner chooses a time, and expired messages leave the open page",
-     { timeout: LIMIT_MS }, async () => {
+  it("an owner chooses a time, and expired messages leave the open page", { timeout: LIMIT_MS }, async () => {
     const club = await GroupScene.found(scene);
     const seq = await club.say("clara", "Soon forgotten");
     await club.ask("anna", "msg.pin", { seq });

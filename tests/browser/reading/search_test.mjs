@@ -8,15 +8,13 @@ import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 withNode("searching", scene => {
-  it("a result shows its context, leads to its message, and goes with it",
-     { timeout: LIMIT_MS }, async () => {
+  it("a result shows its context, leads to its message, and goes with it", { timeout: LIMIT_MS }, async () => {
     const club = await GroupScene.found(scene);
-    const old = await club.say("clara",
-      `${"Some 😀 words before it. ".repeat(20)}Meet at the Café <b>Royal</b>`);
+    const old = await club.say("clara", `${"Some 😀 words before it. ".repeat(20)}Meet at the Café <b>Royal</b>`);
     await club.fill("line", 120);
     const recent = await club.say("ben", "我们在北京 cafeteria");
     let connect;
-    const { page } = await club.arrive({ connectAfter: new Promise(resolve => connect = resolve) });
+    const { page } = await club.arrive({ connectAfter: new Promise(resolve => (connect = resolve)) });
     const input = page.getByRole("searchbox", { name: "Search", exact: true });
     const results = page.locator("a.result");
     await input.fill("CA");

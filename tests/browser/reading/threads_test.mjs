@@ -51,8 +51,7 @@ withNode("threads", scene => {
     await club.fill("line", 60);
     const anna = await club.arrive({ seq: `thread/${first}` });
     const { page } = anna;
-    for (const text of ["number 0", "line 0"])
-      await page.getByText(text, { exact: true }).waitFor();
+    for (const text of ["number 0", "line 0"]) await page.getByText(text, { exact: true }).waitFor();
     for (const id of ["thread-composer", "composer"]) {
       await page.locator(`#${id}`).fill(id);
       await page.keyboard.press("Enter");
@@ -81,9 +80,9 @@ withNode("threads", scene => {
     assert.deepEqual([await countUnread(), club.count("mark.thread")], [41, 0]);
 
     await page.getByRole("region", { name: "Replies" }).press("End");
-    await until("the mark", async () => !await countUnread());
+    await until("the mark", async () => !(await countUnread()));
     await club.ask("ben", "msg.close", { seq: last });
-    await until("the mark of its end", async () => !await countUnread());
+    await until("the mark of its end", async () => !(await countUnread()));
     assert.equal((await club.ask("anna", "conv.info")).unread, 150);
     await club.close();
   });
@@ -96,7 +95,7 @@ withNode("threads", scene => {
     let isCut = false;
     let open;
     // The page's end of the route. If the node's end closed first, Playwright would send into it.
-    await page.routeWebSocket(/ws/, socket => isCut ? socket.close() : (open = socket).connectToServer());
+    await page.routeWebSocket(/ws/, socket => (isCut ? socket.close() : (open = socket).connectToServer()));
     await page.reload();
     await anna.connected();
     await page.locator(".thread").getByText("Count").waitFor();
@@ -107,8 +106,8 @@ withNode("threads", scene => {
     isCut = false;
     await page.evaluate(() => dispatchEvent(new Event("online")));
     const countUnread = async () => (await club.ask("anna", "conv.info")).unread_replies?.length ?? 0;
-    await until("a mark", async () => await countUnread() < 40);
-    assert.ok(await countUnread() > 20);
+    await until("a mark", async () => (await countUnread()) < 40);
+    assert.ok((await countUnread()) > 20);
     await club.close();
   });
 });

@@ -18,7 +18,7 @@ import { checkScreen } from "../support/screens.mjs";
 import { Site } from "../support/site.mjs";
 
 const here = path => fileURLToPath(new URL(path, import.meta.url));
-const site = process.env.CAUCUSD && await Site.start();
+const site = process.env.CAUCUSD && (await Site.start());
 
 /** Returns the server that gets its questions, and `restart(env)`, which kills it first. */
 async function startAssistant(t, { base, node }, user = "assistant") {
@@ -30,28 +30,41 @@ async function startAssistant(t, { base, node }, user = "assistant") {
   await symlink(here("../../../clients/javascript"), join(folder, "node_modules/caucus-chat"));
   await symlink(here("../node_modules/ws"), join(folder, "node_modules/ws"));
   const key = await addKey({ http: base, data: node.folder }, user);
-  const start = env => spawn(process.execPath, ["assistant.mjs"], { cwd: folder, env: {
-    ...process.env, CAUCUS_URL: base, OPENAI_BASE_URL: `http://127.0.0.1:${model.address().port}`,
-    CAUCUS_KEY: key, ...env } });
+  const start = env =>
+    spawn(process.execPath, ["assistant.mjs"], {
+      cwd: folder,
+      env: {
+        ...process.env,
+        CAUCUS_URL: base,
+        OPENAI_BASE_URL: `http://127.0.0.1:${model.address().port}`,
+        CAUCUS_KEY: key,
+        ...env,
+      },
+    });
   let assistant = start();
   t.after(() => {
     assistant.kill();
     model.close();
   });
   await until("the assistant to connect", () => assistant.stdout.read()?.includes("online"));
-  return { model, async restart(env) {
-    assistant.kill("SIGKILL");
-    await once(assistant, "exit");
-    assistant = start(env);
-  } };
+  return {
+    model,
+    async restart(env) {
+      assistant.kill("SIGKILL");
+      await once(assistant, "exit");
+      assistant = start(env);
+    },
+  };
 }
 
 /** Returns the model's side of the request that `cause` leads to. */
 async function takeRequest(model, cause, lastMessage) {
   const [[request, response]] = await Promise.all([once(model, "request"), cause()]);
   assert.deepEqual((await json(request)).messages.at(-1), lastMessage);
-  return { response, write: content =>
-    response.write(`data: ${JSON.stringify({ choices: [{ delta: { content } }] })}\r\n\r\n`) };
+  return {
+    response,
+    write: content => response.write(`data: ${JSON.stringify({ choices: [{ delta: { content } }] })}\r\n\r\n`),
+  };
 }
 
 /** Returns the model's side of the answer to Ann's question. */
@@ -119,7 +132,7 @@ withClub("the assistant", ["--allow-origin", site?.origin], club => {
     await club.say("ann", conv, "clean up");
     await button(frame, "Delete them").waitFor();
     await shows(frame, "Assam.");
-    await until("the answer to end", async () => await button(frame, "Stop").count() === 0);
+    await until("the answer to end", async () => (await button(frame, "Stop").count()) === 0);
     await restart();
     await button(frame, "Delete them").click();
     await shows(frame, "You chose “Delete them”.");
@@ -130,15 +143,23 @@ withClub("the assistant", ["--allow-origin", site?.origin], club => {
   it("continues or replaces its answer after it was killed", async t => {
     const { model, restart } = await startAssistant(t, club, "helper");
     const { conv } = await club.ask("ann", "conv.create", { kind: "direct", members: ["helper"] });
-    const answersAre = expected => until(expected, async () => expected ===
-      (await club.ask("ann", "msg.history", { conv })).messages
-        .filter(({ from, body }) => from === "helper" && body)
-        .map(({ body, stream }) => `${body.text} (${stream})`).join());
+    const answersAre = expected =>
+      until(
+        expected,
+        async () =>
+          expected ===
+          (await club.ask("ann", "msg.history", { conv })).messages
+            .filter(({ from, body }) => from === "helper" && body)
+            .map(({ body, stream }) => `${body.text} (${stream})`)
+            .join(),
+      );
     (await ask(club, model, conv, "Which tea?")).write("🍵 Sen");
     await answersAre("🍵 Sen (open)");
 
-    const continued = await takeRequest(model, () => restart({ RESUME: "continue" }),
-                                        { role: "assistant", content: "🍵 Sen" });
+    const continued = await takeRequest(model, () => restart({ RESUME: "continue" }), {
+      role: "assistant",
+      content: "🍵 Sen",
+    });
     continued.write("cha, or");
     await answersAre("🍵 Sencha, or (open)");
 

@@ -10,15 +10,17 @@ describe("a reader", () => {
   let node, group, client, timers, heard, asked;
 
   const copy = text => ({ ...group.log[0], body: { text } });
-  const append = (offset, text) =>
-    node.tell({ ev: "msg.appended", conv: "c", seq: 1, offset, text });
-  const close = text => node.tell(group.put(
-    "ben", { ev: "message.closed", target: 1, body: { text }, stream: "done" }));
+  const append = (offset, text) => node.tell({ ev: "msg.appended", conv: "c", seq: 1, offset, text });
+  const close = text =>
+    node.tell(group.put("ben", { ev: "message.closed", target: 1, body: { text }, stream: "done" }));
   const conversation = () => client.conversations.get("c");
 
   async function answer(text) {
     await timers.advance(1000);
-    assert.deepEqual(asked.map(({ seqs }) => seqs), [[1]]);
+    assert.deepEqual(
+      asked.map(({ seqs }) => seqs),
+      [[1]],
+    );
     node.tell({ re: asked.pop().rid, ok: { messages: [copy(text)], more: false } });
     await settled();
   }

@@ -16,34 +16,42 @@ async function* slowly(...pieces) {
 describe("a writer", () => {
   let node, client, timers, status, refusal;
 
-  const appends = () => node.heard.filter(({ op }) => op === "msg.append")
-    .map(({ offset, text }) => [offset, text]);
+  const appends = () => node.heard.filter(({ op }) => op === "msg.append").map(({ offset, text }) => [offset, text]);
 
   beforeEach(async () => {
     node = oneConversation();
     status = refusal = null;
     node.intercept = (command, socket) => {
-      const reply = command.op === "msg.close"
-        ? { ok: { status: status ??= command.status, length: 0 } }
-        : command.op === "msg.append" && refusal && { err: refusal };
-      if (reply)
-        socket.say({ re: command.rid, ...reply });
+      const reply =
+        command.op === "msg.close"
+          ? { ok: { status: (status ??= command.status), length: 0 } }
+          : command.op === "msg.append" && refusal && { err: refusal };
+      if (reply) socket.say({ re: command.rid, ...reply });
       return reply;
     };
     ({ client, timers } = await connected(node));
   });
 
   it("holds back half a character, of strings and of bytes", async () => {
-    await client.stream("c", slowly("a\ud83d", "", "\ude42", Uint8Array.of(0xc3),
-                                    Uint8Array.of(0xbc), "\ud83d"));
-    assert.deepEqual(appends(), [[0, "a"], [1, "🙂"], [5, "ü"], [7, "\ufffd"]]);
+    await client.stream("c", slowly("a\ud83d", "", "\ude42", Uint8Array.of(0xc3), Uint8Array.of(0xbc), "\ud83d"));
+    assert.deepEqual(appends(), [
+      [0, "a"],
+      [1, "🙂"],
+      [5, "ü"],
+      [7, "\ufffd"],
+    ]);
     assert.equal(status, "done");
   });
 
   it("splits a long piece between characters", async () => {
     const text = `a${"🙂".repeat(5000)}`;
     await client.stream("c", [text]);
-    assert.equal(appends().map(([, part]) => part).join(""), text);
+    assert.equal(
+      appends()
+        .map(([, part]) => part)
+        .join(""),
+      text,
+    );
     assert(appends().every(([, part]) => Buffer.byteLength(part) <= 16384));
   });
 
@@ -54,15 +62,28 @@ describe("a writer", () => {
     refusal = null;
     await timers.advance(1000);
     await writing;
-    assert.deepEqual(appends(), [[0, "a"], [0, "a"], [1, "bc"]]);
+    assert.deepEqual(appends(), [
+      [0, "a"],
+      [0, "a"],
+      [1, "bc"],
+    ]);
   });
 
   it("keeps a silent message open, and ends the iterator after a reader's stop", async () => {
     let isCancelled = false;
-    const writing = client.stream("c", { [Symbol.asyncIterator]: () => ({
-      next: () => new Promise(() => {}), return: () => { isCancelled = true; } }) });
+    const writing = client.stream("c", {
+      [Symbol.asyncIterator]: () => ({
+        next: () => new Promise(() => {}),
+        return: () => {
+          isCancelled = true;
+        },
+      }),
+    });
     await timers.advance(4000);
-    assert.deepEqual(appends(), [[0, ""], [0, ""]]);
+    assert.deepEqual(appends(), [
+      [0, ""],
+      [0, ""],
+    ]);
     [status, refusal] = ["cancelled", { code: "closed" }];
     await timers.advance(2000);
     assert.deepEqual(await writing, { conv: "c", seq: 1, status: "cancelled", length: 0 });

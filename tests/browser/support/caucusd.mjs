@@ -54,19 +54,22 @@ export class Caucusd {
 
   /** Starts the process and resolves when the node is ready. */
   async start() {
-    this.#process = spawn(this.binary, [
-      "--data", this.folder, "--listen", `127.0.0.1:${this.port}`,
-      ...this.options,
-    ], { stdio: ["ignore", "pipe", "pipe"], env: {
-      ...process.env, ...this.env,
-      LD_PRELOAD: `${preload("cheap_hashes")} ${this.env?.LD_PRELOAD ?? ""}`,
-      // The sanitizer would refuse to start behind a preloaded library.
-      ASAN_OPTIONS: `${process.env.ASAN_OPTIONS ?? ""}:verify_asan_link_order=0`,
-    } });
+    this.#process = spawn(this.binary, ["--data", this.folder, "--listen", `127.0.0.1:${this.port}`, ...this.options], {
+      stdio: ["ignore", "pipe", "pipe"],
+      env: {
+        ...process.env,
+        ...this.env,
+        LD_PRELOAD: `${preload("cheap_hashes")} ${this.env?.LD_PRELOAD ?? ""}`,
+        // The sanitizer would refuse to start behind a preloaded library.
+        ASAN_OPTIONS: `${process.env.ASAN_OPTIONS ?? ""}:verify_asan_link_order=0`,
+      },
+    });
     for (const stream of [this.#process.stdout, this.#process.stderr])
-      stream.on("data", data => { this.#output += data; });
+      stream.on("data", data => {
+        this.#output += data;
+      });
     const deadline = Date.now() + READY_WITHIN_MS;
-    while (!await this.#ready()) {
+    while (!(await this.#ready())) {
       if (this.#process.exitCode !== null || Date.now() > deadline)
         throw new Error(`caucusd is not ready:\n${this.#output}`);
       // Polls, because the node has no other way to say that it is ready.
@@ -97,9 +100,7 @@ export class Caucusd {
   }
 
   async #end(signal) {
-    if (!this.#process || this.#process.exitCode !== null
-        || this.#process.signalCode !== null)
-      return;
+    if (!this.#process || this.#process.exitCode !== null || this.#process.signalCode !== null) return;
     const gone = once(this.#process, "close");
     this.#process.kill(signal);
     await gone;

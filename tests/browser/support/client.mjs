@@ -10,12 +10,15 @@ export const LONG_MS = 60_000;
 export async function connected(node, options = {}) {
   const timers = new FakeTimers();
   const client = new CaucusClient({
-    url: "ws://node/ws", token: "good", WebSocket: node.WebSocket, timers,
-    random: () => 0.5, ...options,
+    url: "ws://node/ws",
+    token: "good",
+    WebSocket: node.WebSocket,
+    timers,
+    random: () => 0.5,
+    ...options,
   });
   const shown = [];
-  client.on("messages", ({ messages }) =>
-    shown.push(...messages.map(({ body }) => body?.text))); // none if deleted
+  client.on("messages", ({ messages }) => shown.push(...messages.map(({ body }) => body?.text))); // none if deleted
   client.connect();
   await settled();
   return { client, timers, shown };
@@ -29,7 +32,7 @@ export class MemoryStorage {
   }
 
   async update(change) {
-    return this.records = change(this.records);
+    return (this.records = change(this.records));
   }
 }
 
@@ -43,7 +46,10 @@ export function oneConversation(count = 0) {
 export function oneGroup(count = 0, fields = {}) {
   const node = new FakeNode();
   const group = node.addConversation("c", count, { kind: "group", ...fields });
-  group.people = new Map([["anna", "owner"], ["ben", "member"]]);
+  group.people = new Map([
+    ["anna", "owner"],
+    ["ben", "member"],
+  ]);
   return { node, group };
 }
 

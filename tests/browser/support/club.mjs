@@ -11,8 +11,7 @@ import { LIMIT_MS, storeSessionOnce } from "./with_node.mjs";
 
 const { CAUCUSD } = process.env;
 /** Olga is the operator. */
-const NAMES = { olga: "Olga Berg", ann: "Ann Lee", ben: "Ben Ott",
-                zola: "Émile Zola" };
+const NAMES = { olga: "Olga Berg", ann: "Ann Lee", ben: "Ben Ott", zola: "Émile Zola" };
 
 class Club {
   sessions = {};
@@ -43,24 +42,32 @@ class Club {
   }
 
   async group(owner, title, members = [], open = false) {
-    return (await this.ask(owner, "conv.create",
-                           { kind: "group", title, members, open })).conv;
+    return (await this.ask(owner, "conv.create", { kind: "group", title, members, open })).conv;
   }
 
   async say(user, conv, text, fields) {
-    return (await this.ask(user, "msg.send", {
-      conv, cid: `c${++this.#lastCid}`, body: { text }, ...fields })).seq;
+    return (
+      await this.ask(user, "msg.send", {
+        conv,
+        cid: `c${++this.#lastCid}`,
+        body: { text },
+        ...fields,
+      })
+    ).seq;
   }
 
   /** Opens the page of a user. It closes at the end of the test. */
   async visit(user, path = "", options = {}) {
     const person = await Person.arrive(this.browser, this.node.url + path, user, {
-      permissions: ["clipboard-read", "clipboard-write"], ...options,
+      permissions: ["clipboard-read", "clipboard-write"],
+      ...options,
       before: page => {
-        page.on("websocket", socket => socket.on("framesent", ({ payload }) =>
-          this.sent.push(...[JSON.parse(payload)].flat())));
+        page.on("websocket", socket =>
+          socket.on("framesent", ({ payload }) => this.sent.push(...[JSON.parse(payload)].flat())),
+        );
         return page.addInitScript(storeSessionOnce, this.sessions[user]);
-      } });
+      },
+    });
     this.#people.push(person);
     await person.connected();
     return person;

@@ -12,16 +12,23 @@ export class FakeConversation {
   pins = [];
 
   constructor(conv, fields = {}) {
-    this.row = { conv, kind: "direct", title: "", created: 1,
-                 ...(fields.kind !== "group" && { peer: "ben" }),
-                 first_seq: 1, delivered: 0, read: 0, ...fields };
+    this.row = {
+      conv,
+      kind: "direct",
+      title: "",
+      created: 1,
+      ...(fields.kind !== "group" && { peer: "ben" }),
+      first_seq: 1,
+      delivered: 0,
+      read: 0,
+      ...fields,
+    };
   }
 
   /** Stores an entry without sending an event. Returns the entry. */
   put(from, fields) {
     const seq = this.log.length + 1;
-    const entry = { conv: this.row.conv, seq, id: String(seq),
-                    ts: START_MS + seq, from, ...fields };
+    const entry = { conv: this.row.conv, seq, id: String(seq), ts: START_MS + seq, from, ...fields };
     this.log.push(entry);
     return entry;
   }
@@ -43,14 +50,15 @@ export class FakeConversation {
   }
 
   pin(from, target, on = true) {
-    this.pins = [...on ? [target] : [],
-                 ...this.pins.filter(seq => seq !== target)];
+    this.pins = [...(on ? [target] : []), ...this.pins.filter(seq => seq !== target)];
     return this.put(from, { ev: "message.pinned", target, on });
   }
 
   /** The pinned messages, the newest first. */
   pinned() {
-    return [...this.pins].sort((a, b) => b - a).map(seq => this.#message(seq))
+    return [...this.pins]
+      .sort((a, b) => b - a)
+      .map(seq => this.#message(seq))
       .filter(({ deleted }) => deleted === undefined);
   }
 
@@ -77,9 +85,10 @@ export class FakeConversation {
   /** Messages and notices as they are now, with a seq in (after, upto]. */
   lines(after = 0, upto = this.log.length) {
     const targets = new Set(this.log.map(({ target }) => target));
-    return this.log.slice(Math.max(after, this.row.first_seq - 1), upto)
+    return this.log
+      .slice(Math.max(after, this.row.first_seq - 1), upto)
       .filter(({ target }) => target === undefined)
-      .map(entry => targets.has(entry.seq) ? this.#message(entry.seq) : { ...entry });
+      .map(entry => (targets.has(entry.seq) ? this.#message(entry.seq) : { ...entry }));
   }
 
   pageBefore(before, limit) {
@@ -88,8 +97,7 @@ export class FakeConversation {
     const all = this.lines(0, to_seq);
     const messages = all.slice(-limit);
     const more = all.length > limit;
-    return { conv, messages, from_seq: more ? messages[0].seq : first_seq,
-             to_seq, first_seq, more };
+    return { conv, messages, from_seq: more ? messages[0].seq : first_seq, to_seq, first_seq, more };
   }
 
   /** Covers up to `limit` entries. A real node covers more if it can. */
@@ -98,23 +106,25 @@ export class FakeConversation {
     const start = Math.max(after, first_seq - 1);
     const to_seq = Math.min(start + limit, this.log.length);
     const targets = new Set(this.log.slice(start, to_seq).map(e => e.target));
-    return { conv, messages: this.lines(start, to_seq),
-             changed: this.lines(0, start).filter(({ seq }) => targets.has(seq)),
-             from_seq: start + 1, to_seq, first_seq,
-             more: to_seq < this.log.length };
+    return {
+      conv,
+      messages: this.lines(start, to_seq),
+      changed: this.lines(0, start).filter(({ seq }) => targets.has(seq)),
+      from_seq: start + 1,
+      to_seq,
+      first_seq,
+      more: to_seq < this.log.length,
+    };
   }
 
   #message(seq) {
     let message = { ...this.log[seq - 1] };
     const reactions = Object.create(null);
     for (const change of this.log.filter(({ target }) => target === seq)) {
-      if (change.ev === "message.edited")
-        message = { ...message, body: change.body, edited: change.ts };
+      if (change.ev === "message.edited") message = { ...message, body: change.body, edited: change.ts };
       if (change.ev === "message.deleted")
-        return { ...message, body: undefined, edited: undefined,
-                 pinned: undefined, deleted: change.ts };
-      if (change.ev === "message.pinned")
-        message = { ...message, pinned: change.on || undefined };
+        return { ...message, body: undefined, edited: undefined, pinned: undefined, deleted: change.ts };
+      if (change.ev === "message.pinned") message = { ...message, pinned: change.on || undefined };
       if (change.ev === "message.reaction") {
         const { reaction, from, on } = change;
         const users = (reactions[reaction] ?? []).filter(u => u !== from);
@@ -122,19 +132,17 @@ export class FakeConversation {
       }
     }
     const left = Object.entries(reactions).filter(([, all]) => all.length > 0);
-    return left.length === 0 ? message
-      : { ...message, reactions: Object.fromEntries(left) };
+    return left.length === 0 ? message : { ...message, reactions: Object.fromEntries(left) };
   }
 
   rowFor(user) {
-    const messages = this.lines().filter(
-      ({ ev, deleted }) => ev === undefined && deleted === undefined);
+    const messages = this.lines().filter(({ ev, deleted }) => ev === undefined && deleted === undefined);
     return {
       role: this.people.get(user) ?? "member",
-      members: this.people.size || 2, ...this.row,
+      members: this.people.size || 2,
+      ...this.row,
       head: this.log.length,
-      unread: messages.filter(({ seq, from }) =>
-        seq > this.row.read && from !== user).length,
+      unread: messages.filter(({ seq, from }) => seq > this.row.read && from !== user).length,
     };
   }
 

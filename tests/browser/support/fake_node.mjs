@@ -10,8 +10,7 @@ const SYNC_ROWS = 40;
 
 function pageOf(rows, limit) {
   const contacts = rows.slice(0, limit);
-  return rows.length > limit ? { contacts, next: contacts.at(-1).user }
-    : { contacts };
+  return rows.length > limit ? { contacts, next: contacts.at(-1).user } : { contacts };
 }
 
 export class FakeNode {
@@ -62,16 +61,17 @@ export class FakeNode {
   addConversation(conv, count, fields = {}) {
     const one = new FakeConversation(conv, fields);
     this.conversations.set(conv, one);
-    for (let seq = 1; seq <= count; ++seq)
-      one.say("ben", `text ${seq}`);
+    for (let seq = 1; seq <= count; ++seq) one.say("ben", `text ${seq}`);
     return one;
   }
 
   /** Adds the group "g" of anna, its owner, and ben. Anna has read all. */
   addLunchGroup() {
-    const group
-      = this.addConversation("g", 0, { kind: "group", title: "Lunch" });
-    group.people = new Map([["anna", "owner"], ["ben", "member"]]);
+    const group = this.addConversation("g", 0, { kind: "group", title: "Lunch" });
+    group.people = new Map([
+      ["anna", "owner"],
+      ["ben", "member"],
+    ]);
     group.say("ben", "When?");
     group.say("anna", "At noon");
     group.row.read = 2;
@@ -84,8 +84,7 @@ export class FakeNode {
   }
 
   tell(frame) {
-    for (const socket of this.sockets)
-      socket.say(frame);
+    for (const socket of this.sockets) socket.say(frame);
   }
 
   /** Sends an entry as an event. */
@@ -105,8 +104,7 @@ export class FakeNode {
   }
 
   #accept(socket, host) {
-    if (!this.reachable || this.dead.includes(host))
-      return socket.onclose({ code: 1006 });
+    if (!this.reachable || this.dead.includes(host)) return socket.onclose({ code: 1006 });
     this.sockets.add(socket);
     socket.onopen();
   }
@@ -115,14 +113,14 @@ export class FakeNode {
     const frame = JSON.parse(text);
     for (const command of Array.isArray(frame) ? frame : [frame]) {
       this.heard.push(command);
-      if (this.intercept(command, socket))
-        continue;
-      const code = command.op === "sync" && !this.cursors.has(command.cursor) ? "cursor_expired"
-        : command.op === "msg.history" && !this.conversations.has(command.conv) && "conv_not_found";
+      if (this.intercept(command, socket)) continue;
+      const code =
+        command.op === "sync" && !this.cursors.has(command.cursor)
+          ? "cursor_expired"
+          : command.op === "msg.history" && !this.conversations.has(command.conv) && "conv_not_found";
       const reply = code ? { err: { code } } : { ok: this.#answer(command) };
       if (command.rid !== undefined)
-        queueMicrotask(() => this.sockets.has(socket)
-                             && socket.say({ re: command.rid, ...reply }));
+        queueMicrotask(() => this.sockets.has(socket) && socket.say({ re: command.rid, ...reply }));
     }
   }
 
@@ -131,8 +129,7 @@ export class FakeNode {
     switch (command.op) {
       case "hello":
         this.status = command.status ?? this.status;
-        return { user: this.user, session: "1", node: 1, ping_s: 25,
-                 status: this.status, limits: {} };
+        return { user: this.user, session: "1", node: 1, ping_s: 25, status: this.status, limits: {} };
       case "conv.list":
         return this.#list(command);
       case "conv.draft":
@@ -141,16 +138,23 @@ export class FakeNode {
       case "conv.info":
         return this.#rowOf(one);
       case "conv.members":
-        return { conv: command.conv, members: [...one.people].map(
-          ([user, role]) => ({ user, role, delivered: 0, read: 0,
-                               status: "online", last_seen: 0 })) };
+        return {
+          conv: command.conv,
+          members: [...one.people].map(([user, role]) => ({
+            user,
+            role,
+            delivered: 0,
+            read: 0,
+            status: "online",
+            last_seen: 0,
+          })),
+        };
       case "msg.send":
         return this.#store(one, command);
       case "msg.history":
         return this.#history(one, command);
       case "conv.pins":
-        return { conv: command.conv, messages: one?.pinned() ?? [],
-                 more: false };
+        return { conv: command.conv, messages: one?.pinned() ?? [], more: false };
       case "sync":
         return this.#sync(command);
       default:
@@ -178,16 +182,20 @@ export class FakeNode {
         this.contacts.delete(user);
         return {};
       case "contact.list":
-        return pageOf([...this.contacts].sort().filter(name => name > after)
-          .map(row), limit);
+        return pageOf(
+          [...this.contacts]
+            .sort()
+            .filter(name => name > after)
+            .map(row),
+          limit,
+        );
       case "presence.get":
         return { presence: users.map(row) };
       case "presence.watch":
         (users ?? [conv]).forEach(name => this.watched.add(name));
         return { presence: users?.map(row) };
       case "presence.unwatch":
-        (conv ? [conv] : users ?? [...this.watched])
-          .forEach(name => this.watched.delete(name));
+        (conv ? [conv] : (users ?? [...this.watched])).forEach(name => this.watched.delete(name));
         return {};
       default:
         return null;
@@ -195,9 +203,9 @@ export class FakeNode {
   }
 
   #store(one, { cid, body, mentions }) {
-    const { conv, seq, id, ts } = one.log.find(
-      ({ cid: other }) => other === cid) ?? one.put(
-      this.user, { cid, body, ...(mentions ? { mentions } : {}) });
+    const { conv, seq, id, ts } =
+      one.log.find(({ cid: other }) => other === cid) ??
+      one.put(this.user, { cid, body, ...(mentions ? { mentions } : {}) });
     return { conv, seq, id, ts };
   }
 
@@ -214,11 +222,9 @@ export class FakeNode {
       "conv.leave": () => one.remove(me, [me]),
       "conv.add": () => one.add(me, members),
       "conv.remove": () => one.remove(me, members),
-      "conv.update": () => role ? one.giveRole(me, members, role)
-        : one.update(me, what),
+      "conv.update": () => (role ? one.giveRole(me, members, role) : one.update(me, what)),
     }[op]?.();
-    if (!entry)
-      return null;
+    if (!entry) return null;
     queueMicrotask(() => queueMicrotask(() => this.tellEntry(entry)));
     return { conv, changed: true, seq: entry.seq, id: entry.id, ts: entry.ts };
   }
@@ -228,8 +234,7 @@ export class FakeNode {
       const page = one.pageAfter(after, limit);
       return { ...page, messages: one.log.slice(page.from_seq - 1, page.to_seq) };
     }
-    return after === undefined ? one.pageBefore(before, limit)
-      : one.pageAfter(after, limit);
+    return after === undefined ? one.pageBefore(before, limit) : one.pageAfter(after, limit);
   }
 
   #rowOf(one) {
@@ -238,7 +243,9 @@ export class FakeNode {
 
   /** The rows behind `after`, in the order of their ids. */
   #rows(after = "") {
-    return [...this.conversations.keys()].sort().filter(conv => conv > after)
+    return [...this.conversations.keys()]
+      .sort()
+      .filter(conv => conv > after)
       .map(conv => this.#rowOf(this.conversations.get(conv)));
   }
 
@@ -249,10 +256,12 @@ export class FakeNode {
 
   #list({ order, after, important, limit = 50 }) {
     const rows = this.#rows(after).filter(row => !important || row.unread > 0);
-    if (order)
-      rows.sort((a, b) => (b.last?.ts ?? 0) - (a.last?.ts ?? 0));
-    return { conversations: rows.slice(0, limit), cursor: order && this.#makeCursor(),
-             next: rows[limit] && rows[limit - 1].conv };
+    if (order) rows.sort((a, b) => (b.last?.ts ?? 0) - (a.last?.ts ?? 0));
+    return {
+      conversations: rows.slice(0, limit),
+      cursor: order && this.#makeCursor(),
+      next: rows[limit] && rows[limit - 1].conv,
+    };
   }
 
   #sync({ cursor, since = {}, after }) {
@@ -262,13 +271,16 @@ export class FakeNode {
       const one = this.conversations.get(row.conv);
       const seen = since[row.conv] ?? before.get(row.conv)?.head;
       // A seq beyond the head comes from another log, so it is ignored.
-      const { more, ...page } = seen <= row.head ? one.pageAfter(seen, SYNC_ENTRIES)
-        : one.pageBefore(Infinity, SYNC_ENTRIES);
+      const { more, ...page } =
+        seen <= row.head ? one.pageAfter(seen, SYNC_ENTRIES) : one.pageBefore(Infinity, SYNC_ENTRIES);
       return { ...row, ...page, complete: !more };
     });
     const more = rows.length > SYNC_ROWS;
-    return { conversations, more,
-             gone: [...before.keys()].filter(conv => !this.conversations.has(conv)),
-             ...(more ? { cursor, next: conversations.at(-1).conv } : { cursor: this.#makeCursor() }) };
+    return {
+      conversations,
+      more,
+      gone: [...before.keys()].filter(conv => !this.conversations.has(conv)),
+      ...(more ? { cursor, next: conversations.at(-1).conv } : { cursor: this.#makeCursor() }),
+    };
   }
 }

@@ -30,10 +30,8 @@ export class FakeTimers {
     await settled();
     const end = this.#now + ms;
     for (;;) {
-      const [due] = [...this.#pending].filter(([, { at }]) => at <= end)
-        .sort(([, a], [, b]) => a.at - b.at);
-      if (!due)
-        break;
+      const [due] = [...this.#pending].filter(([, { at }]) => at <= end).sort(([, a], [, b]) => a.at - b.at);
+      if (!due) break;
       this.#now = Math.max(this.#now, due[1].at);
       this.#pending.delete(due[0]);
       due[1].callback();
@@ -46,6 +44,5 @@ export class FakeTimers {
 
 /** Waits until all promises have settled that need no timer. */
 export async function settled() {
-  for (let turn = 0; turn < 5; ++turn)
-    await new Promise(resolve => setImmediate(resolve));
+  for (let turn = 0; turn < 5; ++turn) await new Promise(resolve => setImmediate(resolve));
 }

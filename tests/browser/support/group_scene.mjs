@@ -25,19 +25,17 @@ export class GroupScene {
   async register(key, name) {
     const { url, port } = this.scene.node;
     const account = { user: this.scene.name(key), password: PASSWORD };
-    const post = async (path, fields) => (await fetch(`${url}api/v1/${path}`,
-      { method: "POST", body: JSON.stringify(fields) })).json();
+    const post = async (path, fields) =>
+      (await fetch(`${url}api/v1/${path}`, { method: "POST", body: JSON.stringify(fields) })).json();
     await post("register", { ...account, name });
     const session = await post("login", account);
-    this.clients[key] = await Client.open(
-      { ws: `ws://127.0.0.1:${port}/ws` }, session);
+    this.clients[key] = await Client.open({ ws: `ws://127.0.0.1:${port}/ws` }, session);
     return session;
   }
 
   async createGroup(title) {
     const members = ["ben", "clara"].map(name => this.scene.name(name));
-    return (await this.clients.anna.ask(
-      "conv.create", { kind: "group", title, members })).conv;
+    return (await this.clients.anna.ask("conv.create", { kind: "group", title, members })).conv;
   }
 
   ask(name, op, fields) {
@@ -46,8 +44,7 @@ export class GroupScene {
 
   /** Returns the seq. */
   async say(name, text, fields) {
-    return (await this.ask(name, "msg.send",
-                           { cid: randomUUID(), body: { text }, ...fields })).seq;
+    return (await this.ask(name, "msg.send", { cid: randomUUID(), body: { text }, ...fields })).seq;
   }
 
   /** Ben writes "WORD 0", "WORD 1" and so on. Returns their seqs. */
@@ -55,31 +52,32 @@ export class GroupScene {
     const seqs = [];
     for (let i = 0; i < count; ++i) {
       seqs.push(this.say("ben", `${word} ${i}`, fieldsOf(i)));
-      if (i % 50 === 49) // the node limits the commands that are under way
+      if (i % 50 === 49)
+        // the node limits the commands that are under way
         await Promise.all(seqs);
     }
     return Promise.all(seqs);
   }
 
   linkTo(seq) {
-    return `${this.scene.node.url}#/c/${encodeURIComponent(this.conv)}${
-      seq ? `/${seq}` : ""}`;
+    return `${this.scene.node.url}#/c/${encodeURIComponent(this.conv)}${seq ? `/${seq}` : ""}`;
   }
 
   /** Opens Anna's page at the group, or at the message `seq`. Its socket waits for the
    * promise `connectAfter`. */
   async arrive({ seq, loggedIn = true, connectAfter, ...options } = {}) {
     const before = async page => {
-      if (connectAfter)
-        await page.routeWebSocket(/ws/, socket => connectAfter.then(() => socket.connectToServer()));
-      page.on("websocket", socket => socket.on("framesent", ({ payload }) =>
-        this.requests.push(...[JSON.parse(payload)].flat())));
+      if (connectAfter) await page.routeWebSocket(/ws/, socket => connectAfter.then(() => socket.connectToServer()));
+      page.on("websocket", socket =>
+        socket.on("framesent", ({ payload }) => this.requests.push(...[JSON.parse(payload)].flat())),
+      );
       if (loggedIn)
-        await page.addInitScript(session => location.host && localStorage.setItem(
-          "caucus.session", session), JSON.stringify(this.session));
+        await page.addInitScript(
+          session => location.host && localStorage.setItem("caucus.session", session),
+          JSON.stringify(this.session),
+        );
     };
-    this.anna = await Person.arrive(this.scene.browser, this.linkTo(seq),
-                                    this.session.user, { before, ...options });
+    this.anna = await Person.arrive(this.scene.browser, this.linkTo(seq), this.session.user, { before, ...options });
     return this.anna;
   }
 
@@ -98,11 +96,14 @@ export class GroupScene {
 
   /** Scrolls the list "Messages" or "Replies" to an edge until it has `seq`. */
   async scrollUntil(label, edge, seq) {
-    await this.anna.page.waitForFunction(([label, edge, seq]) => {
-      const list = document.querySelector(`.scroller[aria-label="${label}"]`);
-      list.scrollTop = edge === "top" ? 0 : list.scrollHeight;
-      return list.querySelector(`[data-seq="${seq}"]`);
-    }, [label, edge, seq]);
+    await this.anna.page.waitForFunction(
+      ([label, edge, seq]) => {
+        const list = document.querySelector(`.scroller[aria-label="${label}"]`);
+        list.scrollTop = edge === "top" ? 0 : list.scrollHeight;
+        return list.querySelector(`[data-seq="${seq}"]`);
+      },
+      [label, edge, seq],
+    );
   }
 
   async close() {

@@ -7,8 +7,10 @@ import { fetch } from "../../process/lib/contract/contract_http.mjs";
 /** Sends a command as the user of a session, and returns its result. */
 export async function command(base, { token }, op, fields = {}) {
   const response = await fetch(`${base}/api/v1/commands`, {
-    method: "POST", headers: { Authorization: `Bearer ${token}` },
-    body: JSON.stringify({ op, ...fields }) });
+    method: "POST",
+    headers: { Authorization: `Bearer ${token}` },
+    body: JSON.stringify({ op, ...fields }),
+  });
   const answer = await response.json();
   assert.ok(answer.ok, `${op}: ${JSON.stringify(answer)}`);
   return answer.ok;

@@ -13,16 +13,24 @@ export const PASSWORD = "correct horse 9";
 const WITHIN_MS = 60_000;
 const SCREENSHOTS = new URL("../../../docs/screenshots/", import.meta.url);
 // The headless shell has no windows of its own, so it needs less CPU.
-const CHROMIUM = [process.env.CHROMIUM, "/usr/bin/chromium-headless-shell",
-                  "/usr/bin/chromium"]
-  .find(path => path && existsSync(path));
+const CHROMIUM = [process.env.CHROMIUM, "/usr/bin/chromium-headless-shell", "/usr/bin/chromium"].find(
+  path => path && existsSync(path),
+);
 
 /** Only the page itself may use the network. The last two flags save CPU: they
  * turn two helper processes into threads. */
-const FLAGS = ["--headless", "--no-sandbox", "--disable-gpu", "--disable-quic",
-               "--no-first-run", "--disable-background-networking",
-               "--disable-component-update", "--disable-sync",
-               "--in-process-gpu", "--enable-features=NetworkServiceInProcess2"];
+const FLAGS = [
+  "--headless",
+  "--no-sandbox",
+  "--disable-gpu",
+  "--disable-quic",
+  "--no-first-run",
+  "--disable-background-networking",
+  "--disable-component-update",
+  "--disable-sync",
+  "--in-process-gpu",
+  "--enable-features=NetworkServiceInProcess2",
+];
 
 export const DESK = { width: 1280, height: 800 };
 export const PHONE = { width: 390, height: 844 };
@@ -56,15 +64,17 @@ export class Person {
     person.name = name;
     // Without a GPU, animations cost much CPU, and each click waits for them.
     // A service worker would hide requests from `page.route`.
-    person.context = await browser.newContext(
-      { viewport: DESK, reducedMotion: "reduce", serviceWorkers: "block",
-        ...options });
+    person.context = await browser.newContext({
+      viewport: DESK,
+      reducedMotion: "reduce",
+      serviceWorkers: "block",
+      ...options,
+    });
     person.context.setDefaultTimeout(WITHIN_MS);
     person.page = await person.context.newPage();
     person.page.on("pageerror", error => person.faults.push(error.stack));
     person.page.on("console", message => {
-      if (message.type() === "error" && serious(message.text()))
-        person.faults.push(message.text());
+      if (message.type() === "error" && serious(message.text())) person.faults.push(message.text());
     });
     await before?.(person.page);
     await person.page.goto(url);
@@ -75,7 +85,7 @@ export class Person {
   storedToken(next) {
     return this.page.evaluate(token => {
       const key = Object.keys(localStorage).find(name => name.includes("session"));
-      const session = { ...JSON.parse(localStorage[key]), ...token && { token } };
+      const session = { ...JSON.parse(localStorage[key]), ...(token && { token }) };
       localStorage[key] = JSON.stringify(session);
       return session.token;
     }, next);
@@ -102,7 +112,7 @@ export class Person {
   /** Fills in the login form and sends it. The login may fail. */
   async knock(password) {
     await this.page.getByLabel("Username").fill(this.name);
-    if (await this.page.locator("#name[required]").count() > 0)
+    if ((await this.page.locator("#name[required]").count()) > 0)
       await this.page.getByLabel("Your name").fill(this.name);
     await this.page.getByLabel("Password", { exact: true }).fill(password);
     await this.page.locator("form .primary").click();
@@ -118,8 +128,7 @@ export class Person {
     }
     if (title) {
       const group = dialog.getByLabel("Make it a group");
-      if (await group.isVisible())
-        await group.check();
+      if (await group.isVisible()) await group.check();
       await dialog.getByLabel("Group title").fill(title);
     }
     await dialog.locator("button.primary").click();
@@ -147,8 +156,7 @@ export class Person {
   }
 
   async sees(text) {
-    await this.page.locator(".bubble .text", { hasText: text }).last()
-      .waitFor();
+    await this.page.locator(".bubble .text", { hasText: text }).last().waitFor();
   }
 
   async seesStatus(text) {
@@ -159,32 +167,30 @@ export class Person {
   async seesTick(text, state) {
     // Compares only the message's own text. The time comes right after it, so
     // "missed 1" sent at 10:33 would also match "missed 11".
-    const words = this.page.locator(".text")
-      .and(this.page.getByText(text, { exact: true }));
-    await this.page.locator(".message.own", { has: words })
-      .locator(`.tick.${state}`).waitFor();
+    const words = this.page.locator(".text").and(this.page.getByText(text, { exact: true }));
+    await this.page.locator(".message.own", { has: words }).locator(`.tick.${state}`).waitFor();
   }
 
   // -- messages and actions on them --------------------------------------------
 
   message(text) {
-    const words = this.page.locator(".text")
-      .and(this.page.getByText(text, { exact: true }));
+    const words = this.page.locator(".text").and(this.page.getByText(text, { exact: true }));
     return this.page.locator(".message", { has: words });
   }
 
   /** Clicks a button beside a message. `action` is the name of the button. */
   async act(text, action) {
     await this.message(text).locator(".bubble").hover();
-    await this.page.getByRole("toolbar", { name: "Message actions" })
-      .getByRole("button", { name: action, exact: true }).click();
+    await this.page
+      .getByRole("toolbar", { name: "Message actions" })
+      .getByRole("button", { name: action, exact: true })
+      .click();
   }
 
   /** Adds a reaction. `name` is its name in the palette. */
   async react(text, name) {
     await this.act(text, "React");
-    await this.page.getByRole("toolbar", { name: "Reactions" })
-      .getByRole("button", { name, exact: true }).click();
+    await this.page.getByRole("toolbar", { name: "Reactions" }).getByRole("button", { name, exact: true }).click();
   }
 
   async edit(text, changed) {
@@ -200,13 +206,11 @@ export class Person {
   /** `label` has a reaction, its number and its users, such as "👍 2: ben and
    * clara". */
   async seesReaction(text, label) {
-    await this.message(text)
-      .getByRole("button", { name: label, exact: true }).waitFor();
+    await this.message(text).getByRole("button", { name: label, exact: true }).waitFor();
   }
 
   async seesNotice(text) {
-    await this.page.locator(".notice").getByText(text, { exact: true })
-      .waitFor();
+    await this.page.locator(".notice").getByText(text, { exact: true }).waitFor();
   }
 
   // -- the group --------------------------------------------------------------
@@ -222,14 +226,12 @@ export class Person {
   }
 
   async closeGroup() {
-    await this.page.locator(".group-dialog")
-      .getByRole("button", { name: "Close" }).click();
+    await this.page.locator(".group-dialog").getByRole("button", { name: "Close" }).click();
   }
 
   /** Answers the question before an action that cannot be undone. */
   async confirm(button) {
-    await this.page.locator(".ask").getByRole("button", { name: button })
-      .click();
+    await this.page.locator(".ask").getByRole("button", { name: button }).click();
   }
 
   async chooseStatus(text) {
@@ -251,8 +253,7 @@ export class Person {
   }
 
   async connected() {
-    await this.page.locator('.banner[data-state="online"]')
-      .waitFor({ state: "attached" });
+    await this.page.locator('.banner[data-state="online"]').waitFor({ state: "attached" });
   }
 
   async disconnected() {
@@ -268,9 +269,12 @@ export class Person {
   async seesExactly(expected) {
     try {
       await this.page.waitForFunction(
-        texts => !document.querySelector(".tick.waiting") && texts === JSON
-          .stringify([...document.querySelectorAll(".bubble .text")].map(
-            ({ textContent }) => textContent)), JSON.stringify(expected));
+        texts =>
+          !document.querySelector(".tick.waiting") &&
+          texts ===
+            JSON.stringify([...document.querySelectorAll(".bubble .text")].map(({ textContent }) => textContent)),
+        JSON.stringify(expected),
+      );
     } catch (error) {
       assert.deepEqual(await this.texts(), expected);
       throw error;
@@ -296,8 +300,7 @@ export class Person {
 
 /** Two users register and open their direct conversation, using the forms. */
 export async function pairByForms(browser, url, first, second) {
-  const [a, b] = await Promise.all([Person.arrive(browser, url, first),
-                                    Person.arrive(browser, url, second)]);
+  const [a, b] = await Promise.all([Person.arrive(browser, url, first), Person.arrive(browser, url, second)]);
   await a.register();
   await b.register();
   // Before the first message, each user must create the conversation to see it.

@@ -49,7 +49,9 @@ export class Provider {
       claims: { profile: ["name", "preferred_username", "groups"] },
       ttl: { IdToken: 60, AccessToken: 60, Interaction: 600, Session: 600, Grant: 600 },
       findAccount: (_, sub) => ({
-        accountId: sub, claims: () => ({ sub, ...this.people.get(sub) }) }),
+        accountId: sub,
+        claims: () => ({ sub, ...this.people.get(sub) }),
+      }),
     }).callback();
   }
 
@@ -72,14 +74,13 @@ export class Provider {
     const forms = [{ prompt: "login", login: sub }, { prompt: "consent" }];
     while (url.startsWith(this.issuer)) {
       const response = await fetch(url, {
-        redirect: "manual", headers: { cookie: [...cookies.values()].join("; ") },
-        ...url.includes("/interaction/")
-          && { method: "POST", body: new URLSearchParams(forms.shift()) } });
+        redirect: "manual",
+        headers: { cookie: [...cookies.values()].join("; ") },
+        ...(url.includes("/interaction/") && { method: "POST", body: new URLSearchParams(forms.shift()) }),
+      });
       const text = await response.text();
-      if (!response.headers.has("location"))
-        throw new Error(`The provider answered ${response.status}: ${text}`);
-      for (const cookie of response.headers.getSetCookie())
-        cookies.set(cookie.split("=")[0], cookie.split(";")[0]);
+      if (!response.headers.has("location")) throw new Error(`The provider answered ${response.status}: ${text}`);
+      for (const cookie of response.headers.getSetCookie()) cookies.set(cookie.split("=")[0], cookie.split(";")[0]);
       url = new URL(response.headers.get("location"), url).href;
     }
     return url;

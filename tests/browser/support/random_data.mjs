@@ -7,7 +7,7 @@ let state = Number(process.env.CAUCUS_SEED ?? 1);
 
 export function below(count) {
   state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
-  return Math.floor(state / 2 ** 32 * count);
+  return Math.floor((state / 2 ** 32) * count);
 }
 
 export const oneOf = choices => choices[below(choices.length)];
@@ -15,24 +15,53 @@ const several = (most, make) => Array.from({ length: 1 + below(most) }, make);
 
 /** None is the name of a language, or the code of an emoji. */
 const WORDS = ["Mai", "qu", "é", "я", "重要", "です", "كتاب", "한", "𝒳", "٣", "7", "007", "42"];
-const SIGNS = [..."!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~「」。😀\t\r\0\u2028\u202e\ufdd0",
-  " ", " ", " ", "\n", "\n", "\n\n", "    ", "**", "```", "~~~", "&amp;", "&#55;", "<qu>",
-  " www.qu.org/", "qu@qu.org", "\n> ", "\n- ", "\n+ ", "\n# ", "\n1. ", "\n17) ", "\n  "];
+const SIGNS = [
+  ..."!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~「」。😀\t\r\0\u2028\u202e\ufdd0",
+  " ",
+  " ",
+  " ",
+  "\n",
+  "\n",
+  "\n\n",
+  "    ",
+  "**",
+  "```",
+  "~~~",
+  "&amp;",
+  "&#55;",
+  "<qu>",
+  " www.qu.org/",
+  "qu@qu.org",
+  "\n> ",
+  "\n- ",
+  "\n+ ",
+  "\n# ",
+  "\n1. ",
+  "\n17) ",
+  "\n  ",
+];
 /** What the law lets vanish. No other piece has these words. */
 const EXEMPT = /https|target|python|tada/g;
 const PAIRS = [
-  ...["*", "**", "_", "__", "~~", "`", "``", "```", "\n```\n", "\n~~~", "\\*", "|"]
-    .map(sign => [sign, sign]),
-  ["```python\n", "```"], ["[", "](https://target)"], ["![", "](https://target)"],
-  ['[qu](https://target "', '")'], ["[qu](", ")"], ["\n[", "]: qu"], ["<!--", "-->"],
-  ["<", ">"], [" :tada: ", ""]];
+  ...["*", "**", "_", "__", "~~", "`", "``", "```", "\n```\n", "\n~~~", "\\*", "|"].map(sign => [sign, sign]),
+  ["```python\n", "```"],
+  ["[", "](https://target)"],
+  ["![", "](https://target)"],
+  ['[qu](https://target "', '")'],
+  ["[qu](", ")"],
+  ["\n[", "]: qu"],
+  ["<!--", "-->"],
+  ["<", ">"],
+  [" :tada: ", ""],
+];
 
 export function randomText(depth = 2) {
   return several(6, () => {
     const kind = below(depth > 0 ? 5 : 4);
-    return kind < 4 ? oneOf(kind < 2 ? WORDS : SIGNS)
-      : oneOf(PAIRS).join(randomText(depth - 1));
-  }).join("").replace(/\]\((\s*<?\s*www)/g, "] ($1"); // it would be another target
+    return kind < 4 ? oneOf(kind < 2 ? WORDS : SIGNS) : oneOf(PAIRS).join(randomText(depth - 1));
+  })
+    .join("")
+    .replace(/\]\((\s*<?\s*www)/g, "] ($1"); // it would be another target
 }
 
 /** Fails unless `shown` has the letters and digits of `typed`, and no others. */
@@ -41,8 +70,19 @@ export function assertShown(typed, shown) {
   assert.equal(lettersOf(shown), lettersOf(typed), JSON.stringify({ typed, shown }));
 }
 
-const KEYS = ["text", "length", "toString", "valueOf", "toJSON", "constructor",
-              "__proto__", "then", "color", "name", "0"];
+const KEYS = [
+  "text",
+  "length",
+  "toString",
+  "valueOf",
+  "toJSON",
+  "constructor",
+  "__proto__",
+  "then",
+  "color",
+  "name",
+  "0",
+];
 
 export function randomName() {
   return oneOf([...KEYS, "._-", "<b>", "%", "$&", '"]', "😀", "𝒳 ß", "ﷺ", "كتاب"]);
@@ -50,15 +90,13 @@ export function randomName() {
 
 function randomJson(depth) {
   return oneOf([
-    () => oneOf([null, true, 0, -1, 1e308, "", [], {}, { toString: 1 },
-                 { length: { toString: 1 } }]),
+    () => oneOf([null, true, 0, -1, 1e308, "", [], {}, { toString: 1 }, { length: { toString: 1 } }]),
     () => randomText(0),
-    ...depth > 0 ? [() => several(3, () => randomJson(depth - 1)),
-                    () => randomObject(depth - 1)] : []])();
+    ...(depth > 0 ? [() => several(3, () => randomJson(depth - 1)), () => randomObject(depth - 1)] : []),
+  ])();
 }
 
 /** For `body` and `data`. Its keys mean something to JavaScript or to the page. */
 export function randomObject(depth = 2) {
-  return Object.fromEntries(
-    several(3, () => [oneOf(["text", oneOf(KEYS)]), randomJson(depth)]));
+  return Object.fromEntries(several(3, () => [oneOf(["text", oneOf(KEYS)]), randomJson(depth)]));
 }

@@ -11,8 +11,8 @@ export class Site {
   static async start() {
     const site = new Site();
     site.#server = createServer((_, answer) =>
-      answer.writeHead(200, { "Content-Type": "text/html; charset=utf-8" })
-        .end(site.html));
+      answer.writeHead(200, { "Content-Type": "text/html; charset=utf-8" }).end(site.html),
+    );
     site.#server.listen(0, "127.0.0.1");
     await once(site.#server, "listening");
     // Not the name that the node has: for browsers this is another site.

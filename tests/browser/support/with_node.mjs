@@ -16,8 +16,7 @@ export const LIMIT_MS = 600_000;
 /** Runs in the page at each load. Stores the session only on the first load,
  * because the user may log out. */
 export function storeSessionOnce(session) {
-  if (location.href === "about:blank" || sessionStorage.hasArrived)
-    return;
+  if (location.href === "about:blank" || sessionStorage.hasArrived) return;
   localStorage.setItem("caucus.session", JSON.stringify(session));
   sessionStorage.hasArrived = true;
 }
@@ -55,47 +54,45 @@ class Scene {
   /** Two new users who both have their direct conversation open. */
   async pair(first, second, { viewport } = {}) {
     const sessions = await this.#register([first, second]);
-    return Promise.all(sessions.map(async (session, i) => {
-      // Before the first message, a user must create the conversation to see it.
-      const client = await Client.open(
-        { ws: `ws://127.0.0.1:${this.node.port}/ws` }, session);
-      const { conv } = await client.ask("conv.create",
-        { kind: "direct", members: [sessions[1 - i].user] });
-      await client.close();
-      const person = await this.#arrive(
-        session, `#/c/${encodeURIComponent(conv)}`, viewport);
-      await person.page.locator("#composer").waitFor();
-      return person;
-    }));
+    return Promise.all(
+      sessions.map(async (session, i) => {
+        // Before the first message, a user must create the conversation to see it.
+        const client = await Client.open({ ws: `ws://127.0.0.1:${this.node.port}/ws` }, session);
+        const { conv } = await client.ask("conv.create", { kind: "direct", members: [sessions[1 - i].user] });
+        await client.close();
+        const person = await this.#arrive(session, `#/c/${encodeURIComponent(conv)}`, viewport);
+        await person.page.locator("#composer").waitFor();
+        return person;
+      }),
+    );
   }
 
   /** Closes the pages of these users. Fails if one of them had an error. */
   async leave(...people) {
-    for (const person of people)
-      await person.leave();
+    for (const person of people) await person.leave();
   }
 
   /** Returns a session for each name. The page's forms would take as much CPU as
    * a short test, and they have tests of their own. */
   #register(names) {
-    return Promise.all(names.map(async name => {
-      const credentials = { user: this.name(name), password: PASSWORD };
-      await this.#post("register", credentials);
-      return this.#post("login", credentials);
-    }));
+    return Promise.all(
+      names.map(async name => {
+        const credentials = { user: this.name(name), password: PASSWORD };
+        await this.#post("register", credentials);
+        return this.#post("login", credentials);
+      }),
+    );
   }
 
   async #post(path, fields) {
-    const reply = await fetch(`${this.node.url}api/v1/${path}`,
-                              { method: "POST", body: JSON.stringify(fields) });
+    const reply = await fetch(`${this.node.url}api/v1/${path}`, { method: "POST", body: JSON.stringify(fields) });
     assert.ok(reply.ok, `${path} answered ${reply.status}`);
     return reply.json();
   }
 
   async #arrive(session, hash = "", viewport = DESK) {
     const before = page => page.addInitScript(storeSessionOnce, session);
-    const person = await Person.arrive(
-      this.browser, this.node.url + hash, session.user, { viewport, before });
+    const person = await Person.arrive(this.browser, this.node.url + hash, session.user, { viewport, before });
     await person.connected();
     return person;
   }

@@ -1,15 +1,24 @@
 // What the types must accept, and what they must refuse. It is compiled, never run.
 
 import { type Body, CaucusClient, CaucusError } from "caucus-chat";
-import { CaucusChat, CaucusProvider, useConversation, useInbox, usePresence, useReceipts, useTyping }
-  from "caucus-chat/react";
+import {
+  CaucusChat,
+  CaucusProvider,
+  useConversation,
+  useInbox,
+  usePresence,
+  useReceipts,
+  useTyping,
+} from "caucus-chat/react";
 import { CaucusServer, type CheckRequest, verifyWebhook } from "caucus-chat/server";
 
-interface Offer { price?: number }
+interface Offer {
+  price?: number;
+}
 type ShopBody = Body<Offer>;
 
 const server = new CaucusServer<ShopBody>({ url: "", key: process.env.CAUCUS_KEY });
-const client = new CaucusClient<ShopBody>({ url: "", ...await server.token("ann") });
+const client = new CaucusClient<ShopBody>({ url: "", ...(await server.token("ann")) });
 
 client.on("messages", ({ messages }) => messages[0].body?.price?.toFixed());
 // @ts-expect-error: a price is a number
@@ -27,16 +36,11 @@ client.request("conv.info");
 // @ts-expect-error: the answer has no such field
 (await server.command("mark.read", { conv: "a:1", seq: 1 })).seq;
 
-for await (const { reaction } of server.events({ types: ["message.reaction"] }))
-  reaction.trim();
-for await (const event of server.events())
-  if (event.ev === "user.changed")
-    event.name.trim();
+for await (const { reaction } of server.events({ types: ["message.reaction"] })) reaction.trim();
+for await (const event of server.events()) if (event.ev === "user.changed") event.name.trim();
 (await verifyWebhook<CheckRequest<ShopBody>>("", {}, "")).body.price?.toFixed();
 
-for (const entry of client.outbox.all())
-  if (entry.state === "failed")
-    entry.outcome satisfies CaucusError;
+for (const entry of client.outbox.all()) if (entry.state === "failed") entry.outcome satisfies CaucusError;
 // @ts-expect-error: there is no such code
 new CaucusError("refused").code === "denied";
 
@@ -52,4 +56,8 @@ function Price() {
   return <p>{useConversation<ShopBody>("a:1")?.messages[0].body?.price?.toFixed()}</p>;
 }
 
-export const page = <CaucusProvider client={client}><Price /></CaucusProvider>;
+export const page = (
+  <CaucusProvider client={client}>
+    <Price />
+  </CaucusProvider>
+);

@@ -2,8 +2,7 @@
 // the package's own code. All cases share one run of the compiler.
 
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync,
-         writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
@@ -31,42 +30,61 @@ declare const readFile: typeof import("node:fs/promises").readFile;
 /** Returns [file name, code] for each script in a page of the docs that uses the package. */
 function examplesOf(path) {
   return [...read(path).matchAll(/^```([jt]sx?|html)\n(.*?)^```/gms)]
-    .map(([, language, code]) => language !== "html" ? code
-      : /<script type="module">(.*?import .*?)<\/script>/s.exec(code)?.[1])
-    .filter(code => /caucus-chat|\b(caucus|client)\.\w/.test(code)).map((code, index) => [
+    .map(([, language, code]) =>
+      language !== "html" ? code : /<script type="module">(.*?import .*?)<\/script>/s.exec(code)?.[1],
+    )
+    .filter(code => /caucus-chat|\b(caucus|client)\.\w/.test(code))
+    .map((code, index) => [
       `guide_${path.replace(/\W/g, "_")}_${index}.tsx`,
-      code.replace(/"\S*\/caucus\.js"/, '"caucus-chat"')]);
+      code.replace(/"\S*\/caucus\.js"/, '"caucus-chat"'),
+    ]);
 }
 
 function compile(project) {
-  const pages = ["README.md", "clients/javascript/README.md",
-    ...readdirSync(join(ROOT, "docs/guides")).map(name => `docs/guides/${name}`)];
-  const files = new Map([...pages.flatMap(examplesOf), ["given.d.ts", GIVEN],
-                         ["program.tsx", read("tests/browser/types/program.tsx")]]);
-  cpSync(join(ROOT, "clients/javascript"), join(project, "node_modules/caucus-chat"),
-         { recursive: true });
+  const pages = [
+    "README.md",
+    "clients/javascript/README.md",
+    ...readdirSync(join(ROOT, "docs/guides")).map(name => `docs/guides/${name}`),
+  ];
+  const files = new Map([
+    ...pages.flatMap(examplesOf),
+    ["given.d.ts", GIVEN],
+    ["program.tsx", read("tests/browser/types/program.tsx")],
+  ]);
+  cpSync(join(ROOT, "clients/javascript"), join(project, "node_modules/caucus-chat"), { recursive: true });
   const types = join(project, "node_modules/@types");
   symlinkSync(join(ROOT, "tests/browser/node_modules/@types"), types);
   files.forEach((code, name) => writeFileSync(join(project, name), code));
-  const { options } = ts.convertCompilerOptionsFromJson({
-    strict: true, noEmit: true, target: "es2023", module: "esnext", jsx: "react-jsx",
-    moduleResolution: "bundler", moduleDetection: "force", typeRoots: [types],
-    types: ["node"] }, project);
-  return ts.createProgram([...files.keys()].map(name => join(project, name)), options);
+  const { options } = ts.convertCompilerOptionsFromJson(
+    {
+      strict: true,
+      noEmit: true,
+      target: "es2023",
+      module: "esnext",
+      jsx: "react-jsx",
+      moduleResolution: "bundler",
+      moduleDetection: "force",
+      typeRoots: [types],
+      types: ["node"],
+    },
+    project,
+  );
+  return ts.createProgram(
+    [...files.keys()].map(name => join(project, name)),
+    options,
+  );
 }
 
 /** Returns {name, position, options} for each of these functions that takes options. Of
  * several overloads, the last one must have all. */
 function optionsOf(checker, functions) {
   return functions.flatMap(({ name, parameters = [] }) => {
-    const position = parameters.findIndex(({ type }) =>
-      /^(\{|Fields<|\w+Options)/
-        .test(type.getText()));
-    if (position < 0 || !name)
-      return [];
+    const position = parameters.findIndex(({ type }) => /^(\{|Fields<|\w+Options)/.test(type.getText()));
+    if (position < 0 || !name) return [];
     const type = checker.getTypeFromTypeNode(parameters[position].type);
     const options = (type.isUnion() ? type.types : [type])
-      .flatMap(member => member.getProperties()).map(property => property.name);
+      .flatMap(member => member.getProperties())
+      .map(property => property.name);
     return { name: name.text, position, options: new Set(options) };
   });
 }
@@ -74,21 +92,31 @@ function optionsOf(checker, functions) {
 describe("the types of the package", () => {
   const project = mkdtempSync(join(tmpdir(), "caucus-types-"));
   let program;
-  before(() => { program = compile(project); });
+  before(() => {
+    program = compile(project);
+  });
   after(() => rmSync(project, { recursive: true }));
 
-  const filesLike = pattern =>
-    program.getSourceFiles().filter(({ fileName }) => pattern.test(fileName));
+  const filesLike = pattern => program.getSourceFiles().filter(({ fileName }) => pattern.test(fileName));
 
   function assertCompiles(pattern) {
     assert.notEqual(filesLike(pattern).length, 0);
     const errors = filesLike(pattern).flatMap(file => [
-      ...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)]);
-    assert.ok(errors.length === 0, errors.map(({ file, start, messageText }) => {
-      const { line } = file.getLineAndCharacterOfPosition(start);
-      return `${basename(file.fileName)}: ${file.text.split("\n")[line].trim()}\n  ${
-        ts.flattenDiagnosticMessageText(messageText, " ")}`;
-    }).join("\n"));
+      ...program.getSyntacticDiagnostics(file),
+      ...program.getSemanticDiagnostics(file),
+    ]);
+    assert.ok(
+      errors.length === 0,
+      errors
+        .map(({ file, start, messageText }) => {
+          const { line } = file.getLineAndCharacterOfPosition(start);
+          return `${basename(file.fileName)}: ${file.text.split("\n")[line].trim()}\n  ${ts.flattenDiagnosticMessageText(
+            messageText,
+            " ",
+          )}`;
+        })
+        .join("\n"),
+    );
   }
 
   it("accept the lines of the guides", () => assertCompiles(/\/guide_\w+\.tsx$/));
@@ -99,39 +127,50 @@ describe("the types of the package", () => {
   const declarations = () => filesLike(/caucus-chat\/\w+\.d\.ts$/).flatMap(file => file.statements);
 
   /** The members of a class, with those that it inherits. */
-  const membersOf = ({ name }) => program.getTypeChecker()
-    .getTypeAtLocation(declarations().find(node => node.name?.text === name))
-    .getProperties().map(member => member.declarations.at(-1));
+  const membersOf = ({ name }) =>
+    program
+      .getTypeChecker()
+      .getTypeAtLocation(declarations().find(node => node.name?.text === name))
+      .getProperties()
+      .map(member => member.declarations.at(-1));
 
   it("have a docstring for each method and function", () => {
-    const functions = declarations().flatMap(node => node.members ?? node).filter(ts.isFunctionLike);
+    const functions = declarations()
+      .flatMap(node => node.members ?? node)
+      .filter(ts.isFunctionLike);
     assert.ok(functions.length > 100);
-    assert.deepEqual(functions.filter(node => !node.jsDoc).map(node => node.getText()), []);
+    assert.deepEqual(
+      functions.filter(node => !node.jsDoc).map(node => node.getText()),
+      [],
+    );
   });
 
   it("have each method of the code", () => {
-    const namesOf = object => object === Object.prototype ? []
-      : [...Object.getOwnPropertyNames(object), ...namesOf(Object.getPrototypeOf(object))];
+    const namesOf = object =>
+      object === Object.prototype
+        ? []
+        : [...Object.getOwnPropertyNames(object), ...namesOf(Object.getPrototypeOf(object))];
     for (const type of [front.CaucusClient, CaucusServer]) {
       const known = ["constructor", "emit", ...membersOf(type).map(({ name }) => name.text)];
-      assert.deepEqual(namesOf(type.prototype)
-        .filter(name => !name.startsWith("_") && !known.includes(name)), []);
+      assert.deepEqual(
+        namesOf(type.prototype).filter(name => !name.startsWith("_") && !known.includes(name)),
+        [],
+      );
     }
   });
 
   it("have the options that the code accepts, and it refuses all others", async () => {
     const client = filesLike(/caucus-chat\/caucus\.d/)[0].statements;
-    assert.throws(() => new front.CaucusClient({ url: "ws://n", token: "t", roam: false }),
-                  /unknown option roam/);
+    assert.throws(() => new front.CaucusClient({ url: "ws://n", token: "t", roam: false }), /unknown option roam/);
     for (const [owner, functions] of [
       [front, client.filter(ts.isFunctionDeclaration)],
       [new front.CaucusClient({ url: "ws://n", token: "t" }), membersOf(front.CaucusClient)],
-      [new CaucusServer({ url: "http://n", key: "k", patienceMs: 0 }), membersOf(CaucusServer)]]) {
+      [new CaucusServer({ url: "http://n", key: "k", patienceMs: 0 }), membersOf(CaucusServer)],
+    ]) {
       const found = optionsOf(program.getTypeChecker(), functions);
       assert.ok(found.length >= 10);
       for (const { name, position, options } of found) {
-        const call = async () =>
-          (await owner[name](...Array(position).fill("a"), { misspelt: 1 })).next();
+        const call = async () => (await owner[name](...Array(position).fill("a"), { misspelt: 1 })).next();
         const { message } = await call().catch(error => error);
         assert.match(message, /^unknown option misspelt/, name);
         const known = message.split("known: ")[1].replace("token, user, expires_ms", "token");

@@ -14,8 +14,8 @@ import { until } from "../lib/wait.mjs";
 let node, key, shop;
 const operate = (...request) => backEnd(node, adminToken(node))(...request);
 const post = async (path, fields, token = "") => (await call(node, token, "POST", path, fields)).body;
-const logged = (line) => until(`${line}`, () => line.test(node.said));
-const daysUntil = (ms) => Math.round((ms - Date.now()) / 86_400_000);
+const logged = line => until(`${line}`, () => line.test(node.said));
+const daysUntil = ms => Math.round((ms - Date.now()) / 86_400_000);
 
 before(async () => {
   node = await Node.start({ args: ["--trusted-proxy", "127.0.0.1"] });
@@ -27,8 +27,11 @@ before(async () => {
 after(() => node?.remove());
 
 test("a failed login is audited with the client's address, and cannot forge a field", async () => {
-  await fetch(`${node.http}/api/v1/login`, { method: "POST", body: JSON.stringify({ user: "bob", password: "x" }),
-    headers: { "content-type": "application/json", "x-forwarded-for": "192.0.2.7" } });
+  await fetch(`${node.http}/api/v1/login`, {
+    method: "POST",
+    body: JSON.stringify({ user: "bob", password: "x" }),
+    headers: { "content-type": "application/json", "x-forwarded-for": "192.0.2.7" },
+  });
   await logged(/msg=audit op=account.login user=bob address=192.0.2.7 outcome=bad_credentials/);
   await post("login", { user: "x outcome=ok", password });
   await logged(/msg=audit op=account.login address=127.0.0.1 outcome=bad_credentials/);
@@ -63,11 +66,12 @@ test("an action on behalf of a user names the key", async () => {
   await logged(/audit_result by=shop .*op=msg.act as=bob .*credential=key address=127.0.0.1 .*outcome=conv_not_found/);
 });
 
-test("the join of a node is audited", async (t) => {
+test("the join of a node is audited", async t => {
   const cluster = await Cluster.start(2);
   t.after(() => cluster.remove());
-  await until("the audit line", () => cluster.nodes.some(({ said }) =>
-    /role=node op=node.join node=\d+ address="127\S+" outcome=ok/.test(said)));
+  await until("the audit line", () =>
+    cluster.nodes.some(({ said }) => /role=node op=node.join node=\d+ address="127\S+" outcome=ok/.test(said)),
+  );
 });
 
 test("a weak password is rejected wherever it is set, but an existing one logs in", async () => {
@@ -77,8 +81,10 @@ test("a weak password is rejected wherever it is set, but an existing one logs i
   const { code } = await operate("POST", `admin/users/${person.user}/reset`);
   for (const weak of ["password", person.user, person.name])
     for (const [path, fields] of [
-      ...[{}, { invite: "x" }, { setup: "x" }].map((link) => ["register", { ...person, ...link, password: weak }]),
-      ["password", { password: "password", new_password: weak }], [`resets/${code}`, { password: weak }]])
+      ...[{}, { invite: "x" }, { setup: "x" }].map(link => ["register", { ...person, ...link, password: weak }]),
+      ["password", { password: "password", new_password: weak }],
+      [`resets/${code}`, { password: weak }],
+    ])
       assert.match((await post(path, fields, token)).detail, /This password is too/, `${path}: ${weak}`);
 });
 
@@ -89,12 +95,20 @@ test("a stolen token grants no access, even after a renewal or its owner's re-au
   const owner = await post("login", { user: "root", password, token: stolen });
   const { token } = await post("token", {}, stolen);
   await shop("PUT", "conversations/a:room", { members: ["root"] });
-  for (const command of [{ op: "invite.create" }, { op: "invite.create", conv: "a:room" },
-    { op: "hook.create", conv: "a:room", name: "x" }, { op: "conv.put", conv: "a:room", check: "" },
+  for (const command of [
+    { op: "invite.create" },
+    { op: "invite.create", conv: "a:room" },
+    { op: "hook.create", conv: "a:room", name: "x" },
+    { op: "conv.put", conv: "a:room", check: "" },
     { op: "conv.delete", conv: "a:room" },
-    { op: "user.reset", user: "bob" }, { op: "user.remove", user: "ann", messages: "keep" },
-    ...[{ role: "admin" }, { operator: true }, { disabled: false }, { restricted: false }]
-      .map((change) => ({ op: "user.put", user: "bob", ...change }))]) {
+    { op: "user.reset", user: "bob" },
+    { op: "user.remove", user: "ann", messages: "keep" },
+    ...[{ role: "admin" }, { operator: true }, { disabled: false }, { restricted: false }].map(change => ({
+      op: "user.put",
+      user: "bob",
+      ...change,
+    })),
+  ]) {
     const { err } = await post("commands", command, token);
     assert.deepEqual([err?.code, err?.reason], ["forbidden", "login_too_old"], JSON.stringify(command));
     assert.equal((await post("commands", command, owner.token)).err, undefined);
@@ -115,11 +129,14 @@ test("session-lifetime applies to password logins and old signing keys, but not 
   assert.equal(daysUntil(Number(readFileSync(join(node.data, "token.key")).subarray(-8).readBigUInt64LE())), 90);
 });
 
-test("at the cluster version of 1.0.0, tokens last 7 days and the new features must wait", async (t) => {
+test("at the cluster version of 1.0.0, tokens last 7 days and the new features must wait", async t => {
   const old = await Node.start({ program: `${binary}-older`, wrap: ["env", "PRETEND_VERSION=3"] });
   t.after(() => old.remove());
   await old.accounts("ann");
   assert.equal(daysUntil((await enroll(old, { user: "ann", password })).expires_ms), 7);
-  for (const request of [["PUT", "admin/settings/session-lifetime", { value: "90d" }], ["GET", "admin/second-factors"]])
+  for (const request of [
+    ["PUT", "admin/settings/session-lifetime", { value: "90d" }],
+    ["GET", "admin/second-factors"],
+  ])
     assert.equal((await call(old, adminToken(old), ...request)).body.code, "upgrade_pending");
 });

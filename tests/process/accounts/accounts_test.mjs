@@ -18,8 +18,8 @@ async function ask(node, path, token, body) {
 
 const logout = (node, { token }, body) => ask(node, "/api/v1/logout", token, body);
 const refresh = (node, { token }) => ask(node, "/api/v1/token", token);
-const change = (node, { token }, old, fresh) => ask(node, "/api/v1/password",
-  token, { password: old, new_password: fresh });
+const change = (node, { token }, old, fresh) =>
+  ask(node, "/api/v1/password", token, { password: old, new_password: fresh });
 
 function succeeds({ status, body }) {
   assert.equal(status, 200, JSON.stringify(body));
@@ -35,17 +35,17 @@ async function isRefused(node, { token }) {
 
 describe("on one node", () => {
   let node;
-  before(async () => { node = await Node.start(); });
+  before(async () => {
+    node = await Node.start();
+  });
   after(() => node?.remove());
 
   test("a logout ends its token and that token's sessions only", async () => {
     const [one] = await node.accounts("lea");
     const two = await node.login("lea");
-    const sessions = await Promise.all(
-      [one, one, two].map((who) => Client.open(node, who)));
+    const sessions = await Promise.all([one, one, two].map(who => Client.open(node, who)));
     assert.deepEqual(succeeds(await logout(node, one)), { user: "lea" });
-    for (const c of sessions.slice(0, 2))
-      assert.equal((await c.end()).code, 4101);
+    for (const c of sessions.slice(0, 2)) assert.equal((await c.end()).code, 4101);
     await sessions[2].ask("conv.list");
     await isRefused(node, one);
     assert.equal((await refresh(node, one)).status, 401);
@@ -56,7 +56,7 @@ describe("on one node", () => {
   test("a logout everywhere ends all tokens and sessions, even after a crash", async () => {
     const [one] = await node.accounts("max");
     const two = await node.login("max");
-    const sessions = await Promise.all([one, two].map((who) => Client.open(node, who)));
+    const sessions = await Promise.all([one, two].map(who => Client.open(node, who)));
     succeeds(await logout(node, one, { everywhere: true }));
     for (const c of sessions) assert.equal((await c.end()).code, 4101);
     await node.kill();
@@ -91,8 +91,12 @@ describe("on one node", () => {
   test("a request without a valid token is refused", async () => {
     for (const path of ["logout", "token", "password"])
       for (const token of [undefined, "x.y.z"]) {
-        const { status } = await ask(node, `/api/v1/${path}`, token,
-          path === "password" ? { password, new_password: password } : {});
+        const { status } = await ask(
+          node,
+          `/api/v1/${path}`,
+          token,
+          path === "password" ? { password, new_password: password } : {},
+        );
         assert.equal(status, 401, path);
       }
   });
@@ -100,11 +104,15 @@ describe("on one node", () => {
   test("commands in the same frame as hello are executed", async () => {
     const [who] = await node.accounts("pia");
     const c = await Client.connect(node);
-    c.raw(JSON.stringify([{ op: "hello", rid: 1, token: who.token },
-      { op: "conv.list", rid: 2 }]));
-    const list = await c.event("the answer behind hello", (e) => e.re === 2);
+    c.raw(
+      JSON.stringify([
+        { op: "hello", rid: 1, token: who.token },
+        { op: "conv.list", rid: 2 },
+      ]),
+    );
+    const list = await c.event("the answer behind hello", e => e.re === 2);
     assert.deepEqual(list.ok.conversations, []);
-    const first = c.events.find((e) => e.re === 1);
+    const first = c.events.find(e => e.re === 1);
     assert.equal(first.ok.user, "pia");
     await c.close();
   });

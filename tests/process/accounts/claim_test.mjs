@@ -18,8 +18,16 @@ let node, key, shop;
 
 before(async () => {
   writeFileSync(join(dir, "secret"), secret, { mode: 0o600 });
-  node = await Node.start({ args: ["--registration", "open", "--default-groups", "a:gone,a:hall",
-    "--jwt-issuer", `issuer=idp,secret=${join(dir, "secret")}`] });
+  node = await Node.start({
+    args: [
+      "--registration",
+      "open",
+      "--default-groups",
+      "a:gone,a:hall",
+      "--jwt-issuer",
+      `issuer=idp,secret=${join(dir, "secret")}`,
+    ],
+  });
   key = await addKey(node, "shop");
   shop = backEnd(node, key);
 });
@@ -28,9 +36,8 @@ after(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-const path = (user) => `users/${encodeURIComponent(user)}`;
-const invite = async (user) =>
-  (await caucus("admin", "invite", user, "--data", node.data)).text.trim();
+const path = user => `users/${encodeURIComponent(user)}`;
+const invite = async user => (await caucus("admin", "invite", user, "--data", node.data)).text.trim();
 const register = async (user, activation) =>
   (await node.post("/api/v1/register", { user, password, activation })).status;
 
@@ -39,13 +46,18 @@ const ways = {
   async provider(user, more = {}) {
     const client = await Client.connect(node);
     const token = sign({ ...claims(user, 60), iss: "idp", ...more }, secret);
-    const isIn = await client.ask("hello", { token }).then(() => true, () => false);
+    const isIn = await client.ask("hello", { token }).then(
+      () => true,
+      () => false,
+    );
     client.terminate();
     return isIn;
   },
   async activation(user, activation) {
-    return await register(user, activation ?? await invite(user)) === 201
-      && (await node.post("/api/v1/login", { user, password })).status === 200;
+    return (
+      (await register(user, activation ?? (await invite(user)))) === 201 &&
+      (await node.post("/api/v1/login", { user, password })).status === 200
+    );
   },
   async token(user) {
     return (await call(node, key, "POST", `${path(user)}/token`, {})).status === 200;
@@ -60,30 +72,26 @@ for (const [first, claim] of Object.entries(ways))
     const { claimed, name } = await shop("GET", path(user));
     assert.deepEqual({ claimed, name }, { claimed: true, name: "Dora" });
     for (const other of Object.keys(ways))
-      assert.equal(await ways[other](user),
-        other === first && first !== "activation", other);
+      assert.equal(await ways[other](user), other === first && first !== "activation", other);
   });
 
 test("every way to an account leads into the default groups", async () => {
   const conv = "a:hall";
   const bot = await Client.open(node, { user: "shop", token: key });
   await bot.ask("conv.put", { conv });
-  const claimants = Object.keys(ways).map((way) => `new-${way}`);
-  for (const user of [...claimants, "new-absent", "new-removed"])
-    await shop("PUT", path(user), { restricted: false });
+  const claimants = Object.keys(ways).map(way => `new-${way}`);
+  for (const user of [...claimants, "new-absent", "new-removed"]) await shop("PUT", path(user), { restricted: false });
   await shop("PUT", path("new-customer"), { password_hash });
-  for (const op of ["conv.add", "conv.remove"])
-    await bot.ask(op, { conv, members: ["new-removed"] });
+  for (const op of ["conv.add", "conv.remove"]) await bot.ask(op, { conv, members: ["new-removed"] });
   await ways.token("new-removed");
   await addKey(node, "new-key", "admin");
-  for (const [way, claim] of Object.entries(ways))
-    assert(await claim(`new-${way}`));
+  for (const [way, claim] of Object.entries(ways)) assert(await claim(`new-${way}`));
   await register("new-self");
   await ways.provider("new-unknown");
   await shop("PUT", path("new-imported"), { password_hash, origin: "slack" });
   const wanted = [...claimants, "new-self", "new-unknown", "new-imported"].sort();
-  const joined = async () => (await bot.ask("conv.members", { conv })).members
-    .map(({ user }) => user).filter((user) => user.startsWith("new-"));
+  const joined = async () =>
+    (await bot.ask("conv.members", { conv })).members.map(({ user }) => user).filter(user => user.startsWith("new-"));
   await until("the joins", async () => (await joined()).length >= wanted.length);
   assert.deepEqual(await joined(), wanted);
   bot.terminate();
@@ -93,8 +101,7 @@ test("of claimants who come at once, exactly one wins", async () => {
   for (const user of ["r1", "r2", "r3", "r4"]) {
     await shop("PUT", path(user));
     const activation = await invite(user);
-    const wins = await Promise.all(
-      [ways.activation(user, activation), ways.provider(user), ways.token(user)]);
+    const wins = await Promise.all([ways.activation(user, activation), ways.provider(user), ways.token(user)]);
     assert.equal(wins.filter(Boolean).length, 1, `${wins}`);
   }
 });
@@ -110,8 +117,7 @@ test("open registration claims nothing", async () => {
 test("a disabled account and a key's account cannot be claimed", async () => {
   await shop("PUT", path("off"), { disabled: true });
   for (const user of ["off", "shop"])
-    for (const [way, claim] of Object.entries(ways))
-      assert.equal(await claim(user), false, `${way} for ${user}`);
+    for (const [way, claim] of Object.entries(ways)) assert.equal(await claim(user), false, `${way} for ${user}`);
 });
 
 test("after the removal of a password, only a new activation link works", async () => {

@@ -10,30 +10,32 @@ import { parallel, until } from "../lib/wait.mjs";
 const cluster = new Cluster();
 const nodes = [];
 const crowd = Array.from({ length: 110 }, (_, i) => `u${100 + i}`);
-const names = { ann: "Ann Åberg", zoe7: "Zoë van Dam", "Bob@x.org": "Robert Dam",
-  gone: "Damian", boss: "Chief" };
+const names = { ann: "Ann Åberg", zoe7: "Zoë van Dam", "Bob@x.org": "Robert Dam", gone: "Damian", boss: "Chief" };
 let key, shop, ann, boss, hall;
 
-const connect = async (user, node) =>
-  Client.open(node, await shop.ask("user.token", { user }));
+const connect = async (user, node) => Client.open(node, await shop.ask("user.token", { user }));
 const search = async (client, text, more) =>
   (await client.ask("user.search", { text, ...more })).profiles.map(({ user }) => user);
-const titles = async (client, fields) =>
-  (await client.ask("group.list", fields)).groups.map(({ title }) => title);
+const titles = async (client, fields) => (await client.ask("group.list", fields)).groups.map(({ title }) => title);
 const create = async (title, fields) =>
   (await ann.ask("conv.create", { kind: "group", title, members: [], ...fields })).conv;
-const hears = (client, name) =>
-  client.event(name, (event) => event.ev === "profile" && event.name === name);
+const hears = (client, name) => client.event(name, event => event.ev === "profile" && event.name === name);
 
 before(async () => {
   for (const begins of [true, false, false]) nodes.push(await cluster.launch({ begins }));
   await cluster.ready();
   await cluster.balanced();
   key = await addKey(nodes[0], "shop");
-  shop = await until("the key", () =>
-    Client.open(nodes[0], { user: "shop", token: key }).catch(() => null));
-  await parallel([...Object.keys(names), ...crowd], 50, (user) => shop.ask("user.put",
-    { user, restricted: false, name: names[user], disabled: user === "gone", role: user === "boss" ? "admin" : "member" }));
+  shop = await until("the key", () => Client.open(nodes[0], { user: "shop", token: key }).catch(() => null));
+  await parallel([...Object.keys(names), ...crowd], 50, user =>
+    shop.ask("user.put", {
+      user,
+      restricted: false,
+      name: names[user],
+      disabled: user === "gone",
+      role: user === "boss" ? "admin" : "member",
+    }),
+  );
   [ann, boss] = await Promise.all([connect("ann", nodes[0]), connect("boss", nodes[2])]);
   hall = await create("Great Hall", { members: ["zoe7", "gone", ...crowd] });
   const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["boss"] });
@@ -43,8 +45,17 @@ before(async () => {
 after(() => cluster.remove());
 
 test("a search completes ids and words of names, whatever their case and accents", async () => {
-  for (const [text, found] of Object.entries({ a: ["ann"], ABE: ["ann"], zoë7: ["zoe7"],
-    "van d": ["zoe7"], "bob@": ["Bob@x.org"], dam: ["Bob@x.org", "zoe7"], berg: [], "?": [], shop: [] }))
+  for (const [text, found] of Object.entries({
+    a: ["ann"],
+    ABE: ["ann"],
+    zoë7: ["zoe7"],
+    "van d": ["zoe7"],
+    "bob@": ["Bob@x.org"],
+    dam: ["Bob@x.org", "zoe7"],
+    berg: [],
+    "?": [],
+    shop: [],
+  }))
     assert.deepEqual(await search(ann, text), found, text);
   assert.deepEqual(await search(ann, "", { limit: 3 }), ["ann", "boss", "Bob@x.org"]);
   assert.equal((await ann.ask("user.search", { text: "u" })).more, true);
@@ -52,16 +63,19 @@ test("a search completes ids and words of names, whatever their case and accents
 });
 
 test("user.list finds disabled people too", async () => {
-  const list = async (query) => (await call(nodes[0], key, "GET", `users?${query}`)).body;
+  const list = async query => (await call(nodes[0], key, "GET", `users?${query}`)).body;
   const { next } = await list("text=dam&limit=2");
-  assert.deepEqual((await list(`text=dam&after=${next}`)).users.map(({ user }) => user), ["gone"]);
+  assert.deepEqual(
+    (await list(`text=dam&after=${next}`)).users.map(({ user }) => user),
+    ["gone"],
+  );
   assert.deepEqual(await list("text=123"), { users: [] });
   await assert.rejects(shop.ask("user.list", { text: "a", after: "?" }), { code: "bad_request" });
 });
 
-test("`shared` and `off` hide strangers and groups from members only", async (t) => {
+test("`shared` and `off` hide strangers and groups from members only", async t => {
   /** Sets `directory`, and returns a session of Ann once all nodes obey. */
-  const annWith = async (mode) => {
+  const annWith = async mode => {
     assert.equal((await adminAt(nodes[0], "settings", "directory", mode)).code, 0);
     for (const node of nodes)
       await until(`directory ${mode}`, async () => {
@@ -90,13 +104,16 @@ test("a stranger cannot search among the members of a conversation", async () =>
 });
 
 test("members see the groups that they can join, and admins all", async () => {
-  const [tea, chess, left] = await parallel(["Thé Club", "Chess Club", "Left"], 3,
-    (title) => create(title, { open: true }));
+  const [tea, chess, left] = await parallel(["Thé Club", "Chess Club", "Left"], 3, title =>
+    create(title, { open: true }),
+  );
   await ann.ask("conv.leave", { conv: left });
   await shop.ask("conv.put", { conv: "a:order", title: "Order", open: true, members: ["u100"] });
   assert.deepEqual(await titles(ann), ["Chess Club", "Thé Club"]);
   await boss.ask("conv.join", { conv: tea });
-  const { groups: [{ created, ...row }] } = await ann.ask("group.list", { text: "the" });
+  const {
+    groups: [{ created, ...row }],
+  } = await ann.ask("group.list", { text: "the" });
   assert.deepEqual(row, { conv: tea, title: "Thé Club", members: 2, open: true });
   await ann.ask("conv.update", { conv: chess, open: false, title: "Go" });
   await shop.ask("conv.delete", { conv: tea });
@@ -107,15 +124,14 @@ test("members see the groups that they can join, and admins all", async () => {
 });
 
 test("a new profile reaches own sessions, friends and watchers of a large group", async () => {
-  const [watcher, other] = await parallel(["u100", "u101"], 2, (user) => connect(user, nodes[1]));
+  const [watcher, other] = await parallel(["u100", "u101"], 2, user => connect(user, nodes[1]));
   await watcher.ask("presence.watch", { conv: hall });
   const profile = { user: "ann", name: "Anna Lind", about: "Tea at five" };
   await ann.ask("profile.set", { about: profile.about });
   assert.deepEqual(await ann.ask("profile.set", { name: profile.name }), profile);
   for (const client of [ann, boss, watcher])
     assert.deepEqual(await hears(client, profile.name), { ev: "profile", ...profile });
-  assert.deepEqual(await other.ask("profile.get", { users: ["nobody", "ann", "ann"] }),
-    { profiles: [profile] });
+  assert.deepEqual(await other.ask("profile.get", { users: ["nobody", "ann", "ann"] }), { profiles: [profile] });
   assert.deepEqual(await other.ask("profile.get", { users: [] }), { profiles: [] });
   assert(!other.events.some(({ ev }) => ev === "profile"));
   assert.deepEqual([await search(ann, "lind"), await search(ann, "aberg")], [["ann"], []]);
@@ -132,22 +148,33 @@ test("whoever claims an account under another name is announced", async () => {
   await ann.ask("presence.watch", { users: ["u108"] });
   const { text } = await caucus("admin", "invite", "u108", "--data", nodes[0].data);
   const activation = text.trim();
-  const { status } = await nodes[0].post("/api/v1/register",
-    { user: "u108", password: "long enough", name: "Eight", activation });
+  const { status } = await nodes[0].post("/api/v1/register", {
+    user: "u108",
+    password: "long enough",
+    name: "Eight",
+    activation,
+  });
   assert.equal(status, 201);
   assert.equal((await hears(ann, "Eight")).user, "u108");
 });
 
 test("one rule for names holds in every way to set one", async () => {
-  const command = (fields) => call(nodes[0], key, "POST", "commands", fields);
+  const command = fields => call(nodes[0], key, "POST", "commands", fields);
   for (const name of ["x".repeat(65), "Ann\u202egnp", "A\u0085B", "A\u2028B", "\u200b"]) {
-    for (const fields of [{ op: "profile.set", as: "ann" }, { op: "user.put", user: "ann" }])
+    for (const fields of [
+      { op: "profile.set", as: "ann" },
+      { op: "user.put", user: "ann" },
+    ])
       assert.equal((await command({ ...fields, name })).status, 400, name);
     const { status } = await nodes[0].post("/api/v1/register", { user: "new", password: "long enough", name });
     assert.equal(status, 400, name);
   }
-  for (const [name, stored = name] of [["🌸".repeat(64)], ["👩‍💻 ❤️"], ["علی\u200cرضا"],
-    [" A\u200bn\u200dn \u00a0Zoe\u0308 ", "Ann Zoë"]])
+  for (const [name, stored = name] of [
+    ["🌸".repeat(64)],
+    ["👩‍💻 ❤️"],
+    ["علی\u200cرضا"],
+    [" A\u200bn\u200dn \u00a0Zoe\u0308 ", "Ann Zoë"],
+  ])
     assert.equal((await ann.ask("profile.set", { name })).name, stored);
 });
 
@@ -158,8 +185,12 @@ test("the whole answer still comes while a node is down", async () => {
 });
 
 test("names and titles are found in scripts without blanks, and behind articles", async () => {
-  for (const [user, name, ...texts] of [["taro", "山田太郎", "太郎", "山田 太"], ["karim", "عبد الكريم", "کریم"],
-    ["amb", "Alva Maria Berg", "alva berg"], ["abd", "عبدالله", "عبد الله"]]) {
+  for (const [user, name, ...texts] of [
+    ["taro", "山田太郎", "太郎", "山田 太"],
+    ["karim", "عبد الكريم", "کریم"],
+    ["amb", "Alva Maria Berg", "alva berg"],
+    ["abd", "عبدالله", "عبد الله"],
+  ]) {
     await shop.ask("user.put", { user, restricted: false, name });
     await create(name, { open: true });
     for (const text of texts) {

@@ -39,8 +39,7 @@ async function link(by, fields) {
   return codes.at(-1);
 }
 const preview = async (code, at = other) => (await call(at, "", "GET", `invites/${code}`)).body;
-const register = (user, invite, at = other) =>
-  at.post("/api/v1/register", { user, password, invite });
+const register = (user, invite, at = other) => at.post("/api/v1/register", { user, password, invite });
 
 async function assertDead(code, state) {
   const { state: seen, title, may_register } = await preview(code);
@@ -55,11 +54,16 @@ test("a link says who invites, and leads a new person into a closed group", asyn
   const conv = await group(root);
   const code = await link(root, { conv, max_uses: 1, cid: "c" });
   assert.equal(await link(root, { conv, max_uses: 1, cid: "c" }), code);
-  assert.deepEqual(await preview(code), { state: "active", creator: "root",
-    creator_name: "Ruth Root", title: "Tea", members: 1, may_register: true });
+  assert.deepEqual(await preview(code), {
+    state: "active",
+    creator: "root",
+    creator_name: "Ruth Root",
+    title: "Tea",
+    members: 1,
+    may_register: true,
+  });
   await shop.ask("user.put", { user: "unclaimed" });
-  for (const taken of ["ann", "unclaimed"])
-    assert.equal((await register(taken, code)).status, 409);
+  for (const taken of ["ann", "unclaimed"]) assert.equal((await register(taken, code)).status, 409);
   assert.deepEqual((await register("cyd", code)).body, { user: "cyd", conv });
   await root.event("the new member", ({ ev, from }) => ev === "conv.member_added" && from === "cyd");
   const cyd = await Client.open(other, await other.login("cyd"));
@@ -79,17 +83,15 @@ test("neither a wrong code nor the beginning of a right one finds a link", async
 });
 
 test("max_uses holds when people race on two nodes", async () => {
-  const count = async (tries) => (await Promise.all(tries)).filter(Boolean).length;
-  const race = (names, code) => count(names.map(async (name, i) =>
-    (await register(name, code, cluster.nodes[i % 2])).status === 201));
+  const count = async tries => (await Promise.all(tries)).filter(Boolean).length;
+  const race = (names, code) =>
+    count(names.map(async (name, i) => (await register(name, code, cluster.nodes[i % 2])).status === 201));
   const toServer = await link(root, { max_uses: 3 });
   assert.equal(await race(["twin", "twin"], toServer), 1);
   assert.equal(await race(["r1", "r2", "r3", "r4", "r5", "r6"], toServer), 2);
   const code = await link(ann, { conv: await group(ann), max_uses: 2 });
-  const people = await Promise.all([0, 1, 2, 3, 4, 5].map((i) =>
-    person(`p${i}`, {}, cluster.nodes[i % 2])));
-  assert.equal(await count(people.map(async (one) =>
-    (await outcome(one.ask("invite.accept", { code }))).conv)), 2);
+  const people = await Promise.all([0, 1, 2, 3, 4, 5].map(i => person(`p${i}`, {}, cluster.nodes[i % 2])));
+  assert.equal(await count(people.map(async one => (await outcome(one.ask("invite.accept", { code }))).conv)), 2);
 });
 
 test("a member's link is only for people who have an account", async () => {
@@ -102,7 +104,7 @@ test("a member's link is only for people who have an account", async () => {
   assert.deepEqual(await bob.ask("invite.accept", { code }), { conv });
 });
 
-test("with --invites members, a member's link creates accounts", async (t) => {
+test("with --invites members, a member's link creates accounts", async t => {
   const club = await Node.start({ args: [...args, "--invites", "members"] });
   t.after(() => club.remove());
   const key = await Client.open(club, { user: "shop", token: await addKey(club, "shop") });
@@ -142,13 +144,15 @@ test("admins list the links of others without their codes, and members only thei
   await ann.ask("conv.update", { conv, open: true });
   const own = await eve.ask("invite.create", { conv });
   const all = [own.id, (await shop.ask("invite.create", { conv })).id].sort();
-  for (const fields of [{}, { conv }])
-    assert.deepEqual((await eve.ask("invite.list", fields)).invites, [own]);
+  for (const fields of [{}, { conv }]) assert.deepEqual((await eve.ask("invite.list", fields)).invites, [own]);
   assert.deepEqual(await bob.ask("invite.list", { conv }), { invites: [] });
   for (const admin of [root, ann]) {
     const first = await admin.ask("invite.list", { conv, limit: 1 });
     const rest = await admin.ask("invite.list", { conv, after: first.next });
-    assert.deepEqual([...first.invites, ...rest.invites].map(({ id, code }) => code ?? id), all);
+    assert.deepEqual(
+      [...first.invites, ...rest.invites].map(({ id, code }) => code ?? id),
+      all,
+    );
     assert.equal(Buffer.from(first.next, "base64url").toString(), all[0]);
   }
   assert((await root.ask("invite.list")).invites.some(({ id, code }) => id === own.id && !code));
@@ -163,8 +167,11 @@ test("admins list the links of others without their codes, and members only thei
 test("commands about a group need not wait for the answer to invite.accept", async () => {
   const conv = await group(ann, ["bob"]);
   const code = await link(ann, { conv });
-  const [left, , sent] = await Promise.all([bob.ask("conv.leave", { conv }),
-    bob.ask("invite.accept", { code }), bob.send(conv, "back again")]);
+  const [left, , sent] = await Promise.all([
+    bob.ask("conv.leave", { conv }),
+    bob.ask("invite.accept", { code }),
+    bob.send(conv, "back again"),
+  ]);
   assert.equal(sent.seq, left.seq + 2);
 });
 

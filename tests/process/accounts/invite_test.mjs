@@ -7,11 +7,12 @@ import { fetch } from "../lib/contract/contract_http.mjs";
 import { Node, password } from "../lib/node.mjs";
 
 let node;
-before(async () => { node = await Node.start({ args: ["--registration", "invite"] }); });
+before(async () => {
+  node = await Node.start({ args: ["--registration", "invite"] });
+});
 after(() => node?.remove());
 
-const register = (user, activation) =>
-  node.post("/api/v1/register", { user, password, activation });
+const register = (user, activation) => node.post("/api/v1/register", { user, password, activation });
 
 async function invite(...args) {
   const { code, text } = await caucus("admin", "invite", ...args);

@@ -16,26 +16,31 @@ const secret = randomBytes(48);
 const dir = tempDir();
 const jwks = join(dir, "jwks.json");
 
-const encoded = (what) => Buffer.from(JSON.stringify(what)).toString("base64url");
+const encoded = what => Buffer.from(JSON.stringify(what)).toString("base64url");
 
 /// Returns a JWT. `signature(text)` makes its signature.
 function jwt(header, claims, signature) {
   const now = Math.floor(Date.now() / 1000);
-  const text = `${encoded({ typ: "JWT", ...header })}.${
-    encoded({ aud: "chat", iat: now, exp: now + 60, ...claims })}`;
+  const text = `${encoded({ typ: "JWT", ...header })}.${encoded({ aud: "chat", iat: now, exp: now + 60, ...claims })}`;
   return `${text}.${signature(text).toString("base64url")}`;
 }
 
-const hs256 = (claims, key = secret) => jwt({ alg: "HS256" }, claims,
-  (text) => createHmac("sha256", key).update(text).digest());
-const rs256 = (claims, key = rsa, kid = "r") => jwt({ alg: "RS256", kid }, claims,
-  (text) => sign("sha256", text, key.privateKey));
-const es256 = (claims) => jwt({ alg: "ES256", kid: "e" }, claims,
-  (text) => sign("sha256", text, { key: ec.privateKey, dsaEncoding: "ieee-p1363" }));
+const hs256 = (claims, key = secret) =>
+  jwt({ alg: "HS256" }, claims, text => createHmac("sha256", key).update(text).digest());
+const rs256 = (claims, key = rsa, kid = "r") =>
+  jwt({ alg: "RS256", kid }, claims, text => sign("sha256", text, key.privateKey));
+const es256 = claims =>
+  jwt({ alg: "ES256", kid: "e" }, claims, text =>
+    sign("sha256", text, { key: ec.privateKey, dsaEncoding: "ieee-p1363" }),
+  );
 
 function writeJwks(...keys) {
-  writeFileSync(jwks, JSON.stringify({ keys: keys.map(([kid, pair]) =>
-    ({ ...pair.publicKey.export({ format: "jwk" }), kid, use: "sig" })) }));
+  writeFileSync(
+    jwks,
+    JSON.stringify({
+      keys: keys.map(([kid, pair]) => ({ ...pair.publicKey.export({ format: "jwk" }), kid, use: "sig" })),
+    }),
+  );
 }
 
 let node;
@@ -44,10 +49,19 @@ before(async () => {
   writeJwks(["r", rsa], ["e", ec]);
   writeFileSync(join(dir, "secret"), secret.toString("base64"), { mode: 0o600 });
   writeFileSync(join(dir, "ec.pem"), ec.publicKey.export({ type: "spki", format: "pem" }));
-  node = await Node.start({ realHashes: true, args: ["--registration", "open",
-    "--jwt-issuer", `issuer=https://id.example,audience=chat,jwks=${jwks}`,
-    "--jwt-issuer", `issuer=shop,user=name,secret64=${join(dir, "secret")}`,
-    "--jwt-issuer", `issuer=pem,key=${join(dir, "ec.pem")}`] });
+  node = await Node.start({
+    realHashes: true,
+    args: [
+      "--registration",
+      "open",
+      "--jwt-issuer",
+      `issuer=https://id.example,audience=chat,jwks=${jwks}`,
+      "--jwt-issuer",
+      `issuer=shop,user=name,secret64=${join(dir, "secret")}`,
+      "--jwt-issuer",
+      `issuer=pem,key=${join(dir, "ec.pem")}`,
+    ],
+  });
 });
 after(async () => {
   await node?.remove();
@@ -68,8 +82,7 @@ test("a user of an external issuer can connect; the first time creates the accou
   const two = await open("emil", es256({ iss, sub: "emil" }));
   const three = await open("sam", hs256({ iss: "shop", name: "sam", aud: "else" }));
   const four = await open("pia", es256({ iss: "pem", sub: "pia" }));
-  const { conv } = await one.ask("conv.create",
-    { kind: "group", members: ["emil", "sam", "pia"], title: "all" });
+  const { conv } = await one.ask("conv.create", { kind: "group", members: ["emil", "sam", "pia"], title: "all" });
   await four.send(conv, "hello");
   for (const c of [one, two, three]) {
     await c.hears(conv, 1);
@@ -104,11 +117,13 @@ test("if two sources create the same user at once, one of them gets the account"
     const c = await Client.connect(node);
     const [made, refusal] = await Promise.all([
       node.post("/api/v1/register", { user, password }),
-      c.ask("hello", { token: rs256({ iss, sub: user }) })
-        .then(() => null, (error) => error.code)]);
+      c.ask("hello", { token: rs256({ iss, sub: user }) }).then(
+        () => null,
+        error => error.code,
+      ),
+    ]);
     c.terminate();
-    assert.equal(made.status === 201, refusal === "bad_token",
-      `${made.status} and ${refusal}`);
+    assert.equal(made.status === 201, refusal === "bad_token", `${made.status} and ${refusal}`);
     assert(made.status === 201 || made.status === 409);
   }
 });
@@ -126,11 +141,14 @@ test("a wrong password takes equally long for every kind of user", async () => {
     await node.register(`known${round}`);
     const theirs = `theirs${round}`;
     await (await open(theirs, rs256({ iss, sub: theirs }))).close();
-    for (let i = 0; i < 5; ++i) // after 5 wrong guesses, a user's logins are slowed down
+    for (
+      let i = 0;
+      i < 5;
+      ++i // after 5 wrong guesses, a user's logins are slowed down
+    )
       for (const kind of Object.keys(least)) {
         const begin = performance.now();
-        const { status } = await node.post("/api/v1/login",
-          { user: `${kind}${round}`, password: "a wrong guess" });
+        const { status } = await node.post("/api/v1/login", { user: `${kind}${round}`, password: "a wrong guess" });
         least[kind] = Math.min(least[kind], performance.now() - begin);
         assert.equal(status, 401);
       }
@@ -157,9 +175,14 @@ test("tokens with a wrong signature or wrong claims are refused", async () => {
 
 test("external tokens can be revoked, but not exchanged for new ones", async () => {
   const token = hs256({ iss: "shop", name: "lou", iat: Math.floor(Date.now() / 1000) - 2 });
-  const ask = async (path, body) => (await fetch(`${node.http}/api/v1/${path}`,
-    { method: "POST", headers: { authorization: `Bearer ${token}` },
-      body: JSON.stringify(body) })).status;
+  const ask = async (path, body) =>
+    (
+      await fetch(`${node.http}/api/v1/${path}`, {
+        method: "POST",
+        headers: { authorization: `Bearer ${token}` },
+        body: JSON.stringify(body),
+      })
+    ).status;
   const c = await open("lou", token);
   assert.equal(await ask("token", {}), 403);
   assert.equal(await ask("logout", { everywhere: true }), 200);
@@ -167,8 +190,10 @@ test("external tokens can be revoked, but not exchanged for new ones", async () 
   await isRefused(token);
   await until("one of a later second to be good", async () => {
     const later = await Client.connect(node);
-    const good = await later.ask("hello", { token: hs256({ iss: "shop", name: "lou" }) })
-      .then(() => true, () => false);
+    const good = await later.ask("hello", { token: hs256({ iss: "shop", name: "lou" }) }).then(
+      () => true,
+      () => false,
+    );
     later.terminate();
     return good;
   });
@@ -191,8 +216,7 @@ test("SIGHUP loads new keys, and keeps the old ones if the file is invalid", asy
 });
 
 test("with an external issuer, registration is closed by default", async () => {
-  const closed = await Node.start({ args: [
-    "--jwt-issuer", `issuer=pem,key=${join(dir, "ec.pem")}`] });
+  const closed = await Node.start({ args: ["--jwt-issuer", `issuer=pem,key=${join(dir, "ec.pem")}`] });
   try {
     const mode = await fetch(`${closed.http}/api/v1/register`);
     assert.deepEqual(await mode.json(), { registration: "closed", setup: true });
@@ -208,10 +232,21 @@ test("with an external issuer, registration is closed by default", async () => {
 
 test("a node refuses to start with keys that it cannot use", async () => {
   const data = join(dir, "data");
-  for (const words of ["issuer=a", "issuer=caucus,key=k", "key=k", "issuer=a,key=/no/such",
-    `issuer=a,secret=${join(dir, "ec.pem")}`]) {
-    const { code, stderr } = await run(["--data", data, "--listen",
-      `127.0.0.1:${await freePort()}`, "--jwt-issuer", words]);
+  for (const words of [
+    "issuer=a",
+    "issuer=caucus,key=k",
+    "key=k",
+    "issuer=a,key=/no/such",
+    `issuer=a,secret=${join(dir, "ec.pem")}`,
+  ]) {
+    const { code, stderr } = await run([
+      "--data",
+      data,
+      "--listen",
+      `127.0.0.1:${await freePort()}`,
+      "--jwt-issuer",
+      words,
+    ]);
     assert.equal(code, 2, stderr);
     assert.equal(stderr.trim().split("\n").length, 1, stderr);
     assert.match(stderr, /jwt-issuer/);

@@ -13,18 +13,20 @@ import { until } from "../lib/wait.mjs";
 
 /// Sends an operator's request about keys. Tries again while a shard or the
 /// control group has no leader.
-async function ask(node, method, path = "", body = undefined,
-  token = adminToken(node)) {
+async function ask(node, method, path = "", body = undefined, token = adminToken(node)) {
   let reply;
-  await until("a leader", async () => {
-    reply = await fetch(`${node.http}/api/v1/admin/keys${path}`, {
-      method,
-      headers: { authorization: `Bearer ${token}`,
-        "content-type": "application/json" },
-      body: body && JSON.stringify(body),
-    });
-    return reply.status !== 503;
-  }, { pause: 100 });
+  await until(
+    "a leader",
+    async () => {
+      reply = await fetch(`${node.http}/api/v1/admin/keys${path}`, {
+        method,
+        headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+        body: body && JSON.stringify(body),
+      });
+      return reply.status !== 503;
+    },
+    { pause: 100 },
+  );
   return { status: reply.status, body: await reply.json() };
 }
 
@@ -43,15 +45,18 @@ async function isRefused(node, { token }, code = "bad_token") {
 }
 
 /// Logs the user out everywhere.
-const logout = (node, { token }) => fetch(`${node.http}/api/v1/logout`, {
-  method: "POST",
-  headers: { authorization: `Bearer ${token}` },
-  body: JSON.stringify({ everywhere: true }),
-});
+const logout = (node, { token }) =>
+  fetch(`${node.http}/api/v1/logout`, {
+    method: "POST",
+    headers: { authorization: `Bearer ${token}` },
+    body: JSON.stringify({ everywhere: true }),
+  });
 
 describe("a key on one node", () => {
   let node;
-  before(async () => { node = await Node.start(); });
+  before(async () => {
+    node = await Node.start();
+  });
   after(() => node?.remove());
 
   test("opens a session, also after a restart of the node", async () => {
@@ -62,28 +67,26 @@ describe("a key on one node", () => {
     await (await Client.open(node, account)).close();
   });
 
-  test("is listed with the day of its last use, but never shown again",
-    async () => {
-      const account = await add(node, "listed");
-      const find = async () => {
-        const { status, body } = await ask(node, "GET");
-        assert.equal(status, 200);
-        assert(!JSON.stringify(body).includes(account.token));
-        return body.keys.find(({ name }) => name === "listed");
-      };
-      assert.equal((await find()).used, undefined);
-      const c = await Client.open(node, account);
-      const { used, role } = await until("the day of the last use",
-        async () => {
-          const key = await find();
-          return key.used !== undefined && key;
-        });
-      assert.equal(role, "service");
-      assert.equal(used % 86400000, 0);
-      assert(Date.now() - used < 2 * 86400000);
-      await c.ask("conv.list"); // writing down the use has not ended the session
-      await c.close();
+  test("is listed with the day of its last use, but never shown again", async () => {
+    const account = await add(node, "listed");
+    const find = async () => {
+      const { status, body } = await ask(node, "GET");
+      assert.equal(status, 200);
+      assert(!JSON.stringify(body).includes(account.token));
+      return body.keys.find(({ name }) => name === "listed");
+    };
+    assert.equal((await find()).used, undefined);
+    const c = await Client.open(node, account);
+    const { used, role } = await until("the day of the last use", async () => {
+      const key = await find();
+      return key.used !== undefined && key;
     });
+    assert.equal(role, "service");
+    assert.equal(used % 86400000, 0);
+    assert(Date.now() - used < 2 * 86400000);
+    await c.ask("conv.list"); // writing down the use has not ended the session
+    await c.close();
+  });
 
   test("ends with its time", async () => {
     const account = await add(node, "short", { expires_s: 5 });
@@ -91,18 +94,20 @@ describe("a key on one node", () => {
     assert.equal((await c.end()).code, 4101);
     // The session's timer may be a few ms ahead of the clock.
     await until("the key to expire", () =>
-      isRefused(node, account, "token_expired").then(() => true, () => false));
+      isRefused(node, account, "token_expired").then(
+        () => true,
+        () => false,
+      ),
+    );
   });
 
-  test("gives no access to other keys, whatever its role",
-    async () => {
-      for (const role of ["service", "admin"]) {
-        const { token } = await add(node, `${role}-program`, { role });
-        assert.equal((await ask(node, "GET", "", undefined, token)).status, 403);
-      }
-      assert.equal((await ask(node, "GET", "", undefined, "ck_wrong")).status,
-        401);
-    });
+  test("gives no access to other keys, whatever its role", async () => {
+    for (const role of ["service", "admin"]) {
+      const { token } = await add(node, `${role}-program`, { role });
+      assert.equal((await ask(node, "GET", "", undefined, token)).status, 403);
+    }
+    assert.equal((await ask(node, "GET", "", undefined, "ck_wrong")).status, 401);
+  });
 
   test("is the only way to be its user", async () => {
     await add(node, "robot");
@@ -120,8 +125,10 @@ describe("a key on one node", () => {
   test("cannot be logged out or exchanged for another token", async () => {
     const account = await add(node, "stays");
     for (const path of ["logout", "token"]) {
-      const reply = await fetch(`${node.http}/api/v1/${path}`, { method: "POST",
-        headers: { authorization: `Bearer ${account.token}` } });
+      const reply = await fetch(`${node.http}/api/v1/${path}`, {
+        method: "POST",
+        headers: { authorization: `Bearer ${account.token}` },
+      });
       assert.equal(reply.status, 403);
     }
     await (await Client.open(node, account)).close();
@@ -135,8 +142,7 @@ describe("a key on one node", () => {
     const again = await adminAt(node, "key", "add", "shop");
     assert.equal(again.code, 1);
     assert.match(again.text, /there is already a key shop: rotate or remove it/);
-    assert.match((await adminAt(node, "key", "list")).text,
-      /^shop +service +\d{4}-\d\d-\d\d +\d{4}-\d\d-\d\d /m);
+    assert.match((await adminAt(node, "key", "list")).text, /^shop +service +\d{4}-\d\d-\d\d +\d{4}-\d\d-\d\d /m);
     assert.equal((await adminAt(node, "key", "remove", "shop")).code, 0);
     await isRefused(node, account);
     const gone = await adminAt(node, "key", "remove", "shop");
@@ -153,27 +159,29 @@ describe("a key on one node", () => {
 
 describe("in a cluster of three nodes", () => {
   let cluster;
-  before(async () => { cluster = await Cluster.start(3); });
+  before(async () => {
+    cluster = await Cluster.start(3);
+  });
   after(() => cluster?.remove());
 
   test("a key works on every node, and on none as soon as it is removed", async () => {
     const { nodes } = cluster;
     const names = ["one", "two", "three"];
     const times = [];
-    for (const [i, name] of names.entries()) { // each time through another node
+    for (const [i, name] of names.entries()) {
+      // each time through another node
       const account = await add(nodes[i], name);
       const other = await add(nodes[i], `${name}-stays`);
       const sessions = [];
       for (const node of nodes)
-        sessions.push(await until("the new key to arrive", () =>
-          Client.open(node, account).catch(() => null)));
+        sessions.push(await until("the new key to arrive", () => Client.open(node, account).catch(() => null)));
       const staying = await until("the other key to arrive", () =>
-        Client.open(nodes[(i + 1) % 3], other).catch(() => null));
+        Client.open(nodes[(i + 1) % 3], other).catch(() => null),
+      );
       const { status } = await ask(nodes[(i + 2) % 3], "DELETE", `/${name}`);
       assert.equal(status, 200);
       const begin = Date.now();
-      for (const session of sessions)
-        assert.equal((await session.end()).code, 4101);
+      for (const session of sessions) assert.equal((await session.end()).code, 4101);
       times.push(Date.now() - begin);
       for (const node of nodes) await isRefused(node, account);
       await staying.ask("conv.list");
@@ -187,8 +195,7 @@ describe("in a cluster of three nodes", () => {
     const names = ["qua", "rob", "sue"];
     const accounts = await cluster.nodes[0].accounts(...names);
     for (const [i, who] of accounts.entries()) {
-      const sessions = await Promise.all(
-        cluster.nodes.map((node) => Client.open(node, who)));
+      const sessions = await Promise.all(cluster.nodes.map(node => Client.open(node, who)));
       assert.equal((await logout(cluster.nodes[i], who)).status, 200);
       for (const c of sessions) assert.equal((await c.end()).code, 4101);
       for (const node of cluster.nodes) await isRefused(node, who);
@@ -202,9 +209,13 @@ describe("in a cluster of three nodes", () => {
     process.kill(away.pid, "SIGSTOP");
     try {
       // Waits until the links to the frozen node have timed out.
-      await until("the others to lead all", async () =>
-        await cluster.nodes[0].isReady() && await cluster.nodes[1].isReady()
-        && /msg=link_down peer=/.test(cluster.nodes[0].said));
+      await until(
+        "the others to lead all",
+        async () =>
+          (await cluster.nodes[0].isReady()) &&
+          (await cluster.nodes[1].isReady()) &&
+          /msg=link_down peer=/.test(cluster.nodes[0].said),
+      );
       await until("a logout to be done", async () => {
         const { status } = await logout(cluster.nodes[0], who);
         // 401: an earlier attempt has already revoked the token.
@@ -227,15 +238,20 @@ describe("in a cluster of three nodes", () => {
     });
     await away.kill();
     let last;
-    await until(() => `the removal: ${JSON.stringify(last)}`, async () => {
-      last = await ask(nodes[0], "DELETE", "/away");
-      return last.status === 200 || last.status === 404;
-    });
+    await until(
+      () => `the removal: ${JSON.stringify(last)}`,
+      async () => {
+        last = await ask(nodes[0], "DELETE", "/away");
+        return last.status === 200 || last.status === 404;
+      },
+    );
     await away.up();
     await until("the key to be refused", async () => {
       const c = await Client.connect(away);
-      const code = await c.ask("hello", { token: account.token })
-        .then(() => null, (error) => error.code);
+      const code = await c.ask("hello", { token: account.token }).then(
+        () => null,
+        error => error.code,
+      );
       c.terminate();
       return code === "bad_token";
     });

@@ -21,9 +21,11 @@ after(() => cluster?.remove());
 
 /// Gets a token as the program `agent` at `address`.
 async function getToken(node, path, [address, agent], { token, ...fields }) {
-  const reply = await fetch(`${node.http}/api/v1/${path}`, { method: "POST", body: JSON.stringify(fields),
-    headers: { "x-forwarded-for": address, "user-agent": agent,
-      ...token && { authorization: `Bearer ${token}` } } });
+  const reply = await fetch(`${node.http}/api/v1/${path}`, {
+    method: "POST",
+    body: JSON.stringify(fields),
+    headers: { "x-forwarded-for": address, "user-agent": agent, ...(token && { authorization: `Bearer ${token}` }) },
+  });
   assert.equal(reply.status, 200);
   return reply.json();
 }
@@ -39,17 +41,26 @@ test("a login lasts across refreshes, and ends on all nodes with its tokens and 
   const own = await getToken(nodes[0], "login", ["192.0.2.1", "Desk/1"], ann);
   const stolen = await getToken(nodes[1], "login", ["192.0.2.2", "Phone/1"], ann);
   await laterTimestamp();
-  const refreshed = await getToken(nodes[2], "token", ["2001:db8::7", `\xff<b>${"x".repeat(300)}`],
-    { token: stolen.token });
+  const refreshed = await getToken(nodes[2], "token", ["2001:db8::7", `\xff<b>${"x".repeat(300)}`], {
+    token: stolen.token,
+  });
   const staying = await Client.open(nodes[2], own);
-  const sessions = await Promise.all(nodes.flatMap((node) =>
-    [stolen, refreshed].map((who) => Client.open(node, who))));
-  await sessions[0].ask("push.register",
-    { device: "phone", kind: "webhook", url: "http://127.0.0.1:9/", secret: "s".repeat(32) });
+  const sessions = await Promise.all(nodes.flatMap(node => [stolen, refreshed].map(who => Client.open(node, who))));
+  await sessions[0].ask("push.register", {
+    device: "phone",
+    kind: "webhook",
+    url: "http://127.0.0.1:9/",
+    secret: "s".repeat(32),
+  });
 
   const logins = await list(nodes[1], own);
-  assert.deepEqual(logins.map(({ address, agent, current, pushes }) => [address, agent, current, pushes]),
-    [["2001:db8::/64", `<b>${"x".repeat(196)}`, undefined, true], ["192.0.2.1", "Desk/1", true, undefined]]);
+  assert.deepEqual(
+    logins.map(({ address, agent, current, pushes }) => [address, agent, current, pushes]),
+    [
+      ["2001:db8::/64", `<b>${"x".repeat(196)}`, undefined, true],
+      ["192.0.2.1", "Desk/1", true, undefined],
+    ],
+  );
   assert(logins[0].began_ms < logins[0].renewed_ms);
   assert.equal(logins[0].expires_ms, refreshed.expires_ms);
 
@@ -68,7 +79,7 @@ test("a login lasts across refreshes, and ends on all nodes with its tokens and 
 
   // Each node has heard the rule above, which does not list these.
   const later = await nodes[0].login("ann");
-  const opened = await Promise.all(nodes.map((node) => Client.open(node, later)));
+  const opened = await Promise.all(nodes.map(node => Client.open(node, later)));
   for (const session of opened) await session.ask("conv.list");
   await end(nodes[1], own, "others");
   for (const session of opened) assert.equal((await session.end()).code, 4101);
@@ -79,7 +90,10 @@ test("a login lasts across refreshes, and ends on all nodes with its tokens and 
 test("a token without a login gets its row when it asks, and a logout ends its refreshes", async () => {
   await nodes[0].register("cyd");
   const old = mint(nodes[0], "cyd");
-  assert.deepEqual((await list(nodes[1], old)).map(({ current }) => current), [true]);
+  assert.deepEqual(
+    (await list(nodes[1], old)).map(({ current }) => current),
+    [true],
+  );
   const refreshed = await backEnd(nodes[2], old.token)("POST", "token", {});
   assert.equal((await list(nodes[0], refreshed)).length, 1);
   await backEnd(nodes[0], refreshed.token)("POST", "logout", {});
@@ -93,7 +107,7 @@ test("a back end's tokens are no logins", async () => {
   assert.equal((await call(nodes[0], token, "GET", "logins")).status, 403);
 });
 
-test("an ended login, and an expired one, leave the node's files with a purge", async (t) => {
+test("an ended login, and an expired one, leave the node's files with a purge", async t => {
   const clocks = new WrongClocks();
   const node = await Node.start({ wrap: clocks.wrap("node", -31 * 86_400_000) });
   t.after(async () => {
@@ -112,13 +126,17 @@ test("an ended login, and an expired one, leave the node's files with a purge", 
   assert.deepEqual(await wordsIn(node.data, agents), agents);
   clocks.set("node", 0);
   await node.up();
-  await until("the logins to leave the files", async () => {
-    await call(node, adminToken(node), "POST", "admin/purge", {});
-    return (await wordsIn(node.data, agents)).length === 0;
-  }, { pause: 200 });
+  await until(
+    "the logins to leave the files",
+    async () => {
+      await call(node, adminToken(node), "POST", "admin/purge", {});
+      return (await wordsIn(node.data, agents)).length === 0;
+    },
+    { pause: 200 },
+  );
 });
 
-test("a token from an unfinished upgrade ends with the earlier logins", async (t) => {
+test("a token from an unfinished upgrade ends with the earlier logins", async t => {
   const node = await Node.start({ program: `${binary}-older` });
   t.after(() => node.remove());
   const [own] = await node.accounts("fay");
@@ -128,7 +146,10 @@ test("a token from an unfinished upgrade ends with the earlier logins", async (t
   node.program = binary;
   await node.up();
   await until("the upgrade", async () => (await call(node, own.token, "GET", "logins")).status === 200);
-  assert.deepEqual((await list(node, own)).map(({ id, current }) => current ?? id), [true, "0"]);
+  assert.deepEqual(
+    (await list(node, own)).map(({ id, current }) => current ?? id),
+    [true, "0"],
+  );
   await end(node, own, "0");
   await isRefused(node, stolen);
   await (await Client.open(node, own)).close();

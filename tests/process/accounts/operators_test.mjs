@@ -11,8 +11,7 @@ import { until } from "../lib/wait.mjs";
 let node, root, shop;
 let count = 0;
 
-const connect = async (account) =>
-  Object.assign(await Client.open(node, account), { token: account.token });
+const connect = async account => Object.assign(await Client.open(node, account), { token: account.token });
 const newKey = async (user, role) => connect({ user, token: await addKey(node, user, role) });
 
 /// A connected person with a password, and with these fields of `user.put`.
@@ -24,9 +23,8 @@ async function newPerson(rights = {}) {
 
 const statusAt = async ({ token }, path) => (await call(node, token, "GET", path)).status;
 const check = ({ code }) => call(node, "", "GET", `resets/${code}`);
-const use = ({ code }, password = "a new password") =>
-  node.post(`/api/v1/resets/${code}`, { password });
-const logged = (line) => until(line, () => node.said.includes(`msg=audit ${line} `));
+const use = ({ code }, password = "a new password") => node.post(`/api/v1/resets/${code}`, { password });
+const logged = line => until(line, () => node.said.includes(`msg=audit ${line} `));
 
 before(async () => {
   node = await Node.start();
@@ -40,8 +38,13 @@ after(() => node?.remove());
 
 test("an operator's login opens the operators' endpoints, and an admin's does not", async () => {
   const admin = await newPerson({ role: "admin" });
-  assert.deepEqual([root, admin].map(({ session }) => [session.role, session.operator]),
-    [["admin", true], ["admin", undefined]]);
+  assert.deepEqual(
+    [root, admin].map(({ session }) => [session.role, session.operator]),
+    [
+      ["admin", true],
+      ["admin", undefined],
+    ],
+  );
   for (const path of ["admin/cluster", "admin/keys", "webhooks"])
     assert.deepEqual([await statusAt(root, path), await statusAt(admin, path)], [200, 403], path);
   await logged("by=root role=operator op=key.list");
@@ -49,9 +52,12 @@ test("an operator's login opens the operators' endpoints, and an admin's does no
 });
 
 test("a demotion or a logout holds from the next request on", async () => {
-  for (const [op, fields, status] of [["user.put", { operator: false }, 403],
-    ["user.put", { role: "member" }, 403], ["user.put", { disabled: true }, 401],
-    ["user.logout", {}, 401]]) {
+  for (const [op, fields, status] of [
+    ["user.put", { operator: false }, 403],
+    ["user.put", { role: "member" }, 403],
+    ["user.put", { disabled: true }, 401],
+    ["user.logout", {}, 401],
+  ]) {
     const second = await newPerson({ operator: true });
     assert.equal(await statusAt(second, "admin/keys"), 200);
     await root.ask(op, { user: second.user, ...fields });
@@ -65,12 +71,22 @@ test("no admin or key becomes an operator, or takes over or locks out one", asyn
   const admin = await newPerson({ role: "admin" });
   const senders = [[admin], [await newKey("helpdesk", "admin")], [shop], [shop, "root"]];
   for (const [sender, as] of senders)
-    for (const [op, fields] of [["user.put", { user: admin.user, operator: true }],
-      ["user.put", { operator: false }], ["user.put", { role: "member" }],
-      ["user.put", { disabled: true }], ["user.put", { password_hash }],
-      ["user.put", { password_hash: "" }], ["user.token"], ["user.reset"], ["user.logout"]])
-      assert.equal(await sender.refusal(op, { user: "root", as, ...fields }), "forbidden",
-        JSON.stringify([sender.user, op, fields]));
+    for (const [op, fields] of [
+      ["user.put", { user: admin.user, operator: true }],
+      ["user.put", { operator: false }],
+      ["user.put", { role: "member" }],
+      ["user.put", { disabled: true }],
+      ["user.put", { password_hash }],
+      ["user.put", { password_hash: "" }],
+      ["user.token"],
+      ["user.reset"],
+      ["user.logout"],
+    ])
+      assert.equal(
+        await sender.refusal(op, { user: "root", as, ...fields }),
+        "forbidden",
+        JSON.stringify([sender.user, op, fields]),
+      );
   for (const change of [{ operator: false }, { role: "member" }, { disabled: true }])
     assert.equal(await root.refusal("user.put", { user: "root", ...change }), "forbidden");
 });
@@ -101,8 +117,10 @@ test("a reset link works once, logs out everywhere, and tells who made it", asyn
 
   assert.equal((await person.end()).code, 4101);
   const refusal = (await call(node, person.token, "GET", "sync")).body;
-  assert.deepEqual([refusal.code, refusal.reason, refusal.detail],
-    ["bad_token", "password_reset", `Your password was reset with a link from ${admin.user}.`]);
+  assert.deepEqual(
+    [refusal.code, refusal.reason, refusal.detail],
+    ["bad_token", "password_reset", `Your password was reset with a link from ${admin.user}.`],
+  );
   assert.equal((await node.post("/api/v1/login", { user, password })).status, 401);
   const { body } = await node.post("/api/v1/login", { user, password: "a new password" });
   assert.equal((await connect(body)).session.password_reset.by, admin.user);
@@ -147,8 +165,7 @@ test("an admin cannot reset another admin, not even after demoting them", async 
 test("after an admin's reset, a promotion needs an operator's reset", async () => {
   const [admin, { user }] = [await newPerson({ role: "admin" }), await newPerson()];
   const { body } = await use(await admin.ask("user.reset", { user }), password);
-  const stolen = await backEnd(node, body.token)("POST", "password",
-    { password, new_password: "covers the tracks" });
+  const stolen = await backEnd(node, body.token)("POST", "password", { password, new_password: "covers the tracks" });
   for (const rights of [{ role: "admin" }, { operator: true }])
     for (const sender of [root, admin])
       assert.equal(await sender.refusal("user.put", { user, ...rights }), "forbidden");
@@ -160,8 +177,10 @@ test("after an admin's reset, a promotion needs an operator's reset", async () =
 test("a link belongs to its maker's current tokens, however it was made", async () => {
   const [maker, { user }] = [await newPerson({ operator: true }), await newPerson()];
   await root.ask("user.logout", { user: maker.user });
-  for (const makeLink of [(session) => session.ask("user.reset", { user }),
-    ({ token }) => backEnd(node, token)("POST", `admin/users/${user}/reset`)]) {
+  for (const makeLink of [
+    session => session.ask("user.reset", { user }),
+    ({ token }) => backEnd(node, token)("POST", `admin/users/${user}/reset`),
+  ]) {
     const link = await makeLink(await connect(await node.login(maker.user)));
     assert.equal((await check(link)).status, 200);
     await root.ask("user.logout", { user: maker.user });
@@ -201,8 +220,7 @@ test("a link for an unclaimed account ends when somebody claims it", async () =>
 test("an account with another kind of login gets no link", async () => {
   await shop.ask("user.put", { user: "customer" });
   await shop.ask("user.token", { user: "customer" });
-  for (const user of ["customer", "shop"])
-    assert.equal(await root.refusal("user.reset", { user }), "forbidden");
+  for (const user of ["customer", "shop"]) assert.equal(await root.refusal("user.reset", { user }), "forbidden");
   assert.equal(await root.refusal("user.logout", { user: "shop" }), "forbidden");
 });
 
@@ -215,8 +233,10 @@ test("the links of a stolen key end with it, and revoking takes their passwords"
   await operate("DELETE", "admin/keys/stolen");
   assert.equal((await use(link)).status, 403);
   const { accounts } = await operate("POST", "admin/keys/stolen/revoke");
-  assert.deepEqual(accounts.map(({ user, made }) => `${user} ${made}`),
-    ["pending reset", "taken password"]);
+  assert.deepEqual(
+    accounts.map(({ user, made }) => `${user} ${made}`),
+    ["pending reset", "taken password"],
+  );
   assert.equal(await statusAt(body, "sync"), 401);
   assert.deepEqual((await operate("GET", "admin/keys/stolen/trace")).accounts, []);
 });

@@ -13,11 +13,11 @@ import { until } from "../lib/wait.mjs";
 import { askWebhooks } from "../lib/webhook.mjs";
 import { serveProvider, signOn } from "./provider.mjs";
 
-test("the operator's addresses and push services use the proxy, and a user's do not", async (t) => {
+test("the operator's addresses and push services use the proxy, and a user's do not", async t => {
   const folder = tempDir();
   t.after(() => rmSync(folder, { recursive: true }));
   makeCertificate(folder, "id");
-  const [cert, key] = ["pem", "key"].map((end) => readFileSync(`${folder}/id.${end}`));
+  const [cert, key] = ["pem", "key"].map(end => readFileSync(`${folder}/id.${end}`));
   const issuer = "https://127.0.0.1:1"; // nothing listens there
   const provider = createTlsServer({ cert, key }, serveProvider(issuer));
   const asked = new Set();
@@ -32,8 +32,13 @@ test("the operator's addresses and push services use the proxy, and a user's do 
   await once(proxy.listen(0, "127.0.0.1").unref(), "listening");
   const node = await Node.start({
     wrap: ["env", `SSL_CERT_FILE=${folder}/ca.pem`, "no_proxy=*"],
-    args: ["--oidc", `issuer=${issuer},client_id=chat`,
-      "--outbound-proxy", `http://ann:sesame@127.0.0.1:${proxy.address().port}`] });
+    args: [
+      "--oidc",
+      `issuer=${issuer},client_id=chat`,
+      "--outbound-proxy",
+      `http://ann:sesame@127.0.0.1:${proxy.address().port}`,
+    ],
+  });
   t.after(() => node.remove());
   assert.equal((await signOn(node, { sub: "1", name: "Ida" })).user, "ida");
 
@@ -41,12 +46,20 @@ test("the operator's addresses and push services use the proxy, and a user's do 
   await askWebhooks(node, token, "PUT", "/feed", { url: "https://shop.invalid/" });
   const shop = await Client.open(node, { user: "shop", token });
   for (const device of ["intranet.invalid", "web.push.apple.com"])
-    await shop.ask("push.register",
-      { as: "ida", device, kind: "webhook", url: `https://${device}/`, secret: "s".repeat(32) });
+    await shop.ask("push.register", {
+      as: "ida",
+      device,
+      kind: "webhook",
+      url: `https://${device}/`,
+      secret: "s".repeat(32),
+    });
   await shop.ask("conv.put", { conv: "a:1", members: ["ida"] });
   await shop.send("a:1", "hello");
   const wanted = ["127.0.0.1:1", "shop.invalid:443", "web.push.apple.com:443"];
-  await until(() => `more than ${[...asked]}`, () => wanted.every((host) => asked.has(host)));
+  await until(
+    () => `more than ${[...asked]}`,
+    () => wanted.every(host => asked.has(host)),
+  );
   assert.deepEqual([...asked].sort(), wanted);
   await until("the cause", () => /webhook_failed.*--outbound-proxy responded with HTTP 502/.test(node.said));
   assert(!node.said.includes("sesame"));

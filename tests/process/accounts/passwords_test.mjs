@@ -16,20 +16,17 @@ let alone; // the ms of a login when nobody else logs in
 
 // With one thread for hashes, all logins wait in one queue.
 before(async () => {
-  node = await Node.start({ args: ["--account-threads", "1"],
-    realHashes: true });
+  node = await Node.start({ args: ["--account-threads", "1"], realHashes: true });
   [ann, bob] = await node.accounts("ann", "bob");
   const times = [];
-  for (let i = 0; i < 3; ++i)
-    times.push((await timed(() => node.login("ann"))).ms);
+  for (let i = 0; i < 3; ++i) times.push((await timed(() => node.login("ann"))).ms);
   alone = Math.min(...times);
 });
 after(() => node?.remove());
 
 /// Checks that a request did not wait for 200 logins. It may wait for a few, and
 /// for a busy machine.
-const wasQuick = (what, ms) =>
-  assert(ms < 3000 + 40 * alone, `${what} took ${ms} ms, a login alone ${alone} ms`);
+const wasQuick = (what, ms) => assert(ms < 3000 + 40 * alone, `${what} took ${ms} ms, a login alone ${alone} ms`);
 
 /// Starts a login from `address`, which must be one of this machine's. Returns
 /// the socket.
@@ -37,8 +34,9 @@ function knock(user, guess, address = "127.0.0.1") {
   const body = JSON.stringify({ user, password: guess });
   const socket = connect({ host: "127.0.0.1", port: node.port, localAddress: address });
   socket.on("error", () => {});
-  socket.write("POST /api/v1/login HTTP/1.1\r\nHost: h\r\n"
-    + `Content-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`);
+  socket.write(
+    "POST /api/v1/login HTTP/1.1\r\nHost: h\r\n" + `Content-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
+  );
   return socket;
 }
 
@@ -46,11 +44,12 @@ function knock(user, guess, address = "127.0.0.1") {
 /// wrong guesses. Returns the sockets once the node has read all requests.
 async function crowd(size, address) {
   const [before] = await node.counters("http_requests");
-  const sockets = Array.from({ length: size },
-    (_, i) => knock(`stranger${i}`, "a wrong guess", address));
+  const sockets = Array.from({ length: size }, (_, i) => knock(`stranger${i}`, "a wrong guess", address));
   let asked = 0; // these requests count too
-  await until("the node to have read them", async () =>
-    (await node.counters("http_requests"))[0] >= before + size + ++asked);
+  await until(
+    "the node to have read them",
+    async () => (await node.counters("http_requests"))[0] >= before + size + ++asked,
+  );
   return sockets;
 }
 
@@ -60,9 +59,14 @@ async function timed(work) {
   return { ms: performance.now() - begin, result };
 }
 
-const ask = async (path, { token }, body) => (await fetch(`${node.http}/api/v1/${path}`,
-  { method: "POST", headers: { authorization: `Bearer ${token}` },
-    body: JSON.stringify(body) })).status;
+const ask = async (path, { token }, body) =>
+  (
+    await fetch(`${node.http}/api/v1/${path}`, {
+      method: "POST",
+      headers: { authorization: `Bearer ${token}` },
+      body: JSON.stringify(body),
+    })
+  ).status;
 
 test("logins whose sockets have closed delay nobody", async () => {
   for (const socket of await crowd(200)) socket.destroy();
@@ -78,8 +82,7 @@ test("waiting logins of strangers delay no other address and no valid token", as
     const renewed = await timed(() => ask("token", ann, {}));
     assert.equal(renewed.result, 200);
     wasQuick("a new token", renewed.ms);
-    const changed = await timed(() => ask("password", bob,
-      { password, new_password: "another horse" }));
+    const changed = await timed(() => ask("password", bob, { password, new_password: "another horse" }));
     assert.equal(changed.result, 200);
     wasQuick("a new password", changed.ms);
     const ended = await timed(() => ask("logout", ann, { everywhere: true }));
@@ -93,12 +96,13 @@ test("waiting logins of strangers delay no other address and no valid token", as
 test("wrong passwords slow down their address, not the user", async () => {
   await node.register("dora");
   const guess = async () => {
-    const reply = await fetch(`${node.http}/api/v1/login`, { method: "POST",
-      body: JSON.stringify({ user: "dora", password: "a wrong guess" }) });
+    const reply = await fetch(`${node.http}/api/v1/login`, {
+      method: "POST",
+      body: JSON.stringify({ user: "dora", password: "a wrong guess" }),
+    });
     return [reply.status, (await reply.json()).code, reply.headers.get("retry-after")];
   };
-  for (let i = 0; i < 5; ++i)
-    assert.deepEqual(await guess(), [401, "bad_credentials", null]);
+  for (let i = 0; i < 5; ++i) assert.deepEqual(await guess(), [401, "bad_credentials", null]);
   // The pause is a second at first. A machine that stalls may miss it, and the
   // next one is longer.
   const [status, code, wait] = await until("a refusal", async () => {
@@ -111,18 +115,18 @@ test("wrong passwords slow down their address, not the user", async () => {
   const [answer] = await once(socket, "data");
   assert.match(String(answer), /^HTTP\/1.1 200 /);
   socket.destroy();
-  await until("the pause to be over", async () =>
-    (await node.post("/api/v1/login", { user: "dora", password })).status === 200);
+  await until(
+    "the pause to be over",
+    async () => (await node.post("/api/v1/login", { user: "dora", password })).status === 200,
+  );
 });
 
 test("a password works on every keyboard, whatever its Unicode form", async () => {
   const composed = "caf\u00e9 noir";
   const decomposed = "cafe\u0301 noir";
-  assert.equal((await node.post("/api/v1/register",
-    { user: "emma", password: composed })).status, 201);
+  assert.equal((await node.post("/api/v1/register", { user: "emma", password: composed })).status, 201);
   for (const typed of [composed, decomposed])
-    assert.equal((await node.post("/api/v1/login",
-      { user: "emma", password: typed })).status, 200);
+    assert.equal((await node.post("/api/v1/login", { user: "emma", password: typed })).status, 200);
 });
 
 test("the log and a metric say why a token was refused, but the client is not told", async () => {
@@ -134,11 +138,13 @@ test("the log and a metric say why a token was refused, but the client is not to
   assert.equal(await ask("token", ann, {}), 401); // logged out by an earlier test
   const text = await node.metrics();
   for (const reason of ["iss", "exp", "ended"])
-    assert.match(text, new RegExp(
-      `^caucus_tokens_refused_total\\{reason="${reason}"\\} [1-9]`, "m"));
-  await until("the log to say so", () =>
-    /msg=token_refused claim=iss .*reason="/.test(node.said)
-    && /msg=token_refused claim=exp .*reason="/.test(node.said));
+    assert.match(text, new RegExp(`^caucus_tokens_refused_total\\{reason="${reason}"\\} [1-9]`, "m"));
+  await until(
+    "the log to say so",
+    () =>
+      /msg=token_refused claim=iss .*reason="/.test(node.said) &&
+      /msg=token_refused claim=exp .*reason="/.test(node.said),
+  );
   for (const token of [foreign, old, ann.token]) {
     assert(!node.said.includes(token));
     assert(!node.said.includes(token.split(".")[1]));

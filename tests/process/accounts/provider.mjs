@@ -7,13 +7,19 @@ import { part } from "../lib/token.mjs";
 const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 
 /// Answers as the provider `issuer`. The code of a login is its ID token.
-export const serveProvider = (issuer) => async (request, response) => {
+export const serveProvider = issuer => async (request, response) => {
   let form = "";
   for await (const piece of request) form += piece;
-  response.setHeader("connection", "close").end(JSON.stringify({
-    issuer, authorization_endpoint: issuer, token_endpoint: issuer, jwks_uri: issuer,
-    keys: [publicKey.export({ format: "jwk" })],
-    id_token: new URLSearchParams(form).get("code") }));
+  response.setHeader("connection", "close").end(
+    JSON.stringify({
+      issuer,
+      authorization_endpoint: issuer,
+      token_endpoint: issuer,
+      jwks_uri: issuer,
+      keys: [publicKey.export({ format: "jwk" })],
+      id_token: new URLSearchParams(form).get("code"),
+    }),
+  );
 };
 
 /// Runs until the process ends. Returns the start of a value for `--oidc`.
@@ -31,8 +37,13 @@ export async function signOn(node, claims, fields = {}) {
   const { body } = await node.post("/api/v1/oidc/start", { ...attempt, state: "s" });
   if (!body.url) return body;
   const { origin, searchParams } = new URL(body.url);
-  const text = `${part({ alg: "ES256" })}.${part({ iss: origin, aud: "chat",
-    exp: Date.now() / 1000 + 600, nonce: searchParams.get("nonce"), ...claims })}`;
+  const text = `${part({ alg: "ES256" })}.${part({
+    iss: origin,
+    aud: "chat",
+    exp: Date.now() / 1000 + 600,
+    nonce: searchParams.get("nonce"),
+    ...claims,
+  })}`;
   const signature = sign("sha256", Buffer.from(text), { key: privateKey, dsaEncoding: "ieee-p1363" });
   const code = `${text}.${signature.toString("base64url")}`;
   return (await node.post("/api/v1/oidc/finish", { ...attempt, code, ...fields })).body;

@@ -27,8 +27,7 @@ function word(list, label) {
   return list.at(-1);
 }
 
-const openShop = (at) => until("the key", () =>
-  Client.open(at, { user: "shop", token: key }).catch(() => null));
+const openShop = at => until("the key", () => Client.open(at, { user: "shop", token: key }).catch(() => null));
 
 async function admin(at, ...args) {
   const { code, text } = await adminAt(at, ...args);
@@ -39,8 +38,12 @@ async function admin(at, ...args) {
 async function fillAccount() {
   await ann.ask("profile.set", { name: word(erased, "name"), about: word(erased, "about") });
   await shop.ask("user.put", { user: "ann", data: { note: word(erased, "data") } });
-  await ann.ask("push.register", { device: "phone", kind: "webhook",
-    url: `http://127.0.0.1:9/${word(erased, "device")}`, secret: "is stored encrypted anyway" });
+  await ann.ask("push.register", {
+    device: "phone",
+    kind: "webhook",
+    url: `http://127.0.0.1:9/${word(erased, "device")}`,
+    secret: "is stored encrypted anyway",
+  });
   await ann.ask("invite.create", { conv: group });
   await ann.ask("contact.add", { user: "bob" });
   await bob.ask("contact.add", { user: "ann" });
@@ -68,20 +71,24 @@ async function fillOtherConversations() {
   await shop.ask("conv.put", { conv: "a:never" });
   await shop.send("a:never", word(erased, "from"), { from: "ann" });
   const body = { text: word(erased, "import") };
-  await shop.ask("msg.import", { conv: "a:never", messages:
-    Array.from({ length: 64 }, (_, i) => ({ from: "ann", ts: 1, cid: `${i}`, body })) });
+  await shop.ask("msg.import", {
+    conv: "a:never",
+    messages: Array.from({ length: 64 }, (_, i) => ({ from: "ann", ts: 1, cid: `${i}`, body })),
+  });
 }
 
 /// The word is the file's name, and its content.
 function uploadWord({ token }, text, conv) {
   inFiles.push(text);
-  return upload(node, token, Buffer.from(text),
-    { filename: text, filetype: "image/png", ...conv && { conv } });
+  return upload(node, token, Buffer.from(text), { filename: text, filetype: "image/png", ...(conv && { conv }) });
 }
 
 async function addFiles() {
-  for (const [i, [client, conv, list]] of
-    [[ann, group, erased], [bob, "a:brief", expired], [cat, group, kept]].entries()) {
+  for (const [i, [client, conv, list]] of [
+    [ann, group, erased],
+    [bob, "a:brief", expired],
+    [cat, group, kept],
+  ].entries()) {
     const id = await uploadWord(accounts[i], word(list, "file"), conv);
     await client.send(conv, "a file", { files: [{ id }] });
   }
@@ -96,15 +103,14 @@ before(async () => {
   key = await addKey(node, "shop");
   shop = await openShop(node);
   accounts = await node.accounts("ann", "bob", "cat");
-  [ann, bob, cat] = await Promise.all(accounts.map((one) => Client.open(node, one)));
+  [ann, bob, cat] = await Promise.all(accounts.map(one => Client.open(node, one)));
   ({ conv: group } = await ann.ask("conv.create", { kind: "group", members: ["bob", "cat"] }));
   await fillOtherConversations();
   await fillGroup(group);
   await fillAccount();
   await addFiles();
   assert.deepEqual(await wordsIn(cluster.filesDir, inFiles), inFiles);
-  await until("the index", async () =>
-    (await bob.ask("msg.search", { text: erased[0] })).messages.length > 0);
+  await until("the index", async () => (await bob.ask("msg.search", { text: erased[0] })).messages.length > 0);
   await admin(node, "backup", "--dir", backup);
   assert.deepEqual(await wordsIn(node.data, [...erased, ...expired]), [...erased, ...expired]);
   await shop.ask("conv.update", { conv: "a:brief", keep_messages_s: 10 });
@@ -120,10 +126,18 @@ test("whoever removes their account gets the answer, and the id stays taken", as
   const { removal } = await cat.ask("account.remove", { messages: "keep" });
   assert.equal(removal.messages, "keep");
   await cat.end();
-  assert.deepEqual(await bob.event("the profile", ({ removed }) => removed),
-    { ev: "profile", user: "cat", name: "", about: "", removed: true });
+  assert.deepEqual(await bob.event("the profile", ({ removed }) => removed), {
+    ev: "profile",
+    user: "cat",
+    name: "",
+    about: "",
+    removed: true,
+  });
   await assert.rejects(Client.open(node, accounts[2]), { code: "bad_token" });
-  for (const [path, status] of [["login", 401], ["register", 409]])
+  for (const [path, status] of [
+    ["login", 401],
+    ["register", 409],
+  ])
     assert.equal((await call(node, "", "POST", path, { user: "cat", password })).status, status);
   assert.equal(await shop.refusal("user.put", { user: "cat", disabled: false }), "conflict");
   assert.equal(await shop.refusal("user.token", { user: "cat" }), "forbidden");
@@ -139,21 +153,30 @@ test("an erasure survives the loss of a node, and members hear of it", async () 
   for (const user of ["ann", "cat"]) await removalEnds(shop, user);
   await cluster.nodes[1].up();
   const { members } = await bob.ask("conv.members", { conv: group });
-  assert.deepEqual(members.map(({ user, role }) => [user, role]), [["bob", "owner"]]);
+  assert.deepEqual(
+    members.map(({ user, role }) => [user, role]),
+    [["bob", "owner"]],
+  );
   const { messages } = await bob.ask("msg.history", { conv: group, entries: true });
-  assert.deepEqual(messages.filter(({ body }) => body).map(({ from }) => from), ["cat", "cat"]);
+  assert.deepEqual(
+    messages.filter(({ body }) => body).map(({ from }) => from),
+    ["cat", "cat"],
+  );
   assert.deepEqual((await shop.ask("invite.list")).invites, []);
-  assert.deepEqual((await shop.ask("report.list")).reports.map(({ seq }) => seq), [2]);
+  assert.deepEqual(
+    (await shop.ask("report.list")).reports.map(({ seq }) => seq),
+    [2],
+  );
   assert.deepEqual(await bob.ask("contact.remove", { user: "ann" }), {});
 });
 
 test("after a purge, no file has erased or expired text", async () => {
-  await until("the message to expire", async () =>
-    (await bob.ask("conv.info", { conv: "a:brief" })).first_seq > 2, { pause: 500 });
+  await until("the message to expire", async () => (await bob.ask("conv.info", { conv: "a:brief" })).first_seq > 2, {
+    pause: 500,
+  });
   await cluster.ready();
   await admin(node, "purge");
-  for (const { data } of cluster.nodes)
-    assert.deepEqual(await wordsIn(data, [...erased, ...expired, ...kept]), kept);
+  for (const { data } of cluster.nodes) assert.deepEqual(await wordsIn(data, [...erased, ...expired, ...kept]), kept);
   assert.deepEqual(await wordsIn(cluster.filesDir, inFiles), [kept.at(-1)]);
 });
 
@@ -165,15 +188,17 @@ test("an export through one node has what is left in the cluster", async () => {
   assert.deepEqual(await wordsIn(join(folder, "files"), inFiles), [kept.at(-1)]);
 });
 
-test("a restore repeats the erasures of a list", async (t) => {
+test("a restore repeats the erasures of a list", async t => {
   await shop.ask("user.put", { user: "dan" }); // the backup does not know him
   await shop.ask("user.remove", { user: "dan", messages: "keep" });
   const { body } = await call(node, adminToken(node), "GET", "admin/erasures");
-  assert.deepEqual(body.erasures.map(({ user }) => user), ["ann", "cat", "dan"]);
+  assert.deepEqual(
+    body.erasures.map(({ user }) => user),
+    ["ann", "cat", "dan"],
+  );
   const lines = (await admin(node, "erasures")).match(/^{.*\n/gm).join("");
   const [list, data] = [join(place, "erasures.jsonl"), join(place, "restored")];
-  const restore = () =>
-    caucus("admin", "restore", "--from", backup, "--data", data, "--erasures", list);
+  const restore = () => caucus("admin", "restore", "--from", backup, "--data", data, "--erasures", list);
   assert.match((await restore()).text, /cannot read /);
   writeFileSync(list, lines.slice(0, -5));
   assert.match((await restore()).text, /line 3: /);
@@ -190,7 +215,7 @@ test("a restore repeats the erasures of a list", async (t) => {
     assert.deepEqual([removal.ts, removal.done], [ts, total]);
   }
   const { messages } = await client.ask("msg.history", { conv: "a:never", entries: true });
-  assert(messages.length > 0 && messages.every((message) => !message.body));
+  assert(messages.length > 0 && messages.every(message => !message.body));
   assert(BigInt((await client.send("a:never", "again")).id) > BigInt(messages.at(-1).id));
   await admin(restored, "purge");
   assert.deepEqual(await wordsIn(data, [...erased, ...kept]), kept);

@@ -19,8 +19,16 @@ let node, shop, invite;
 
 before(async () => {
   writeFileSync(`${folder}/secret`, secret, { mode: 0o600 });
-  node = await Node.start({ args: ["--registration", "open", "--oidc", await startProvider(),
-    "--jwt-issuer", `issuer=idp,secret=${folder}/secret`] });
+  node = await Node.start({
+    args: [
+      "--registration",
+      "open",
+      "--oidc",
+      await startProvider(),
+      "--jwt-issuer",
+      `issuer=idp,secret=${folder}/secret`,
+    ],
+  });
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
   invite = (await shop.ask("invite.create")).code;
 });
@@ -30,9 +38,8 @@ after(async () => {
 });
 
 const post = async (path, body) => (await node.post(`/api/v1/${path}`, body)).body;
-const jwt = (sub, iat = Date.now() / 1000) =>
-  sign({ iss: "idp", sub, iat, exp: iat + 600, jti: randomUUID() }, secret);
-const works = async (token) => (await call(node, token ?? "none", "GET", "sync")).status === 200;
+const jwt = (sub, iat = Date.now() / 1000) => sign({ iss: "idp", sub, iat, exp: iat + 600, jti: randomUUID() }, secret);
+const works = async token => (await call(node, token ?? "none", "GET", "sync")).status === 200;
 
 async function registerAndLogIn(user, fields) {
   await post("register", { user, password, ...fields });
@@ -41,26 +48,30 @@ async function registerAndLogIn(user, fields) {
 
 /// Each makes the account if it can, and returns a token or nothing.
 const ways = {
-  password: (user) => registerAndLogIn(user),
-  invite: (user) => registerAndLogIn(user, { invite }),
-  activation: (user) => registerAndLogIn(user,
-    { activation: sign({ ...claims(user, 600), role: "invitation" }, keyOf(node)) }),
-  refresh: async (user) =>
-    (await call(node, await registerAndLogIn(user), "POST", "token", {})).body.token,
+  password: user => registerAndLogIn(user),
+  invite: user => registerAndLogIn(user, { invite }),
+  activation: user =>
+    registerAndLogIn(user, { activation: sign({ ...claims(user, 600), role: "invitation" }, keyOf(node)) }),
+  refresh: async user => (await call(node, await registerAndLogIn(user), "POST", "token", {})).body.token,
   async reset(user) {
     await post("register", { user, password });
     const { code, link } = (await call(node, adminToken(node), "POST", `admin/users/${user}/reset`)).body;
     return link && (await post(`resets/${code}`, { password })).token;
   },
-  back_end: (user) => shop.ask("user.put", { user, restricted: false })
-    .then(() => shop.ask("user.token", { user }))
-    .then(({ token }) => token, () => undefined),
-  issuer: (user) => jwt(user),
-  sign_on: async (user) => (await signOn(node, { sub: user, name: user })).token,
+  back_end: user =>
+    shop
+      .ask("user.put", { user, restricted: false })
+      .then(() => shop.ask("user.token", { user }))
+      .then(
+        ({ token }) => token,
+        () => undefined,
+      ),
+  issuer: user => jwt(user),
+  sign_on: async user => (await signOn(node, { sub: user, name: user })).token,
 };
 
 const disable = (user, disabled = true) => shop.ask("user.put", { user, disabled });
-const remove = (messages) => async (user) => {
+const remove = messages => async user => {
   await shop.ask("user.remove", { user, messages });
   await removalEnds(shop, user);
 };
@@ -69,9 +80,9 @@ const remove = (messages) => async (user) => {
 const sanctions = [
   ["logout", false, (_, token) => call(node, token, "POST", "logout", {})],
   ["everywhere", false, (_, token) => call(node, token, "POST", "logout", { everywhere: true })],
-  ["ended", false, (user) => shop.ask("user.logout", { user })],
-  ["enabled-again", false, (user) => disable(user).then(() => disable(user, false))],
-  ["disabled", true, (user) => disable(user)],
+  ["ended", false, user => shop.ask("user.logout", { user })],
+  ["enabled-again", false, user => disable(user).then(() => disable(user, false))],
+  ["disabled", true, user => disable(user)],
   ["removed", true, remove("keep")],
   ["erased", true, remove("erase")],
 ];
@@ -79,15 +90,26 @@ const sanctions = [
 /// All operations of the HTTP API that can refuse a token, so also future ones.
 function readOperations() {
   const text = readFileSync(new URL("../../../docs/reference/openapi.yaml", import.meta.url), "utf8");
-  return text.split(/^components:/m)[0].split(/^  (?=\/)/m).slice(1).flatMap((item) =>
-    item.split(/^    (?=(?:get|put|post|patch|delete):)/m).slice(1)
-      .filter((operation) => /^      security:/m.test(operation))
-      .map((operation) => [operation.split(":")[0].toUpperCase(), item.split(":")[0]]));
+  return text
+    .split(/^components:/m)[0]
+    .split(/^  (?=\/)/m)
+    .slice(1)
+    .flatMap(item =>
+      item
+        .split(/^    (?=(?:get|put|post|patch|delete):)/m)
+        .slice(1)
+        .filter(operation => /^      security:/m.test(operation))
+        .map(operation => [operation.split(":")[0].toUpperCase(), item.split(":")[0]]),
+    );
 }
 
-const headersOf = (token) => ({ authorization: `Bearer ${token}`, "tus-resumable": "1.0.0",
-  "upload-length": "100", "upload-offset": "0",
-  "upload-metadata": `filename ${btoa("a.png")},filetype ${btoa("image/png")}` });
+const headersOf = token => ({
+  authorization: `Bearer ${token}`,
+  "tus-resumable": "1.0.0",
+  "upload-length": "100",
+  "upload-offset": "0",
+  "upload-metadata": `filename ${btoa("a.png")},filetype ${btoa("image/png")}`,
+});
 
 async function beginUpload(token) {
   const reply = await fetch(`${node.http}/api/v1/uploads`, { method: "POST", headers: headersOf(token) });
@@ -101,11 +123,20 @@ async function checkAllRefuse(user, token, upload) {
   assert(operations.length > 30);
   const answered = [];
   for (const [method, path] of operations) {
-    const reply = await fetch(node.http + path.replace("logins/{id}", "logins/others").replace(/{(\w+)}/g, (_, name) => values[name] ?? "1"), {
-      method, headers: { ...headersOf(token),
-        ...method === "PATCH" && { "content-type": "application/offset+octet-stream" } },
-      body: method === "GET" ? undefined
-        : JSON.stringify(path.endsWith("/password") ? { password, new_password: password } : {}) });
+    const reply = await fetch(
+      node.http + path.replace("logins/{id}", "logins/others").replace(/{(\w+)}/g, (_, name) => values[name] ?? "1"),
+      {
+        method,
+        headers: {
+          ...headersOf(token),
+          ...(method === "PATCH" && { "content-type": "application/offset+octet-stream" }),
+        },
+        body:
+          method === "GET"
+            ? undefined
+            : JSON.stringify(path.endsWith("/password") ? { password, new_password: password } : {}),
+      },
+    );
     const text = await reply.text();
     if (![401, 403].includes(reply.status)) answered.push(`${method} ${path}: ${text}`);
   }
@@ -114,42 +145,52 @@ async function checkAllRefuse(user, token, upload) {
 
 for (const [row, [sanction, staysOut, impose]] of sanctions.entries())
   test(`the sanction "${sanction}" holds for every kind of token`, () =>
-    Promise.all(Object.entries(ways).map(async ([way, getToken], column) => {
-      const user = `${sanction}.${way}`;
-      const token = await getToken(user);
-      const session = await Client.open(node, { user, token });
-      // To stay short, each sanction and each way walks the whole API only once.
-      const upload = column % sanctions.length === row && await beginUpload(token);
-      await impose(user, token);
-      assert.equal((await session.end()).code, 4101, user);
-      await assert.rejects(Client.open(node, { user, token }), /hello/);
-      assert(!await works(token), user);
-      if (upload) await checkAllRefuse(user, token, upload);
-      assert(!await works(jwt(user, Date.now() / 1000 + 11 * 86400)), user);
-      if (!staysOut) return assert(await works(await getToken(user)), user);
-      for (const [other, tryToken] of Object.entries(ways))
+    Promise.all(
+      Object.entries(ways).map(async ([way, getToken], column) => {
+        const user = `${sanction}.${way}`;
+        const token = await getToken(user);
+        const session = await Client.open(node, { user, token });
+        // To stay short, each sanction and each way walks the whole API only once.
+        const upload = column % sanctions.length === row && (await beginUpload(token));
+        await impose(user, token);
+        assert.equal((await session.end()).code, 4101, user);
+        await assert.rejects(Client.open(node, { user, token }), /hello/);
+        assert(!(await works(token)), user);
+        if (upload) await checkAllRefuse(user, token, upload);
+        assert(!(await works(jwt(user, Date.now() / 1000 + 11 * 86400))), user);
+        if (!staysOut) return assert(await works(await getToken(user)), user);
         // A namesake at the provider is somebody else, and gets another account.
-        if (other !== "sign_on" || way === "sign_on")
-          assert(!await works(await tryToken(user)), `${user} is back by ${other}`);
-    })));
+        for (const [other, tryToken] of Object.entries(ways))
+          if (other !== "sign_on" || way === "sign_on")
+            assert(!(await works(await tryToken(user))), `${user} is back by ${other}`);
+      }),
+    ));
 
 test("a name in imported messages goes only to somebody who is vouched for", async () => {
   const conv = "a:old";
   await shop.ask("conv.put", { conv });
   const authors = ["ceo", "cfo", "cto", "billing", "builds~bot", "hook~abc"];
-  await shop.ask("msg.import", { conv, messages: authors.map((from) => ({
-    from, ts: 1500000000000, cid: "1", body: {}, reactions: [{ reaction: "👍", users: ["fan"] }] })) });
+  await shop.ask("msg.import", {
+    conv,
+    messages: authors.map(from => ({
+      from,
+      ts: 1500000000000,
+      cid: "1",
+      body: {},
+      reactions: [{ reaction: "👍", users: ["fan"] }],
+    })),
+  });
   for (const user of ["ceo", "fan"]) {
     for (const fields of [{}, { invite }])
       assert.equal((await post("register", { user, password, ...fields })).code, "user_exists");
     assert.equal((await signOn(node, { sub: user, name: user })).user, `${user}2`);
   }
-  for (const program of authors.slice(-2)) assert(!await works(jwt(program)), program);
+  for (const program of authors.slice(-2)) assert(!(await works(jwt(program))), program);
   for (const token of [ways.activation("ceo"), ways.back_end("cfo"), jwt("cto"), addKey(node, "billing")])
     assert(await works(await token));
 });
 
-test("the first login replaces a weak hash, and ends no token", async (t) => {
+test("the first login replaces a weak hash, and ends no token", async t => {
   const real = await Node.start({ realHashes: true });
   t.after(() => real.remove());
   const key = await addKey(real, "shop");

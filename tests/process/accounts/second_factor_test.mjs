@@ -29,7 +29,7 @@ async function enrolled(node, user) {
 describe("one node", () => {
   let node, shop;
   const operate = (...request) => backEnd(node, adminToken(node))(...request);
-  const require = (value) => operate("PUT", "admin/settings/second-factor", { value });
+  const require = value => operate("PUT", "admin/settings/second-factor", { value });
   const stateOf = ({ token }) => backEnd(node, token)("GET", "second-factor");
 
   before(async () => {
@@ -43,23 +43,27 @@ describe("one node", () => {
     const [old] = await node.accounts("ann");
     const session = await Client.open(node, old);
     const [secret, secretBytes] = ["GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ", "12345678901234567890"];
-    assert.equal(await outcome(node, "second-factor/enable",
-      { user: "ann", password, secret, new_otp: wrongCodeOf(secret) }), "bad_otp");
+    assert.equal(
+      await outcome(node, "second-factor/enable", { user: "ann", password, secret, new_otp: wrongCodeOf(secret) }),
+      "bad_otp",
+    );
     await enroll(node, { user: "ann", password, secret }); // as if its answer were lost
     const ann = await enroll(node, { user: "ann", password, secret });
     await session.end();
     assert.equal(await outcome(node, "token", {}, old.token), "bad_token");
     assert.equal(await outcome(node, "token", {}, ann.token), "ok");
     assert.equal(await logIn(node, "ann"), "otp_required");
-    for (let i = 0; i < 4; ++i) // wrong passwords must not count as wrong codes
-      assert.equal(await outcome(node, "login", { user: "ann", password: "guess", otp: "000000" }),
-        "bad_credentials");
+    for (
+      let i = 0;
+      i < 4;
+      ++i // wrong passwords must not count as wrong codes
+    )
+      assert.equal(await outcome(node, "login", { user: "ann", password: "guess", otp: "000000" }), "bad_credentials");
     for (const otp of [wrongCodeOf(ann.secret), "no code"]) assert.equal(await logIn(node, "ann", otp), "bad_otp");
     for (const otp of [codeOf(ann.secret, 1), ann.recovery_codes[0].toUpperCase()])
       assert.deepEqual([await logIn(node, "ann", otp), await logIn(node, "ann", otp)], ["ok", "bad_otp"]);
-    assert.deepEqual(await stateOf(ann),
-      { enabled: true, available: true, required: false, recovery_codes_left: 9 });
-    const codes = ann.recovery_codes.flatMap((code) => [code, code.replaceAll("-", "")]);
+    assert.deepEqual(await stateOf(ann), { enabled: true, available: true, required: false, recovery_codes_left: 9 });
+    const codes = ann.recovery_codes.flatMap(code => [code, code.replaceAll("-", "")]);
     assert.deepEqual(await wordsIn(node.data, [secret, secretBytes, ...codes]), []);
   });
 
@@ -67,38 +71,46 @@ describe("one node", () => {
     const { user, secret, recovery_codes: codes, token } = await enrolled(node, "bob");
     const other = "B".repeat(32);
     for (const [verb, more] of [["renew"], ["disable"], ["enable", { secret: other, new_otp: codeOf(other) }]])
-      for (const [proof, code] of [[{ password }, "otp_required"], [{ password, otp: "1" }, "bad_otp"],
-        [{ password: "guess", otp: codes[0] }, "bad_credentials"]])
+      for (const [proof, code] of [
+        [{ password }, "otp_required"],
+        [{ password, otp: "1" }, "bad_otp"],
+        [{ password: "guess", otp: codes[0] }, "bad_credentials"],
+      ])
         assert.equal(await outcome(node, `second-factor/${verb}`, { user, ...proof, ...more }, token), code);
-    const { body: { recovery_codes: renewed } }
-      = await call(node, "", "POST", "second-factor/renew", { user, password, otp: codes[0] });
+    const {
+      body: { recovery_codes: renewed },
+    } = await call(node, "", "POST", "second-factor/renew", { user, password, otp: codes[0] });
     assert.equal(await logIn(node, user, codes[1]), "bad_otp");
     const moved = await enroll(node, { user, password, otp: renewed[0] });
     assert.equal(await logIn(node, user, codeOf(secret, 1)), "bad_otp");
-    assert.equal(await outcome(node, "second-factor/disable",
-      { user, password, otp: codeOf(moved.secret, 1) }), "ok");
+    assert.equal(await outcome(node, "second-factor/disable", { user, password, otp: codeOf(moved.secret, 1) }), "ok");
     assert.equal(await logIn(node, user), "ok");
   });
 
   test("a reset link changes nothing without a code, and a new password keeps the second factor", async () => {
     const cat = await enrolled(node, "cat");
     const { code } = await operate("POST", "admin/users/cat/reset");
-    const reset = (otp) => call(node, "", "POST", `resets/${code}`, { password: "another one", otp });
+    const reset = otp => call(node, "", "POST", `resets/${code}`, { password: "another one", otp });
     assert.equal((await reset()).body.code, "otp_required");
     assert.equal((await reset(wrongCodeOf(cat.secret))).body.code, "bad_otp");
     assert.equal(await logIn(node, "cat"), "otp_required");
-    const { body: { token } } = await reset(codeOf(cat.secret, 1));
-    const loginTimeOf = (jwt) => JSON.parse(Buffer.from(jwt.split(".")[1], "base64url")).auth_time;
+    const {
+      body: { token },
+    } = await reset(codeOf(cat.secret, 1));
+    const loginTimeOf = jwt => JSON.parse(Buffer.from(jwt.split(".")[1], "base64url")).auth_time;
     await until("the next second", () => Date.now() / 1000 >= loginTimeOf(token) + 1);
     const { body } = await call(node, token, "POST", "password", { password: "another one", new_password: password });
     assert.equal(loginTimeOf(body.token), loginTimeOf(token), "without a code, this is no fresh login");
     assert.equal(await logIn(node, "cat"), "otp_required");
   });
 
-  test("the terminal client takes a code as an option, or asks for it", async (t) => {
-    const { secret, recovery_codes: [code] } = await enrolled(node, "dan");
+  test("the terminal client takes a code as an option, or asks for it", async t => {
+    const {
+      secret,
+      recovery_codes: [code],
+    } = await enrolled(node, "dan");
     const [given, asked] = [new Chat(node, "dan", "--otp", codeOf(secret, 1)), new ScreenChat(node, "dan")];
-    t.after(() => [given, asked].forEach((chat) => chat.kill()));
+    t.after(() => [given, asked].forEach(chat => chat.kill()));
     await given.says(/^\* online as /m);
     await asked.says(/Code from your app/);
     asked.write(`${code}\r`);
@@ -108,7 +120,7 @@ describe("one node", () => {
   test("where it is required, no token works without it", async () => {
     const [eve, fay] = await node.accounts("eve", "fay");
     const root = await node.login("root");
-    const sessions = await Promise.all([root, eve, fay].map((account) => Client.open(node, account)));
+    const sessions = await Promise.all([root, eve, fay].map(account => Client.open(node, account)));
     await require("admins");
     await sessions[0].end();
     assert.equal((await call(node, root.token, "GET", "admin/keys")).status, 401);
@@ -127,8 +139,7 @@ describe("one node", () => {
     const added = await enroll(node, proof);
     await Client.open(node, added);
     assert.equal((await stateOf(added)).required, true);
-    assert.equal(await outcome(node, "second-factor/disable", { ...proof, otp: added.recovery_codes[0] }),
-      "forbidden");
+    assert.equal(await outcome(node, "second-factor/disable", { ...proof, otp: added.recovery_codes[0] }), "forbidden");
     await shop("PUT", "users/customer", {});
     await Client.open(node, (await shop("POST", "commands", { op: "user.token", user: "customer" })).ok);
     await require("optional");
@@ -139,8 +150,10 @@ describe("one node", () => {
     await node.accounts("ivo");
     assert.equal((await shop("GET", "users/ivy")).second_factor, true);
     for (const path of ["users", "users?text=iv"])
-      assert.deepEqual((await shop("GET", path)).users.filter(({ user }) => user.startsWith("iv"))
-        .map((row) => row.second_factor), [undefined, true]);
+      assert.deepEqual(
+        (await shop("GET", path)).users.filter(({ user }) => user.startsWith("iv")).map(row => row.second_factor),
+        [undefined, true],
+      );
     assert.match((await adminAt(node, "list-second-factors")).text, /off\tmember\tivo\non\tmember\tivy/);
   });
 
@@ -155,7 +168,7 @@ describe("one node", () => {
     assert.match((await adminAt(node, "remove-second-factor", "gus")).text, /gus has no second factor/);
   });
 
-  test("it survives an ended key, and recovery codes a restore without the key, on a full disk", async (t) => {
+  test("it survives an ended key, and recovery codes a restore without the key, on a full disk", async t => {
     const hal = await enrolled(node, "hal");
     await operate("POST", "admin/token-key/rotate", { now: true });
     assert.equal(await logIn(node, "hal", codeOf(hal.secret, 1)), "ok");
@@ -175,14 +188,15 @@ describe("one node", () => {
   });
 });
 
-test("three nodes accept a code once, and count parallel guesses together", async (t) => {
+test("three nodes accept a code once, and count parallel guesses together", async t => {
   const cluster = await Cluster.start(3);
   t.after(() => cluster.remove());
   const { secret, recovery_codes: codes } = await enrolled(cluster.nodes[0], "ann");
   async function countAtAllNodes(times, otp) {
     const counts = {};
-    for (const result of await Promise.all(cluster.nodes.flatMap((node) =>
-      Array.from({ length: times }, () => logIn(node, "ann", otp)))))
+    for (const result of await Promise.all(
+      cluster.nodes.flatMap(node => Array.from({ length: times }, () => logIn(node, "ann", otp))),
+    ))
       counts[result] = (counts[result] ?? 0) + 1;
     return counts;
   }

@@ -8,47 +8,43 @@ import { Node, password } from "../lib/node.mjs";
 import { setupCode, setupCodes } from "../lib/setup.mjs";
 import { until } from "../lib/wait.mjs";
 
-const register = (node, user, setup, more) =>
-  node.post("/api/v1/register", { user, password, setup, ...more });
-const awaitsSetup = async (node) => (await call(node, "", "GET", "register")).body.setup;
+const register = (node, user, setup, more) => node.post("/api/v1/register", { user, password, setup, ...more });
+const awaitsSetup = async node => (await call(node, "", "GET", "register")).body.setup;
 
-test("the link survives mistakes and restarts, and stays used after a crash or a restore",
-  async (t) => {
-    const node = await Node.start({ args: ["--registration", "closed", "--log-level", "error"] });
-    t.after(() => node.remove());
-    const code = await setupCode(node);
-    assert(node.said.includes(`link=${node.http}/#setup=`));
-    assert.equal((await register(node, "ann", code, { password: "short" })).status, 400);
-    assert.match((await register(node, "ann", code.slice(1))).body.detail, /not valid/);
-    await node.stop();
-    await node.up();
-    await until("a second link", () => setupCodes(node).length === 2);
-    assert.equal(await awaitsSetup(node), true);
+test("the link survives mistakes and restarts, and stays used after a crash or a restore", async t => {
+  const node = await Node.start({ args: ["--registration", "closed", "--log-level", "error"] });
+  t.after(() => node.remove());
+  const code = await setupCode(node);
+  assert(node.said.includes(`link=${node.http}/#setup=`));
+  assert.equal((await register(node, "ann", code, { password: "short" })).status, 400);
+  assert.match((await register(node, "ann", code.slice(1))).body.detail, /not valid/);
+  await node.stop();
+  await node.up();
+  await until("a second link", () => setupCodes(node).length === 2);
+  assert.equal(await awaitsSetup(node), true);
 
-    assert.equal((await register(node, "ann", code)).status, 201);
-    assert.equal(await awaitsSetup(node), undefined);
-    await node.kill();
-    await node.up();
-    for (const used of setupCodes(node))
-      assert.match((await register(node, "bob", used)).body.detail, /has been used/);
+  assert.equal((await register(node, "ann", code)).status, 201);
+  assert.equal(await awaitsSetup(node), undefined);
+  await node.kill();
+  await node.up();
+  for (const used of setupCodes(node)) assert.match((await register(node, "bob", used)).body.detail, /has been used/);
 
-    const [copy, data] = [`${node.data}/copy`, `${node.data}/restored`];
-    assert.equal((await adminAt(node, "backup", "--dir", copy)).code, 0);
-    assert.equal(setupCodes(node).length, 2);
-    assert.equal((await caucus("admin", "restore", "--from", copy, "--data", data)).code, 0);
-    const restored = await Node.start({ data });
-    try {
-      const { token } = await restored.login("ann");
-      await until("the operator's keys", async () =>
-        (await call(restored, token, "GET", "admin/keys")).status === 200);
-      assert.equal(await awaitsSetup(restored), undefined);
-    } finally {
-      await restored.remove();
-    }
-    assert.deepEqual(setupCodes(restored), []);
-  });
+  const [copy, data] = [`${node.data}/copy`, `${node.data}/restored`];
+  assert.equal((await adminAt(node, "backup", "--dir", copy)).code, 0);
+  assert.equal(setupCodes(node).length, 2);
+  assert.equal((await caucus("admin", "restore", "--from", copy, "--data", data)).code, 0);
+  const restored = await Node.start({ data });
+  try {
+    const { token } = await restored.login("ann");
+    await until("the operator's keys", async () => (await call(restored, token, "GET", "admin/keys")).status === 200);
+    assert.equal(await awaitsSetup(restored), undefined);
+  } finally {
+    await restored.remove();
+  }
+  assert.deepEqual(setupCodes(restored), []);
+});
 
-test("the first key ends the links in the log for good, and a command makes one", async (t) => {
+test("the first key ends the links in the log for good, and a command makes one", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const logged = await setupCode(node);
@@ -68,7 +64,7 @@ test("the first key ends the links in the log for good, and a command makes one"
   assert.deepEqual(setupCodes(node), [logged]);
 });
 
-test("of many who race at two nodes, one gets an account", async (t) => {
+test("of many who race at two nodes, one gets an account", async t => {
   const cluster = new Cluster();
   t.after(() => cluster.remove());
   await cluster.launch({ begins: true });
@@ -78,10 +74,14 @@ test("of many who race at two nodes, one gets an account", async (t) => {
   await cluster.balanced();
   const { nodes } = cluster;
   const codes = await Promise.all(nodes.map(setupCode));
-  const answers = await Promise.all(["ann", "ann", "bob", "bob", "cat", "dan"]
-    .map((user, i) => register(nodes[i % 2], user, codes[i % 2])));
+  const answers = await Promise.all(
+    ["ann", "ann", "bob", "bob", "cat", "dan"].map((user, i) => register(nodes[i % 2], user, codes[i % 2])),
+  );
   assert.deepEqual(answers.map(({ status }) => status).toSorted(), [201, 403, 403, 403, 403, 403]);
   const { user, token } = await nodes[1].login(answers.find(({ body }) => body.user).body.user);
   const { users } = (await call(nodes[1], token, "GET", "users")).body;
-  assert.deepEqual(users.map((row) => [row.user, row.operator]), [[user, true]]);
+  assert.deepEqual(
+    users.map(row => [row.user, row.operator]),
+    [[user, true]],
+  );
 });

@@ -42,14 +42,17 @@ for (const [imported, options, claims, wanted] of [
   ["idaberg", "trust_user=false", google, /like ida.berg exists/],
   [email, "trust_user=false", google, /like ida.berg exists/],
 ])
-  test(`imported as ${imported}, with ${options}: ${wanted}`, async (t) => {
+  test(`imported as ${imported}, with ${options}: ${wanted}`, async t => {
     const { shop, expect } = await start(t, options, imported);
     await expect(wanted, claims);
     const { users } = await shop.ask("user.list");
-    assert.deepEqual(users.map(({ user }) => user), [imported, "shop"]);
+    assert.deepEqual(
+      users.map(({ user }) => user),
+      [imported, "shop"],
+    );
   });
 
-test("the domain and the group count at every login", async (t) => {
+test("the domain and the group count at every login", async t => {
   const { node, expect } = await start(t, "domain=acme.example,domain_claim=hd,group=staff");
   const petr = { ...google, name: "Пётр Иванов", email: "petr@acme.example", groups: ["staff"] };
   await expect("petr", petr);
@@ -59,9 +62,9 @@ test("the domain and the group count at every login", async (t) => {
   await until("a reason in the log", () => /msg=oidc_refused.*claim/.test(node.said));
 });
 
-test("with invite=true, each new account takes a use of a link", async (t) => {
+test("with invite=true, each new account takes a use of a link", async t => {
   const { node, shop, expect } = await start(t, "invite=true");
-  const ann = (sub) => ({ sub, name: "Ann" });
+  const ann = sub => ({ sub, name: "Ann" });
   await expect(/invite link/, ann("1"));
   await expect(/does not exist/, ann("1"), { invite: "a".repeat(20) });
   const { code: invite } = await shop.ask("invite.create", { max_uses: 2 });
@@ -75,10 +78,11 @@ test("with invite=true, each new account takes a use of a link", async (t) => {
   await expect(/already have an account/, ann("3"), { invite: code });
 });
 
-test("an activation link opens an account that no claim matches, also after a removal", async (t) => {
+test("an activation link opens an account that no claim matches, also after a removal", async t => {
   const { node, shop, expect } = await start(t, "trust_user=true", "iberg");
-  const invite = async (user) =>
-    ({ activation: (await caucus("admin", "invite", user, "--data", node.data)).text.trim() });
+  const invite = async user => ({
+    activation: (await caucus("admin", "invite", user, "--data", node.data)).text.trim(),
+  });
   await expect(/not valid/, google, { activation: "a.b.c" });
   const used = await invite("iberg");
   await expect("iberg", google, used);
@@ -89,7 +93,7 @@ test("an activation link opens an account that no claim matches, also after a re
   await expect("ida", google);
 });
 
-test("people who delete their account get no new one", async (t) => {
+test("people who delete their account get no new one", async t => {
   const { node, shop, expect } = await start(t, "trust_user=true,user=email");
   const ida = await Client.open(node, await expect(email, google));
   await ida.ask("account.remove", { messages: "keep" });
@@ -97,7 +101,7 @@ test("people who delete their account get no new one", async (t) => {
   await expect(/was removed.*for a new name/, { ...google, email: "other@acme.example" });
 });
 
-test("revoking a key locks out whoever has signed on with its link", async (t) => {
+test("revoking a key locks out whoever has signed on with its link", async t => {
   const { node, shop, expect } = await start(t, "invite=true");
   const eve = { sub: "1", name: "Eve" };
   const { token } = await expect("eve", eve, { invite: (await shop.ask("invite.create")).code });
@@ -106,7 +110,7 @@ test("revoking a key locks out whoever has signed on with its link", async (t) =
   await until("the token ends", async () => (await call(node, token, "GET", "sync")).status !== 200);
 });
 
-test("the search for an imported account reads more than one page", async (t) => {
+test("the search for an imported account reads more than one page", async t => {
   const { shop, expect } = await start(t, "trust_user=true", "zoe");
   await Promise.all(Array.from({ length: 101 }, (_, i) => shop.ask("user.put", { user: `a${i}`, name: "Zoe" })));
   await expect("zoe", { sub: "1", preferred_username: "Zoe" });

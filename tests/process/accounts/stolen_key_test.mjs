@@ -12,18 +12,16 @@ import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
 const url = "https://thief.invalid/";
-const device = (name) =>
-  ({ device: name, kind: "webhook", url, secret: "a secret of a webhook" });
+const device = name => ({ device: name, kind: "webhook", url, secret: "a secret of a webhook" });
 
 /// Runs `caucus admin key ...`, and returns the lines that list something.
 async function listed(node, ...args) {
   const { code, text } = await adminAt(node, "key", ...args);
   assert.equal(code, 0, text);
-  return text.split("\n").filter((line) => /^\S/.test(line));
+  return text.split("\n").filter(line => /^\S/.test(line));
 }
 
-const statusOf = async (node, token) =>
-  (await call(node, token, "GET", "sync")).status;
+const statusOf = async (node, token) => (await call(node, token, "GET", "sync")).status;
 
 describe("in a cluster of three nodes", () => {
   let cluster;
@@ -71,21 +69,27 @@ describe("in a cluster of three nodes", () => {
       "user heir: role",
       "user mal: role",
       'user own: device "spy"',
-      "user pat: password"];
+      "user pat: password",
+    ];
     assert.deepEqual(await listed(other, "trace", "stolen"), made);
     assert.equal(await statusOf(node, pat.token), 200); // a trace changes nothing
     assert.deepEqual(await listed(third, "revoke", "stolen"), made);
     assert.deepEqual(await listed(node, "trace", "stolen"), []);
 
     assert.equal((await ann.end()).code, 4101);
-    for (const { token } of [annsToken, boss, pat])
-      assert.equal(await statusOf(node, token), 401);
+    for (const { token } of [annsToken, boss, pat]) assert.equal(await statusOf(node, token), 401);
     assert.equal((await logIn()).status, 401);
     await until("the open session to lose its role", () =>
-      eveSession.ask("user.list").then(() => false, ({ code }) => code === "forbidden"));
+      eveSession.ask("user.list").then(
+        () => false,
+        ({ code }) => code === "forbidden",
+      ),
+    );
     assert.equal((await call(node, mal.token, "GET", "users")).status, 403);
-    assert.deepEqual((await shop("GET", "webhooks")).webhooks.map(({ name }) => name),
-      ["good"]);
+    assert.deepEqual(
+      (await shop("GET", "webhooks")).webhooks.map(({ name }) => name),
+      ["good"],
+    );
 
     // What others have made stays.
     await bob.ask("conv.list");
@@ -98,7 +102,9 @@ describe("in a cluster of three nodes", () => {
 
 describe("on one node", () => {
   let node;
-  before(async () => { node = await Node.start(); });
+  before(async () => {
+    node = await Node.start();
+  });
   after(() => node?.remove());
 
   test("a new key with the name of a revoked one works", async () => {
@@ -112,7 +118,10 @@ describe("on one node", () => {
 
   test("a name that never had a key is an error", async () => {
     await node.register("human");
-    for (const [verb, name] of [["trace", "human"], ["revoke", "typo"]]) {
+    for (const [verb, name] of [
+      ["trace", "human"],
+      ["revoke", "typo"],
+    ]) {
       const { code, text } = await adminAt(node, "key", verb, name);
       assert.equal(code, 1);
       assert.match(text, /there never was a key/);
@@ -124,14 +133,18 @@ describe("on one node", () => {
     const client = await Client.open(node, { user: "busy", token: key });
     const users = Array.from({ length: 250 }, (_, i) => `u+${1000 + i}`);
     for (let i = 0; i < users.length; i += 25)
-      await Promise.all(users.slice(i, i + 25).map(async (user) => {
-        await client.ask("user.put", { user });
-        await client.ask("user.token", { user });
-      }));
+      await Promise.all(
+        users.slice(i, i + 25).map(async user => {
+          await client.ask("user.put", { user });
+          await client.ask("user.token", { user });
+        }),
+      );
     const page = await backEnd(node, adminToken(node))("GET", "admin/keys/busy/trace");
     assert(page.next && page.accounts.length < 200);
-    assert.deepEqual(await listed(node, "revoke", "busy"),
-      users.map((user) => `user ${user}: claim, tokens`));
+    assert.deepEqual(
+      await listed(node, "revoke", "busy"),
+      users.map(user => `user ${user}: claim, tokens`),
+    );
     assert.equal((await client.end()).code, 4101);
   });
 
@@ -143,12 +156,10 @@ describe("on one node", () => {
     await thief("PUT", "webhooks/spy", { url });
     await node.stop();
     const { bavail, bsize } = statfsSync(node.data);
-    node.args = ["--min-free", `${Math.ceil(1.3 * bavail * bsize / 2 ** 20)}M`];
+    node.args = ["--min-free", `${Math.ceil((1.3 * bavail * bsize) / 2 ** 20)}M`];
     await node.up();
-    await until("writes to be refused", async () =>
-      /refused/.test(await (await fetch(`${node.http}/readyz`)).text()));
-    assert.deepEqual(await listed(node, "revoke", "late"),
-      [`webhook spy: "${url}"`, "user kim: role, claim, tokens"]);
+    await until("writes to be refused", async () => /refused/.test(await (await fetch(`${node.http}/readyz`)).text()));
+    assert.deepEqual(await listed(node, "revoke", "late"), [`webhook spy: "${url}"`, "user kim: role, claim, tokens"]);
     for (const lost of [key, token]) assert.equal(await statusOf(node, lost), 401);
   });
 });

@@ -18,10 +18,9 @@ import { askWebhooks } from "../lib/webhook.mjs";
 let node, setup, login, root, key, conv, hook, invite;
 
 const url = "https://receiver.invalid/";
-const lastPart = (path) => path.split("/").at(-1);
-const post = async (path) => (await node.post(path, { text: "Green" })).status;
-const register = async (user, fields) =>
-  (await node.post("/api/v1/register", { user, password, ...fields })).status;
+const lastPart = path => path.split("/").at(-1);
+const post = async path => (await node.post(path, { text: "Green" })).status;
+const register = async (user, fields) => (await node.post("/api/v1/register", { user, password, ...fields })).status;
 
 before(async () => {
   node = await Node.start({ args: ["--registration", "invite"] });
@@ -50,12 +49,28 @@ test("no file has a credential, after each kind was made and used", async () => 
   assert.equal((await node.post(`/api/v1/resets/${reset.code}`, { password })).status, 200);
   const file = await upload(node, login.token, "Soup", { conv, filename: "menu.txt" });
   const address = await addressOf(node, login.token, file);
-  const { body: { webhooks: [webhook] } } = await askWebhooks(node, key, "PUT", "/crm", { url });
+  const {
+    body: {
+      webhooks: [webhook],
+    },
+  } = await askWebhooks(node, key, "PUT", "/crm", { url });
   const device = { device: "phone", kind: "webhook", url, secret: randomBytes(16).toString("hex") };
   await ann.ask("push.register", device);
 
-  const secrets = [password, login.token, operator, activation, setup, reset.code,
-    lastPart(address), key, invite.code.slice(-12), hook.path.slice(-12), webhook.secret, device.secret];
+  const secrets = [
+    password,
+    login.token,
+    operator,
+    activation,
+    setup,
+    reset.code,
+    lastPart(address),
+    key,
+    invite.code.slice(-12),
+    hook.path.slice(-12),
+    webhook.secret,
+    device.secret,
+  ];
   const ids = [hook.id, invite.id];
   assert.deepEqual(await wordsIn(node.data, [...ids, ...secrets]), ids);
 });
@@ -69,15 +84,16 @@ test("the ids in the store open nothing", async () => {
 });
 
 test("with a new token.key, hooks and invites work but are no longer shown, and checks fail", async () => {
-  const shown = async (client) => [(await client.ask("hook.list", { conv })).hooks[0].path,
-    (await client.ask("invite.list", { conv })).invites[0].code];
+  const shown = async client => [
+    (await client.ask("hook.list", { conv })).hooks[0].path,
+    (await client.ask("invite.list", { conv })).invites[0].code,
+  ];
   assert.deepEqual(await shown(root), [hook.path, invite.code]);
   await askWebhooks(node, key, "PUT", "/filter", { url, check: { on_failure: "refuse" } });
   await node.stop();
   writeFileSync(join(node.data, "token.key"), randomBytes(32));
   await node.up();
-  assert.deepEqual(await shown(await Client.open(node, await node.login("root"))),
-    [undefined, undefined]);
+  assert.deepEqual(await shown(await Client.open(node, await node.login("root"))), [undefined, undefined]);
   assert.equal(await post(hook.path), 200);
   assert.equal(await register("cat", { invite: invite.code }), 201);
   const shop = await Client.open(node, { user: "shop", token: key });

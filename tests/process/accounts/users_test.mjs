@@ -20,14 +20,16 @@ class BackEnd {
     const shop = new BackEnd();
     shop.node = node;
     shop.key = adminToken(node);
-    const { key } = await until(`the key ${name}`, async () => {
-      const { status, body } = await shop.call("POST", "admin/keys",
-        { name, role: "service" });
-      return status === 200 && body;
-    }, { pause: 200 });
+    const { key } = await until(
+      `the key ${name}`,
+      async () => {
+        const { status, body } = await shop.call("POST", "admin/keys", { name, role: "service" });
+        return status === 200 && body;
+      },
+      { pause: 200 },
+    );
     shop.key = key;
-    await until(`${name} to log in`, async () =>
-      (await shop.call("GET", "users")).status === 200, { pause: 200 });
+    await until(`${name} to log in`, async () => (await shop.call("GET", "users")).status === 200, { pause: 200 });
     return shop;
   }
 
@@ -44,10 +46,14 @@ class BackEnd {
   /// Sends a request that must succeed. Tries again while a shard has no leader.
   async ask(method, path, body, node) {
     let reply;
-    await until(() => `${method} ${path}: ${JSON.stringify(reply)}`, async () => {
-      reply = await this.call(method, path, body, node);
-      return reply.status !== 503 && reply.status !== 504;
-    }, { pause: 100 });
+    await until(
+      () => `${method} ${path}: ${JSON.stringify(reply)}`,
+      async () => {
+        reply = await this.call(method, path, body, node);
+        return reply.status !== 503 && reply.status !== 504;
+      },
+      { pause: 100 },
+    );
     assert.equal(reply.status, 200, `${method} ${path}: ${JSON.stringify(reply)}`);
     return reply.body;
   }
@@ -63,8 +69,7 @@ class BackEnd {
 
   /// Creates a group, or adds members.
   group(conv, members) {
-    return this.ask("PUT", `conversations/${encodeURIComponent(conv)}`,
-      { members });
+    return this.ask("PUT", `conversations/${encodeURIComponent(conv)}`, { members });
   }
 
   remove(conv) {
@@ -76,8 +81,7 @@ class BackEnd {
     const all = [];
     let next = "";
     do {
-      const page = await this.ask("GET",
-        `users?limit=${limit}&after=${encodeURIComponent(next)}`, undefined, node);
+      const page = await this.ask("GET", `users?limit=${limit}&after=${encodeURIComponent(next)}`, undefined, node);
       assert(page.users.length <= limit);
       all.push(...page.users.map(({ user }) => user));
       next = page.next;
@@ -103,20 +107,19 @@ describe("on one node", () => {
   }
 
   test("users with the ids of other systems can talk to each other", async () => {
-    const longest = ["X", "y"].map((letter) => letter.repeat(64));
+    const longest = ["X", "y"].map(letter => letter.repeat(64));
     for (const [one, other] of [[mail, auth0], [uuid, mail], longest]) {
       for (const user of [one, other]) await shop.put(user, { restricted: false });
       const a = await enter(one);
       const b = await enter(other);
-      const { conv } = await a.ask("conv.create",
-        { kind: "direct", members: [other] });
+      const { conv } = await a.ask("conv.create", { kind: "direct", members: [other] });
       await a.send(conv, "hello", { mentions: [other] });
       const [message] = await b.hears(conv, 1);
       assert.equal(message.from, one);
       assert.deepEqual(message.mentions, [other]);
       const row = await until("the conversation in the list", async () =>
-        (await b.ask("conv.list")).conversations
-          .find((row) => row.conv === conv));
+        (await b.ask("conv.list")).conversations.find(row => row.conv === conv),
+      );
       assert.equal(row.peer, one);
       assert.equal((await b.ask("contact.add", { user: one })).status, "online");
       await Promise.all([a.close(), b.close()]);
@@ -132,11 +135,12 @@ describe("on one node", () => {
 
   test("a person never becomes a program, nor a program a person", async () => {
     await node.register("pat");
-    for (const [user, first, other] of [["pat", "admin", "service"],
-      ["robot", "service", "member"]]) {
+    for (const [user, first, other] of [
+      ["pat", "admin", "service"],
+      ["robot", "service", "member"],
+    ]) {
       assert.equal((await shop.put(user, { role: first })).role, first);
-      const { status, body } = await shop.call("PUT", `users/${user}`,
-        { role: other });
+      const { status, body } = await shop.call("PUT", `users/${user}`, { role: other });
       assert.equal(status, 409);
       assert.equal(body.code, "conflict");
     }
@@ -149,77 +153,71 @@ describe("on one node", () => {
     assert.equal((await c.end()).code, 4101);
     await node.kill();
     await node.up();
-    const login = (user, secret) =>
-      node.post("/api/v1/login", { user, password: secret });
+    const login = (user, secret) => node.post("/api/v1/login", { user, password: secret });
     const refused = await login("dan", password);
     assert.equal(refused.status, 401);
     assert.deepEqual(refused, await login("nobody", password));
     const again = await Client.connect(node);
-    assert.equal(await again.refusal("hello", { token: account.token }),
-      "bad_token");
+    assert.equal(await again.refusal("hello", { token: account.token }), "bad_token");
     assert.equal((await shop.call("POST", "users/dan/token", {})).status, 403);
     await shop.put("dan", { disabled: false });
     const fresh = await node.login("dan");
     await (await Client.open(node, fresh)).close();
     const old = await Client.connect(node);
-    assert.equal(await old.refusal("hello", { token: account.token }),
-      "bad_token");
+    assert.equal(await old.refusal("hello", { token: account.token }), "bad_token");
   });
 
-  test("a deleted conversation is gone for its members, also after a crash",
-    async () => {
-      const conv = "a:order-1";
-      const a = await enter(mail);
-      await shop.group(conv, [mail]);
-      await a.sendMany(conv, 300, (i) => `old ${i}`);
-      assert.deepEqual(await shop.remove(conv), {});
-      await a.event("conv.removed",
-        (event) => event.ev === "conv.removed" && event.conv === conv);
-      await node.kill();
-      await node.up();
-      const back = await Client.open(node, await shop.token(mail));
-      assert.equal(await back.refusal("conv.info", { conv }), "conv_not_found");
-      assert.equal(await back.refusal("msg.history", { conv }), "conv_not_found");
-      await until("the list without it", async () => {
-        const { conversations } = await back.ask("conv.list");
-        return !conversations.some((row) => row.conv === conv);
-      });
-      assert.deepEqual(await shop.remove(conv), {}); // a retry succeeds too
-      await back.close();
+  test("a deleted conversation is gone for its members, also after a crash", async () => {
+    const conv = "a:order-1";
+    const a = await enter(mail);
+    await shop.group(conv, [mail]);
+    await a.sendMany(conv, 300, i => `old ${i}`);
+    assert.deepEqual(await shop.remove(conv), {});
+    await a.event("conv.removed", event => event.ev === "conv.removed" && event.conv === conv);
+    await node.kill();
+    await node.up();
+    const back = await Client.open(node, await shop.token(mail));
+    assert.equal(await back.refusal("conv.info", { conv }), "conv_not_found");
+    assert.equal(await back.refusal("msg.history", { conv }), "conv_not_found");
+    await until("the list without it", async () => {
+      const { conversations } = await back.ask("conv.list");
+      return !conversations.some(row => row.conv === conv);
     });
+    assert.deepEqual(await shop.remove(conv), {}); // a retry succeeds too
+    await back.close();
+  });
 
-  test("a new conversation with the id of a deleted one has nothing of it",
-    async () => {
-      const conv = "a:order-2";
-      const a = await enter(mail);
-      await shop.put(auth0);
-      await shop.group(conv, [mail]);
-      const { seq: seen } = await a.send(conv, "old", { cid: "first" });
-      await a.close(); // and misses everything
-      await shop.remove(conv);
-      assert.equal((await shop.group(conv, [mail, auth0])).created, true);
-      const b = await enter(auth0);
-      await b.send(conv, "new");
-      const back = await Client.open(node, await shop.token(mail));
-      const page = await until("the new conversation", async () => {
-        const found = await back.ask("sync", { since: { [conv]: seen } });
-        return found.conversations.some((row) => row.conv === conv) && found;
-      });
-      const row = page.conversations.find((one) => one.conv === conv);
-      assert.deepEqual(page.gone, [conv]); // what the client has of it is old
-      assert.deepEqual(texts(row), ["new"]);
-      assert.equal(row.complete, true);
-      assert.equal(row.unread, 1);
-      assert.deepEqual(texts(await back.ask("msg.history", { conv })), ["new"]);
-      // The same `cid` is a new message there.
-      const { seq } = await back.send(conv, "newer", { cid: "first" });
-      assert.equal(seq, row.head + 1);
-      await until("the list with it", async () => {
-        const { conversations } = await back.ask("conv.list");
-        return conversations.some((one) => one.conv === conv);
-      });
-      await Promise.all([back.close(), b.close()]);
+  test("a new conversation with the id of a deleted one has nothing of it", async () => {
+    const conv = "a:order-2";
+    const a = await enter(mail);
+    await shop.put(auth0);
+    await shop.group(conv, [mail]);
+    const { seq: seen } = await a.send(conv, "old", { cid: "first" });
+    await a.close(); // and misses everything
+    await shop.remove(conv);
+    assert.equal((await shop.group(conv, [mail, auth0])).created, true);
+    const b = await enter(auth0);
+    await b.send(conv, "new");
+    const back = await Client.open(node, await shop.token(mail));
+    const page = await until("the new conversation", async () => {
+      const found = await back.ask("sync", { since: { [conv]: seen } });
+      return found.conversations.some(row => row.conv === conv) && found;
     });
+    const row = page.conversations.find(one => one.conv === conv);
+    assert.deepEqual(page.gone, [conv]); // what the client has of it is old
+    assert.deepEqual(texts(row), ["new"]);
+    assert.equal(row.complete, true);
+    assert.equal(row.unread, 1);
+    assert.deepEqual(texts(await back.ask("msg.history", { conv })), ["new"]);
+    // The same `cid` is a new message there.
+    const { seq } = await back.send(conv, "newer", { cid: "first" });
+    assert.equal(seq, row.head + 1);
+    await until("the list with it", async () => {
+      const { conversations } = await back.ask("conv.list");
+      return conversations.some(one => one.conv === conv);
+    });
+    await Promise.all([back.close(), b.close()]);
+  });
 });
 
 describe("on three nodes", () => {
@@ -232,22 +230,25 @@ describe("on three nodes", () => {
 
   test("every node lists all users in order", async () => {
     const names = Array.from({ length: 130 }, (_, i) => `user-${i}@example.com`);
-    await parallel(names, 8, (user) => shop.put(user));
+    await parallel(names, 8, user => shop.put(user));
     for (const node of cluster.nodes) {
-      const found = await until("the key on each node", async () =>
-        (await shop.call("GET", "users", undefined, node)).status === 200
-          && shop.users(50, node), { pause: 200 });
+      const found = await until(
+        "the key on each node",
+        async () => (await shop.call("GET", "users", undefined, node)).status === 200 && shop.users(50, node),
+        { pause: 200 },
+      );
       assert.deepEqual(found, found.toSorted());
-      assert.deepEqual(found.filter((user) => user.endsWith("@example.com")),
-        names.toSorted());
+      assert.deepEqual(
+        found.filter(user => user.endsWith("@example.com")),
+        names.toSorted(),
+      );
     }
   });
 
   test("disabling a user ends the sessions on all nodes", async () => {
     await shop.put(uuid);
     const account = await shop.token(uuid);
-    const sessions = await Promise.all(
-      cluster.nodes.map((node) => Client.open(node, account)));
+    const sessions = await Promise.all(cluster.nodes.map(node => Client.open(node, account)));
     await shop.put(uuid, { disabled: true });
     for (const c of sessions) assert.equal((await c.end()).code, 4101);
   });
@@ -258,14 +259,16 @@ describe("on three nodes", () => {
     for (const user of users) await shop.put(user);
     await shop.group(conv, ["buyer", "seller"]);
     const account = await shop.token("buyer");
-    const sessions = await Promise.all(
-      cluster.nodes.map((node) => Client.open(node, account)));
+    const sessions = await Promise.all(cluster.nodes.map(node => Client.open(node, account)));
     await shop.put("buyer", { rights: { send: false } });
     for (const c of sessions) {
       await c.event("its rights", ({ ev }) => ev === "rights.changed");
       await assert.rejects(c.send(conv, "hello"), { code: "forbidden" });
       const { profiles } = await c.ask("profile.get", { users });
-      assert.deepEqual(profiles.map(({ user }) => user), ["buyer", "seller"]);
+      assert.deepEqual(
+        profiles.map(({ user }) => user),
+        ["buyer", "seller"],
+      );
       await c.close();
     }
   });
@@ -276,17 +279,22 @@ describe("on three nodes", () => {
     await shop.group(conv, [mail]);
     const account = await shop.token(mail);
     const a = await Client.open(cluster.nodes[0], account);
-    await a.sendMany(conv, 50, (i) => `old ${i}`);
+    await a.sendMany(conv, 50, i => `old ${i}`);
     await a.close();
     await shop.remove(conv);
-    for (const node of cluster.nodes.slice(1)) { // one of them may lead it
+    for (const node of cluster.nodes.slice(1)) {
+      // one of them may lead it
       await node.kill();
       const c = await Client.open(cluster.nodes[0], account);
-      await until("no such conversation", async () => {
-        const code = await c.refusal("conv.info", { conv });
-        assert(["conv_not_found", "unavailable", "timeout"].includes(code), code);
-        return code === "conv_not_found";
-      }, { pause: 100 });
+      await until(
+        "no such conversation",
+        async () => {
+          const code = await c.refusal("conv.info", { conv });
+          assert(["conv_not_found", "unavailable", "timeout"].includes(code), code);
+          return code === "conv_not_found";
+        },
+        { pause: 100 },
+      );
       await c.close();
       await node.up();
     }

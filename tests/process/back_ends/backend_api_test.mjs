@@ -20,19 +20,22 @@ async function call(token, method, path, body, headers = {}) {
     headers: { authorization: `Bearer ${token}`, ...headers },
     ...(body !== undefined && { body: JSON.stringify(body) }),
   });
-  return { status: reply.status, body: await reply.json(),
-    headers: reply.headers };
+  return { status: reply.status, body: await reply.json(), headers: reply.headers };
 }
 
 /// Creates a key, and waits until the node accepts it.
 async function keyOf(name, role) {
-  const { key } = await until(`the key ${name}`, async () => {
-    const { status, body } = await call(adminToken(node), "POST",
-      "/api/v1/admin/keys", { name, role });
-    return status === 200 && body;
-  }, { pause: 200 });
-  await until(`${name} to log in`, async () =>
-    (await call(key, "GET", "/api/v1/users")).status === 200, { pause: 200 });
+  const { key } = await until(
+    `the key ${name}`,
+    async () => {
+      const { status, body } = await call(adminToken(node), "POST", "/api/v1/admin/keys", { name, role });
+      return status === 200 && body;
+    },
+    { pause: 200 },
+  );
+  await until(`${name} to log in`, async () => (await call(key, "GET", "/api/v1/users")).status === 200, {
+    pause: 200,
+  });
   return key;
 }
 
@@ -45,16 +48,15 @@ async function ask(method, path, body, headers) {
 
 /// A refused one. Returns its status and code.
 async function refusal(method, path, body, headers) {
-  const { status, body: problem }
-    = await call(shop, method, `/api/v1/${path}`, body, headers);
+  const { status, body: problem } = await call(shop, method, `/api/v1/${path}`, body, headers);
   assert(status >= 400, `${method} ${path} was accepted`);
   assert.equal(problem.status, status);
   return `${status} ${problem.code}`;
 }
 
 const part = encodeURIComponent;
-const userPath = (user) => `users/${part(user)}`;
-const convPath = (conv) => `conversations/${part(conv)}`;
+const userPath = user => `users/${part(user)}`;
+const convPath = conv => `conversations/${part(conv)}`;
 
 before(async () => {
   node = await Node.start();
@@ -107,26 +109,23 @@ describe("users", () => {
     assert.equal(account.user, eva);
     const client = await Client.open(node, account);
     assert(client.session.token_s <= 600);
-    assert.equal((await ask("PUT", userPath(eva), { disabled: true })).disabled,
-      true);
+    assert.equal((await ask("PUT", userPath(eva), { disabled: true })).disabled, true);
     await client.end();
     assert.equal((await call(account.token, "GET", "/api/v1/sync")).status, 401);
     await ask("PUT", userPath(eva), { disabled: false });
-    assert.equal(await refusal("POST", "users/nobody/token"),
-      "404 user_not_found");
+    assert.equal(await refusal("POST", "users/nobody/token"), "404 user_not_found");
   });
 
   test("keep the password that they had in another system", async () => {
-    const password_hash = "$argon2id$v=19$m=256,t=2,p=2$c29tZXNhbHQ$"
-      + "bQk8UB/VmZZF4Oo79iDXuL5/0ttZwg2f/5U52iv1cDc"; // of "password"
+    const password_hash = "$argon2id$v=19$m=256,t=2,p=2$c29tZXNhbHQ$" + "bQk8UB/VmZZF4Oo79iDXuL5/0ttZwg2f/5U52iv1cDc"; // of "password"
     await ask("PUT", "users/mia", { password_hash });
-    const login = (password) =>
-      node.post("/api/v1/login", { user: "mia", password });
+    const login = password => node.post("/api/v1/login", { user: "mia", password });
     assert.equal((await login("password")).status, 200);
     assert.equal((await login("passwort")).status, 401);
-    assert.equal(await refusal("PUT", "users/mia",
-      { password_hash: password_hash.replace("m=256", "m=4000000") }),
-    "400 bad_request");
+    assert.equal(
+      await refusal("PUT", "users/mia", { password_hash: password_hash.replace("m=256", "m=4000000") }),
+      "400 bad_request",
+    );
   });
 
   test("get their name back from a stranger who registered it", async () => {
@@ -142,44 +141,36 @@ describe("users", () => {
     await own.ask("conv.list");
     await own.close();
     // The back end decides how long she stays.
-    assert.equal((await call(account.token, "POST", "/api/v1/token", {})).status,
-      403);
+    assert.equal((await call(account.token, "POST", "/api/v1/token", {})).status, 403);
   });
 });
 
-test("a request that names nobody to act for does not run as the service",
-  async () => {
-    assert.equal(await refusal("GET", "sync?as="), "400 bad_request");
-    assert.equal(await refusal("GET", "sync", undefined, { "caucus-user": "" }),
-      "400 bad_request");
-    assert.equal(await refusal("POST", "commands", { op: "conv.list", as: null },
-      { "caucus-user": "bob" }), "400 bad_request");
-  });
+test("a request that names nobody to act for does not run as the service", async () => {
+  assert.equal(await refusal("GET", "sync?as="), "400 bad_request");
+  assert.equal(await refusal("GET", "sync", undefined, { "caucus-user": "" }), "400 bad_request");
+  assert.equal(
+    await refusal("POST", "commands", { op: "conv.list", as: null }, { "caucus-user": "bob" }),
+    "400 bad_request",
+  );
+});
 
-test("a request that waits for events hears that its key was removed",
-  async () => {
-    const key = await keyOf("short", "service");
-    const waiting = call(key, "GET", "/api/v1/events?wait_s=30");
-    assert.equal((await call(adminToken(node), "DELETE",
-      "/api/v1/admin/keys/short")).status, 200);
-    assert.equal((await waiting).status, 401);
-  });
+test("a request that waits for events hears that its key was removed", async () => {
+  const key = await keyOf("short", "service");
+  const waiting = call(key, "GET", "/api/v1/events?wait_s=30");
+  assert.equal((await call(adminToken(node), "DELETE", "/api/v1/admin/keys/short")).status, 200);
+  assert.equal((await waiting).status, 401);
+});
 
 describe("conversations", () => {
   const fields = { title: "Order", members: [eva, "bob"], data: { order: 1234 } };
 
   test("are created with an id of the product, once", async () => {
-    assert.deepEqual(await ask("PUT", convPath(order), fields),
-      { conv: order, created: true });
-    assert.deepEqual(await ask("PUT", convPath(order), fields),
-      { conv: order, created: false });
+    assert.deepEqual(await ask("PUT", convPath(order), fields), { conv: order, created: true });
+    assert.deepEqual(await ask("PUT", convPath(order), fields), { conv: order, created: false });
     const { head, members, title, data } = await ask("GET", convPath(order));
-    assert.deepEqual({ head, members, title, data },
-      { head: 0, members: 2, title: "Order", data: { order: 1234 } });
-    assert.equal(await refusal("PUT", convPath(order), { data: [] }),
-      "400 bad_request");
-    assert.equal(await refusal("PUT", convPath(order),
-      { data: { x: "x".repeat(4096) } }), "413 too_large");
+    assert.deepEqual({ head, members, title, data }, { head: 0, members: 2, title: "Order", data: { order: 1234 } });
+    assert.equal(await refusal("PUT", convPath(order), { data: [] }), "400 bad_request");
+    assert.equal(await refusal("PUT", convPath(order), { data: { x: "x".repeat(4096) } }), "413 too_large");
   });
 
   test("get and lose members", async () => {
@@ -190,43 +181,40 @@ describe("conversations", () => {
     assert.equal((await ask("GET", convPath(order))).members, 3);
     assert.equal((await ask("DELETE", carl)).changed, true);
     assert.equal((await ask("GET", convPath(order))).members, 2);
-    assert.equal(await refusal("PUT", `${convPath(order)}/members/nobody`),
-      "404 user_not_found");
+    assert.equal(await refusal("PUT", `${convPath(order)}/members/nobody`), "404 user_not_found");
   });
 
-  test("get messages from the back end, and from users for whom it acts",
-    async () => {
-      const path = `${convPath(order)}/messages`;
-      const message = { cid: "c1", body: { text: "hello" } };
-      const sent = await ask("POST", path, message, { "caucus-user": eva });
-      assert.deepEqual(
-        await ask("POST", path, message, { "caucus-user": eva }), sent);
-      await ask("POST", path, { cid: "c2", body: {} });
-      const { messages } = await ask("GET", `${path}?after=${sent.seq - 1}`);
-      assert.deepEqual(messages.map(({ from }) => from), [eva, "shop"]);
-      await bob.event("the message", ({ ev, cid }) =>
-        ev === "message" && cid === "c1");
-      for (const nobody of ["a b", ""])
-        assert.equal(
-          await refusal("POST", path, message, { "caucus-user": nobody }),
-          "400 bad_request", nobody);
-    });
+  test("get messages from the back end, and from users for whom it acts", async () => {
+    const path = `${convPath(order)}/messages`;
+    const message = { cid: "c1", body: { text: "hello" } };
+    const sent = await ask("POST", path, message, { "caucus-user": eva });
+    assert.deepEqual(await ask("POST", path, message, { "caucus-user": eva }), sent);
+    await ask("POST", path, { cid: "c2", body: {} });
+    const { messages } = await ask("GET", `${path}?after=${sent.seq - 1}`);
+    assert.deepEqual(
+      messages.map(({ from }) => from),
+      [eva, "shop"],
+    );
+    await bob.event("the message", ({ ev, cid }) => ev === "message" && cid === "c1");
+    for (const nobody of ["a b", ""])
+      assert.equal(await refusal("POST", path, message, { "caucus-user": nobody }), "400 bad_request", nobody);
+  });
 
   test("can be put again if they are deleted meanwhile", async () => {
     const path = `/api/v1/${convPath("a:busy")}`;
     for (let i = 0; i < 5; ++i) {
       await ask("PUT", convPath("a:busy"), { members: ["bob"] });
-      const [, ...put] = await Promise.all([call(shop, "DELETE", path),
-        ...["x", "y"].map((title) => call(shop, "PUT", path, { title }))]);
-      for (const { status, body } of put)
-        assert([200, 503].includes(status), JSON.stringify(body));
+      const [, ...put] = await Promise.all([
+        call(shop, "DELETE", path),
+        ...["x", "y"].map(title => call(shop, "PUT", path, { title })),
+      ]);
+      for (const { status, body } of put) assert([200, 503].includes(status), JSON.stringify(body));
     }
   });
 
   test("are deleted", async () => {
     await ask("PUT", convPath("a:short"), { members: ["bob"] });
-    for (const _ of ["first try", "retry"])
-      assert.deepEqual(await ask("DELETE", convPath("a:short")), {});
+    for (const _ of ["first try", "retry"]) assert.deepEqual(await ask("DELETE", convPath("a:short")), {});
     assert.equal(await refusal("GET", convPath("a:short")), "404 conv_not_found");
   });
 });
@@ -235,16 +223,23 @@ describe("many commands in one request", () => {
   const commands = (list, headers) => ask("POST", "commands", list, headers);
 
   test("are answered in their order", async () => {
-    const list = Array.from({ length: 64 }, (_, i) => i % 2 === 0
-      ? { op: "msg.send", conv: order, cid: `many-${i}`, body: { i }, rid: 7 }
-      : { op: "msg.history", conv: order, limit: 1 });
+    const list = Array.from({ length: 64 }, (_, i) =>
+      i % 2 === 0
+        ? { op: "msg.send", conv: order, cid: `many-${i}`, body: { i }, rid: 7 }
+        : { op: "msg.history", conv: order, limit: 1 },
+    );
     const answers = await commands(list);
     assert.equal(answers.length, 64);
-    const seqs = answers.filter((_, i) => i % 2 === 0).map(({ re, ok }) => {
-      assert.equal(re, 7);
-      return ok.seq;
-    });
-    assert.deepEqual(seqs, seqs.map((_, i) => seqs[0] + i));
+    const seqs = answers
+      .filter((_, i) => i % 2 === 0)
+      .map(({ re, ok }) => {
+        assert.equal(re, 7);
+        return ok.seq;
+      });
+    assert.deepEqual(
+      seqs,
+      seqs.map((_, i) => seqs[0] + i),
+    );
     for (const { re, ok } of answers.filter((_, i) => i % 2 === 1)) {
       assert.equal(re, undefined);
       assert.equal(ok.messages.length, 1);
@@ -257,25 +252,35 @@ describe("many commands in one request", () => {
       method: "POST",
       headers: { authorization: `Bearer ${shop}` },
       body: JSON.stringify([
-        { op: "presence.watch", users: ["bob"] }, { op: "conv.info", conv: order },
-        { op: "no.such.op", rid: 1 }, { op: "hello", token: "x" }, 7,
-        { op: "conv.info", conv: "g:nothing", rid: 2 }]),
+        { op: "presence.watch", users: ["bob"] },
+        { op: "conv.info", conv: order },
+        { op: "no.such.op", rid: 1 },
+        { op: "hello", token: "x" },
+        7,
+        { op: "conv.info", conv: "g:nothing", rid: 2 },
+      ]),
     });
     assert.equal(reply.status, 200);
     const answers = await reply.json();
-    assert.deepEqual(answers.map(({ ok, err }) => ok ? "ok" : err.code),
-      ["bad_request", "ok", "unknown_op", "bad_request", "bad_request",
-        "conv_not_found"]);
-    assert.deepEqual(answers.map(({ re }) => re),
-      [undefined, undefined, 1, undefined, undefined, 2]);
+    assert.deepEqual(
+      answers.map(({ ok, err }) => (ok ? "ok" : err.code)),
+      ["bad_request", "ok", "unknown_op", "bad_request", "bad_request", "conv_not_found"],
+    );
+    assert.deepEqual(
+      answers.map(({ re }) => re),
+      [undefined, undefined, 1, undefined, undefined, 2],
+    );
   });
 
   test("may be a single one, with its status", async () => {
     const answer = await commands({ op: "conv.info", conv: order, rid: 3 });
     assert.equal(answer.re, 3);
     assert.equal(answer.ok.conv, order);
-    const { status, body } = await call(shop, "POST", "/api/v1/commands",
-      { op: "conv.info", conv: "g:nothing", rid: 3 });
+    const { status, body } = await call(shop, "POST", "/api/v1/commands", {
+      op: "conv.info",
+      conv: "g:nothing",
+      rid: 3,
+    });
     assert.equal(status, 404);
     assert.equal(body.code, "conv_not_found");
     assert.equal(body.re, 3);
@@ -295,8 +300,7 @@ describe("the event feed", () => {
   test("waits for events, and continues at a cursor", async () => {
     const { events, next } = await ask("GET", "events");
     assert.deepEqual(events, []);
-    const waiting = ask("GET",
-      `events?wait_s=20&types=message&after=${part(next)}`);
+    const waiting = ask("GET", `events?wait_s=20&types=message&after=${part(next)}`);
     await bob.send(order, "news");
     const page = await waiting;
     assert.equal(page.events[0].ev, "message");
@@ -306,8 +310,7 @@ describe("the event feed", () => {
     // The cursors may differ: while the first request waited, it moved on.
     const { cursor, ...event } = page.events[0];
     assert.deepEqual(again.events[0], { ...event, cursor: again.events[0].cursor });
-    const { events: later } = await ask("GET",
-      `events?types=message&after=${part(cursor)}`);
+    const { events: later } = await ask("GET", `events?types=message&after=${part(cursor)}`);
     assert.deepEqual(later, []);
   });
 
@@ -318,39 +321,42 @@ describe("the event feed", () => {
     const change = (async () => {
       for (let i = 0; !done; ++i) {
         await ask("PUT", "users/carl", { name: `Carl ${i}` });
-        await new Promise((resolve) => setTimeout(resolve, 300));
+        await new Promise(resolve => setTimeout(resolve, 300));
       }
     })();
-    const { events } = await waiting.finally(() => { done = true; });
+    const { events } = await waiting.finally(() => {
+      done = true;
+    });
     await change;
     assert.equal(events[0].ev, "user.changed");
     assert.equal(events[0].user, "carl");
   });
 
   test("refuses a cursor that is none", async () => {
-    assert.equal(await refusal("GET", "events?after=nonsense"),
-      "400 bad_request");
+    assert.equal(await refusal("GET", "events?after=nonsense"), "400 bad_request");
   });
 });
 
 test("users may use none of this", async () => {
   const [{ token }] = await node.accounts("dora");
-  for (const [method, path] of [["PUT", "users/eve"], ["GET", "users/bob"],
-    ["GET", "users"], ["POST", "users/bob/token"],
-    ["PUT", "conversations/a:x"], ["DELETE", convPath(order)],
-    ["GET", "events"]]) {
+  for (const [method, path] of [
+    ["PUT", "users/eve"],
+    ["GET", "users/bob"],
+    ["GET", "users"],
+    ["POST", "users/bob/token"],
+    ["PUT", "conversations/a:x"],
+    ["DELETE", convPath(order)],
+    ["GET", "events"],
+  ]) {
     const { status, body } = await call(token, method, `/api/v1/${path}`);
     assert.equal(`${status} ${body.code}`, "403 forbidden", `${method} ${path}`);
   }
-  assert.equal((await call(token, "GET", "/api/v1/sync", undefined,
-    { "caucus-user": "bob" })).status, 403);
-  assert.equal((await call(token, "GET", `/api/v1/${convPath(order)}`)).status,
-    404);
+  assert.equal((await call(token, "GET", "/api/v1/sync", undefined, { "caucus-user": "bob" })).status, 403);
+  assert.equal((await call(token, "GET", `/api/v1/${convPath(order)}`)).status, 404);
 });
 
 test("a path has only its own methods", async () => {
-  const { status, headers } = await call(shop, "POST",
-    `/api/v1/${convPath(order)}`, {});
+  const { status, headers } = await call(shop, "POST", `/api/v1/${convPath(order)}`, {});
   assert.equal(status, 405);
   assert.equal(headers.get("allow"), "GET, PUT, DELETE");
   assert.equal((await call(shop, "GET", "/api/v1/users/a/b/c")).status, 404);

@@ -15,7 +15,7 @@ import { WebhookReceiver } from "../lib/webhook.mjs";
 
 const allow = { action: "allow" };
 const refuse = { action: "refuse", reason: "No phone numbers." };
-const replace = (text) => ({ action: "replace", body: { text } });
+const replace = text => ({ action: "replace", body: { text } });
 
 let node, key, accounts, shop, ann, bob, receiver;
 
@@ -23,11 +23,11 @@ before(async () => {
   node = await Node.start({ args: ["--webhook-private"] });
   key = await addKey(node, "shop");
   accounts = await node.accounts("ann", "bob");
-  [shop, ann, bob] = await Promise.all([{ user: "shop", token: key }, ...accounts]
-    .map((account) => Client.open(node, account)));
+  [shop, ann, bob] = await Promise.all(
+    [{ user: "shop", token: key }, ...accounts].map(account => Client.open(node, account)),
+  );
   receiver = await WebhookReceiver.start();
-  const { text } = await adminAt(node, "webhook", "add", "rules", receiver.url,
-    "--check", "--timeout-ms", "5000");
+  const { text } = await adminAt(node, "webhook", "add", "rules", receiver.url, "--check", "--timeout-ms", "5000");
   [receiver.secret] = /whsec_\S+/.exec(text);
 });
 after(async () => {
@@ -42,19 +42,26 @@ async function makeGroup(title, check = "rules") {
   return conv;
 }
 
-const textsOf = async (conv) => (await bob.ask("msg.history", { conv })).messages
-  .filter(({ body }) => body).map(({ body }) => body.text);
-const outcomeOf = (sent) => sent.then(() => "ok", (error) => error.code);
-const putCheck = (check) =>
-  backEnd(node, key)("PUT", "webhooks/rules", { url: receiver.url, check });
+const textsOf = async conv =>
+  (await bob.ask("msg.history", { conv })).messages.filter(({ body }) => body).map(({ body }) => body.text);
+const outcomeOf = sent =>
+  sent.then(
+    () => "ok",
+    error => error.code,
+  );
+const putCheck = check => backEnd(node, key)("PUT", "webhooks/rules", { url: receiver.url, check });
 
 test("a check sees text reactions, titles, topics and group data", async () => {
   const conv = await makeGroup("texts");
   await shop.ask("conv.update", { conv, members: ["ann"], role: "admin" });
   const { seq } = await shop.send(conv, "hi");
   const text = "call 555";
-  for (const [verdict, expected] of [[refuse, "refused"], [replace("***"), "refused"], [allow, "ok"]]) {
-    receiver.decide = ({ body }) => body.text.includes(text) ? verdict : allow;
+  for (const [verdict, expected] of [
+    [refuse, "refused"],
+    [replace("***"), "refused"],
+    [allow, "ok"],
+  ]) {
+    receiver.decide = ({ body }) => (body.text.includes(text) ? verdict : allow);
     assert.equal(await outcomeOf(ann.ask("msg.react", { conv, seq, reaction: text })), expected);
     for (const fields of [{ title: text }, { title: "Tea", topic: text }, { data: { text } }])
       assert.equal(await outcomeOf(ann.ask("conv.update", { conv, ...fields })), expected);
@@ -69,12 +76,15 @@ test("a check allows, refuses or replaces sends and edits", async () => {
   const conv = await makeGroup("verdicts");
   const asked = [];
   const verdicts = [allow, refuse, replace("***"), refuse, replace("edited")];
-  receiver.decide = (request) => verdicts[asked.push(request) - 1];
+  receiver.decide = request => verdicts[asked.push(request) - 1];
   const { seq, checked } = await ann.send(conv, "harmless-text");
   assert.equal(checked, true);
   const body = { text: "secret-number" };
-  await assert.rejects(ann.ask("msg.send", { conv, cid: "c", body, reply_to: seq }),
-    { code: "refused", message: /: No phone numbers\.$/, retry: false });
+  await assert.rejects(ann.ask("msg.send", { conv, cid: "c", body, reply_to: seq }), {
+    code: "refused",
+    message: /: No phone numbers\.$/,
+    retry: false,
+  });
   await ann.ask("msg.send", { conv, cid: "c", body });
   assert.equal(await outcomeOf(ann.ask("msg.edit", { conv, seq, body })), "refused");
   await ann.ask("msg.edit", { conv, seq, body });
@@ -83,24 +93,27 @@ test("a check allows, refuses or replaces sends and edits", async () => {
   assert.deepEqual(asked[1], { ...common, cid: "c", reply_to: seq });
   assert.deepEqual(asked[3], { ...common, seq });
   assert.deepEqual(receiver.faults, []);
-  const isOnDisk = (words) => spawnSync("grep", ["-rq", words, node.data]).status === 0;
+  const isOnDisk = words => spawnSync("grep", ["-rq", words, node.data]).status === 0;
   assert.deepEqual(["harmless-text", body.text].map(isOnDisk), [true, false]);
 });
 
 test("a check sees the name under which a hook posts", async () => {
   const { path } = await shop.ask("hook.create", { conv: await makeGroup("hooks"), name: "CI" });
-  receiver.decide = ({ hook }) => hook === "Call 555" ? refuse : allow;
-  const statusOf = async (username) => (await fetch(node.http + path,
-    { method: "POST", body: JSON.stringify({ text: "hi", username }) })).status;
+  receiver.decide = ({ hook }) => (hook === "Call 555" ? refuse : allow);
+  const statusOf = async username =>
+    (await fetch(node.http + path, { method: "POST", body: JSON.stringify({ text: "hi", username }) })).status;
   assert.deepEqual([await statusOf("Call 555"), await statusOf("Builds")], [403, 200]);
 });
 
 test("a check sees the names of files, but not those of other conversations", async () => {
   const convs = [await makeGroup("files"), await makeGroup("elsewhere")];
-  const files = await Promise.all(convs.map(async (conv) => ({
-    id: await upload(node, accounts[0].token, "abc", { conv, filename: "Call 555", filetype: "text/plain" }) })));
+  const files = await Promise.all(
+    convs.map(async conv => ({
+      id: await upload(node, accounts[0].token, "abc", { conv, filename: "Call 555", filetype: "text/plain" }),
+    })),
+  );
   const asked = [];
-  receiver.decide = (request) => asked.push(request) && refuse;
+  receiver.decide = request => asked.push(request) && refuse;
   assert.equal(await outcomeOf(ann.send(convs[0], "hi", { files })), "refused");
   assert.deepEqual(asked[0].files, [{ ...files[0], name: "Call 555", type: "text/plain", size: 3 }, files[1]]);
 });
@@ -120,15 +133,20 @@ test("the retry of a stored message gets the first answer", async () => {
 test("a slow check keeps the sender's order, and delays nobody else", async () => {
   const [conv, plain] = [await makeGroup("order"), await makeGroup("plain", "")];
   let release;
-  const held = new Promise((resolve) => { release = resolve; });
-  receiver.decide = ({ body: { text } }) => text === "0" ? held : text % 2 ? refuse : allow;
+  const held = new Promise(resolve => {
+    release = resolve;
+  });
+  receiver.decide = ({ body: { text } }) => (text === "0" ? held : text % 2 ? refuse : allow);
   const texts = Array.from({ length: 30 }, (_, i) => String(i));
-  const outcomes = Promise.all(texts.map((text) => outcomeOf(ann.send(conv, text))));
+  const outcomes = Promise.all(texts.map(text => outcomeOf(ann.send(conv, text))));
   assert.equal((await ann.send(plain, "1")).checked, undefined);
   await bob.send(conv, "bob");
   release(allow);
-  assert.deepEqual(await outcomes, texts.map((text) => text % 2 ? "refused" : "ok"));
-  assert.deepEqual(await textsOf(conv), ["bob", ...texts.filter((text) => text % 2 === 0)]);
+  assert.deepEqual(
+    await outcomes,
+    texts.map(text => (text % 2 ? "refused" : "ok")),
+  );
+  assert.deepEqual(await textsOf(conv), ["bob", ...texts.filter(text => text % 2 === 0)]);
 });
 
 test("only a service gets past the check", async () => {
@@ -139,25 +157,30 @@ test("only a service gets past the check", async () => {
   await shop.ask("conv.put", { conv, check: "rules" });
   receiver.decide = () => refuse;
   await shop.send(conv, "own");
-  assert.deepEqual(await Promise.all([
-    shop.send(conv, "x", { as: "ann" }),
-    ann.send(conv, "x", { stream: true }),
-    ann.ask("msg.append", { conv, seq, offset: 1, text: "x" }),
-    ann.ask("conv.put", { conv, check: "" }),
-    ann.ask("conv.update", { conv, check: "" }),
-  ].map(outcomeOf)), ["refused", "forbidden", "forbidden", "forbidden", "bad_request"]);
+  assert.deepEqual(
+    await Promise.all(
+      [
+        shop.send(conv, "x", { as: "ann" }),
+        ann.send(conv, "x", { stream: true }),
+        ann.ask("msg.append", { conv, seq, offset: 1, text: "x" }),
+        ann.ask("conv.put", { conv, check: "" }),
+        ann.ask("conv.update", { conv, check: "" }),
+      ].map(outcomeOf),
+    ),
+    ["refused", "forbidden", "forbidden", "forbidden", "bad_request"],
+  );
   const posted = await fetch(node.http + path, { method: "POST", body: '{"text":"x"}' });
   assert.equal(posted.status, 403);
   assert.deepEqual(await textsOf(conv), ["a", "own"]);
 });
 
-test("the sender's client shows the stored body", async (t) => {
+test("the sender's client shows the stored body", async t => {
   const conv = await makeGroup("clients");
   receiver.decide = ({ from }) => replace(`hidden for ${from}`);
   const client = new CaucusClient({ url: node.ws, token: accounts[0].token, WebSocket });
   t.after(() => client.close());
   client.connect();
-  await new Promise((resolve) => client.on("ready", resolve));
+  await new Promise(resolve => client.on("ready", resolve));
   await client.send(conv, { text: "555" });
   const body = await until("the message", () => client.conversations.get(conv).last?.body);
   assert.deepEqual(body, { text: "hidden for ann" });
@@ -177,27 +200,38 @@ test("a check survives a restart, and is listed without its secret", async () =>
   ann = await Client.open(node, accounts[0]);
   receiver.decide = () => refuse;
   await assert.rejects(ann.send("a:order", "x"), /No phone numbers/);
-  assert.deepEqual((await backEnd(node, key)("GET", "webhooks")).webhooks, [{
-    name: "rules", url: receiver.url, types: [], conversations: [],
-    check: { timeout_ms: 5000, on_failure: "refuse" } }]);
+  assert.deepEqual((await backEnd(node, key)("GET", "webhooks")).webhooks, [
+    {
+      name: "rules",
+      url: receiver.url,
+      types: [],
+      conversations: [],
+      check: { timeout_ms: 5000, on_failure: "refuse" },
+    },
+  ]);
   assert.match((await adminAt(node, "webhook", "list")).text, /check: refuse after 5000 ms/);
-  for (const fields of [{ check: { timeout_ms: 5001 } }, { check: { timeout: 1 } },
-    { check: { on_failure: "replace" } }, { check: {}, types: ["message"] }])
-    assert.equal((await call(node, key, "PUT", "webhooks/other",
-      { url: receiver.url, ...fields })).status, 400);
+  for (const fields of [
+    { check: { timeout_ms: 5001 } },
+    { check: { timeout: 1 } },
+    { check: { on_failure: "replace" } },
+    { check: {}, types: ["message"] },
+  ])
+    assert.equal((await call(node, key, "PUT", "webhooks/other", { url: receiver.url, ...fields })).status, 400);
 });
 
 test("`on_failure` decides only if the check has not", async () => {
-  const outcomeAfter = (verdict) => {
+  const outcomeAfter = verdict => {
     receiver.decide = () => verdict;
     return outcomeOf(ann.send("a:order", "x"));
   };
-  for (const [on_failure, outcome] of [["refuse", "refused"], ["allow", "ok"]]) {
+  for (const [on_failure, outcome] of [
+    ["refuse", "refused"],
+    ["allow", "ok"],
+  ]) {
     await putCheck({ on_failure, timeout_ms: 50 });
     assert.equal(await outcomeAfter(new Promise(() => {})), outcome);
     await putCheck({ on_failure, timeout_ms: 5000 });
-    for (const verdict of [500, "yes", { action: "maybe" }])
-      assert.equal(await outcomeAfter(verdict), outcome);
+    for (const verdict of [500, "yes", { action: "maybe" }]) assert.equal(await outcomeAfter(verdict), outcome);
   }
   assert.equal(await outcomeAfter({ action: "refuse", reason: 1 }), "refused");
   assert.equal(await outcomeAfter(replace("x".repeat(20_000))), "refused");

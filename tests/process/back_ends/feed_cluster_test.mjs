@@ -26,16 +26,14 @@ after(async () => {
 function heads({ sends, changes }) {
   const found = new Map();
   for (const { conv, acks } of [...sends, ...changes])
-    for (const { seq } of acks)
-      found.set(conv, Math.max(seq ?? 0, found.get(conv) ?? 0));
+    for (const { seq } of acks) found.set(conv, Math.max(seq ?? 0, found.get(conv) ?? 0));
   return found;
 }
 
 /// The entries of each conversation, in the order of their arrival.
 function logsOf(events, convs) {
-  const logs = new Map(convs.map((conv) => [conv, []]));
-  for (const event of events)
-    if (event.seq) logs.get(event.conv)?.push(event);
+  const logs = new Map(convs.map(conv => [conv, []]));
+  for (const event of events) if (event.seq) logs.get(event.conv)?.push(event);
   return logs;
 }
 
@@ -54,25 +52,34 @@ async function killEach(traffic) {
 async function readToEnd(name, events, wanted) {
   const missing = () => {
     const logs = logsOf(events, [...wanted.keys()]);
-    return [...wanted].filter(([conv, head]) =>
-      !logs.get(conv).some(({ seq }) => seq === head));
+    return [...wanted].filter(([conv, head]) => !logs.get(conv).some(({ seq }) => seq === head));
   };
-  await until(() => `the end of the ${name}: ${JSON.stringify(missing())}`,
-    () => missing().length === 0, { ms: 2 * longMs, pause: 200 });
+  await until(
+    () => `the end of the ${name}: ${JSON.stringify(missing())}`,
+    () => missing().length === 0,
+    { ms: 2 * longMs, pause: 200 },
+  );
 }
 
 function checkOrder(name, entries) {
-  assert.deepEqual(entries, entries.map((_, i) => i + 1), `order of ${name}`);
+  assert.deepEqual(
+    entries,
+    entries.map((_, i) => i + 1),
+    `order of ${name}`,
+  );
 }
 
-test("no event is lost through kill -9 of each node", async (t) => {
+test("no event is lost through kill -9 of each node", async t => {
   const key = await makeKey(cluster.nodes[0], "crm");
-  const begin = await until("the end of the feed", async () => {
-    const { status, body } = await readEvents(cluster.nodes[0], key);
-    return status === 200 && body;
-  }, { pause: 100 });
-  const made = await askWebhooks(cluster.nodes[0], key, "PUT", "/crm",
-    { url: receiver.url });
+  const begin = await until(
+    "the end of the feed",
+    async () => {
+      const { status, body } = await readEvents(cluster.nodes[0], key);
+      return status === 200 && body;
+    },
+    { pause: 100 },
+  );
+  const made = await askWebhooks(cluster.nodes[0], key, "PUT", "/crm", { url: receiver.url });
   receiver.secret = made.body.webhooks[0].secret;
   // It fails every other second. If every other request failed, the waits after
   // them would hold the events up.
@@ -94,10 +101,12 @@ test("no event is lost through kill -9 of each node", async (t) => {
     const logs = logsOf(reader.events, [...wanted.keys()]);
     const pushed = logsOf(receiver.events, [...wanted.keys()]);
     for (const [conv, entries] of logs) {
-      checkOrder(`${conv} in the feed`, entries.map(({ seq }) => seq));
+      checkOrder(
+        `${conv} in the feed`,
+        entries.map(({ seq }) => seq),
+      );
       // An event may come again, but never before an older one.
-      checkOrder(`${conv} at the webhook`,
-        [...new Set(pushed.get(conv).map(({ seq }) => seq))]);
+      checkOrder(`${conv} at the webhook`, [...new Set(pushed.get(conv).map(({ seq }) => seq))]);
     }
     for (const { conv, cid, acks } of traffic.history.sends)
       for (const { seq, id } of acks) {
@@ -105,16 +114,19 @@ test("no event is lost through kill -9 of each node", async (t) => {
         assert.deepEqual([event.cid, event.id], [cid, id]);
       }
     assert.deepEqual(receiver.faults, []);
-    t.diagnostic(`${Math.round(reader.events.length / seconds)} events a `
-      + `second; ${reader.problems} requests without a page; the webhook got ${
-        receiver.events.length - reader.events.length} events again`);
+    t.diagnostic(
+      `${Math.round(reader.events.length / seconds)} events a ` +
+        `second; ${reader.problems} requests without a page; the webhook got ${
+          receiver.events.length - reader.events.length
+        } events again`,
+    );
   } finally {
     await reader.stop().catch(() => {});
     await traffic.close();
   }
 });
 
-test("all nodes ask a check, also after the controller has died", async (t) => {
+test("all nodes ask a check, also after the controller has died", async t => {
   const checker = await WebhookReceiver.start();
   t.after(() => checker.stop());
   checker.decide = () => ({ action: "refuse", reason: "Closed today." });
@@ -122,20 +134,22 @@ test("all nodes ask a check, also after the controller has died", async (t) => {
   const leader = cluster.nodes.find(({ number }) => number === controller);
   const [node] = cluster.others(leader);
   const token = await makeKey(node, "shop");
-  const made = await askWebhooks(node, token, "PUT", "/rules",
-    { url: checker.url, check: { timeout_ms: 5000 } });
+  const made = await askWebhooks(node, token, "PUT", "/rules", { url: checker.url, check: { timeout_ms: 5000 } });
   checker.secret = made.body.webhooks.find(({ secret }) => secret).secret;
   const shop = await Client.open(node, { user: "shop", token });
   t.after(() => shop.terminate());
   await shop.ask("user.put", { user: "buyer" });
   const convs = Array.from({ length: 12 }, (_, i) => `a:order-${i}`);
-  await Promise.all(convs.map((conv) =>
-    shop.ask("conv.put", { conv, members: ["buyer"], check: "rules" })));
-  const expectRefusals = () => Promise.all(convs.map(async (conv) => {
-    const { message } = await until("a final answer", () =>
-      shop.send(conv, "x", { as: "buyer" }).catch((error) => !error.retry && error));
-    assert.match(message, /refused: Closed today/);
-  }));
+  await Promise.all(convs.map(conv => shop.ask("conv.put", { conv, members: ["buyer"], check: "rules" })));
+  const expectRefusals = () =>
+    Promise.all(
+      convs.map(async conv => {
+        const { message } = await until("a final answer", () =>
+          shop.send(conv, "x", { as: "buyer" }).catch(error => !error.retry && error),
+        );
+        assert.match(message, /refused: Closed today/);
+      }),
+    );
   await expectRefusals();
   await leader.kill();
   await expectRefusals();

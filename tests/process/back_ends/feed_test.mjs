@@ -29,29 +29,31 @@ async function page(query) {
 test("an event is what clients get, and begins after the cursor", async () => {
   const start = await page();
   assert.deepEqual(start.events, []);
-  const { conv } = await ann.ask("conv.create",
-    { kind: "group", members: ["bob"], title: "tea" });
+  const { conv } = await ann.ask("conv.create", { kind: "group", members: ["bob"], title: "tea" });
   const sent = await ann.send(conv, "hello");
   await ann.ask("msg.react", { conv, seq: sent.seq, reaction: "+1" });
   const { events, next } = await page({ after: start.next });
-  assert.deepEqual(events.map(({ ev }) => ev),
-    ["conv.added", "message", "message.reaction"]);
+  assert.deepEqual(
+    events.map(({ ev }) => ev),
+    ["conv.added", "message", "message.reaction"],
+  );
   assert.deepEqual(events[0].members, ["ann", "bob"]);
   const { seq, id, from, body } = events[1];
-  assert.deepEqual({ seq, id, from, body }, { seq: sent.seq, id: sent.id,
-    from: "ann", body: { text: "hello" } });
+  assert.deepEqual({ seq, id, from, body }, { seq: sent.seq, id: sent.id, from: "ann", body: { text: "hello" } });
   assert.deepEqual((await page({ after: next })).events, []);
   // Each event has a cursor of its own.
   const rest = await page({ after: events[0].cursor, limit: 1 });
-  assert.deepEqual(rest.events.map(({ ev }) => ev), ["message"]);
+  assert.deepEqual(
+    rest.events.map(({ ev }) => ev),
+    ["message"],
+  );
 });
 
 /// Runs a command with the key. Returns its answer.
 async function command(fields) {
   const reply = await fetch(`${node.http}/api/v1/commands`, {
     method: "POST",
-    headers: { authorization: `Bearer ${key}`,
-      "content-type": "application/json" },
+    headers: { authorization: `Bearer ${key}`, "content-type": "application/json" },
     body: JSON.stringify(fields),
   });
   const body = await reply.json();
@@ -61,8 +63,7 @@ async function command(fields) {
 
 test("every kind of change is an event", async () => {
   const start = await page();
-  const { conv } = await ann.ask("conv.create",
-    { kind: "group", members: ["bob"], title: "all" });
+  const { conv } = await ann.ask("conv.create", { kind: "group", members: ["bob"], title: "all" });
   const { seq } = await ann.send(conv, "hello");
   await ann.ask("msg.edit", { conv, seq, body: { text: "hi" } });
   await ann.ask("msg.react", { conv, seq, reaction: "+1" });
@@ -72,52 +73,77 @@ test("every kind of change is an event", async () => {
   await ann.ask("conv.update", { conv, title: "everything" });
   await ann.ask("msg.delete", { conv, seq });
   const ts = 1500000000000;
-  const { added } = await command({ op: "msg.import", conv, messages:
-    [1, 2, 3].map((i) => ({ from: "zoe", ts: ts + i, cid: `old-${i}`,
-      body: { text: `old ${i}` } })) });
+  const { added } = await command({
+    op: "msg.import",
+    conv,
+    messages: [1, 2, 3].map(i => ({ from: "zoe", ts: ts + i, cid: `old-${i}`, body: { text: `old ${i}` } })),
+  });
   assert.equal(added, 3);
   await command({ op: "user.put", user: "dan", name: "Dan" });
   await command({ op: "user.put", user: "dan", name: "Daniel" });
   const { events, next } = await page({ after: start.next });
-  const here = events.filter((one) => one.conv === conv);
-  assert.deepEqual(here.map(({ ev }) => ev), ["conv.added", "message",
-    "message.edited", "message.reaction", "message.pinned",
-    "conv.member_removed", "conv.member_added", "conv.updated",
-    "message.deleted", "message", "message", "message"]);
-  assert.deepEqual(here.slice(-3).map((one) =>
-    [one.from, one.ts, one.body.text, one.imported]),
-  [1, 2, 3].map((i) => ["zoe", ts + i, `old ${i}`, true]));
-  assert.deepEqual(events.filter(({ ev }) => ev === "user.changed")
-    .map(({ user, name }) => [user, name]), [["dan", "Daniel"], ["dan", "Daniel"]]);
+  const here = events.filter(one => one.conv === conv);
+  assert.deepEqual(
+    here.map(({ ev }) => ev),
+    [
+      "conv.added",
+      "message",
+      "message.edited",
+      "message.reaction",
+      "message.pinned",
+      "conv.member_removed",
+      "conv.member_added",
+      "conv.updated",
+      "message.deleted",
+      "message",
+      "message",
+      "message",
+    ],
+  );
+  assert.deepEqual(
+    here.slice(-3).map(one => [one.from, one.ts, one.body.text, one.imported]),
+    [1, 2, 3].map(i => ["zoe", ts + i, `old ${i}`, true]),
+  );
+  assert.deepEqual(
+    events.filter(({ ev }) => ev === "user.changed").map(({ user, name }) => [user, name]),
+    [
+      ["dan", "Daniel"],
+      ["dan", "Daniel"],
+    ],
+  );
   await command({ op: "conv.delete", conv });
   const last = await page({ after: next });
-  assert.deepEqual(last.events.map(({ ev, conv }) => [ev, conv]),
-    [["conv.removed", conv]]);
+  assert.deepEqual(
+    last.events.map(({ ev, conv }) => [ev, conv]),
+    [["conv.removed", conv]],
+  );
 });
 
 test("marks, typing and presence are only for those who ask", async () => {
   const bob = await Client.open(node, accounts[1]);
   try {
-    const { conv } = await ann.ask("conv.create",
-      { kind: "group", members: ["bob"], title: "live" });
+    const { conv } = await ann.ask("conv.create", { kind: "group", members: ["bob"], title: "live" });
     const sent = await ann.send(conv, "hello");
     /// Waits for an event of this type, while `cause` happens again and again.
     const hear = async (type, cause) => {
       const { next } = await page();
       let heard = false;
-      const waiting = page({ after: next, types: type, wait_s: 20 })
-        .finally(() => { heard = true; });
-      await until(type, async () => {
-        if (!heard) await cause();
-        return heard;
-      }, { pause: 100 });
+      const waiting = page({ after: next, types: type, wait_s: 20 }).finally(() => {
+        heard = true;
+      });
+      await until(
+        type,
+        async () => {
+          if (!heard) await cause();
+          return heard;
+        },
+        { pause: 100 },
+      );
       return (await waiting).events[0];
     };
     let on = false;
-    const typing = await hear("typing", () =>
-      bob.ask("typing", { conv, on: on = !on }));
-    assert.deepEqual([typing.ev, typing.conv, typing.user],
-      ["typing", conv, "bob"]);
+    const typing = await hear("typing", () => bob.ask("typing", { conv, on: (on = !on) }));
+    assert.deepEqual([typing.ev, typing.conv, typing.user], ["typing", conv, "bob"]);
     assert(typing.cursor);
     let status = "away";
     const presence = await hear("presence", () => {
@@ -132,8 +158,7 @@ test("marks, typing and presence are only for those who ask", async () => {
     assert.deepEqual([mark.ev, mark.conv, mark.user], ["mark", conv, "bob"]);
     const { events } = await page({ after: "@0", limit: 500 });
     assert(events.some(({ id }) => id === sent.id));
-    assert(!events.some(({ ev }) =>
-      ["mark", "typing", "presence"].includes(ev)));
+    assert(!events.some(({ ev }) => ["mark", "typing", "presence"].includes(ev)));
   } finally {
     bob.terminate();
   }
@@ -143,14 +168,15 @@ test("a new user is an event", async () => {
   const { next } = await page();
   await node.register("carl");
   const { events } = await page({ after: next, types: "user.changed" });
-  assert.deepEqual(events.map(({ ev, user }) => [ev, user]),
-    [["user.changed", "carl"]]);
+  assert.deepEqual(
+    events.map(({ ev, user }) => [ev, user]),
+    [["user.changed", "carl"]],
+  );
 });
 
 test("a request can wait for the next event", async () => {
   const { next } = await page();
-  const { conv } = await ann.ask("conv.create",
-    { kind: "direct", members: ["bob"] });
+  const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["bob"] });
   const first = await page({ after: next, wait_s: 20 });
   assert.equal(first.events[0].ev, "conv.added");
   const waiting = page({ after: first.next, wait_s: 20 });
@@ -165,8 +191,7 @@ test("a request can wait for the next event", async () => {
 
 test("a cursor outlives kill -9", async () => {
   const { next } = await page();
-  const { conv } = await ann.ask("conv.create",
-    { kind: "group", members: ["bob"], title: "kept" });
+  const { conv } = await ann.ask("conv.create", { kind: "group", members: ["bob"], title: "kept" });
   const sent = await ann.send(conv, "kept");
   await node.kill();
   await node.up();
@@ -174,16 +199,20 @@ test("a cursor outlives kill -9", async () => {
     const { status, body } = await readEvents(node, key, { after: next });
     return status === 200 && body.events.length >= 2 && body;
   });
-  assert.deepEqual(events.map(({ ev, conv }) => [ev, conv]),
-    [["conv.added", conv], ["message", conv]]);
+  assert.deepEqual(
+    events.map(({ ev, conv }) => [ev, conv]),
+    [
+      ["conv.added", conv],
+      ["message", conv],
+    ],
+  );
   assert.equal(events[1].id, sent.id);
   ann = await Client.open(node, accounts[0]);
 });
 
 test("a time is a cursor too", async () => {
   const all = await page({ after: "@0", limit: 100 });
-  assert(all.events.some(({ ev, user }) =>
-    ev === "user.changed" && user === "ann"));
+  assert(all.events.some(({ ev, user }) => ev === "user.changed" && user === "ann"));
   const { events } = await page({ after: `@${Date.now() + 60000}` });
   assert.deepEqual(events, []);
 });
@@ -203,8 +232,7 @@ test("a cursor of another cluster has expired", async () => {
   const { next } = await page();
   const other = await Node.start();
   try {
-    const reply = await readEvents(other, await makeKey(other, "crm"),
-      { after: next });
+    const reply = await readEvents(other, await makeKey(other, "crm"), { after: next });
     assert.equal(reply.status, 410);
     assert.equal(reply.body.code, "cursor_expired");
   } finally {
@@ -216,8 +244,7 @@ test("--feed-days 0 turns the feed off", async () => {
   const quiet = await Node.start({ args: ["--feed-days", "0"] });
   try {
     const off = await makeKey(quiet, "crm");
-    await until("a feed that is off", async () =>
-      (await readEvents(quiet, off)).status === 403);
+    await until("a feed that is off", async () => (await readEvents(quiet, off)).status === 403);
   } finally {
     await quiet.remove();
   }

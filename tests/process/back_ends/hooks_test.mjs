@@ -36,19 +36,17 @@ async function newHook() {
   const admin = await person(user);
   const { conv } = await ann.ask("conv.create", { kind: "group", members: [user] });
   await ann.ask("conv.update", { conv, members: [user], role: "admin" });
-  return { conv, user, admin, ...await admin.ask("hook.create", { conv, name: "Alerts" }) };
+  return { conv, user, admin, ...(await admin.ask("hook.create", { conv, name: "Alerts" })) };
 }
 
 const post = (path, payload = { text: "hi" }, at = other) =>
   checkedFetch(at.http + path, { method: "POST", body: JSON.stringify(payload) });
 const statusOf = async (...request) => (await post(...request)).status;
-const firstMessage = (conv) =>
-  ann.event("a message", (event) => event.ev === "message" && event.conv === conv);
+const firstMessage = conv => ann.event("a message", event => event.ev === "message" && event.conv === conv);
 
 test("each node answers ok, and only a hook can mark a message", async () => {
   const { conv, id, path, admin } = await newHook();
-  for (const at of [node, other])
-    assert.equal(await (await post(path, { text: "*up*" }, at)).text(), "ok");
+  for (const at of [node, other]) assert.equal(await (await post(path, { text: "*up*" }, at)).text(), "ok");
   const { from, hook, body } = await firstMessage(conv);
   assert.deepEqual([from, hook, body], [`hook~${id}`, "Alerts", { text: "**up**" }]);
   assert.equal((await admin.ask("conv.info", { conv })).unread, 2);
@@ -68,7 +66,11 @@ test("a form with a line break is posted, also to an address with a final slash"
 test("the owner sees why a post was refused, also through another node", async () => {
   const { conv, path, admin } = await newHook();
   await ann.ask("conv.update", { conv, read_only: "all" });
-  for (const [status, text] of [[400, ""], [413, "x".repeat(140_000)], [403, "hi"]]) {
+  for (const [status, text] of [
+    [400, ""],
+    [413, "x".repeat(140_000)],
+    [403, "hi"],
+  ]) {
     const reply = await post(path, { text });
     assert.equal(reply.status, status);
     const { detail } = await reply.json();
@@ -84,10 +86,16 @@ test("only the creator learns the path, and a revoked one never works again", as
   const { conv, id, name, path, admin } = await newHook();
   assert.equal((await admin.ask("hook.create", { conv, name })).path, path);
   assert.equal(await ann.refusal("hook.create", { conv, name }), "conflict");
-  for (const [by, shown] of [[admin, path], [ann, undefined], [shop, undefined]])
-    assert.deepEqual((await by.ask("hook.list", { conv })).hooks.map((row) => row.path), [shown]);
-  for (const guess of [id, id.padEnd(32, "a")])
-    assert.equal(await statusOf(`/hooks/${guess}`), 404);
+  for (const [by, shown] of [
+    [admin, path],
+    [ann, undefined],
+    [shop, undefined],
+  ])
+    assert.deepEqual(
+      (await by.ask("hook.list", { conv })).hooks.map(row => row.path),
+      [shown],
+    );
+  for (const guess of [id, id.padEnd(32, "a")]) assert.equal(await statusOf(`/hooks/${guess}`), 404);
   await ann.ask("hook.revoke", { conv, id });
   assert.equal(await statusOf((await admin.ask("hook.create", { conv, name })).path), 200);
   assert.equal(await statusOf(path), 404);
@@ -118,8 +126,7 @@ test("a hook may write where its creator may", async () => {
   ]) {
     const hook = await newHook();
     await change(hook);
-    assert.equal(await statusOf(hook.path, { attachments: [{ text: "hi", color: "good" }] }),
-      status, String(change));
+    assert.equal(await statusOf(hook.path, { attachments: [{ text: "hi", color: "good" }] }), status, String(change));
   }
 });
 
@@ -145,17 +152,28 @@ test("each hook has a rate of its own", async () => {
 test("long posts are split, and use up the daily bytes of the creator", async () => {
   const { conv, path, admin } = await newHook();
   const text = "x".repeat(40_000);
-  await until("the quota", async () =>
-    (await post(path, { text }, node)).headers.get("retry-after") > 1);
+  await until("the quota", async () => (await post(path, { text }, node)).headers.get("retry-after") > 1);
   assert.equal(await admin.refusal("msg.send", { conv, cid: "c", body: {} }), "quota_exceeded");
   await ann.hears(conv, 3);
-  assert.equal(ann.messages(conv).slice(0, 3).map(({ body }) => body.text).join(""), text);
+  assert.equal(
+    ann
+      .messages(conv)
+      .slice(0, 3)
+      .map(({ body }) => body.text)
+      .join(""),
+    text,
+  );
 });
 
 test("Apprise posts as it does to Mattermost", async () => {
   const { conv, path } = await newHook();
-  await promisify(execFile)("apprise", ["--title", "Backup", "--body", "is done",
-    (node.http + path).replace("http:", "mmost:").replace("/hooks", "")]);
+  await promisify(execFile)("apprise", [
+    "--title",
+    "Backup",
+    "--body",
+    "is done",
+    (node.http + path).replace("http:", "mmost:").replace("/hooks", ""),
+  ]);
   const { hook, body } = await firstMessage(conv);
   assert.deepEqual([hook, body.text], ["Apprise", "Backup\nis done"]);
 });
@@ -163,11 +181,24 @@ test("Apprise posts as it does to Mattermost", async () => {
 /// Returns a function that waits for a pattern in its log.
 async function startAlertmanager(t, api_url) {
   const cwd = tempDir();
-  writeFileSync(`${cwd}/config.yml`, JSON.stringify({
-    route: { receiver: "chat", group_wait: "0s" },
-    receivers: [{ name: "chat", slack_configs: [{ api_url }] }] }));
-  const child = spawn("prometheus-alertmanager", ["--config.file=config.yml", "--storage.path=.",
-    "--web.listen-address=127.0.0.1:0", "--cluster.listen-address=", "--log.level=debug"], { cwd });
+  writeFileSync(
+    `${cwd}/config.yml`,
+    JSON.stringify({
+      route: { receiver: "chat", group_wait: "0s" },
+      receivers: [{ name: "chat", slack_configs: [{ api_url }] }],
+    }),
+  );
+  const child = spawn(
+    "prometheus-alertmanager",
+    [
+      "--config.file=config.yml",
+      "--storage.path=.",
+      "--web.listen-address=127.0.0.1:0",
+      "--cluster.listen-address=",
+      "--log.level=debug",
+    ],
+    { cwd },
+  );
   await once(child, "spawn");
   const ended = once(child, "exit");
   t.after(async () => {
@@ -176,17 +207,25 @@ async function startAlertmanager(t, api_url) {
     rmSync(cwd, { recursive: true });
   });
   let log = "";
-  child.stderr.on("data", (text) => { log += text; });
-  return (pattern) => until(() => `${pattern} in ${log}`, () => log.match(pattern));
+  child.stderr.on("data", text => {
+    log += text;
+  });
+  return pattern =>
+    until(
+      () => `${pattern} in ${log}`,
+      () => log.match(pattern),
+    );
 }
 
-test("Alertmanager posts as it does to Slack, and is content with the answer", async (t) => {
+test("Alertmanager posts as it does to Slack, and is content with the answer", async t => {
   const { conv, path } = await newHook();
   const logged = await startAlertmanager(t, node.http + path);
   const [, address] = await logged(/"Listening on" address=(\S+)\s/);
-  await fetch(`http://${address}/api/v2/alerts`, { method: "POST",
+  await fetch(`http://${address}/api/v2/alerts`, {
+    method: "POST",
     headers: { "content-type": "application/json" },
-    body: JSON.stringify([{ labels: { alertname: "DiskFull" } }]) });
+    body: JSON.stringify([{ labels: { alertname: "DiskFull" } }]),
+  });
   await logged(/"Notify success".* attempts=1\b/);
   const { hook, body } = await firstMessage(conv);
   assert.deepEqual([hook.toLowerCase(), body.color], ["alertmanager", "#d00000"]);

@@ -23,13 +23,21 @@ async function enter(user, fields) {
   tokens[user] = (await shop.ask("user.token", { user })).token;
   return Client.open(node, { user, token: tokens[user] });
 }
-const rightsOf = async (token) => (await (await Client.connect(node)).ask("hello", { token })).rights;
+const rightsOf = async token => (await (await Client.connect(node)).ask("hello", { token })).rights;
 const usersIn = ({ profiles }) => profiles.map(({ user }) => user);
 
 before(async () => {
   writeFileSync(join(dir, "secret"), secret.toString("base64"), { mode: 0o600 });
-  node = await Node.start({ args: ["--deny", "pin,react", "--provider-users", "restricted",
-    "--jwt-issuer", `issuer=id,secret64=${join(dir, "secret")}`] });
+  node = await Node.start({
+    args: [
+      "--deny",
+      "pin,react",
+      "--provider-users",
+      "restricted",
+      "--jwt-issuer",
+      `issuer=id,secret64=${join(dir, "secret")}`,
+    ],
+  });
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
   buyer = await enter("buyer");
   for (const user of ["seller", "stranger"]) await enter(user, { rights: { profile: true } });
@@ -69,44 +77,59 @@ test("a buyer can only talk, over a socket and over HTTP", async () => {
 });
 
 test("no answer and no event tells a stranger from nobody", async () => {
-  const probe = async (user) => {
-    const scenes = [`a:${user}`, `d:buyer:${user}`].map((foreign) =>
-      ({ conv: foreign, seq: 1, cid: "c", user, members: [user], strangers: [user], crowd: [user] }));
+  const probe = async user => {
+    const scenes = [`a:${user}`, `d:buyer:${user}`].map(foreign => ({
+      conv: foreign,
+      seq: 1,
+      cid: "c",
+      user,
+      members: [user],
+      strangers: [user],
+      crowd: [user],
+    }));
     const probes = [
-      ...commands.flatMap(({ op, fields }) => scenes.map((scene) => [op, fields(scene)]))
+      ...commands
+        .flatMap(({ op, fields }) => scenes.map(scene => [op, fields(scene)]))
         .filter(([, fields]) => JSON.stringify(fields).includes(user)),
-      ["presence.watch", { users: [user] }], ["user.search", { conv, text: user }],
-      ["user.search", { text: user }], ["msg.search", { from: user, text: "hello" }],
-      ["conv.add", { conv, members: [user] }], ["conv.remove", { conv, members: [user] }],
-      ["conv.mute", { conv, user, until: 0 }], ["invite.list", { conv: `a:${user}` }]];
+      ["presence.watch", { users: [user] }],
+      ["user.search", { conv, text: user }],
+      ["user.search", { text: user }],
+      ["msg.search", { from: user, text: "hello" }],
+      ["conv.add", { conv, members: [user] }],
+      ["conv.remove", { conv, members: [user] }],
+      ["conv.mute", { conv, user, until: 0 }],
+      ["invite.list", { conv: `a:${user}` }],
+    ];
     // One connection would send them in turn, and each `conv_not_found` is delayed.
     const answers = await parallel(probes, 16, async ([op, fields]) => {
       const client = await Client.open(node, { user: "buyer", token: tokens.buyer });
-      const answer = await client.ask(op, fields).catch((error) => error.message);
+      const answer = await client.ask(op, fields).catch(error => error.message);
       await client.close();
       return [op, answer];
     });
-    for (const path of ["register", "login"])
-      answers.push(await node.post(`/api/v1/${path}`, { user, password }));
+    for (const path of ["register", "login"]) answers.push(await node.post(`/api/v1/${path}`, { user, password }));
     // `incomplete` only says how far the search index is.
-    return JSON.parse(JSON.stringify(answers).replaceAll(user, "USER"),
-      (name, value) => (name === "incomplete" ? undefined : value));
+    return JSON.parse(JSON.stringify(answers).replaceAll(user, "USER"), (name, value) =>
+      name === "incomplete" ? undefined : value,
+    );
   };
   assert.deepEqual(await probe("stranger"), await probe("unknown"));
   assert.doesNotMatch(JSON.stringify(buyer.events.filter(({ ev }) => ev !== "block")), /stranger/);
   const mentions = ["stranger", "unknown"];
   const { seq } = await buyer.send(conv, "hi", { mentions });
-  assert.deepEqual((await buyer.event("the mentions", (event) => event.seq === seq)).mentions, undefined);
+  assert.deepEqual((await buyer.event("the mentions", event => event.seq === seq)).mentions, undefined);
 });
 
 test("a buyer gets the names and pictures of fellow members only", async () => {
   const fresh = await Client.open(node, { user: "buyer", token: tokens.buyer });
-  assert.deepEqual(usersIn(await fresh.ask("profile.get", { users: ["buyer", "seller", "stranger"] })),
-    ["buyer", "seller"]);
+  assert.deepEqual(usersIn(await fresh.ask("profile.get", { users: ["buyer", "seller", "stranger"] })), [
+    "buyer",
+    "seller",
+  ]);
   for (const user of ["seller", "stranger"]) {
     const avatar = await upload(node, tokens[user], "png", { filetype: "image/png" });
     await shop.ask("profile.set", { as: user, avatar });
-    assert.equal(await addressOf(node, tokens.buyer, avatar) !== undefined, user === "seller");
+    assert.equal((await addressOf(node, tokens.buyer, avatar)) !== undefined, user === "seller");
   }
   await assert.rejects(upload(node, tokens.buyer, "png", { conv }), { status: 403 });
   await buyer.ask("block.add", { user: "seller" });
@@ -115,13 +138,14 @@ test("a buyer gets the names and pictures of fellow members only", async () => {
 
 test("a block shows a buyer only a fellow member", async () => {
   const blocker = await enter("blocker", { restricted: false });
-  const isAbout = (user) => (event) => event.ev === "presence" && event.user === user;
+  const isAbout = user => event => event.ev === "presence" && event.user === user;
   await blocker.ask("block.add", { user: "buyer" });
   await blocker.event("the block, of which the buyer would hear first", isAbout("buyer"));
   await shop.ask("user.put", { user: "fellow", restricted: false });
   await shop.ask("conv.put", { conv: "a:fellows", members: ["buyer", "fellow"] });
   await until("the group in the list", async () =>
-    (await buyer.ask("conv.list")).conversations.some((row) => row.conv === "a:fellows"));
+    (await buyer.ask("conv.list")).conversations.some(row => row.conv === "a:fellows"),
+  );
   await shop.ask("block.add", { as: "fellow", user: "buyer" });
   await buyer.event("the fellow's block", isAbout("fellow"));
   assert.deepEqual(buyer.events.filter(isAbout("blocker")), []);
@@ -131,8 +155,9 @@ test("a name is known from the event about a new conversation until its bearer l
   await shop.ask("user.put", { user: "courier" });
   const ask = async () => usersIn(await buyer.ask("profile.get", { users: ["courier"] }));
   const [known] = await Promise.all([
-    buyer.event("the new group", (event) => event.conv === "a:parcel").then(ask),
-    shop.ask("conv.put", { conv: "a:parcel", members: ["buyer", "courier"] })]);
+    buyer.event("the new group", event => event.conv === "a:parcel").then(ask),
+    shop.ask("conv.put", { conv: "a:parcel", members: ["buyer", "courier"] }),
+  ]);
   assert.deepEqual(known, ["courier"]);
   await shop.ask("conv.remove", { conv: "a:parcel", members: ["courier"] });
   await until("the name is gone", async () => (await ask()).length === 0);
@@ -141,14 +166,17 @@ test("a name is known from the event about a new conversation until its bearer l
 test("a back end can open a direct conversation, and give rights in it", async () => {
   const direct = "d:buyer:seller";
   await shop.ask("conv.put", { conv: direct, rights: { react: true } });
-  for (const as of ["buyer", "seller"])
-    assert.equal((await shop.ask("conv.info", { conv: direct, as })).head, 0);
+  for (const as of ["buyer", "seller"]) assert.equal((await shop.ask("conv.info", { conv: direct, as })).head, 0);
   await shop.ask("conv.put", { conv: direct, rights: { custom: true } });
   await shop.ask("msg.send", { conv: direct, as: "seller", cid: "c", body: { price: 9 } });
   assert.deepEqual((await buyer.ask("conv.info", { conv: direct })).rights, ["send", "react", "custom"]);
-  for (const [as, other] of [["buyer", "seller"], ["seller", "buyer"]])
+  for (const [as, other] of [
+    ["buyer", "seller"],
+    ["seller", "buyer"],
+  ])
     await until("the peer in the list", async () =>
-      (await shop.ask("conv.list", { as })).conversations.some(({ peer }) => peer === other));
+      (await shop.ask("conv.list", { as })).conversations.some(({ peer }) => peer === other),
+    );
 });
 
 test("a buyer cannot write first to somebody who has only opened a direct conversation", async () => {
@@ -157,7 +185,7 @@ test("a buyer cannot write first to somebody who has only opened a direct conver
   await assert.rejects(buyer.send(direct.conv, "hi"), { code: "conv_not_found" });
 });
 
-test("the invite link of a restricted user makes restricted accounts", async (t) => {
+test("the invite link of a restricted user makes restricted accounts", async t => {
   const club = await Node.start({ args: ["--registration", "invite", "--invites", "members"] });
   t.after(() => club.remove());
   const service = await Client.open(club, { user: "shop", token: await addKey(club, "shop") });
@@ -171,13 +199,16 @@ test("the invite link of a restricted user makes restricted accounts", async (t)
 test("imported people get the server's defaults, and a provider's get what the operator chose", async () => {
   await enter("imported", { origin: "slack" });
   const rights = await rightsOf(tokens.imported);
-  assert.deepEqual(["start", "pin", "react"].map((name) => rights.includes(name)), [true, false, false]);
+  assert.deepEqual(
+    ["start", "pin", "react"].map(name => rights.includes(name)),
+    [true, false, false],
+  );
   assert.deepEqual(await rightsOf(sign({ ...claims("visitor", 600), iss: "id" }, secret)), ["send"]);
 });
 
 test("the directory hides customers, except from services and an explicit `find`", async () => {
   const agent = await enter("agent", { restricted: false });
-  const search = async (client) => usersIn(await client.ask("user.search", { text: "buyer" }));
+  const search = async client => usersIn(await client.ask("user.search", { text: "buyer" }));
   assert.deepEqual([await search(agent), await search(shop)], [[], ["buyer"]]);
   await shop.ask("user.put", { user: "agent", rights: { find: true } });
   await agent.event("its rights", ({ ev }) => ev === "rights.changed");

@@ -16,38 +16,38 @@ let node, service, ann, bob;
 /// Makes a key. Returns its text.
 async function makeKey(name, role) {
   let reply;
-  return until(() => `a key for ${name}: ${JSON.stringify(reply)}`, async () => {
-    const answer = await fetch(`${node.http}/api/v1/admin/keys`, {
-      method: "POST",
-      headers: { authorization: `Bearer ${adminToken(node)}`,
-        "content-type": "application/json" },
-      body: JSON.stringify({ name, role }),
-    });
-    reply = await answer.json();
-    return answer.ok && reply.key;
-  }, { pause: 200 });
+  return until(
+    () => `a key for ${name}: ${JSON.stringify(reply)}`,
+    async () => {
+      const answer = await fetch(`${node.http}/api/v1/admin/keys`, {
+        method: "POST",
+        headers: { authorization: `Bearer ${adminToken(node)}`, "content-type": "application/json" },
+        body: JSON.stringify({ name, role }),
+      });
+      reply = await answer.json();
+      return answer.ok && reply.key;
+    },
+    { pause: 200 },
+  );
 }
 
 /// Opens a session with a new key, as soon as the node knows the key.
 async function openWithKey(name, role) {
   const account = { user: name, token: await makeKey(name, role) };
-  return until(`a session of ${name}`,
-    () => Client.open(node, account).catch(() => null), { pause: 200 });
+  return until(`a session of ${name}`, () => Client.open(node, account).catch(() => null), { pause: 200 });
 }
 
 before(async () => {
   node = await Node.start();
-  [ann, bob] = await Promise.all((await node.accounts("ann", "bob"))
-    .map((account) => Client.open(node, account)));
+  [ann, bob] = await Promise.all((await node.accounts("ann", "bob")).map(account => Client.open(node, account)));
   service = await openWithKey("shop", "service");
 });
 after(() => node?.remove());
 
-const has = (ev, conv) => (event) => event.ev === ev && event.conv === conv;
+const has = (ev, conv) => event => event.ev === ev && event.conv === conv;
 
 test("a member may do nothing of this", async () => {
-  const { conv } = await ann.ask("conv.create",
-    { kind: "group", members: [], title: "mine" });
+  const { conv } = await ann.ask("conv.create", { kind: "group", members: [], title: "mine" });
   const commands = {
     "user.put": { user: "eve", name: "Eve" },
     "user.info": { user: "bob" },
@@ -56,46 +56,38 @@ test("a member may do nothing of this", async () => {
     "conv.put": { conv: order, title: "no" },
     "conv.delete": { conv },
     "event.list": {},
-    "msg.import": { conv,
-      messages: [{ from: "bob", ts: 1, cid: "c1", body: {} }] },
+    "msg.import": { conv, messages: [{ from: "bob", ts: 1, cid: "c1", body: {} }] },
     "msg.send": { as: "bob", conv, cid: "c1", body: {} },
     "conv.info": { as: "ann", conv },
   };
-  for (const [op, fields] of Object.entries(commands))
-    assert.equal(await ann.refusal(op, fields), "forbidden", op);
+  for (const [op, fields] of Object.entries(commands)) assert.equal(await ann.refusal(op, fields), "forbidden", op);
   assert.equal((await ann.ask("conv.info", { conv })).title, "mine");
 });
 
 describe("a service", () => {
   test("makes a user and a token, with which she logs in", async () => {
-    const made = await service.ask("user.put",
-      { user: eva, name: "Eva", data: { customer: 7 } });
+    const made = await service.ask("user.put", { user: eva, name: "Eva", data: { customer: 7 } });
     assert.equal(made.user, eva);
     const row = await service.ask("user.info", { user: eva });
     assert.equal(row.name, "Eva");
     assert.deepEqual(row.data, { customer: 7 });
-    const { token, expires_ms } = await service.ask("user.token",
-      { user: eva, ttl_s: 600 });
+    const { token, expires_ms } = await service.ask("user.token", { user: eva, ttl_s: 600 });
     assert(expires_ms <= Date.now() + 600_000);
     const client = await Client.open(node, { user: eva, token });
     assert(client.session.token_s <= 600);
     assert.equal(await client.refusal("user.info", { user: eva }), "forbidden");
     await client.close();
-    assert.equal(await service.refusal("user.token", { user: "nobody" }),
-      "user_not_found");
+    assert.equal(await service.refusal("user.token", { user: "nobody" }), "user_not_found");
     for (const user of ["shop", "ann"]) // a service, and a user with a password
       assert.equal(await service.refusal("user.token", { user }), "forbidden");
   });
 
   test("makes a group with an id of its choice, and can repeat it", async () => {
-    const group = { conv: order, title: "Order", members: ["ann", eva],
-      open: true, data: { order: 1234 } };
-    assert.deepEqual(await service.ask("conv.put", group),
-      { conv: order, created: true });
+    const group = { conv: order, title: "Order", members: ["ann", eva], open: true, data: { order: 1234 } };
+    assert.deepEqual(await service.ask("conv.put", group), { conv: order, created: true });
     const told = await ann.event("the group", has("conv.added", order));
     assert.deepEqual(told.members, ["ann", eva]);
-    assert.deepEqual(await service.ask("conv.put", group),
-      { conv: order, created: false });
+    assert.deepEqual(await service.ask("conv.put", group), { conv: order, created: false });
     const seen = await ann.ask("conv.info", { conv: order });
     assert.equal(seen.head, 0); // the second time changed nothing
     assert.equal(seen.role, "member"); // the group has no owner
@@ -117,24 +109,27 @@ describe("a service", () => {
     await bob.event("the group", has("conv.added", order));
     await bob.ask("conv.info", { conv: order });
     await service.ask("conv.remove", { conv: order, members: ["bob"] });
-    assert.equal(await bob.refusal("conv.info", { conv: order }),
-      "conv_not_found");
+    assert.equal(await bob.refusal("conv.info", { conv: order }), "conv_not_found");
   });
 
   test("writes as itself, as a member, and in the name of anybody", async () => {
-    const send = (cid, more) => service.ask("msg.send",
-      { conv: order, cid, body: { text: cid }, ...more });
+    const send = (cid, more) => service.ask("msg.send", { conv: order, cid, body: { text: cid }, ...more });
     const first = await send("one", { as: eva });
     assert.deepEqual(await send("one", { as: eva }), first); // a retry
     await send("two", { from: "bob" });
     await assert.rejects(send("no", { as: "bob" }), { code: "conv_not_found" });
     await send("three");
     const heard = await ann.hears(order, 3);
-    assert.deepEqual(heard.map(({ from, cid }) => [from, cid]),
-      [[eva, "one"], ["bob", "two"], ["shop", "three"]]);
+    assert.deepEqual(
+      heard.map(({ from, cid }) => [from, cid]),
+      [
+        [eva, "one"],
+        ["bob", "two"],
+        ["shop", "three"],
+      ],
+    );
     assert.equal((await ann.ask("conv.info", { conv: order })).unread, 3);
-    await assert.rejects(send("four", { as: "nobody" }),
-      { code: "user_not_found" });
+    await assert.rejects(send("four", { as: "nobody" }), { code: "user_not_found" });
     const { messages } = await service.ask("msg.history", { conv: order });
     assert.equal(messages.at(-1).cid, "three");
     const row = await service.ask("conv.info", { conv: order });
@@ -143,8 +138,7 @@ describe("a service", () => {
   });
 
   test("may do in a group of others what its owner may do", async () => {
-    const { conv } = await ann.ask("conv.create",
-      { kind: "group", members: ["bob"], title: "private" });
+    const { conv } = await ann.ask("conv.create", { kind: "group", members: ["bob"], title: "private" });
     const { seq } = await bob.send(conv, "hello");
     await service.ask("msg.delete", { conv, seq });
     await service.ask("conv.update", { conv, title: "moderated" });
@@ -159,21 +153,17 @@ describe("a service", () => {
   });
 
   test("cannot use `as` for commands about its own session", async () => {
-    assert.equal(await service.refusal("token.renew",
-      { as: "ann", token: "x" }), "bad_request");
-    assert.equal(await service.refusal("presence.watch",
-      { as: "ann", users: ["bob"] }), "bad_request");
+    assert.equal(await service.refusal("token.renew", { as: "ann", token: "x" }), "bad_request");
+    assert.equal(await service.refusal("presence.watch", { as: "ann", users: ["bob"] }), "bad_request");
   });
 
   test("deletes a conversation, whose id can be used again", async () => {
     await service.ask("conv.delete", { conv: order });
     await ann.event("the end", has("conv.removed", order));
     for (const client of [ann, service])
-      assert.equal(await client.refusal("msg.history", { conv: order }),
-        "conv_not_found");
+      assert.equal(await client.refusal("msg.history", { conv: order }), "conv_not_found");
     await service.ask("conv.put", { conv: order, members: ["bob"] });
-    assert.equal(await ann.refusal("conv.info", { conv: order }),
-      "conv_not_found");
+    assert.equal(await ann.refusal("conv.info", { conv: order }), "conv_not_found");
     const { messages } = await bob.ask("msg.history", { conv: order });
     assert.deepEqual(messages, []);
   });
@@ -183,34 +173,33 @@ describe("a service", () => {
     const client = await Client.open(node, { user: eva, token });
     await service.ask("user.put", { user: eva, disabled: true });
     await client.end();
-    await assert.rejects(Client.open(node, { user: eva, token }),
-      { code: "bad_token" });
-    assert.equal(await service.refusal("user.token", { user: eva }),
-      "forbidden");
+    await assert.rejects(Client.open(node, { user: eva, token }), { code: "bad_token" });
+    assert.equal(await service.refusal("user.token", { user: eva }), "forbidden");
     await service.ask("user.put", { user: eva, disabled: false });
-    await assert.rejects(Client.open(node, { user: eva, token }),
-      { code: "bad_token" }); // she needs a new one
-    const again = await Client.open(node,
-      await service.ask("user.token", { user: eva }));
+    await assert.rejects(Client.open(node, { user: eva, token }), { code: "bad_token" }); // she needs a new one
+    const again = await Client.open(node, await service.ask("user.token", { user: eva }));
     await again.ask("conv.list"); // the session stays
     await again.close();
   });
 
   test("takes an admin's role away, also from an open session", async () => {
     await service.ask("user.put", { user: eva, role: "admin" });
-    const admin = await Client.open(node,
-      await service.ask("user.token", { user: eva }));
+    const admin = await Client.open(node, await service.ask("user.token", { user: eva }));
     await admin.ask("user.info", { user: "ann" });
     await service.ask("user.put", { user: eva, role: "member" });
     await until("Eva to lose the role", () =>
-      admin.ask("user.info", { user: "ann" }).then(() => false,
-        ({ code }) => code === "forbidden"));
+      admin.ask("user.info", { user: "ann" }).then(
+        () => false,
+        ({ code }) => code === "forbidden",
+      ),
+    );
     await admin.close();
   });
 
   test("is named in the node's log", async () => {
     await until("a line about the service", () =>
-      /msg=audit by=shop role=service op=user.put user=eva@example.org/.test(node.said));
+      /msg=audit by=shop role=service op=user.put user=eva@example.org/.test(node.said),
+    );
   });
 });
 
@@ -218,10 +207,8 @@ test("an admin's key manages users and groups, but acts for nobody", async () =>
   const admin = await openWithKey("helpdesk", "admin");
   assert.equal((await admin.ask("user.info", { user: "ann" })).user, "ann");
   assert.equal((await admin.ask("conv.info", { conv: order })).members, 1);
-  assert.equal(await admin.refusal("conv.info", { as: "ann", conv: order }),
-    "forbidden");
-  assert.equal(await admin.refusal("user.put",
-    { user: "robot", role: "service" }), "forbidden");
+  assert.equal(await admin.refusal("conv.info", { as: "ann", conv: order }), "forbidden");
+  assert.equal(await admin.refusal("user.put", { user: "robot", role: "service" }), "forbidden");
   await admin.close();
 });
 
@@ -233,16 +220,13 @@ test("removing a key ends its sessions, but no others", async () => {
   });
   assert(reply.ok, `status ${reply.status}`);
   await robot.end();
-  assert.equal((await service.ask("user.info", { user: "robot" })).role,
-    "service");
+  assert.equal((await service.ask("user.info", { user: "robot" })).role, "service");
 });
 
-test("a retry of conv.create with the same cid makes no second group",
-  async () => {
-    const create = (client, cid) => client.ask("conv.create",
-      { kind: "group", members: [], title: "once", cid });
-    const { conv } = await create(ann, "c1");
-    assert.equal((await create(ann, "c1")).conv, conv);
-    assert.notEqual((await create(ann, "c2")).conv, conv);
-    assert.notEqual((await create(bob, "c1")).conv, conv);
-  });
+test("a retry of conv.create with the same cid makes no second group", async () => {
+  const create = (client, cid) => client.ask("conv.create", { kind: "group", members: [], title: "once", cid });
+  const { conv } = await create(ann, "c1");
+  assert.equal((await create(ann, "c1")).conv, conv);
+  assert.notEqual((await create(ann, "c2")).conv, conv);
+  assert.notEqual((await create(bob, "c1")).conv, conv);
+});

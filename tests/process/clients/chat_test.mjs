@@ -15,7 +15,9 @@ import { Node, freePort, password, tempDir } from "../lib/node.mjs";
 let node;
 const running = [];
 
-before(async () => { node = await Node.start(); });
+before(async () => {
+  node = await Node.start();
+});
 after(async () => {
   for (const one of running) one.kill();
   await node?.remove();
@@ -46,40 +48,43 @@ async function pair(one, other) {
   return [a, b];
 }
 
-test("no message is lost or shown twice when the node is killed and restarted",
-  async () => {
-    const [a, b] = await pair("ann", "bob");
-    const count = 400;
-    const fromB = 40;
-    for (let i = 1; i <= count / 2; ++i) a.line(`a ${i}`);
-    await b.heard(20);
-    await node.kill();
-    for (let i = 1; i <= fromB; ++i) b.line(`b ${i}`);
-    await Promise.all([a, b].map((one) => one.says(/^\* offline \(/m)));
-    for (let i = count / 2 + 1; i <= count; ++i) a.line(`a ${i}`);
-    await node.up();
-    const texts = (chat, from) => chat.messages
-      .filter((m) => m.from === from).map((m) => m.text);
-    const all = 1 + count + fromB;
-    // b printed "hello" twice: when it arrived, and when the conversation
-    // opened.
-    const seqsOf = (chat) => new Set(chat.messages.map((m) => m.seq)).size;
-    for (const one of [a, b])
-      await one.when(`${all} messages`, () => seqsOf(one) === all);
-    for (const one of [a, b]) {
-      const live = one === b ? one.messages.slice(1) : one.messages;
-      assert.deepEqual(live.map((m) => m.seq),
-        Array.from({ length: all }, (_, i) => i + 1));
-      assert.deepEqual(texts(one, "ann").filter((t) => t !== "hello"),
-        Array.from({ length: count }, (_, i) => `a ${i + 1}`));
-      assert.deepEqual(texts(one, "bob"),
-        Array.from({ length: fromB }, (_, i) => `b ${i + 1}`));
-    }
-    for (const one of [a, b]) {
-      one.line("/quit");
-      assert.equal(await one.ends(), 0, one.errors);
-    }
-  });
+test("no message is lost or shown twice when the node is killed and restarted", async () => {
+  const [a, b] = await pair("ann", "bob");
+  const count = 400;
+  const fromB = 40;
+  for (let i = 1; i <= count / 2; ++i) a.line(`a ${i}`);
+  await b.heard(20);
+  await node.kill();
+  for (let i = 1; i <= fromB; ++i) b.line(`b ${i}`);
+  await Promise.all([a, b].map(one => one.says(/^\* offline \(/m)));
+  for (let i = count / 2 + 1; i <= count; ++i) a.line(`a ${i}`);
+  await node.up();
+  const texts = (chat, from) => chat.messages.filter(m => m.from === from).map(m => m.text);
+  const all = 1 + count + fromB;
+  // b printed "hello" twice: when it arrived, and when the conversation
+  // opened.
+  const seqsOf = chat => new Set(chat.messages.map(m => m.seq)).size;
+  for (const one of [a, b]) await one.when(`${all} messages`, () => seqsOf(one) === all);
+  for (const one of [a, b]) {
+    const live = one === b ? one.messages.slice(1) : one.messages;
+    assert.deepEqual(
+      live.map(m => m.seq),
+      Array.from({ length: all }, (_, i) => i + 1),
+    );
+    assert.deepEqual(
+      texts(one, "ann").filter(t => t !== "hello"),
+      Array.from({ length: count }, (_, i) => `a ${i + 1}`),
+    );
+    assert.deepEqual(
+      texts(one, "bob"),
+      Array.from({ length: fromB }, (_, i) => `b ${i + 1}`),
+    );
+  }
+  for (const one of [a, b]) {
+    one.line("/quit");
+    assert.equal(await one.ends(), 0, one.errors);
+  }
+});
 
 test("a group can be created, renamed and left; its messages edited and deleted", async () => {
   const [a, b] = await Promise.all([start("cat"), start("dan")]);
@@ -140,7 +145,7 @@ test("people have their display names, and a reply quotes an old message", async
 });
 
 describe("a script", () => {
-  before(() => Promise.all(["eve", "fay"].map((user) => node.register(user))));
+  before(() => Promise.all(["eve", "fay"].map(user => node.register(user))));
 
   test("sends its lines and ends when they are all answered", async () => {
     const chat = open(node, "eve");
@@ -150,8 +155,14 @@ describe("a script", () => {
     const reader = open(node, "fay", "--open", "eve");
     reader.endInput();
     assert.equal(await reader.ends(), 0, reader.errors);
-    assert.deepEqual(reader.messages.map(({ seq, text }) => [seq, text]),
-      [[1, "one"], [2, "two [+1 eve]"], [4, "three"]]);
+    assert.deepEqual(
+      reader.messages.map(({ seq, text }) => [seq, text]),
+      [
+        [1, "one"],
+        [2, "two [+1 eve]"],
+        [4, "three"],
+      ],
+    );
   });
 
   test("sends nothing after a failed /open, and exits with 1", async () => {
@@ -224,7 +235,7 @@ describe("a script", () => {
   test("reports the lines that it could not send when the node is gone", async () => {
     const other = await Node.start();
     try {
-      await Promise.all(["eve", "fay"].map((user) => other.register(user)));
+      await Promise.all(["eve", "fay"].map(user => other.register(user)));
       const chat = open(other, "eve");
       chat.line("/dm fay");
       await chat.says(/^\* in 1 fay/m);
@@ -245,16 +256,21 @@ describe("a script", () => {
 test("it connects over TLS only if it trusts the certificate", async () => {
   const certs = tempDir();
   issueCertificate(certs, "localhost");
-  const proxy = tls.createServer({ key: readFileSync(join(certs, "localhost.key")),
-    cert: readFileSync(join(certs, "localhost.pem")) }, (socket) => {
-    const behind = net.connect(node.port, "127.0.0.1");
-    for (const [from, to] of [[socket, behind], [behind, socket]]) {
-      from.pipe(to);
-      from.on("error", () => to.destroy());
-    }
-  });
+  const proxy = tls.createServer(
+    { key: readFileSync(join(certs, "localhost.key")), cert: readFileSync(join(certs, "localhost.pem")) },
+    socket => {
+      const behind = net.connect(node.port, "127.0.0.1");
+      for (const [from, to] of [
+        [socket, behind],
+        [behind, socket],
+      ]) {
+        from.pipe(to);
+        from.on("error", () => to.destroy());
+      }
+    },
+  );
   proxy.on("tlsClientError", () => {});
-  await new Promise((listening) => proxy.listen(0, "127.0.0.1", listening));
+  await new Promise(listening => proxy.listen(0, "127.0.0.1", listening));
   const url = `https://localhost:${proxy.address().port}`;
   try {
     const chat = open(url, "gus", "--register", "--ca", join(certs, "ca.pem"));
@@ -288,32 +304,34 @@ describe("on a terminal", () => {
     return chat;
   }
 
-  test("messages appear while a line is typed, and PageUp scrolls back",
-    async () => {
-      const chat = screen({ more: ["--open", "hal"] });
-      await chat.shows(/hal: line 60\./);
-      assert.doesNotMatch(chat.text, /line 5\./);
-      chat.write("half a l");
-      other.line("meanwhile");
-      await chat.shows(/hal: meanwhile/);
-      await chat.shows(/> half a l/);
-      chat.write("ine ä\r");
-      await other.says(/ida: half a line ä$/m);
-      const [pageUp, pageDown] = ["\x1b[5~", "\x1b[6~"];
-      for (let i = 0; i < 4; ++i) chat.write(pageUp);
-      await chat.shows(/line 1\./, pageUp);
-      chat.resize(); // too narrow for the list of conversations
-      await chat.shows(/[\x00\r\n]#\d+ [\d:]+ hal: line 1\d\./);
-      for (let i = 0; i < 9; ++i) chat.write(pageDown);
-      await chat.shows(/half a line ä/, pageDown);
-      chat.write("\x04");
-      assert.equal(await chat.ends(), 0, chat.errors + chat.output);
-    });
+  test("messages appear while a line is typed, and PageUp scrolls back", async () => {
+    const chat = screen({ more: ["--open", "hal"] });
+    await chat.shows(/hal: line 60\./);
+    assert.doesNotMatch(chat.text, /line 5\./);
+    chat.write("half a l");
+    other.line("meanwhile");
+    await chat.shows(/hal: meanwhile/);
+    await chat.shows(/> half a l/);
+    chat.write("ine ä\r");
+    await other.says(/ida: half a line ä$/m);
+    const [pageUp, pageDown] = ["\x1b[5~", "\x1b[6~"];
+    for (let i = 0; i < 4; ++i) chat.write(pageUp);
+    await chat.shows(/line 1\./, pageUp);
+    chat.resize(); // too narrow for the list of conversations
+    await chat.shows(/[\x00\r\n]#\d+ [\d:]+ hal: line 1\d\./);
+    for (let i = 0; i < 9; ++i) chat.write(pageDown);
+    await chat.shows(/half a line ä/, pageDown);
+    chat.write("\x04");
+    assert.equal(await chat.ends(), 0, chat.errors + chat.output);
+  });
 
   test("three pasted lines are one draft, whether or not the terminal marks them", async () => {
     const chat = screen({ more: ["--open", "hal"] });
     await chat.shows(/hal: meanwhile/);
-    for (const [word, paste] of [["marked", "\x1b[200~marked\r/quit\rc\x1b[201~"], ["bare", "bare\n/quit\nc"]]) {
+    for (const [word, paste] of [
+      ["marked", "\x1b[200~marked\r/quit\rc\x1b[201~"],
+      ["bare", "bare\n/quit\nc"],
+    ]) {
       chat.write(paste);
       await chat.shows(new RegExp(`> ${word}⏎/quit⏎c`));
       chat.write("\r");
@@ -324,16 +342,15 @@ describe("on a terminal", () => {
     assert.match(chat.output, /\x1b\[\?2004h.*\x1b\[\?2004l/s);
   });
 
-  test("typed text works without a locale, and Ctrl-C ends the client",
-    async () => {
-      const chat = screen({ env: { LC_ALL: "C" }, more: ["--open", "hal"] });
-      await chat.shows(/hal: meanwhile/);
-      chat.write("grüße 👍\r");
-      await other.says(/ida: grüße 👍$/m);
-      await chat.shows(/ida: grüße 👍/);
-      chat.write("\x03");
-      assert.equal(await chat.ends(), 0, chat.errors + chat.output);
-    });
+  test("typed text works without a locale, and Ctrl-C ends the client", async () => {
+    const chat = screen({ env: { LC_ALL: "C" }, more: ["--open", "hal"] });
+    await chat.shows(/hal: meanwhile/);
+    chat.write("grüße 👍\r");
+    await other.says(/ida: grüße 👍$/m);
+    await chat.shows(/ida: grüße 👍/);
+    chat.write("\x03");
+    assert.equal(await chat.ends(), 0, chat.errors + chat.output);
+  });
 
   test("the password is asked for and not shown", async () => {
     const chat = screen({ env: { CAUCUS_PASSWORD: undefined } });

@@ -14,15 +14,13 @@ import { freePort, Node, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
 const home = fileURLToPath(new URL("../../../clients/python/", import.meta.url));
-const guide = readFileSync(
-  new URL("../../../docs/guides/embed.md", import.meta.url), "utf8");
+const guide = readFileSync(new URL("../../../docs/guides/embed.md", import.meta.url), "utf8");
 const folder = tempDir();
 let python;
 
 /// Runs a program to its end. Returns its whole output.
 function run(program, ...args) {
-  const { status, stdout, stderr, error } = spawnSync(program, args,
-    { encoding: "utf8", cwd: folder });
+  const { status, stdout, stderr, error } = spawnSync(program, args, { encoding: "utf8", cwd: folder });
   const output = error ?? stdout + stderr;
   assert.equal(status, 0, `${program} ${args.join(" ")} said:\n${output}`);
   return output;
@@ -30,40 +28,48 @@ function run(program, ...args) {
 
 describe("the Python package", () => {
   before(() => {
-    python = execFileSync(join(home, "../../scripts/deps/python.sh"),
-      { encoding: "utf8" }).trim();
+    python = execFileSync(join(home, "../../scripts/deps/python.sh"), { encoding: "utf8" }).trim();
   });
   after(() => rmSync(folder, { recursive: true, force: true }));
 
   test("passes its own tests", () => {
-    assert.match(run(python, "-m", "unittest", "discover", "-s", join(home, "tests")),
-      /^Ran \d\d tests/m);
+    assert.match(run(python, "-m", "unittest", "discover", "-s", join(home, "tests")), /^Ran \d\d tests/m);
   });
 
-  test("sends its commands to a real node", async (t) => {
+  test("sends its commands to a real node", async t => {
     const node = await Node.start();
     t.after(() => node.remove());
     const [ann] = await node.accounts("ann", "bob");
-    assert.match(run(python, join(home, "tests/people.py"), node.http, node.ws,
-      await addKey(node, "shop"), ann.token), /all worked/);
+    assert.match(
+      run(python, join(home, "tests/people.py"), node.http, node.ws, await addKey(node, "shop"), ann.token),
+      /all worked/,
+    );
   });
 
-  test("finishes an answer after a restart, and waits for an approval", async (t) => {
+  test("finishes an answer after a restart, and waits for an approval", async t => {
     const node = await Node.start();
     t.after(() => node.remove());
     const [ann] = await node.accounts("ann");
     const key = await addKey(node, "shop");
+    // Not `run`: while this process blocks, nobody reads the node's log, and its pipe fills up.
     for (const program of ["tests/resume.py", "tests/buttons.py"])
-      // Not `run`: while this process blocks, nobody reads the node's log, and its pipe fills up.
-      assert.match((await promisify(execFile)(python, [join(home, program), node.http, node.ws, key, ann.token],
-        { encoding: "utf8", cwd: folder })).stdout, /all worked/);
+      assert.match(
+        (
+          await promisify(execFile)(python, [join(home, program), node.http, node.ws, key, ann.token], {
+            encoding: "utf8",
+            cwd: folder,
+          })
+        ).stdout,
+        /all worked/,
+      );
   });
 
   test("loses and repeats nothing while its server is killed", async () => {
     const node = await Node.start();
     const [ann, bob] = await node.accounts("ann", "bob");
-    const talk = spawn(python, [join(home, "tests/talk.py"), node.ws, ann.token,
-      bob.token, "bob", "400"], { stdio: ["ignore", "pipe", "inherit"] });
+    const talk = spawn(python, [join(home, "tests/talk.py"), node.ws, ann.token, bob.token, "bob", "400"], {
+      stdio: ["ignore", "pipe", "inherit"],
+    });
     try {
       let last;
       for await (const line of createInterface(talk.stdout)) {
@@ -85,13 +91,15 @@ describe("the Python package", () => {
     const shop = `http://localhost:${await freePort()}`;
     const { text } = await adminAt(node, "key", "add", "shop");
     const [key] = /ck_\S+/.exec(text);
-    const programs = ["events.py", "shop.py"].map((name) => {
+    const programs = ["events.py", "shop.py"].map(name => {
       const [, code] = new RegExp(`\`\`\`python\n(# ${name}.*?)\`\`\``, "s").exec(guide);
-      writeFileSync(join(folder, name), code.replace("8080", node.port)
-        .replace("3000", new URL(shop).port));
-      return () => spawn(python, [name], { cwd: folder,
-        stdio: ["ignore", "pipe", "inherit"],
-        env: { ...process.env, CAUCUS_KEY: key } });
+      writeFileSync(join(folder, name), code.replace("8080", node.port).replace("3000", new URL(shop).port));
+      return () =>
+        spawn(python, [name], {
+          cwd: folder,
+          stdio: ["ignore", "pipe", "inherit"],
+          env: { ...process.env, CAUCUS_KEY: key },
+        });
     });
     const events = programs[0]();
     let backEnd;
@@ -99,16 +107,21 @@ describe("the Python package", () => {
       await until("the feed to begin", () => existsSync(join(folder, "cursor.txt")));
       backEnd = programs[1]();
       const token = await until("the shop to open", () =>
-        fetch(`${shop}/chat-token`).then((reply) => reply.text(), () => ""));
-      const reply = await fetch(
-        `${node.http}/api/v1/conversations/a:order-1234/messages`,
-        { headers: { authorization: `Bearer ${token}` } });
+        fetch(`${shop}/chat-token`).then(
+          reply => reply.text(),
+          () => "",
+        ),
+      );
+      const reply = await fetch(`${node.http}/api/v1/conversations/a:order-1234/messages`, {
+        headers: { authorization: `Bearer ${token}` },
+      });
       const { messages } = await reply.json();
-      assert.deepEqual(messages.map(({ from, body }) => [from, body.text]),
-        [["shop", "Your parcel has left."]]);
+      assert.deepEqual(
+        messages.map(({ from, body }) => [from, body.text]),
+        [["shop", "Your parcel has left."]],
+      );
       const lines = createInterface(events.stdout)[Symbol.asyncIterator]();
-      assert.equal((await lines.next()).value,
-        "a:order-1234: shop: Your parcel has left.");
+      assert.equal((await lines.next()).value, "a:order-1234: shop: Your parcel has left.");
     } finally {
       events.kill();
       backEnd?.kill();

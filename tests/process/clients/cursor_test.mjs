@@ -11,18 +11,18 @@ import { Devices } from "../lib/traffic/devices.mjs";
 import { Random } from "../lib/traffic/random.mjs";
 import { until } from "../lib/wait.mjs";
 
-test("the first screen needs one page, and a reconnect at most 4 KB", async (t) => {
+test("the first screen needs one page, and a reconnect at most 4 KB", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const { firstScreen, reconnect, afterMessage } = await countReconnect(node, { conversations: 300 });
   t.diagnostic(`a reconnect takes ${reconnect.bytes} bytes: ${reconnect.ops}`);
-  assert.equal(firstScreen.ops.filter((op) => op === "conv.list").length, 1);
+  assert.equal(firstScreen.ops.filter(op => op === "conv.list").length, 1);
   assert(reconnect.bytes <= 4000);
   assert(afterMessage.ops.includes("mark.delivered"));
   assert(afterMessage.bytes <= reconnect.bytes + 1500, `${afterMessage.bytes} bytes`);
 });
 
-test("devices that sleep get the right picture, also after a restore", async (t) => {
+test("devices that sleep get the right picture, also after a restore", async t => {
   const random = new Random(Number(process.env.CAUCUS_TEST_SEED ?? 1)); // the soak tries other seeds
   t.diagnostic(`CAUCUS_TEST_SEED=${random.seed}`);
   const node = await Node.start();
@@ -34,7 +34,7 @@ test("devices that sleep get the right picture, also after a restore", async (t)
     rmSync(place, { recursive: true });
   });
   devices = await Devices.begin({ nodes: [node] }, random);
-  const live = async (count) => {
+  const live = async count => {
     devices.start(5);
     await until(`${count} actions`, () => devices.acted >= count);
     await devices.check();

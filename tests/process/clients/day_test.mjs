@@ -19,38 +19,71 @@ import { until } from "../lib/wait.mjs";
 const PEOPLE = 101; // the smallest company with a large group
 const CONVERSATIONS = 11; // of each person
 const CHECKPOINT_MS = 30_000;
-const [REAL, GENERATED] = ["real", "generated"].map((prefix) => `${prefix}-c${PEOPLE}`);
+const [REAL, GENERATED] = ["real", "generated"].map(prefix => `${prefix}-c${PEOPLE}`);
 // @ stands for the company.
 const [DIRECT, SMALL, LARGE] = ["d:@-000:@-001", "a:@-4-0", "a:@-300-0"];
 
 /// Each step is an action of person 0 or 1, and the commands to wait for.
 const STORY = {
-  "the first visit": [["0 connect", "0 mark.delivered"], ["1 connect", "1 mark.delivered"]],
-  "writing to one person": [[`0 open ${DIRECT}`, "0 msg.history"], ["0 type", "0 typing"],
-    ["0 send hello", "1 mark.delivered"]],
-  "reading": [[`1 open ${DIRECT}`, "1 mark.read"], ["1 type", "1 typing"],
-    ["1 send hi", "0 mark.read"]],
-  "another window": [["1 look away", "1 session.set"], ["0 send there?", "1 mark.delivered"],
-    ["1 look back", "1 mark.read"]],
-  "a small group": [[`0 open ${SMALL}`, "0 msg.history"], ["0 type", "0 typing"],
-    ["0 send tea", "1 mark.delivered"], [`1 open ${SMALL}`, "1 mark.read"]],
-  "a large group": [[`0 open ${LARGE}`, "0 presence.watch"], [`1 open ${LARGE}`, "1 msg.history"],
-    ["0 type", "0 typing"], ["0 send news", "1 mark.read"]],
-  "scrolling": [["0 scroll", "0 msg.history"]],
-  "searching": [["0 search tea", "0 msg.search"]],
+  "the first visit": [
+    ["0 connect", "0 mark.delivered"],
+    ["1 connect", "1 mark.delivered"],
+  ],
+  "writing to one person": [
+    [`0 open ${DIRECT}`, "0 msg.history"],
+    ["0 type", "0 typing"],
+    ["0 send hello", "1 mark.delivered"],
+  ],
+  reading: [
+    [`1 open ${DIRECT}`, "1 mark.read"],
+    ["1 type", "1 typing"],
+    ["1 send hi", "0 mark.read"],
+  ],
+  "another window": [
+    ["1 look away", "1 session.set"],
+    ["0 send there?", "1 mark.delivered"],
+    ["1 look back", "1 mark.read"],
+  ],
+  "a small group": [
+    [`0 open ${SMALL}`, "0 msg.history"],
+    ["0 type", "0 typing"],
+    ["0 send tea", "1 mark.delivered"],
+    [`1 open ${SMALL}`, "1 mark.read"],
+  ],
+  "a large group": [
+    [`0 open ${LARGE}`, "0 presence.watch"],
+    [`1 open ${LARGE}`, "1 msg.history"],
+    ["0 type", "0 typing"],
+    ["0 send news", "1 mark.read"],
+  ],
+  scrolling: [["0 scroll", "0 msg.history"]],
+  searching: [["0 search tea", "0 msg.search"]],
   "a checkpoint": [["0 wait", "0 sync"]],
-  "a second look": [[`0 open ${SMALL}`, "0 conv.pins"], [`0 open ${LARGE}`, "0 conv.pins"],
-    [`0 open ${DIRECT}`, "0 conv.pins"]],
-  "a reconnect": [["1 disconnect", "1 closed"], ["0 type", "0 typing"],
-    ["0 send missed", "0 msg.send"], ["1 connect", "1 mark.delivered"]],
-  "a later visit": [["1 close", "1 closed"], ["1 connect", "1 msg.history"]],
+  "a second look": [
+    [`0 open ${SMALL}`, "0 conv.pins"],
+    [`0 open ${LARGE}`, "0 conv.pins"],
+    [`0 open ${DIRECT}`, "0 conv.pins"],
+  ],
+  "a reconnect": [
+    ["1 disconnect", "1 closed"],
+    ["0 type", "0 typing"],
+    ["0 send missed", "0 msg.send"],
+    ["1 connect", "1 mark.delivered"],
+  ],
+  "a later visit": [
+    ["1 close", "1 closed"],
+    ["1 connect", "1 msg.history"],
+  ],
 };
 
 let node, tap, generator, pages;
 
-const startGenerator = (url, key, prefix) => spawn(join(dirname(binary), "caucus"),
-  ["load", "--scenario", "day", "--users", PEOPLE, "--scripted", "--url", url,
-    "--key", key, "--user-prefix", prefix], { stdio: ["pipe", "ignore", "inherit"] });
+const startGenerator = (url, key, prefix) =>
+  spawn(
+    join(dirname(binary), "caucus"),
+    ["load", "--scenario", "day", "--users", PEOPLE, "--scripted", "--url", url, "--key", key, "--user-prefix", prefix],
+    { stdio: ["pipe", "ignore", "inherit"] },
+  );
 
 async function createCompany(key, prefix) {
   const child = startGenerator(node.ws, key, prefix);
@@ -58,8 +91,7 @@ async function createCompany(key, prefix) {
   assert.deepEqual(await once(child, "close"), [0, null]);
   for (const person of [0, 1]) {
     const client = await Client.open(node, mint(node, `${prefix}-c${PEOPLE}-00${person}`));
-    await until("all memberships", async () =>
-      (await client.ask("conv.list")).conversations.length === CONVERSATIONS);
+    await until("all memberships", async () => (await client.ask("conv.list")).conversations.length === CONVERSATIONS);
     await client.close();
   }
 }
@@ -71,8 +103,7 @@ function makePage(user) {
     if (ms === CHECKPOINT_MS) checkpoint = task;
     return realTimers.set(ms < CHECKPOINT_MS ? task : () => {}, ms);
   };
-  const page = new HeadlessPage(tap.ws, mint(node, user).token,
-    { random: () => 0, timers: { ...realTimers, set } });
+  const page = new HeadlessPage(tap.ws, mint(node, user).token, { random: () => 0, timers: { ...realTimers, set } });
   return Object.assign(page, { wait: () => checkpoint() });
 }
 
@@ -80,14 +111,14 @@ before(async () => {
   node = await Node.start({ args: ["--user-commands-per-second", "0"] });
   tap = await ClientTap.start(node);
   const key = await addKey(node, "day");
-  await Promise.all(["real", "generated"].map((prefix) => createCompany(key, prefix)));
+  await Promise.all(["real", "generated"].map(prefix => createCompany(key, prefix)));
   generator = startGenerator(tap.ws, key, "generated");
-  pages = [0, 1].map((person) => makePage(`${REAL}-00${person}`));
+  pages = [0, 1].map(person => makePage(`${REAL}-00${person}`));
 });
 
 after(async () => {
   generator?.kill();
-  pages?.forEach((page) => page.disconnect());
+  pages?.forEach(page => page.disconnect());
   tap?.stop();
   await node?.remove();
 });
@@ -99,17 +130,21 @@ function canonical(key, value) {
 }
 
 /// Each user of a batch gets a line, because their order does not matter.
-const linesOf = ({ commands, isClosed }) => commands
-  .flatMap(({ op, users = [undefined], ...fields }) =>
-    users.map((user) => `${op} ${JSON.stringify({ user, ...fields }, canonical)}`))
-  .concat(isClosed ? ["closed"] : []);
+const linesOf = ({ commands, isClosed }) =>
+  commands
+    .flatMap(({ op, users = [undefined], ...fields }) =>
+      users.map(user => `${op} ${JSON.stringify({ user, ...fields }, canonical)}`),
+    )
+    .concat(isClosed ? ["closed"] : []);
 
 /// Everything that the people of a company have sent so far.
-const commandsOf = (company) => tap.sessions.filter(({ user }) => user?.startsWith(company))
-  .flatMap((session) => linesOf(session).map((line) =>
-    `${session.user.at(-1)} ${line.replaceAll(company, "@")}`)).sort();
+const commandsOf = company =>
+  tap.sessions
+    .filter(({ user }) => user?.startsWith(company))
+    .flatMap(session => linesOf(session).map(line => `${session.user.at(-1)} ${line.replaceAll(company, "@")}`))
+    .sort();
 
-const countOf = (start) => commandsOf(REAL).filter((line) => line.startsWith(start)).length;
+const countOf = start => commandsOf(REAL).filter(line => line.startsWith(start)).length;
 
 async function perform(action, ...awaited) {
   const counts = awaited.map(countOf);
@@ -117,16 +152,20 @@ async function perform(action, ...awaited) {
   generator.stdin.write(`${action.replaceAll("@", GENERATED)}\n`);
   await pages[person][verb](word);
   try {
-    await until(`${awaited} after ${action}`, async () =>
-      awaited.every((start, i) => countOf(start) > counts[i])
-      && isDeepStrictEqual(commandsOf(GENERATED), commandsOf(REAL)) && await tap.isQuiet());
+    await until(
+      `${awaited} after ${action}`,
+      async () =>
+        awaited.every((start, i) => countOf(start) > counts[i]) &&
+        isDeepStrictEqual(commandsOf(GENERATED), commandsOf(REAL)) &&
+        (await tap.isQuiet()),
+    );
   } catch (error) {
     assert.deepEqual(commandsOf(GENERATED), commandsOf(REAL));
     throw error;
   }
 }
 
-test("for each action, the generator sends the commands of the real page", async (t) => {
+test("for each action, the generator sends the commands of the real page", async t => {
   for (const [title, steps] of Object.entries(STORY)) {
     t.diagnostic(title);
     for (const step of steps) await perform(...step);

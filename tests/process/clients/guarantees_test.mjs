@@ -14,7 +14,7 @@ import { Node } from "../lib/node.mjs";
 import { snapshot } from "../lib/snapshot.mjs";
 import { until } from "../lib/wait.mjs";
 
-const inRepository = (path) => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
+const inRepository = path => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 const BUTTONS = { once: true, actions: [{ id: "yes", label: "Yes" }] };
 const NOT_FOUND = { code: "message_not_found" };
 let node, key, token, ann, bob;
@@ -23,20 +23,22 @@ before(async () => {
   node = await Node.start();
   [, { token }] = await node.accounts("ann", "bob");
   key = await addKey(node, "shop");
-  [ann, bob] = ["ann", "bob"].map((user) => new CaucusServer({ url: node.http, key, user }));
+  [ann, bob] = ["ann", "bob"].map(user => new CaucusServer({ url: node.http, key, user }));
 });
 after(() => node.remove());
 
 const newGroup = async () => (await bob.create({ kind: "group", title: "G", members: ["ann"] })).conv;
-const textsOf = (messages) => messages.filter(({ body }) => body).map(({ body }) => body.text);
-const storedIn = async (conv) => textsOf((await bob.history(conv)).messages);
+const textsOf = messages => messages.filter(({ body }) => body).map(({ body }) => body.text);
+const storedIn = async conv => textsOf((await bob.history(conv)).messages);
 
 async function connect(t, ...convs) {
   const client = new CaucusClient({ url: node.ws, token, WebSocket });
   t.after(() => client.close());
   client.connect();
-  await until("the conversations", () =>
-    client.state === "online" && convs.every((conv) => client.conversations.has(conv)));
+  await until(
+    "the conversations",
+    () => client.state === "online" && convs.every(conv => client.conversations.has(conv)),
+  );
   return client;
 }
 
@@ -47,7 +49,7 @@ async function annWrites(conv) {
   return texts;
 }
 
-test("a cid has the same scope in the JavaScript client as in the server", async (t) => {
+test("a cid has the same scope in the JavaScript client as in the server", async t => {
   const [a, b] = [await newGroup(), await newGroup()];
   const client = await connect(t, a, b);
   const ask = (conv, text) => client.send(conv, { text }, undefined, { cid: "x", ...BUTTONS });
@@ -55,9 +57,12 @@ test("a cid has the same scope in the JavaScript client as in the server", async
   const approved = await bob.send(a, { text: "40?" }, { cid: "x", ...BUTTONS });
   await click(ann, approved, "yes");
   client.connect();
-  const [first, retry] = await Promise.all([ask(b, "9000?"), ask(b, "9000?"),
+  const [first, retry] = await Promise.all([
+    ask(b, "9000?"),
+    ask(b, "9000?"),
     assert.rejects(ask(b, "1?"), { code: "conflict" }),
-    assert.rejects(ask(a, "9000?"), { code: "conflict" })]);
+    assert.rejects(ask(a, "9000?"), { code: "conflict" }),
+  ]);
   assert.deepEqual(retry, first);
   const [stored] = (await bob.getMessages(first.conv, [first.seq])).messages;
   assert.deepEqual([stored.conv, stored.body.text, stored.decided], [b, "9000?", undefined]);
@@ -65,7 +70,7 @@ test("a cid has the same scope in the JavaScript client as in the server", async
   await until("an empty outbox", () => client.outbox.conversations().size === 0);
 });
 
-test("after a rollback, the JavaScript client reloads, and its queued commands fail", async (t) => {
+test("after a rollback, the JavaScript client reloads, and its queued commands fail", async t => {
   const conv = await newGroup();
   const rollBack = await snapshot(node);
   const client = await connect(t, conv);
@@ -76,16 +81,22 @@ test("after a rollback, the JavaScript client reloads, and its queued commands f
   await rollBack();
   const texts = await annWrites(conv);
   client.connect();
-  await Promise.all([client.deleteMessage(conv, lost.seq), client.react(conv, lost.seq, "👍"),
-    client.pin(conv, lost.seq), client.send(conv, { text: "re" }, [], { reply_to: lost.seq }),
-    waitForDecision(client, lost)].map((command) => assert.rejects(command, NOT_FOUND)));
+  await Promise.all(
+    [
+      client.deleteMessage(conv, lost.seq),
+      client.react(conv, lost.seq, "👍"),
+      client.pin(conv, lost.seq),
+      client.send(conv, { text: "re" }, [], { reply_to: lost.seq }),
+      waitForDecision(client, lost),
+    ].map(command => assert.rejects(command, NOT_FOUND)),
+  );
   await client.loadOlder(conv);
   assert.deepEqual(textsOf(client.conversations.get(conv).log.lines), texts);
   assert.deepEqual(await storedIn(conv), texts);
   assert(!client.conversations.has(lostGroup.conv));
 });
 
-test("a lost reaction does not hide the message that reuses its seq", async (t) => {
+test("a lost reaction does not hide the message that reuses its seq", async t => {
   const conv = await newGroup();
   const kept = await ann.send(conv, { text: "kept" });
   const rollBack = await snapshot(node);
@@ -101,12 +112,13 @@ test("a lost reaction does not hide the message that reuses its seq", async (t) 
   assert.deepEqual(textsOf(client.conversations.get(conv).log.lines), ["kept", ...texts]);
 });
 
-test("after a rollback, the Python client misses nothing, and deletes nothing else", async (t) => {
+test("after a rollback, the Python client misses nothing, and deletes nothing else", async t => {
   const python = execFileSync(inRepository("scripts/deps/python.sh"), { encoding: "utf8" }).trim();
   const conv = await newGroup();
   const rollBack = await snapshot(node);
-  const program = spawn(python, [inRepository("clients/python/tests/rollback.py"), node.ws, token, conv],
-    { stdio: ["pipe", "pipe", "inherit"] });
+  const program = spawn(python, [inRepository("clients/python/tests/rollback.py"), node.ws, token, conv], {
+    stdio: ["pipe", "pipe", "inherit"],
+  });
   t.after(() => program.kill("SIGKILL"));
   const lines = createInterface(program.stdout)[Symbol.asyncIterator]();
   assert.equal((await lines.next()).value, "sent");
@@ -119,8 +131,8 @@ test("after a rollback, the Python client misses nothing, and deletes nothing el
 });
 
 test("cursors from after a snapshot stay expired when the log has grown past them", async () => {
-  const read = (cursor) => call(node, key, "GET", cursor ? `events?after=${cursor}` : "events");
-  const sync = async (cursor) => {
+  const read = cursor => call(node, key, "GET", cursor ? `events?after=${cursor}` : "events");
+  const sync = async cursor => {
     const client = await Client.open(node, { user: "bob", token });
     return client.ask("sync", { cursor }).finally(() => client.terminate());
   };
@@ -137,6 +149,5 @@ test("cursors from after a snapshot stay expired when the log has grown past the
   await assert.rejects(sync(stale.sync), { code: "cursor_expired" });
   await sync(valid.sync);
   const [unstamped] = valid.feed.split(".");
-  for (const cursor of [valid.feed, unstamped])
-    assert.deepEqual(textsOf((await read(cursor)).body.events), texts);
+  for (const cursor of [valid.feed, unstamped]) assert.deepEqual(textsOf((await read(cursor)).body.events), texts);
 });

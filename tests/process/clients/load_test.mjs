@@ -11,25 +11,48 @@ import { Node } from "../lib/node.mjs";
 let node;
 
 before(async () => {
-  node = await Node.start({ args: ["--connections-per-user", "0",
-    "--commands-per-second", "0", "--user-commands-per-second", "0",
-    "--logins-per-minute", "0", "--connects-per-second", "0"] });
+  node = await Node.start({
+    args: [
+      "--connections-per-user",
+      "0",
+      "--commands-per-second",
+      "0",
+      "--user-commands-per-second",
+      "0",
+      "--logins-per-minute",
+      "0",
+      "--connects-per-second",
+      "0",
+    ],
+  });
 });
 after(() => node?.remove());
 
 async function load(scenario, ...more) {
   const file = join(node.data, `${scenario}.json`);
-  const { code, text } = await caucus("load", "--url", node.http.replace("http", "ws"),
-    "--scenario", scenario, "--users", "4", "--json", file, ...more,
-    ...(more.includes("--seconds") ? [] : ["--seconds", "1"]));
+  const { code, text } = await caucus(
+    "load",
+    "--url",
+    node.http.replace("http", "ws"),
+    "--scenario",
+    scenario,
+    "--users",
+    "4",
+    "--json",
+    file,
+    ...more,
+    ...(more.includes("--seconds") ? [] : ["--seconds", "1"]),
+  );
   assert.equal(code, 0, text);
   const report = JSON.parse(await readFile(file, "utf8"));
   assert(report.good, text);
   return report;
 }
 
-for (const [scenario, ...more] of [["groups", "--members", "4", "--marks"],
-  ["fanout", "--members", "8"]])
+for (const [scenario, ...more] of [
+  ["groups", "--members", "4", "--marks"],
+  ["fanout", "--members", "8"],
+])
   test(`${scenario}: everything that was sent is delivered and can be read`, async () => {
     const report = await load(scenario, "--connections", "8", "--read-back", ...more);
     assert(report.read_back.acknowledged > 0);

@@ -58,9 +58,22 @@ async function useMessages({ shop, ann, bob }) {
   await ann.cancelUpload(id);
   assert.deepEqual((await ann.fileLinks([id])).links, []);
   await shop.putConversation("a:old", { members: ["ann"] });
-  for (const [length, text] of [[64, "я".repeat(1500)], [65, "a"]]) // too much for one request
-    assert.equal(await shop.importMessages("a:old", Array.from({ length }, (_, i) => (
-      { from: "ann", ts: Date.now() - 1000, cid: `${length}-${i}`, body: { text } }))), length);
+  for (const [length, text] of [
+    [64, "я".repeat(1500)],
+    [65, "a"],
+  ]) // too much for one request
+    assert.equal(
+      await shop.importMessages(
+        "a:old",
+        Array.from({ length }, (_, i) => ({
+          from: "ann",
+          ts: Date.now() - 1000,
+          cid: `${length}-${i}`,
+          body: { text },
+        })),
+      ),
+      length,
+    );
 }
 
 async function useGroups({ shop, ann, bob }) {
@@ -72,7 +85,10 @@ async function useGroups({ shop, ann, bob }) {
   await bob.leave(conv);
   await ann.addMembers(conv, ["bob"]);
   await ann.setRole(conv, ["bob"], "admin");
-  assert.deepEqual((await ann.members(conv)).members.map(({ role }) => role), ["owner", "admin"]);
+  assert.deepEqual(
+    (await ann.members(conv)).members.map(({ role }) => role),
+    ["owner", "admin"],
+  );
   await ann.removeMembers(conv, ["bob"]);
   const { id, path } = await ann.createHook(conv, "Oven");
   assert.equal((await ann.hooks(conv)).hooks[0].path, path);
@@ -106,7 +122,7 @@ async function useAccounts({ shop, bob }) {
   assert.equal((await shop.removeUser("ann", { messages: "keep" })).removal.messages, "keep");
 }
 
-test("the methods of CaucusServer work with a real node", async (t) => {
+test("the methods of CaucusServer work with a real node", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   await node.accounts("ann", "bob");

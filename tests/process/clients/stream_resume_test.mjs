@@ -17,7 +17,7 @@ before(async () => {
   await shop.putUser("bot", { rights: { stream: true, delete: true } });
   await shop.putUser("novice", { rights: { stream: true } });
   await shop.putUser("ann", { rights: { cancel: true } });
-  [bot, ann] = ["bot", "ann"].map((user) => shop.asUser(user));
+  [bot, ann] = ["bot", "ann"].map(user => shop.asUser(user));
 });
 after(() => node.remove());
 
@@ -30,23 +30,30 @@ async function begin(text, from = "bot") {
   return seq;
 }
 
-const shown = async () => (await ann.history(conv)).messages.filter(({ body }) => body)
-  .map(({ body, stream }) => `${body.text} (${stream})`);
-const finish = (text) => ["Grüß 🍵 dich".slice(text.length)];
+const shown = async () =>
+  (await ann.history(conv)).messages.filter(({ body }) => body).map(({ body, stream }) => `${body.text} (${stream})`);
+const finish = text => ["Grüß 🍵 dich".slice(text.length)];
 const FINISHED = ["Grüß 🍵 dich (done)"];
 
 test("continue appends to the same message, wherever the restart came", async () => {
   for (const text of ["", "Grüß 🍵", "Grüß 🍵 dich"]) {
     const seq = await begin(text);
-    assert.deepEqual(await bot.stream(conv, finish, { cid, resume: "continue" }),
-      { conv, seq, status: "done", length: 16 });
+    assert.deepEqual(await bot.stream(conv, finish, { cid, resume: "continue" }), {
+      conv,
+      seq,
+      status: "done",
+      length: 16,
+    });
     assert.deepEqual(await shown(), FINISHED);
   }
 });
 
 for (const resume of ["continue", "replace"]) {
   test(`${resume} leaves an answer that is done, stopped or deleted`, async () => {
-    for (const [closer, status] of [[bot, "done"], [ann, "cancelled"]]) {
+    for (const [closer, status] of [
+      [bot, "done"],
+      [ann, "cancelled"],
+    ]) {
       const seq = await begin("Grü");
       await closer.closeMessage(conv, seq, status);
       assert.deepEqual(await bot.stream(conv, notCalled, { cid, resume }), { conv, seq, status, length: 4 });
@@ -94,46 +101,74 @@ test("without the right `delete`, the half stays above its replacement", async (
 });
 
 test("a writer that another has overtaken gets conflict, and leaves the message open", async () => {
-  for (const piece of ["x", "ü"]) { // other text, and the beginning of the same text
+  for (const piece of ["x", "ü"]) {
+    // other text, and the beginning of the same text
     const seq = await begin("Gr");
-    await assert.rejects(bot.stream(conv, async function* () {
-      await bot.append(conv, seq, 2, "üß");
-      yield piece;
-    }, { cid, resume: "continue" }), { code: "conflict" });
+    await assert.rejects(
+      bot.stream(
+        conv,
+        async function* () {
+          await bot.append(conv, seq, 2, "üß");
+          yield piece;
+        },
+        { cid, resume: "continue" },
+      ),
+      { code: "conflict" },
+    );
     assert.deepEqual(await shown(), ["Grüß (open)"]);
   }
 });
 
 test("a writer that is done does not close the message of one that is ahead", async () => {
   const seq = await begin("Gr");
-  await assert.rejects(bot.stream(conv, async function* () {
-    await bot.append(conv, seq, 2, "üß");
-  }, { cid, resume: "continue" }), { code: "conflict" });
+  await assert.rejects(
+    bot.stream(
+      conv,
+      async function* () {
+        await bot.append(conv, seq, 2, "üß");
+      },
+      { cid, resume: "continue" },
+    ),
+    { code: "conflict" },
+  );
   assert.deepEqual(await shown(), ["Grüß (open)"]);
 });
 
 test("a writer that fails does not close the message of one that is ahead", async () => {
   const seq = await begin("Gr");
-  await assert.rejects(bot.stream(conv, async function* () {
-    await bot.append(conv, seq, 2, "üß");
-    throw new Error("the model is gone");
-  }, { cid, resume: "continue" }), /the model is gone/);
+  await assert.rejects(
+    bot.stream(
+      conv,
+      async function* () {
+        await bot.append(conv, seq, 2, "üß");
+        throw new Error("the model is gone");
+      },
+      { cid, resume: "continue" },
+    ),
+    /the model is gone/,
+  );
   assert.deepEqual(await shown(), ["Grüß (open)"]);
 });
 
 test("a writer gets conflict if the message is done with another writer's text", async () => {
   await begin("Gr");
-  await assert.rejects(bot.stream(conv, async function* () {
-    await bot.stream(conv, finish, { cid, resume: "continue" });
-    yield "een";
-  }, { cid, resume: "continue" }), { code: "conflict" });
+  await assert.rejects(
+    bot.stream(
+      conv,
+      async function* () {
+        await bot.stream(conv, finish, { cid, resume: "continue" });
+        yield "een";
+      },
+      { cid, resume: "continue" },
+    ),
+    { code: "conflict" },
+  );
   assert.deepEqual(await shown(), FINISHED);
 });
 
 test("two instances that replace at once leave one whole answer", async () => {
   await begin("Hal");
-  await Promise.allSettled(["One", "Two"].map((text) =>
-    bot.stream(conv, () => [text], { cid, resume: "replace" })));
+  await Promise.allSettled(["One", "Two"].map(text => bot.stream(conv, () => [text], { cid, resume: "replace" })));
   assert.match((await shown()).join(), /^(One|Two) \(done\)$/);
 });
 
@@ -148,7 +183,10 @@ test("under a check, only the service can resume", async () => {
 });
 
 test("resume needs a known value, a cid and a function", async () => {
-  for (const [source, options] of [[finish, { cid, resume: true }], [finish, { resume: "replace" }],
-    [["text"], { cid, resume: "continue" }]])
+  for (const [source, options] of [
+    [finish, { cid, resume: true }],
+    [finish, { resume: "replace" }],
+    [["text"], { cid, resume: "continue" }],
+  ])
     await assert.rejects(bot.stream("a:none", source, options), TypeError);
 });

@@ -14,8 +14,12 @@ function newCluster(t) {
   return cluster;
 }
 
-const says = (node, pattern) => until(() => `${pattern} in:\n${node.said}`, () => pattern.test(node.said));
-const status = (node) => caucus("admin", "status", "--data", node.data);
+const says = (node, pattern) =>
+  until(
+    () => `${pattern} in:\n${node.said}`,
+    () => pattern.test(node.said),
+  );
+const status = node => caucus("admin", "status", "--data", node.data);
 
 /// Returns the folder of a single node that has run, and has these users.
 async function singleFolder(...users) {
@@ -30,9 +34,9 @@ async function singleFolder(...users) {
 }
 
 describe("founding", { concurrency: true }, () => {
-  test("nodes wait for the third, and the cluster survives the loss of a founder's disk", async (t) => {
+  test("nodes wait for the third, and the cluster survives the loss of a founder's disk", async t => {
     const cluster = newCluster(t);
-    const launch = (number) => cluster.launch({ expect: 3, args: ["--node", `${number}`] });
+    const launch = number => cluster.launch({ expect: 3, args: ["--node", `${number}`] });
     const [first, second] = [await launch(0), await launch(1)];
     const waits = /waiting for a cluster, or 1 more of 3 empty nodes; found 127.0.0.1:\d+ \(empty\)/;
     await says(first, waits);
@@ -52,10 +56,10 @@ describe("founding", { concurrency: true }, () => {
     assert.equal(new Set(cluster.nodes.flatMap(({ said }) => said.match(/cluster=\w+/g))).size, 1);
   });
 
-  test("a used node grows, an unused folder is set aside, and a second used one or an old copy is refused", async (t) => {
+  test("a used node grows, an unused folder is set aside, and a second used one or an old copy is refused", async t => {
     const cluster = newCluster(t);
     const folders = await Promise.all([singleFolder("ann"), singleFolder(), singleFolder("bob")]);
-    const launch = (data) => cluster.launch({ expect: 3, data, files: null });
+    const launch = data => cluster.launch({ expect: 3, data, files: null });
     const snapshot = tempDir();
     cpSync(folders[0], snapshot, { recursive: true });
     const used = await launch(folders[0]);
@@ -77,7 +81,7 @@ describe("founding", { concurrency: true }, () => {
     await until("it to end", () => !stale.alive);
   });
 
-  test("a node without users keeps a changed setting when it gets cluster options", async (t) => {
+  test("a node without users keeps a changed setting when it gets cluster options", async t => {
     const cluster = newCluster(t);
     const single = await Node.start();
     t.after(() => single.remove());
@@ -89,14 +93,20 @@ describe("founding", { concurrency: true }, () => {
     await assert.rejects(grown.register("ann"), /forbidden/);
   });
 
-  test("the copy of a folder refuses to start, or ends when it meets the original", async (t) => {
+  test("the copy of a folder refuses to start, or ends when it meets the original", async t => {
     const cluster = newCluster(t);
     const [data, copied] = [await singleFolder("ann"), tempDir()];
     cpSync(data, copied, { recursive: true });
     const links = `127.0.0.1:${await freePort()}`;
     const original = await cluster.launch({ expect: 3, data, files: null, args: ["--discovery-seed", links] });
     await original.ready();
-    const copy = await cluster.launch({ expect: 3, data: copied, files: null, links, args: ["--discovery-multicast", "off"] });
+    const copy = await cluster.launch({
+      expect: 3,
+      data: copied,
+      files: null,
+      links,
+      args: ["--discovery-multicast", "off"],
+    });
     await copy.ends();
     assert.match(copy.said, /msg=duplicate_node/);
     copy.args.push("--discovery-seed", /address=(\S+)/.exec(original.said)[1]);
@@ -106,7 +116,7 @@ describe("founding", { concurrency: true }, () => {
     await original.login("ann");
   });
 
-  test("two clusters of one name are critical, if one has the other as a seed", async (t) => {
+  test("two clusters of one name are critical, if one has the other as a seed", async t => {
     const cluster = newCluster(t);
     const links = `127.0.0.1:${await freePort()}`;
     const alone = { begins: true, files: null, args: ["--discovery-multicast", "off"] };

@@ -12,7 +12,10 @@ import { parallel, until } from "../lib/wait.mjs";
 
 const APPROVALS = 16;
 const names = Array.from({ length: 12 }, (_, i) => `p${i}`);
-const actions = [{ id: "yes", label: "Yes" }, { id: "no", label: "No" }];
+const actions = [
+  { id: "yes", label: "Yes" },
+  { id: "no", label: "No" },
+];
 const isClick = ({ ev }) => ev === "message.acted";
 
 /// Only the leader of a conversation counts its appends.
@@ -21,30 +24,33 @@ async function findLeader(cluster, writer, conv) {
   const { seq } = await writer.send(conv, "", { stream: true });
   await writer.ask("msg.append", { conv, seq, offset: 0, text: "x" });
   await writer.ask("msg.close", { conv, seq });
-  const counts = await Promise.all(cluster.nodes.map((node) => node.counters("stream_appends")));
+  const counts = await Promise.all(cluster.nodes.map(node => node.counters("stream_appends")));
   return cluster.nodes[counts.findIndex(([count]) => count > 0)];
 }
 
-test("exactly one click wins, and each vote counts once, although the leader dies", async (t) => {
+test("exactly one click wins, and each vote counts once, although the leader dies", async t => {
   const cluster = await Cluster.start(3);
   const [first] = cluster.nodes;
   const people = names.map((name, i) => new Roamer(mint(first, name), () => cluster.nodes, { first: i }));
   let feed;
   t.after(async () => {
-    people.forEach((person) => person.close());
+    people.forEach(person => person.close());
     await feed?.stop();
     await cluster.remove();
   });
-  await parallel(names, 4, (name) => first.register(name));
+  await parallel(names, 4, name => first.register(name));
   const bot = await Client.open(first, (await first.accounts("bot"))[0]);
   const { conv } = await bot.ask("conv.create", { kind: "group", members: names });
   const approvals = await Promise.all(
-    Array.from({ length: APPROVALS }, () => bot.send(conv, "OK?", { actions, once: true })));
+    Array.from({ length: APPROVALS }, () => bot.send(conv, "OK?", { actions, once: true })),
+  );
   const poll = await bot.send(conv, "Tea?", { actions });
   const key = await addKey(first, "shop");
-  const { body: { next } } = await readEvents(first, key);
+  const {
+    body: { next },
+  } = await readEvents(first, key);
   feed = new FeedReader(() => cluster.alive, key, next);
-  await Promise.all(people.map((person) => person.client()));
+  await Promise.all(people.map(person => person.client()));
   const leader = await findLeader(cluster, bot, conv);
 
   let attempts = 0;
@@ -55,40 +61,61 @@ test("exactly one click wins, and each vote counts once, although the leader die
   let answered = 0;
   // Three people on three nodes begin at the same approval. So four races run at a time,
   // and the leader dies in the middle of them.
-  await Promise.all(people.map(async (_, i) => {
-    for (let step = 0; step < APPROVALS; ++step) {
-      const round = (step + Math.floor(i / 3) * APPROVALS / 4) % APPROVALS;
-      const [decision, vote] = await Promise.all([decide(i, approvals[round]),
-        click(i, poll, actions[(step + i % 3) % 2].id, `vote-${step}`)]);
-      assert(vote.changed, JSON.stringify(vote));
-      answers[round][i] = decision;
-      if (++answered === names.length + 3) await leader.kill();
-    }
-  }));
+  await Promise.all(
+    people.map(async (_, i) => {
+      for (let step = 0; step < APPROVALS; ++step) {
+        const round = (step + (Math.floor(i / 3) * APPROVALS) / 4) % APPROVALS;
+        const [decision, vote] = await Promise.all([
+          decide(i, approvals[round]),
+          click(i, poll, actions[(step + (i % 3)) % 2].id, `vote-${step}`),
+        ]);
+        assert(vote.changed, JSON.stringify(vote));
+        answers[round][i] = decision;
+        if (++answered === names.length + 3) await leader.kill();
+      }
+    }),
+  );
   assert(attempts > 2 * answered, "the kill has hit no click");
 
   await leader.up();
   const winners = [];
   for (const [round, approval] of approvals.entries()) {
     const winner = answers[round].findIndex(({ changed }) => changed);
-    assert.deepEqual(answers[round].filter((_, i) => i !== winner),
-      Array(names.length - 1).fill({ error: "conflict" }));
-    assert.deepEqual(await Promise.all(people.map((_, i) => decide(i, approval))), answers[round],
-      "a retry gets the first answer");
-    winners.push({ by: names[winner], action: actions[winner % 2].id, ts: answers[round][winner].ts,
-      credential: "token" });
+    assert.deepEqual(
+      answers[round].filter((_, i) => i !== winner),
+      Array(names.length - 1).fill({ error: "conflict" }),
+    );
+    assert.deepEqual(
+      await Promise.all(people.map((_, i) => decide(i, approval))),
+      answers[round],
+      "a retry gets the first answer",
+    );
+    winners.push({
+      by: names[winner],
+      action: actions[winner % 2].id,
+      ts: answers[round][winner].ts,
+      credential: "token",
+    });
   }
   for (const node of cluster.nodes) {
     const reader = new Roamer(mint(first, names[0]), () => [node]);
     const { messages } = await reader.ask("msg.history", { conv, linearizable: true });
     reader.close();
-    assert.deepEqual(approvals.map(({ seq }) => messages.find((one) => one.seq === seq).decided), winners);
+    assert.deepEqual(
+      approvals.map(({ seq }) => messages.find(one => one.seq === seq).decided),
+      winners,
+    );
     const { counts, chosen } = messages.find(({ seq }) => seq === poll.seq);
     assert.deepEqual([counts, chosen], [[4, 8], "no"]);
   }
   const clicks = () => feed.events.filter(isClick);
   await until("the feed", () => clicks().length >= APPROVALS * (names.length + 1));
   assert.equal(clicks().length, APPROVALS * (names.length + 1));
-  assert.deepEqual(clicks().filter(({ once }) => once).sort((a, b) => a.target - b.target)
-    .map(({ from, action, ts, credential }) => ({ by: from, action, ts, credential })), winners);
+  assert.deepEqual(
+    clicks()
+      .filter(({ once }) => once)
+      .sort((a, b) => a.target - b.target)
+      .map(({ from, action, ts, credential }) => ({ by: from, action, ts, credential })),
+    winners,
+  );
 });

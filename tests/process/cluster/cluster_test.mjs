@@ -25,10 +25,9 @@ describe("three nodes that find each other by multicast", () => {
   after(() => cluster?.remove());
 
   test("are one cluster, and each has its own number", () => {
-    const ids = new Set(cluster.nodes.map((node) => node.cluster));
+    const ids = new Set(cluster.nodes.map(node => node.cluster));
     assert.equal(ids.size, 1);
-    assert.deepEqual(cluster.nodes.map((node) => node.number).sort(),
-      [0, 1, 2]);
+    assert.deepEqual(cluster.nodes.map(node => node.number).sort(), [0, 1, 2]);
   });
 
   test("know the accounts that were created on other nodes", async () => {
@@ -38,47 +37,46 @@ describe("three nodes that find each other by multicast", () => {
       const other = cluster.nodes[(i + 1) % 3];
       accounts.push(await other.login(`user${i}`));
     }
-    const again = await cluster.nodes[2].post("/api/v1/register",
-      { user: "user0", password: "another password" });
+    const again = await cluster.nodes[2].post("/api/v1/register", { user: "user0", password: "another password" });
     assert.equal(again.status, 409);
   });
 
   test("deliver a conversation to clients of different nodes", async () => {
-    const clients = await parallel(cluster.nodes, 3, (node, i) =>
-      Client.open(node, accounts[i]));
-    ({ conv } = await clients[0].ask("conv.create",
-      { kind: "group", members: ["user1", "user2"], title: "all" }));
+    const clients = await parallel(cluster.nodes, 3, (node, i) => Client.open(node, accounts[i]));
+    ({ conv } = await clients[0].ask("conv.create", { kind: "group", members: ["user1", "user2"], title: "all" }));
     for (const client of clients.slice(1))
-      await client.event("conv.added", (e) =>
-        e.ev === "conv.added" && e.conv === conv);
+      await client.event("conv.added", e => e.ev === "conv.added" && e.conv === conv);
     const count = 60;
-    await parallel(Array(count).fill(), 6, (_, i) =>
-      clients[i % 3].send(conv, `${i}`));
+    await parallel(Array(count).fill(), 6, (_, i) => clients[i % 3].send(conv, `${i}`));
     for (const client of clients) {
       const heard = await client.hears(conv, count);
-      assert.deepEqual(heard.map((m) => m.seq),
-        Array.from({ length: count }, (_, i) => i + 1));
+      assert.deepEqual(
+        heard.map(m => m.seq),
+        Array.from({ length: count }, (_, i) => i + 1),
+      );
       assert.deepEqual(heard, clients[0].messages(conv));
     }
     const { seq } = await clients[0].send(conv, "the last");
     await clients[2].ask("mark.read", { conv, seq });
-    await clients[0].event("a mark of another node's user", (e) =>
-      e.ev === "mark" && e.user === "user2" && e.read === seq);
-    await Promise.all(clients.map((client) => client.close()));
+    await clients[0].event(
+      "a mark of another node's user",
+      e => e.ev === "mark" && e.user === "user2" && e.read === seq,
+    );
+    await Promise.all(clients.map(client => client.close()));
   });
 
   test("know who is online on other nodes", async () => {
     const [first, second, third] = cluster.nodes;
     const watcher = await Client.open(first, accounts[0]);
-    const { conv } = await watcher.ask("conv.create",
-      { kind: "direct", members: ["user1"] });
+    const { conv } = await watcher.ask("conv.create", { kind: "direct", members: ["user1"] });
     await watcher.send(conv, "hello"); // from now on both users see the conversation
-    const status = async (wanted) => watcher.event(`user1 ${wanted}`, (e) =>
-      e.ev === "presence" && e.user === "user1" && e.status === wanted);
+    const status = async wanted =>
+      watcher.event(`user1 ${wanted}`, e => e.ev === "presence" && e.user === "user1" && e.status === wanted);
     const at = () => watcher.events.length;
     const one = await Client.open(second, accounts[1]);
     await until("user1 to have the conversation", async () =>
-      (await one.ask("conv.list", {})).conversations.some((row) => row.conv === conv));
+      (await one.ask("conv.list", {})).conversations.some(row => row.conv === conv),
+    );
     // user1 may still count as online from the last test, so its login is no news.
     await one.ask("presence.set", { status: "away" });
     await status("away");
@@ -89,23 +87,31 @@ describe("three nodes that find each other by multicast", () => {
     // status that user1 sets. A new leader may repeat a status.
     await other.ask("presence.set", { status: "busy" });
     await status("busy");
-    assert.match(watcher.events.slice(before)
-      .filter((e) => e.ev === "presence" && e.user === "user1")
-      .map((e) => e.status).join(), /^(away,)*busy(,busy)*$/);
+    assert.match(
+      watcher.events
+        .slice(before)
+        .filter(e => e.ev === "presence" && e.user === "user1")
+        .map(e => e.status)
+        .join(),
+      /^(away,)*busy(,busy)*$/,
+    );
     await other.close();
     await status("offline");
     await watcher.close();
   });
 
   test("keep all messages and their numbers when all nodes restart", async () => {
-    const numbers = cluster.nodes.map((node) => node.number);
+    const numbers = cluster.nodes.map(node => node.number);
     const cluster0 = cluster.nodes[0].cluster;
-    await Promise.all(cluster.nodes.map((node) => node.stop()));
+    await Promise.all(cluster.nodes.map(node => node.stop()));
     const begin = Date.now();
-    cluster.nodes.forEach((node) => node.launch());
+    cluster.nodes.forEach(node => node.launch());
     await cluster.ready();
     console.log(`cluster of 3: ready ${Date.now() - begin} ms after a restart`);
-    assert.deepEqual(cluster.nodes.map((node) => node.number), numbers);
+    assert.deepEqual(
+      cluster.nodes.map(node => node.number),
+      numbers,
+    );
     const logs = await parallel(cluster.nodes, 3, async (node, i) => {
       assert.equal(node.cluster, cluster0);
       const client = await Client.open(node, accounts[i]);
@@ -122,34 +128,32 @@ describe("three nodes that find each other by multicast", () => {
   });
 });
 
-test("three nodes find each other by DNS", async (t) => {
+test("three nodes find each other by DNS", async t => {
   const cluster = new Cluster();
   t.after(() => cluster.remove());
   const links = `127.0.0.1:${await freePort()}`;
   // A name instead of an address. With --discovery-dns, multicast is off.
   const args = ["--discovery-dns", `localhost:${links.split(":")[1]}`];
-  for (const begins of [true, false, false])
-    await cluster.launch({ begins, args, ...(begins ? { links } : {}) });
+  for (const begins of [true, false, false]) await cluster.launch({ begins, args, ...(begins ? { links } : {}) });
   await cluster.ready();
-  assert.equal(new Set(cluster.nodes.map((node) => node.cluster)).size, 1);
-  assert.deepEqual(cluster.nodes.map((node) => node.number).sort(), [0, 1, 2]);
+  assert.equal(new Set(cluster.nodes.map(node => node.cluster)).size, 1);
+  assert.deepEqual(cluster.nodes.map(node => node.number).sort(), [0, 1, 2]);
   await until("the map to have all three", async () => {
     const { nodes } = await cluster.status();
-    return nodes.filter((one) => one.state === "active").length === 3;
+    return nodes.filter(one => one.state === "active").length === 3;
   });
 });
 
-test("a node that waits for a cluster can be stopped", async (t) => {
+test("a node that waits for a cluster can be stopped", async t => {
   const cluster = new Cluster();
   t.after(() => cluster.remove());
   const node = await cluster.launch();
-  await until("it to look for a cluster", () =>
-    /msg=looking_for_cluster/.test(node.said));
+  await until("it to look for a cluster", () => /msg=looking_for_cluster/.test(node.said));
   const took = await node.stop();
   assert(took < promptMs, `it took ${took} ms`);
 });
 
-test("a node whose cluster port is taken ends before it joins the cluster", async (t) => {
+test("a node whose cluster port is taken ends before it joins the cluster", async t => {
   const cluster = new Cluster();
   t.after(() => cluster.remove());
   const other = createServer();
@@ -158,27 +162,21 @@ test("a node whose cluster port is taken ends before it joins the cluster", asyn
   t.after(() => other.close());
   const first = await cluster.launch({ begins: true });
   await cluster.ready();
-  const members = async () =>
-    (await cluster.status(first)).nodes.map((one) => one.node);
-  await until("the first node to be written down",
-    async () => (await members()).length > 0);
-  const node = await cluster.launch(
-    { links: `127.0.0.1:${other.address().port}` });
-  await until("it to end and say why", () =>
-    !node.alive && /caucusd: cannot listen on/.test(node.said));
+  const members = async () => (await cluster.status(first)).nodes.map(one => one.node);
+  await until("the first node to be written down", async () => (await members()).length > 0);
+  const node = await cluster.launch({ links: `127.0.0.1:${other.address().port}` });
+  await until("it to end and say why", () => !node.alive && /caucusd: cannot listen on/.test(node.said));
   assert.doesNotMatch(node.said, /msg=joined/);
   assert.deepEqual(await members(), [first.number]);
 });
 
-test("clusters with different names stay separate", async (t) => {
+test("clusters with different names stay separate", async t => {
   const clusters = [new Cluster(), new Cluster()];
-  t.after(() => Promise.all(clusters.map((cluster) => cluster.remove())));
-  const [a, b] = await Promise.all(clusters.map((cluster) =>
-    cluster.launch({ begins: true })));
+  t.after(() => Promise.all(clusters.map(cluster => cluster.remove())));
+  const [a, b] = await Promise.all(clusters.map(cluster => cluster.launch({ begins: true })));
   await Promise.all([a.ready(), b.ready()]);
   assert.notEqual(a.cluster, b.cluster);
   await a.register("ann");
-  const { status } = await b.post("/api/v1/login",
-    { user: "ann", password: "correct horse battery" });
+  const { status } = await b.post("/api/v1/login", { user: "ann", password: "correct horse battery" });
   assert.equal(status, 401);
 });

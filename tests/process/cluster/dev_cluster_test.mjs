@@ -12,7 +12,7 @@ import { moveMs } from "../lib/cluster.mjs";
 import { binary, Node, tempDir } from "../lib/node.mjs";
 import { longMs, until, within } from "../lib/wait.mjs";
 
-const pathOf = (relative) => fileURLToPath(new URL(relative, import.meta.url));
+const pathOf = relative => fileURLToPath(new URL(relative, import.meta.url));
 const script = [pathOf("../../../scripts/local_cluster.py"), dirname(binary)];
 
 class DevCluster {
@@ -24,32 +24,39 @@ class DevCluster {
   /// `wrap`: a Python program that runs the script.
   launch(args, wrap = []) {
     this.output = "";
-    this.#child = spawn("python3", [...wrap, ...script, "--data", this.data, ...args],
-      { env: { ...process.env, TERM: "xterm" } });
+    this.#child = spawn("python3", [...wrap, ...script, "--data", this.data, ...args], {
+      env: { ...process.env, TERM: "xterm" },
+    });
     this.#gone = once(this.#child, "close");
-    for (const stream of [this.#child.stdout, this.#child.stderr])
-      stream.on("data", (bytes) => (this.output += bytes));
+    for (const stream of [this.#child.stdout, this.#child.stderr]) stream.on("data", bytes => (this.output += bytes));
   }
 
   /// Runs the script a second time, as in another terminal.
   run(...args) {
-    return new Promise((resolve) =>
-      execFile("python3", [...script, ...args, "--data", this.data], { timeout: longMs },
-        (error, stdout, stderr) => resolve({ code: error ? error.code : 0, text: stdout + stderr })));
+    return new Promise(resolve =>
+      execFile("python3", [...script, ...args, "--data", this.data], { timeout: longMs }, (error, stdout, stderr) =>
+        resolve({ code: error ? error.code : 0, text: stdout + stderr }),
+      ),
+    );
   }
 
   /// Waits until the output after position `from` matches. Returns the match.
   says(pattern, from = 0) {
-    return until(() => `${pattern} in:\n${this.output}`, () => {
-      assert.equal(this.#child.exitCode, null, this.output);
-      return pattern.exec(this.output.slice(from));
-    }, { ms: moveMs });
+    return until(
+      () => `${pattern} in:\n${this.output}`,
+      () => {
+        assert.equal(this.#child.exitCode, null, this.output);
+        return pattern.exec(this.output.slice(from));
+      },
+      { ms: moveMs },
+    );
   }
 
   /// Returns the node with this number, and its process, as they were printed.
   async node(number) {
     const [, port, pid] = await this.says(
-      new RegExp(`node ${number} is at http://127.0.0.1:(\\d+), process (\\d+)\\s`));
+      new RegExp(`node ${number} is at http://127.0.0.1:(\\d+), process (\\d+)\\s`),
+    );
     return { node: new Node({ port: Number(port) }), pid: Number(pid) };
   }
 
@@ -66,32 +73,32 @@ class DevCluster {
 }
 
 const clusters = [new DevCluster(), new DevCluster()];
-after(() => Promise.all(clusters.map((cluster) => cluster.remove())));
+after(() => Promise.all(clusters.map(cluster => cluster.remove())));
 
 test("the first node is killed at once, starts again, and a fourth one joins", async () => {
   const [cluster] = clusters;
   cluster.launch([]);
   const first = await cluster.node(1);
   process.kill(first.pid, "SIGKILL");
-  const others = await Promise.all([2, 3].map((number) => cluster.node(number)));
+  const others = await Promise.all([2, 3].map(number => cluster.node(number)));
   // The two others can elect 65 leaders only if they were voters of every group.
-  const leads = (table) => [...table.matchAll(/^[23] +\d+ +http\S+ +(\d+) +65\/65 +\d+/gm)]
-    .reduce((sum, [, count]) => sum + Number(count), 0);
-  await until(() => `65 new leaders in:\n${cluster.output}`, () => cluster.output
-    .split("\nNODE").some((table) => /^1 +dead /m.test(table) && leads(table) === 65));
+  const leads = table =>
+    [...table.matchAll(/^[23] +\d+ +http\S+ +(\d+) +65\/65 +\d+/gm)].reduce((sum, [, count]) => sum + Number(count), 0);
+  await until(
+    () => `65 new leaders in:\n${cluster.output}`,
+    () => cluster.output.split("\nNODE").some(table => /^1 +dead /m.test(table) && leads(table) === 65),
+  );
   await cluster.says(/node 1 ended with signal 9/);
   await others[0].node.register("ann");
 
   assert.match((await cluster.run("start", "2")).text, /node 2 is running/);
   assert.match((await cluster.run("start", "7")).text, /there is no node 7/);
   assert.match((await cluster.run()).text, /another cluster uses/);
-  const squatter = createServer((socket) => socket.destroy())
-    .listen(first.node.port, "127.0.0.1");
+  const squatter = createServer(socket => socket.destroy()).listen(first.node.port, "127.0.0.1");
   await once(squatter, "listening");
   assert.match((await cluster.run("start", "1")).text, /node 1 has not started: .*listen/);
   await once(squatter.close(), "close");
-  assert.deepEqual(await cluster.run("start", "1"),
-    { code: 0, text: `==> node 1 is at ${first.node.http}\n` });
+  assert.deepEqual(await cluster.run("start", "1"), { code: 0, text: `==> node 1 is at ${first.node.http}\n` });
   await first.node.login("ann");
 
   const added = await cluster.run("add");
@@ -101,8 +108,7 @@ test("the first node is killed at once, starts again, and a fourth one joins", a
   assert.doesNotMatch(cluster.output, /node [234] ended|\x1b/);
 
   assert.equal(await cluster.stop(), 0);
-  for (const { pid } of others)
-    assert.throws(() => process.kill(pid, 0), { code: "ESRCH" });
+  for (const { pid } of others) assert.throws(() => process.kill(pid, 0), { code: "ESRCH" });
   assert.match((await cluster.run("add")).text, /no cluster runs/);
 });
 

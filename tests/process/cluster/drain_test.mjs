@@ -21,7 +21,9 @@ const togetherMs = 120;
 
 let cluster;
 
-before(async () => { cluster = await Cluster.start(3); });
+before(async () => {
+  cluster = await Cluster.start(3);
+});
 after(() => cluster?.remove());
 
 /// Returns how many clients were sent away in each batch.
@@ -39,11 +41,12 @@ function batches(times) {
 /// Opens a client that only listens, and follows its goaway to another node.
 async function listen(node, account) {
   const client = await Client.open(node, account);
-  const left = client.when("a goaway", () => client.goaway, moveMs)
-    .then(async (goaway) => {
+  const left = client
+    .when("a goaway", () => client.goaway, moveMs)
+    .then(async goaway => {
       const at = performance.now();
       assert.equal((await client.end()).code, goingAway);
-      const next = cluster.nodes.find((one) => one.http === goaway.url);
+      const next = cluster.nodes.find(one => one.http === goaway.url);
       const again = await Client.open(next, account);
       assert.equal(again.session.node, next.number);
       again.terminate();
@@ -56,46 +59,46 @@ async function listen(node, account) {
 test("a drain refuses no command and loses no client", async () => {
   const leaving = cluster.nodes[1];
   const staying = cluster.others(leaving);
-  const urls = staying.map((node) => node.http);
+  const urls = staying.map(node => node.http);
   const [account] = await leaving.accounts("listener");
   const traffic = await Traffic.begin(cluster, { users: 6, patience });
   try {
-    const listeners = await parallel(Array(listenersCount).fill(), 5, () =>
-      listen(leaving, account));
-    const at = (node) => traffic.roamers
-      .filter((each) => each.visited.at(-1) === node);
+    const listeners = await parallel(Array(listenersCount).fill(), 5, () => listen(leaving, account));
+    const at = node => traffic.roamers.filter(each => each.visited.at(-1) === node);
     const going = at(leaving);
     assert(going.length >= 4, "nobody writes at the node");
     const begin = performance.now();
     await cluster.operate(leaving.number, "drain", staying[0]);
-    await until("its leaders and its clients to be gone", async () => {
-      const { nodes } = await cluster.status(staying[0]);
-      const one = nodes.find((each) => each.node === leaving.number);
-      return one.leaders === 0 && one.connections === 0;
-    }, { ms: moveMs, pause: 100 });
+    await until(
+      "its leaders and its clients to be gone",
+      async () => {
+        const { nodes } = await cluster.status(staying[0]);
+        const one = nodes.find(each => each.node === leaving.number);
+        return one.leaders === 0 && one.connections === 0;
+      },
+      { ms: moveMs, pause: 100 },
+    );
     const took = Math.round(performance.now() - begin);
     await traffic.everyoneWrites();
 
-    const told = [
-      ...await Promise.all(listeners.map(({ left }) => left)),
-      ...going.flatMap((each) => each.goaways),
-    ];
+    const told = [...(await Promise.all(listeners.map(({ left }) => left))), ...going.flatMap(each => each.goaways)];
     assert.equal(told.length, listenersCount + going.length);
     for (const { url, delay_ms } of told) {
       assert(urls.includes(url), `sent to ${url}`);
       assert(delay_ms > 0);
     }
-    const sizes = batches(told.map((one) => one.at));
-    assert(sizes.length >= 4 && Math.max(...sizes) <= told.length / 2,
-      `clients left in batches of ${sizes}`);
+    const sizes = batches(told.map(one => one.at));
+    assert(sizes.length >= 4 && Math.max(...sizes) <= told.length / 2, `clients left in batches of ${sizes}`);
     for (const each of traffic.roamers) {
       assert.deepEqual(each.refusals, []);
       assert.notEqual(each.visited.at(-1), leaving);
       assert.equal(each.visited.length, going.includes(each) ? 2 : 1);
     }
-    console.log(`drain: ${told.length} clients sent away in batches of ${
-      sizes}, the last one gone after ${took} ms; the slowest command took ${
-      Math.round(traffic.history.slowest(begin))} ms`);
+    console.log(
+      `drain: ${told.length} clients sent away in batches of ${
+        sizes
+      }, the last one gone after ${took} ms; the slowest command took ${Math.round(traffic.history.slowest(begin))} ms`,
+    );
 
     // The drained node sends new clients away, so only the others are checked.
     console.log(`drain: ${await traffic.end({ alive: staying })}`);
@@ -107,30 +110,28 @@ test("a drain refuses no command and loses no client", async () => {
 });
 
 /// The ms that a message usually takes on this machine at this time.
-const usual = ({ sends }) => figures(sends.filter((one) => one.acked)
-  .map((one) => one.acked - one.invoked)).p50;
+const usual = ({ sends }) => figures(sends.filter(one => one.acked).map(one => one.acked - one.invoked)).p50;
 
 /// Runs `work(victim)`, which makes the node with the most groups hand them
 /// over, under load. Returns whether no message took long.
 async function through(name, work) {
-  await Promise.all(cluster.nodes.filter((node) => !node.alive)
-    .map((node) => node.up()));
+  await Promise.all(cluster.nodes.filter(node => !node.alive).map(node => node.up()));
   const { nodes } = await cluster.settled();
   const most = nodes.reduce((a, b) => (b.leaders > a.leaders ? b : a));
-  const victim = cluster.nodes.find((node) => node.number === most.node);
+  const victim = cluster.nodes.find(node => node.number === most.node);
   const staying = cluster.others(victim);
   // Clients use the other nodes only, because the victim sends its own clients
   // away.
-  const traffic = await Traffic.begin(cluster,
-    { users: 4, patience, nodes: () => staying });
+  const traffic = await Traffic.begin(cluster, { users: 4, patience, nodes: () => staying });
   try {
     const limit = waitMs + 10 * usual(traffic.history);
     const begin = performance.now();
     await work(victim, staying[0]);
     await traffic.everyoneWrites();
     const slowest = Math.round(traffic.history.slowest(begin));
-    console.log(`${name}: the slowest message took ${slowest} ms, the limit is ${
-      limit} ms (leader of ${most.leaders} groups)`);
+    console.log(
+      `${name}: the slowest message took ${slowest} ms, the limit is ${limit} ms (leader of ${most.leaders} groups)`,
+    );
     console.log(`${name}: ${await traffic.end({ alive: staying })}`);
     return slowest < limit;
   } finally {
@@ -140,19 +141,22 @@ async function through(name, work) {
 
 /// A machine that stalls delays messages too, but hardly in every attempt.
 async function delaysNothing(name, work) {
-  for (let i = 1; !await through(name, work); ++i)
+  for (let i = 1; !(await through(name, work)); ++i)
     assert(i < attempts, `messages waited in each of ${attempts} attempts`);
 }
 
 test("draining a node delays no message for long", () =>
   delaysNothing("drain", async (victim, other) => {
     await cluster.operate(victim.number, "drain", other);
-    await until("its leaders to be gone", async () => {
-      const { nodes } = await cluster.status(other);
-      return nodes.find((one) => one.node === victim.number).leaders === 0;
-    }, { pause: 100 });
+    await until(
+      "its leaders to be gone",
+      async () => {
+        const { nodes } = await cluster.status(other);
+        return nodes.find(one => one.node === victim.number).leaders === 0;
+      },
+      { pause: 100 },
+    );
     await cluster.operate(victim.number, "undrain", other);
   }));
 
-test("stopping a node delays no message for long", () =>
-  delaysNothing("stop", (victim) => victim.stop()));
+test("stopping a node delays no message for long", () => delaysNothing("stop", victim => victim.stop()));

@@ -6,7 +6,7 @@ import { add, settled, underLoad } from "../lib/traffic/under_load.mjs";
 import { until } from "../lib/wait.mjs";
 
 test("a cluster grows from one node to three and five, and shrinks to three", () =>
-  underLoad("1 -> 3 -> 5 -> 3", 1, async (cluster) => {
+  underLoad("1 -> 3 -> 5 -> 3", 1, async cluster => {
     await add(cluster, 2);
     await settled(cluster, "1 -> 3", 3);
     await add(cluster, 2);
@@ -14,14 +14,17 @@ test("a cluster grows from one node to three and five, and shrinks to three", ()
     // The oldest nodes leave, because they have the most data to give away.
     const leaving = cluster.nodes.slice(0, 2);
     const staying = cluster.nodes.slice(2);
-    for (const node of leaving)
-      await cluster.operate(node.number, "drain", staying[0]);
+    for (const node of leaving) await cluster.operate(node.number, "drain", staying[0]);
     for (const node of leaving) {
-      await until(`node ${node.number} to be empty`, async () => {
-        const { nodes } = await cluster.status(staying[0]);
-        const one = nodes.find((each) => each.node === node.number);
-        return one.leaders === 0 && one.replicas === 0 && one.placed === 0;
-      }, { ms: moveMs, pause: 300 });
+      await until(
+        `node ${node.number} to be empty`,
+        async () => {
+          const { nodes } = await cluster.status(staying[0]);
+          const one = nodes.find(each => each.node === node.number);
+          return one.leaders === 0 && one.replicas === 0 && one.placed === 0;
+        },
+        { ms: moveMs, pause: 300 },
+      );
       await cluster.operate(node.number, "remove", staying[0]);
       // The node ends by itself if it learns of its removal before its links
       // close.

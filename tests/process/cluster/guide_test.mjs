@@ -12,30 +12,35 @@ import { Traffic } from "../lib/traffic/traffic.mjs";
 import { until } from "../lib/wait.mjs";
 
 /// A file of the repository, with the package's paths below the current folder.
-const read = (path) => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8")
-  .replace(/\/(etc|var\/lib)\/caucus/g, ".$&");
+const read = path =>
+  readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8").replace(/\/(etc|var\/lib)\/caucus/g, ".$&");
 
 /// The code blocks that follow a heading of a guide, each as its lines.
 const blocksOf = (guide, heading) =>
-  [...read(`docs/guides/${guide}`).split(`## ${heading}\n`)[1].matchAll(/^```\w*\n(.*?)\n```/gms)]
-    .map((block) => block[1].split("\n"));
+  [
+    ...read(`docs/guides/${guide}`)
+      .split(`## ${heading}\n`)[1]
+      .matchAll(/^```\w*\n(.*?)\n```/gms),
+  ].map(block => block[1].split("\n"));
 
 const [makeSecret, config, setUp] = blocksOf("cluster.md", "Three machines");
 const [makeNewSecret, ...rounds] = blocksOf("secrets.md", "The cluster's secret").slice(0, 4);
 
-const shell = (cwd, line) => execFileSync("sh", ["-ec", line],
-  { cwd, env: { PATH: `${dirname(binary)}:${process.env.PATH}` } });
+const shell = (cwd, line) =>
+  execFileSync("sh", ["-ec", line], { cwd, env: { PATH: `${dirname(binary)}:${process.env.PATH}` } });
 
 /// Stands in for apt and systemd, which `./dev check package` tests.
 class Machine extends Node {
   constructor(network, place, root) {
-    super({ data: join(root, "var/lib/caucus/data"), host: network.host(place), port: 8080,
+    super({
+      data: join(root, "var/lib/caucus/data"),
+      host: network.host(place),
+      port: 8080,
       // Like the unit, it gives the node only its file, and drops the harness's options.
-      wrap: [...network.wrap(place), "env", "-C", root,
-        "sh", "-c", 'exec "$0" --config etc/caucus/caucus.conf'] });
+      wrap: [...network.wrap(place), "env", "-C", root, "sh", "-c", 'exec "$0" --config etc/caucus/caucus.conf'],
+    });
     this.root = root;
-    for (const folder of ["etc/caucus", "var/lib/caucus"])
-      mkdirSync(join(root, folder), { recursive: true });
+    for (const folder of ["etc/caucus", "var/lib/caucus"]) mkdirSync(join(root, folder), { recursive: true });
   }
 
   /// Copies these files from the folder `from`.
@@ -47,14 +52,16 @@ class Machine extends Node {
   async logs(pattern, action) {
     const start = this.said.length;
     await action();
-    await until(() => `${pattern} in:\n${this.said}`, () => pattern.test(this.said.slice(start)));
+    await until(
+      () => `${pattern} in:\n${this.said}`,
+      () => pattern.test(this.said.slice(start)),
+    );
   }
 
   async run(lines) {
     for (const line of lines) {
       if (line === "sudo apt install ./caucus_*.deb") {
-        writeFileSync(join(this.root, "etc/caucus/caucus.conf"),
-          read("deploy/packaging/deb/caucus.conf"));
+        writeFileSync(join(this.root, "etc/caucus/caucus.conf"), read("deploy/packaging/deb/caucus.conf"));
         await this.logs(/msg=setup /, () => this.launch());
       } else if (line === "sudo systemctl restart caucus") {
         if (this.alive) await this.stop();
@@ -79,8 +86,10 @@ describe("an operator who follows the guides", { skip: Network.problem() || fals
     for (const place of [1, 2, 3]) network.distract(place);
     shell(desk, makeSecret.join("\n"));
     // The writers of `Traffic` register themselves, all from one address.
-    writeFileSync(join(desk, "caucus.conf"),
-      `${config.join("\n").replace("= invite", "= open")}\nunlimited-address = 10.0.0.0/8\n`);
+    writeFileSync(
+      join(desk, "caucus.conf"),
+      `${config.join("\n").replace("= invite", "= open")}\nunlimited-address = 10.0.0.0/8\n`,
+    );
   });
   after(async () => {
     try {
@@ -103,28 +112,33 @@ describe("an operator who follows the guides", { skip: Network.problem() || fals
     await cluster.ready();
     const expected = cluster.nodes.map(({ host, http }) => `${host}:7600 ${http} true`).join();
     let listed;
-    await until(() => `${expected}, not ${listed}`, async () => {
-      listed = (await cluster.status()).nodes
-        .map((node) => `${node.cluster_address} ${node.client_url} ${node.up}`).sort().join();
-      return listed === expected;
-    }, { pause: 100 });
+    await until(
+      () => `${expected}, not ${listed}`,
+      async () => {
+        listed = (await cluster.status()).nodes
+          .map(node => `${node.cluster_address} ${node.client_url} ${node.up}`)
+          .sort()
+          .join();
+        return listed === expected;
+      },
+      { pause: 100 },
+    );
   }
 
   test("gets one cluster from the same three commands on each machine", async () => {
     assert.equal(setUp.length, 3);
-    await Promise.all([0, 1, 2].map((place) => addMachine(place).run(setUp)));
+    await Promise.all([0, 1, 2].map(place => addMachine(place).run(setUp)));
     await allAreMembers();
     for (const { said } of cluster.nodes) assert.doesNotMatch(said, /handshake_failed/);
   });
 
-  test("replaces the secret while people talk", async (t) => {
+  test("replaces the secret while people talk", async t => {
     const traffic = await Traffic.begin(cluster);
     t.after(() => traffic.close());
     shell(desk, makeNewSecret.join("\n"));
     for (const machine of cluster.nodes) machine.receive(desk, "new.secret");
     await cluster.nodes[0].logs(/msg=link_down/, async () => {
-      for (const round of rounds)
-        for (const machine of cluster.nodes) await machine.run(round);
+      for (const round of rounds) for (const machine of cluster.nodes) await machine.run(round);
     });
     await traffic.everyoneWrites();
     console.log(`new secret: ${await traffic.end(cluster)}`);
@@ -133,8 +147,9 @@ describe("an operator who follows the guides", { skip: Network.problem() || fals
   test("reads in both logs that a fourth machine has the old secret, and mends it", async () => {
     const late = addMachine(3);
     await late.logs(/msg=handshake_failed .* cluster secret/, () => late.run(setUp.slice(1)));
-    await until("a member to name it", () => cluster.others(late)
-      .some(({ said }) => said.includes(`msg=handshake_failed address=${late.host} `)));
+    await until("a member to name it", () =>
+      cluster.others(late).some(({ said }) => said.includes(`msg=handshake_failed address=${late.host} `)),
+    );
     copyFileSync(join(desk, "new.secret"), join(late.root, "cluster.secret"));
     await late.run([setUp[1]]);
     process.kill(late.pid, "SIGHUP");

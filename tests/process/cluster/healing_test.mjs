@@ -29,26 +29,26 @@ async function fillShards(node) {
   const client = await Client.connect(node);
   await client.ask("hello", { token: await addKey(node, "filling"), device: "test" });
   await parallel(Array(64).fill(), 16, async (_, i) => {
-    const { conv } = await client.ask("conv.create",
-      { as: user, kind: "group", title: `${i}`, members: [] });
-    for (let n = 0; n < 17; ++n)
-      await client.ask("msg.send", { as: user, conv, cid: `${n}`, body: {} });
+    const { conv } = await client.ask("conv.create", { as: user, kind: "group", title: `${i}`, members: [] });
+    for (let n = 0; n < 17; ++n) await client.ask("msg.send", { as: user, conv, cid: `${n}`, body: {} });
   });
   await client.close();
 }
 
 test("the survivors share the leaders, and a wiped node takes its own place at once", () =>
-  underLoad("wipe", 3, async (cluster) => {
+  underLoad("wipe", 3, async cluster => {
     const [, victim] = cluster.nodes;
     await victim.kill();
-    await until("the survivors to lead half each", async () =>
-      (await cluster.status()).nodes.filter((one) => one.leaders >= 32).length === 2);
+    await until(
+      "the survivors to lead half each",
+      async () => (await cluster.status()).nodes.filter(one => one.leaders >= 32).length === 2,
+    );
     rmSync(victim.data, { recursive: true });
     await victim.up();
     await settled(cluster, "wipe", 3);
   }));
 
-test("a zone fails, its copies are made elsewhere, and it returns with its old disks", async (t) => {
+test("a zone fails, its copies are made elsewhere, and it returns with its old disks", async t => {
   const cluster = new Cluster();
   let traffic;
   t.after(async () => {
@@ -61,15 +61,21 @@ test("a zone fails, its copies are made elsewhere, and it returns with its old d
   await settled(cluster, "three zones", 5);
   traffic = await Traffic.begin(cluster, { users: 3 });
   const zone = cluster.nodes.slice(0, 2); // the controller, and two of its five voters
-  const numbers = zone.map((node) => node.number);
-  await Promise.all(zone.map((node) => node.kill()));
+  const numbers = zone.map(node => node.number);
+  await Promise.all(zone.map(node => node.kill()));
   await settled(cluster, "without the zone", 3);
-  assert.deepEqual((await cluster.status()).nodes.map((one) => one.replicas), [65, 65, 65]);
+  assert.deepEqual(
+    (await cluster.status()).nodes.map(one => one.replicas),
+    [65, 65, 65],
+  );
 
-  await Promise.all(zone.map((node) => node.up()));
+  await Promise.all(zone.map(node => node.up()));
   await settled(cluster, "with the zone", 5);
-  const back = (await cluster.status()).nodes.filter((one) => numbers.includes(one.node));
-  assert.deepEqual(back.map((one) => one.replicas), [33, 33]);
+  const back = (await cluster.status()).nodes.filter(one => numbers.includes(one.node));
+  assert.deepEqual(
+    back.map(one => one.replicas),
+    [33, 33],
+  );
   await traffic.everyoneWrites();
   await traffic.end(cluster);
 });
@@ -88,8 +94,8 @@ test("a removed node learns of it even if it waits for others to connect", async
   }
 });
 
-test("a new node survives two kills while it receives replicas", (t) =>
-  underLoad("kill while copying", 3, async (cluster) => {
+test("a new node survives two kills while it receives replicas", t =>
+  underLoad("kill while copying", 3, async cluster => {
     await fillShards(cluster.nodes[0]);
     const disks = new SlowDisks();
     t.after(() => disks.remove());
@@ -101,11 +107,15 @@ test("a new node survives two kills while it receives replicas", (t) =>
       // two reports.
       disks.slow("fresh", 500);
       const before = seen.replicas;
-      await until(() => `more replicas: ${JSON.stringify(seen)}`, async () => {
-        const { nodes } = await cluster.status();
-        seen = nodes.find((one) => one.node === fresh.number) ?? seen;
-        return seen.replicas > before;
-      }, { ms: moveMs });
+      await until(
+        () => `more replicas: ${JSON.stringify(seen)}`,
+        async () => {
+          const { nodes } = await cluster.status();
+          seen = nodes.find(one => one.node === fresh.number) ?? seen;
+          return seen.replicas > before;
+        },
+        { ms: moveMs },
+      );
       await fresh.kill();
       console.log(`killed with ${seen.replicas} of ${seen.placed} replicas`);
       assert(seen.replicas < seen.placed, "the kill came too late");

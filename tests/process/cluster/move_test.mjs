@@ -16,11 +16,15 @@ before(async () => {
   redis = await Redis.start();
   [old, node] = await Promise.all([startSimple(redis), Node.start()]);
   await old.accounts("ann", "bob", "cat");
-  await until("a key", async () => {
-    const { text } = await adminAt(node, "key", "add", "importer");
-    key = /ck_[\w-]{43}/.exec(text)?.[0];
-    return key;
-  }, { pause: 200 });
+  await until(
+    "a key",
+    async () => {
+      const { text } = await adminAt(node, "key", "add", "importer");
+      key = /ck_[\w-]{43}/.exec(text)?.[0];
+      return key;
+    },
+    { pause: 200 },
+  );
 });
 after(async () => {
   for (const client of clients) client.close();
@@ -31,46 +35,42 @@ after(async () => {
 /// Logs in at this address and connects, as the page does.
 async function enter(address, user) {
   const { token } = await login(address, { user, password });
-  const client = new CaucusClient({ url: `${address.replace("http", "ws")}/ws`,
-    token, WebSocket });
+  const client = new CaucusClient({ url: `${address.replace("http", "ws")}/ws`, token, WebSocket });
   clients.push(client);
   client.heard = [];
   client.on("messages", ({ conversation, messages }) => {
-    for (const { from, body } of messages)
-      client.heard.push([conversation.conv, from, body.text]);
+    for (const { from, body } of messages) client.heard.push([conversation.conv, from, body.text]);
   });
-  const ready = new Promise((resolve) => client.on("ready", resolve));
+  const ready = new Promise(resolve => client.on("ready", resolve));
   client.connect();
   await within(longMs, `${user} to be up to date`, ready);
   return client;
 }
 
-const move = (...more) => caucus("import", "redis", "--from",
-  `redis://127.0.0.1:${redis.port}`, "--url", node.http, "--key", key, ...more);
+const move = (...more) =>
+  caucus("import", "redis", "--from", `redis://127.0.0.1:${redis.port}`, "--url", node.http, "--key", key, ...more);
 
 const texts = async (client, conv) =>
   (await client.history(conv, { limit: 100 })).messages
     .filter(({ ev }) => ev === undefined)
     .map(({ from, body }) => `${from}: ${body.text}`);
 
-test("an import brings people, rooms and messages, and the next one what is new",
-  async () => {
-    const ann = await enter(old.http, "ann");
-    const bob = await enter(old.http, "bob");
-    await ann.create({ kind: "direct", members: ["bob"] });
-    ({ conv: group } = await ann.create(
-      { kind: "group", title: "Tea", members: ["bob", "cat"] }));
-    for (let i = 0; i < 130; ++i) await ann.send(direct, { text: `${i}` });
-    await bob.send(group, { text: "Tea?", sugar: 2 });
-    const first = await move();
-    assert.equal(first.code, 0, first.text);
-    assert.match(first.text, /new: 3 users and 131 messages, in 2 conversations/);
-    await bob.send(direct, { text: "meanwhile" }); // people go on
-    const second = await move();
-    assert.equal(second.code, 0, second.text);
-    assert.match(second.text, /new: 0 users and 1 message/);
-    assert.match(second.text, /there already: 131 messages/);
-  });
+test("an import brings people, rooms and messages, and the next one what is new", async () => {
+  const ann = await enter(old.http, "ann");
+  const bob = await enter(old.http, "bob");
+  await ann.create({ kind: "direct", members: ["bob"] });
+  ({ conv: group } = await ann.create({ kind: "group", title: "Tea", members: ["bob", "cat"] }));
+  for (let i = 0; i < 130; ++i) await ann.send(direct, { text: `${i}` });
+  await bob.send(group, { text: "Tea?", sugar: 2 });
+  const first = await move();
+  assert.equal(first.code, 0, first.text);
+  assert.match(first.text, /new: 3 users and 131 messages, in 2 conversations/);
+  await bob.send(direct, { text: "meanwhile" }); // people go on
+  const second = await move();
+  assert.equal(second.code, 0, second.text);
+  assert.match(second.text, /new: 0 users and 1 message/);
+  assert.match(second.text, /there already: 131 messages/);
+});
 
 test("people go on at the same address, with their passwords", async () => {
   const address = old.http;
@@ -87,18 +87,21 @@ test("people go on at the same address, with their passwords", async () => {
   const bob = await enter(address, "bob");
   const before = await texts(bob, direct);
   assert.equal(before.length, 100);
-  assert.deepEqual(before.slice(-3), ["ann: 129", "bob: meanwhile",
-    "ann: the last one"]);
-  const { messages: [tea] } = await ann.history(group, { limit: 1, before: 2 });
+  assert.deepEqual(before.slice(-3), ["ann: 129", "bob: meanwhile", "ann: the last one"]);
+  const {
+    messages: [tea],
+  } = await ann.history(group, { limit: 1, before: 2 });
   assert.equal(JSON.stringify(tea.body), '{"text":"Tea?","sugar":2}');
-  assert.deepEqual([...bob.conversations.keys()].toSorted(),
-    [group, direct].toSorted());
+  assert.deepEqual([...bob.conversations.keys()].toSorted(), [group, direct].toSorted());
   assert.equal(bob.conversations.get(group).title, "Tea");
 
   await ann.send(direct, { text: "here we are" });
   await bob.send(group, { text: "still hot" });
-  await until("both messages", () => bob.heard.some(([, , text]) =>
-    text === "here we are") && ann.heard.some(([, , text]) => text === "still hot"));
+  await until(
+    "both messages",
+    () =>
+      bob.heard.some(([, , text]) => text === "here we are") && ann.heard.some(([, , text]) => text === "still hot"),
+  );
   await ann.update(group, { title: "More tea" }); // she still owns it
   await assert.rejects(login(address, { user: "cat", password: "wrong" }));
 });
@@ -114,12 +117,11 @@ test("a chat of another program arrives too", async () => {
   assert.match(text, /Bob Jones is Bob_Jones~\d+/);
 });
 
-test("a wrong address and a wrong pattern are errors that say what to do",
-  async () => {
-    assert.match((await move("--match", "nothing:*")).text, /no sorted set/);
-    for (const from of ["http://127.0.0.1", "redis://127.0.0.1:1"]) {
-      const wrong = await caucus("import", "redis", "--from", from, "--key", key);
-      assert.equal(wrong.code, 1);
-      assert.match(wrong.text, /redis:\/\/|cannot connect to Redis/);
-    }
-  });
+test("a wrong address and a wrong pattern are errors that say what to do", async () => {
+  assert.match((await move("--match", "nothing:*")).text, /no sorted set/);
+  for (const from of ["http://127.0.0.1", "redis://127.0.0.1:1"]) {
+    const wrong = await caucus("import", "redis", "--from", from, "--key", key);
+    assert.equal(wrong.code, 1);
+    assert.match(wrong.text, /redis:\/\/|cannot connect to Redis/);
+  }
+});

@@ -12,12 +12,11 @@ test("nodes find each other although all addresses have changed", async () => {
     const [first] = before.nodes;
     await first.register("ann");
     const ann = await Client.open(first, await first.login("ann"));
-    const { conv } = await ann.ask("conv.create",
-      { kind: "group", members: [], title: "Tea" });
+    const { conv } = await ann.ask("conv.create", { kind: "group", members: [], title: "Tea" });
     await ann.send(conv, "still here");
     await ann.close();
-    const folders = before.nodes.map((node) => node.data);
-    await Promise.all(before.nodes.map((node) => node.stop()));
+    const folders = before.nodes.map(node => node.data);
+    await Promise.all(before.nodes.map(node => node.stop()));
     for (const data of folders) await after.launch({ data });
     await after.ready();
     const [, second] = after.nodes;

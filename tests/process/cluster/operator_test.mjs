@@ -20,19 +20,35 @@ describe("a node", () => {
 
   test("survives every signal that does not tell it to stop", async () => {
     const a = await Client.open(node, ann);
-    for (const signal of ["SIGUSR1", "SIGUSR2", "SIGPIPE", "SIGALRM",
-      "SIGWINCH", "SIGCHLD", "SIGURG", "SIGCONT", "SIGVTALRM", "SIGPROF",
-      "SIGIO", "SIGPWR", "SIGXFSZ", "SIGTTOU", "SIGHUP"])
+    for (const signal of [
+      "SIGUSR1",
+      "SIGUSR2",
+      "SIGPIPE",
+      "SIGALRM",
+      "SIGWINCH",
+      "SIGCHLD",
+      "SIGURG",
+      "SIGCONT",
+      "SIGVTALRM",
+      "SIGPROF",
+      "SIGIO",
+      "SIGPWR",
+      "SIGXFSZ",
+      "SIGTTOU",
+      "SIGHUP",
+    ])
       process.kill(node.pid, signal);
-    await until("the signals to be logged", () => // in any order
-      ["nothing_to_reload signal=1", "signal_ignored signal=10",
-        "signal_ignored signal=12"].every((what) =>
-        node.said.includes(`msg=${what}\n`)));
+    await until("the signals to be logged", () =>
+      // in any order
+      ["nothing_to_reload signal=1", "signal_ignored signal=10", "signal_ignored signal=12"].every(what =>
+        node.said.includes(`msg=${what}\n`),
+      ),
+    );
     await a.ask("conv.list");
     await a.close();
   });
 
-  const cookie = (size) => ({ cookie: `other=${"c".repeat(size)}` });
+  const cookie = size => ({ cookie: `other=${"c".repeat(size)}` });
 
   test("accepts 32 KB of headers, for HTTP and WebSocket", async () => {
     for (const size of [9000, 31000]) {
@@ -47,8 +63,8 @@ describe("a node", () => {
   });
 
   test("frees the memory of large headers on idle connections", async () => {
-    const clients = async () => parallel(Array(300).fill(31000), 30,
-      (size) => Client.connect(node, { headers: cookie(size) }));
+    const clients = async () =>
+      parallel(Array(300).fill(31000), 30, size => Client.connect(node, { headers: cookie(size) }));
     for (const c of await clients()) c.terminate(); // fills the memory pools
     const before = node.rss();
     const idle = await clients();
@@ -59,17 +75,20 @@ describe("a node", () => {
 });
 
 describe("caucus admin with only --data", () => {
-  const status = (data) => caucus("admin", "status", "--data", data);
+  const status = data => caucus("admin", "status", "--data", data);
   /// Waits for the status, because a node is ready a moment before the control
   /// group knows it.
-  const works = async (data) => {
+  const works = async data => {
     let reply;
-    await until(() => `the status: ${reply.text}`, async () => {
-      reply = await status(data);
-      return reply.code === 0 && /controller on node 0/.test(reply.text);
-    });
+    await until(
+      () => `the status: ${reply.text}`,
+      async () => {
+        reply = await status(data);
+        return reply.code === 0 && /controller on node 0/.test(reply.text);
+      },
+    );
   };
-  const found = async (node) => {
+  const found = async node => {
     try {
       await works(node.data);
     } finally {
@@ -85,8 +104,7 @@ describe("caucus admin with only --data", () => {
       await node.kill();
       const dead = await status(data);
       assert.equal(dead.code, 2);
-      assert.match(dead.text, new RegExp(
-        `^CRITICAL: no node runs with the data folder ${data}: start it`));
+      assert.match(dead.text, new RegExp(`^CRITICAL: no node runs with the data folder ${data}: start it`));
       await node.up();
       await works(data);
       await node.stop();
@@ -96,14 +114,14 @@ describe("caucus admin with only --data", () => {
     }
   });
 
-  test("finds a node that listens on all addresses", async () =>
-    found(await Node.start({ host: "0.0.0.0" })));
+  test("finds a node that listens on all addresses", async () => found(await Node.start({ host: "0.0.0.0" })));
 
-  const v6 = Object.values(networkInterfaces()).flat()
+  const v6 = Object.values(networkInterfaces())
+    .flat()
     .some(({ address }) => address === "::1");
-  test("finds a node that listens on all IPv6 addresses",
-    { skip: v6 ? false : "this machine has no IPv6" }, async () =>
-      found(await Node.start({ host: "[::]" })));
+  test("finds a node that listens on all IPv6 addresses", { skip: v6 ? false : "this machine has no IPv6" }, async () =>
+    found(await Node.start({ host: "[::]" })),
+  );
 
   test("finds a node that lets the system choose its port", async () => {
     const node = new Node({ data: tempDir(), port: 0 });
@@ -121,12 +139,10 @@ describe("caucus admin with only --data", () => {
     await found(node);
   });
 
-  test("finds a node with TLS, even if the certificate names another host",
-    async (t) => {
-      const certs = tempDir();
-      t.after(() => rmSync(certs, { recursive: true, force: true }));
-      const { args, ca } = makeCertificate(certs, "chat.example");
-      await found(await TlsNode.start(
-        { data: tempDir(), port: await freePort(), args, ca }));
-    });
+  test("finds a node with TLS, even if the certificate names another host", async t => {
+    const certs = tempDir();
+    t.after(() => rmSync(certs, { recursive: true, force: true }));
+    const { args, ca } = makeCertificate(certs, "chat.example");
+    await found(await TlsNode.start({ data: tempDir(), port: await freePort(), args, ca }));
+  });
 });

@@ -32,29 +32,30 @@ const done = []; // everything that was acknowledged: [{ conv, seq, ev, cid?, ta
 before(async () => {
   cluster = await Cluster.start(3);
   const [node] = cluster.nodes;
-  await parallel(["watcher", ...names, ...writerNames], 4, (name) =>
-    node.register(name));
-  writers = writerNames.map((name, i) =>
-    new Roamer(mint(node, name), () => cluster.nodes, { first: i }));
-  groups = await parallel(writers, 3, async (writer, i) => ({ writer,
-    conv: (await writer.ask("conv.create", { kind: "group", title: `${i}`,
-      members: [...names, ...writerNames] })).conv }));
+  await parallel(["watcher", ...names, ...writerNames], 4, name => node.register(name));
+  writers = writerNames.map((name, i) => new Roamer(mint(node, name), () => cluster.nodes, { first: i }));
+  groups = await parallel(writers, 3, async (writer, i) => ({
+    writer,
+    conv: (await writer.ask("conv.create", { kind: "group", title: `${i}`, members: [...names, ...writerNames] })).conv,
+  }));
   directs = await parallel(names, 3, async (name, i) => {
     const writer = writers[i % GROUPS];
-    const { conv } = await writer.ask("conv.create",
-      { kind: "direct", members: [name] });
+    const { conv } = await writer.ask("conv.create", { kind: "direct", members: [name] });
     return { conv, writer, name };
   });
-  watcher = await Client.open(random.pick(cluster.nodes),
-    mint(node, "watcher"));
+  watcher = await Client.open(random.pick(cluster.nodes), mint(node, "watcher"));
   for (const user of names) await watcher.ask("contact.add", { user });
-  followers = names.map((name, i) => new Follower(mint(node, name),
-    cluster.nodes, random.fork(), acked,
-    [...groups.map(({ conv }) => conv), directs[i].conv]));
+  followers = names.map(
+    (name, i) =>
+      new Follower(mint(node, name), cluster.nodes, random.fork(), acked, [
+        ...groups.map(({ conv }) => conv),
+        directs[i].conv,
+      ]),
+  );
 });
 after(async () => {
   watcher?.terminate();
-  writers?.forEach((writer) => writer.close());
+  writers?.forEach(writer => writer.close());
   await cluster?.remove();
 });
 
@@ -67,14 +68,13 @@ async function write({ conv, writer }, random, pause, over) {
     const what = mine.length > 3 ? random.below(8) : 7;
     const target = random.pick(mine.slice(-10));
     const [ev, op, fields] =
-      what === 0 ? ["message.edited", "msg.edit",
-        { seq: target, body: { text: `edit ${n}` } }]
-        : what === 1 ? ["message.reaction", "msg.react",
-          { seq: target, reaction: `r${n % 15}`, on: n % 3 > 0 }]
-          : what === 2 && n % 4 === 0 && !reacted.has(target) ? ["message.deleted", "msg.delete",
-            { seq: target }]
-            : ["message", "msg.send",
-              { cid: `${writer.account.user}-${n}`, body: { text: `${n}` } }];
+      what === 0
+        ? ["message.edited", "msg.edit", { seq: target, body: { text: `edit ${n}` } }]
+        : what === 1
+          ? ["message.reaction", "msg.react", { seq: target, reaction: `r${n % 15}`, on: n % 3 > 0 }]
+          : what === 2 && n % 4 === 0 && !reacted.has(target)
+            ? ["message.deleted", "msg.delete", { seq: target }]
+            : ["message", "msg.send", { cid: `${writer.account.user}-${n}`, body: { text: `${n}` } }];
     const ok = await writer.ask(op, { conv, ...fields });
     if (ok.seq !== undefined) {
       done.push({ conv, seq: ok.seq, ev, cid: fields.cid, target: fields.seq });
@@ -90,35 +90,37 @@ async function write({ conv, writer }, random, pause, over) {
 /// Maps each conversation to its newest seq, including entries without an
 /// acknowledgement.
 async function headsOf(convs) {
-  return new Map(await parallel(convs, 8, async ({ conv, writer }) => {
-    const { to_seq } = await writer.ask("msg.history",
-      { conv, limit: 1, linearizable: true });
-    return [conv, to_seq];
-  }));
+  return new Map(
+    await parallel(convs, 8, async ({ conv, writer }) => {
+      const { to_seq } = await writer.ask("msg.history", { conv, limit: 1, linearizable: true });
+      return [conv, to_seq];
+    }),
+  );
 }
 
 /// Checks that each acknowledged entry is stored once, and that each follower
 /// knows exactly the stored entries.
 async function prove() {
   let entries = 0;
-  const sent = [...done, ...followers.flatMap(({ acks }) =>
-    acks.map((ack) => ({ ...ack, ev: "message" })))];
+  const sent = [...done, ...followers.flatMap(({ acks }) => acks.map(ack => ({ ...ack, ev: "message" })))];
   for (const { conv, writer } of [...groups, ...directs]) {
     const all = (await readAll(await writer.client(), conv)).inOrder();
     all.forEach(({ seq }, i) => assert.equal(seq, i + 1, `a hole in ${conv}`));
-    const cids = all.filter((e) => e.cid).map((e) => `${e.from} ${e.cid}`);
+    const cids = all.filter(e => e.cid).map(e => `${e.from} ${e.cid}`);
     assert.equal(new Set(cids).size, cids.length, `${conv} has a message twice`);
-    for (const ack of sent.filter((one) => one.conv === conv)) {
+    for (const ack of sent.filter(one => one.conv === conv)) {
       const kept = all[ack.seq - 1];
-      assert.deepEqual([kept?.ev ?? "message", kept?.cid, kept?.target],
-        [ack.ev, ack.cid, ack.target], `${conv}: ${ack.seq} is another one`);
+      assert.deepEqual(
+        [kept?.ev ?? "message", kept?.cid, kept?.target],
+        [ack.ev, ack.cid, ack.target],
+        `${conv}: ${ack.seq} is another one`,
+      );
     }
     for (const follower of followers) {
       if (!follower.convs.includes(conv)) continue;
       const { user } = follower.account;
       for (const entry of all)
-        assert.equal(follower.log(conv).at(entry.seq), signature(entry),
-          `${user} has another truth of ${conv}`);
+        assert.equal(follower.log(conv).at(entry.seq), signature(entry), `${user} has another truth of ${conv}`);
       assert.equal(follower.log(conv).contiguous, all.length, user);
     }
     entries += all.length;
@@ -128,43 +130,58 @@ async function prove() {
 
 test("400 reconnects under load lose and double nothing", async () => {
   let over = false;
-  const load = [...groups, ...directs].map((one, i) =>
-    write(one, random.fork(), i < GROUPS ? 60 : 300, () => over));
-  load.forEach((worker) => worker.catch(() => {})); // awaited below
+  const load = [...groups, ...directs].map((one, i) => write(one, random.fork(), i < GROUPS ? 60 : 300, () => over));
+  load.forEach(worker => worker.catch(() => {})); // awaited below
   const begin = performance.now();
   let usual = 100; // average ms of a sync, which is longer on a busy machine
-  const stay = (mine) => Math.round(mine.next() * (STAY + 3 * usual));
+  const stay = mine => Math.round(mine.next() * (STAY + 3 * usual));
   try {
-    await Promise.all(followers.map(async (follower) => {
-      const mine = random.fork();
-      follower.syncTook = (ms) => (usual += (ms - usual) / 50);
-      await rest(mine.below(STAY)); // spreads the first connections
-      for (let i = 0; i < RECONNECTS / FOLLOWERS; ++i) {
-        const before = follower.counts.synced;
-        await follower.visit({ node: mine.pick(cluster.nodes),
-          stay: stay(mine), resume: i % 2 ? "hello" : "sync",
-          word: mine.chance(0.3) });
-        // Only fast syncs live to their end, so their average is too low.
-        if (follower.counts.synced === before) usual *= 1.01;
-      }
-    }));
+    await Promise.all(
+      followers.map(async follower => {
+        const mine = random.fork();
+        follower.syncTook = ms => (usual += (ms - usual) / 50);
+        await rest(mine.below(STAY)); // spreads the first connections
+        for (let i = 0; i < RECONNECTS / FOLLOWERS; ++i) {
+          const before = follower.counts.synced;
+          await follower.visit({
+            node: mine.pick(cluster.nodes),
+            stay: stay(mine),
+            resume: i % 2 ? "hello" : "sync",
+            word: mine.chance(0.3),
+          });
+          // Only fast syncs live to their end, so their average is too low.
+          if (follower.counts.synced === before) usual *= 1.01;
+        }
+      }),
+    );
   } finally {
     over = true;
   }
   await Promise.all(load);
   const seconds = ((performance.now() - begin) / 1000).toFixed(1);
   const heads = await headsOf([...groups, ...directs]);
-  await parallel(followers, 8, (follower) =>
-    follower.catchUp(random.pick(cluster.nodes), heads));
+  await parallel(followers, 8, follower => follower.catchUp(random.pick(cluster.nodes), heads));
   const { entries, sent } = await prove();
-  const sum = (key) => followers.reduce((n, { counts }) => n + counts[key], 0);
-  console.log(`${sum("connections")} connections in ${seconds} s, ${
-    Math.round(usual)} ms to sync, ${sum("synced")} lived to its end; ${
-    entries} entries, ${sent} acknowledged; ${["late", "jumps", "heads", "resyncs", "retries",
-    "refused"].map((key) => `${key} ${sum(key)}`).join(", ")}`);
+  const sum = key => followers.reduce((n, { counts }) => n + counts[key], 0);
+  console.log(
+    `${sum("connections")} connections in ${seconds} s, ${Math.round(
+      usual,
+    )} ms to sync, ${sum("synced")} lived to its end; ${entries} entries, ${sent} acknowledged; ${[
+      "late",
+      "jumps",
+      "heads",
+      "resyncs",
+      "retries",
+      "refused",
+    ]
+      .map(key => `${key} ${sum(key)}`)
+      .join(", ")}`,
+  );
   assert.equal(sum("connections"), RECONNECTS);
-  assert(sum("jumps") <= sum("heads") + sum("resyncs"), `a hole nobody told of: ${sum("jumps")} jumps, heads of ${
-    sum("heads")} conversations, ${sum("resyncs")} resyncs`);
+  assert(
+    sum("jumps") <= sum("heads") + sum("resyncs"),
+    `a hole nobody told of: ${sum("jumps")} jumps, heads of ${sum("heads")} conversations, ${sum("resyncs")} resyncs`,
+  );
   assert(sum("synced") > RECONNECTS / 10, "next to nobody came through");
   assert(sum("retries") > 10, "next to nobody was cut off while it sent");
   assert(entries > 300, "it wrote next to nothing");
@@ -173,29 +190,34 @@ test("400 reconnects under load lose and double nothing", async () => {
 test("when all clients have left, nobody is online", async () => {
   const begin = performance.now();
   const statuses = () => {
-    const last = new Map(names.map((name) => [name, "never heard of"]));
-    for (const e of watcher.events)
-      if (e.ev === "presence" && last.has(e.user)) last.set(e.user, e.status);
+    const last = new Map(names.map(name => [name, "never heard of"]));
+    for (const e of watcher.events) if (e.ev === "presence" && last.has(e.user)) last.set(e.user, e.status);
     return last;
   };
-  const present = () => [...statuses()]
-    .filter(([, status]) => status !== "offline").map((row) => row.join(" "));
-  await watcher.when("all to be offline", () => present().length === 0)
+  const present = () => [...statuses()].filter(([, status]) => status !== "offline").map(row => row.join(" "));
+  await watcher
+    .when("all to be offline", () => present().length === 0)
     .catch(() => assert.fail(`still there: ${present()}`));
-  console.log(`all ${FOLLOWERS} were told to be offline after ${
-    Math.round(performance.now() - begin)} ms`);
+  console.log(`all ${FOLLOWERS} were told to be offline after ${Math.round(performance.now() - begin)} ms`);
   for (const node of cluster.nodes) {
     const client = await Client.open(node, mint(node, "watcher"));
     const { presence } = await client.ask("presence.watch", { users: names });
-    assert.deepEqual(presence.filter((row) => row.status !== "offline"), []);
+    assert.deepEqual(
+      presence.filter(row => row.status !== "offline"),
+      [],
+    );
     client.terminate();
   }
-  writers.forEach((writer) => writer.close());
+  writers.forEach(writer => writer.close());
   watcher.terminate();
   let left; // includes the connections of this test's own requests
-  await until(() => `sessions to be gone: ${left} connections`, async () => {
-    left = (await cluster.status()).nodes.map((one) => one.connections);
-    return left.every((count) => count <= OWN);
-  }, { pause: 5000 }); // fetch closes what was idle for 4 s
+  await until(
+    () => `sessions to be gone: ${left} connections`,
+    async () => {
+      left = (await cluster.status()).nodes.map(one => one.connections);
+      return left.every(count => count <= OWN);
+    },
+    { pause: 5000 },
+  ); // fetch closes what was idle for 4 s
   console.log(`connections left: ${left}`);
 });

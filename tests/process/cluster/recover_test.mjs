@@ -15,10 +15,13 @@ import { until } from "../lib/wait.mjs";
 const guide = readFileSync(new URL("../../../docs/guides/recover.md", import.meta.url), "utf8");
 
 /// The arguments of the guide's command, with other paths.
-const argumentsOf = (verb, paths) => new RegExp(`^sudo .*caucus admin (${verb} .*)$`, "m")
-  .exec(guide)[1].split(" ").map((word) => word.startsWith("/") ? paths.shift() : word);
+const argumentsOf = (verb, paths) =>
+  new RegExp(`^sudo .*caucus admin (${verb} .*)$`, "m")
+    .exec(guide)[1]
+    .split(" ")
+    .map(word => (word.startsWith("/") ? paths.shift() : word));
 
-test("a survivor has all confirmed messages, refuses the old nodes, and grows", async (t) => {
+test("a survivor has all confirmed messages, refuses the old nodes, and grows", async t => {
   const place = tempDir();
   const [aside, backup] = [join(place, "survivor"), join(place, "backup")];
   const cluster = new Cluster();
@@ -50,11 +53,11 @@ test("a survivor has all confirmed messages, refuses the old nodes, and grows", 
   await succeeds(caucus(...recover, "--from", backup, "--yes"));
   assert.deepEqual(fileStates(join(aside, "db")), before);
 
-  lost.forEach((node) => node.launch());
+  lost.forEach(node => node.launch());
   await cluster.ready();
   await survivor.up();
   await album.send(lost[0], {});
-  const [[oldBob], [newBob]] = await Promise.all([lost[0], survivor].map((node) => node.accounts("bob")));
+  const [[oldBob], [newBob]] = await Promise.all([lost[0], survivor].map(node => node.accounts("bob")));
   await assert.rejects(Client.open(survivor, oldBob), /bad_token/);
   (await Client.open(survivor, newBob)).terminate();
   const next = await album.send(survivor, {});
@@ -62,15 +65,16 @@ test("a survivor has all confirmed messages, refuses the old nodes, and grows", 
   assert(BigInt(next.id) > BigInt(last.id));
   await assert.rejects(album.ask(survivor, "sync", { cursor }), /cursor_expired/);
   assert.equal((await readEvents(survivor, key, { after: feed.body.next })).status, 410);
-  await until("a critical status", async () =>
-    /another cluster/i.test((await adminAt(survivor, "status")).text), { pause: 200 });
+  await until("a critical status", async () => /another cluster/i.test((await adminAt(survivor, "status")).text), {
+    pause: 200,
+  });
   assert.equal((await cluster.status(survivor)).nodes.length, 1);
 
   for (const node of lost) {
     await node.kill();
     rmSync(node.data, { recursive: true });
   }
-  await Promise.all(lost.map((node) => node.up()));
+  await Promise.all(lost.map(node => node.up()));
   await succeeds(adminAt(survivor, ...argumentsOf("files move", [cluster.filesDir])));
   await cluster.settled();
   await album.untilOff(lost[0], /^$/);

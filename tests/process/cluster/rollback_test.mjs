@@ -18,7 +18,7 @@ async function startWithSnapshot(t, number) {
   t.after(() => cluster.remove().finally(() => rmSync(place, { recursive: true })));
   for (let i = 0; i < 3; ++i) await cluster.launch({ expect: 3 });
   await cluster.ready();
-  const c = cluster.nodes.find((node) => node.number === number);
+  const c = cluster.nodes.find(node => node.number === number);
   const [a, b] = cluster.others(c);
   const album = await Album.begin(a);
   const snapshot = join(place, "snapshot");
@@ -28,7 +28,7 @@ async function startWithSnapshot(t, number) {
     rmSync(c.data, { recursive: true });
     renameSync(snapshot, c.data);
   };
-  const moveAside = (node) => {
+  const moveAside = node => {
     const aside = join(place, `node-${node.number}`);
     renameSync(node.data, aside);
     return aside;
@@ -38,15 +38,22 @@ async function startWithSnapshot(t, number) {
 
 async function untilMatches(read, pattern) {
   let text;
-  await until(() => `${pattern} in:\n${text}`, async () => pattern.test(text = await read()), { pause: 200 });
+  await until(
+    () => `${pattern} in:\n${text}`,
+    async () => pattern.test((text = await read())),
+    { pause: 200 },
+  );
 }
 
 const logShows = (node, pattern) => untilMatches(() => node.said, pattern);
 const statusShows = (node, pattern) => untilMatches(async () => (await adminAt(node, "status")).text, pattern);
-const readinessShows = (node, pattern) => untilMatches(() => fetch(`${node.http}/readyz`)
-  .then(async (reply) => `${reply.status} ${await reply.text()}`, String), pattern);
+const readinessShows = (node, pattern) =>
+  untilMatches(
+    () => fetch(`${node.http}/readyz`).then(async reply => `${reply.status} ${await reply.text()}`, String),
+    pattern,
+  );
 
-test("a rolled-back node stays quarantined, and rejoins with an empty folder", async (t) => {
+test("a rolled-back node stays quarantined, and rejoins with an empty folder", async t => {
   const { cluster, a, b, c, album, rollBack, moveAside } = await startWithSnapshot(t, 2);
   await c.up();
   await album.send(c);
@@ -59,7 +66,7 @@ test("a rolled-back node stays quarantined, and rejoins with an empty folder", a
   assert.equal((await adminAt(a, "upgrade", "check")).code, 1);
   const last = await album.send(a);
 
-  await Promise.all([a, b, c].map((node) => node.kill()));
+  await Promise.all([a, b, c].map(node => node.kill()));
   c.launch(); // no peer can remind it
   await readinessShows(c, /^503 .*was rolled back/);
   a.launch();
@@ -74,7 +81,7 @@ test("a rolled-back node stays quarantined, and rejoins with an empty folder", a
   assert.equal((await album.send(c)).seq, last.seq + 1);
 });
 
-test("the only node with committed messages keeps them, and recover brings them back", async (t) => {
+test("the only node with committed messages keeps them, and recover brings them back", async t => {
   const { a, b, c, album, rollBack, moveAside } = await startWithSnapshot(t, 0);
   await b.kill();
   await c.up();
@@ -92,7 +99,7 @@ test("the only node with committed messages keeps them, and recover brings them 
   for (const node of [a, b]) await statusShows(node, advice);
   await readinessShows(a, /^503/);
 
-  await Promise.all([a, b, c].map((node) => node.stop()));
+  await Promise.all([a, b, c].map(node => node.stop()));
   const recover = ["admin", "recover", "--yes", "--data", a.data, "--survivor", moveAside(a)];
   assert.match((await caucus(...recover, "--survivor", b.data)).text, /cannot be merged/);
   assert.match(await succeeds(caucus(...recover)), /works again: disabled users, revoked API keys/);

@@ -10,21 +10,22 @@ import { longMs, until } from "../lib/wait.mjs";
 
 // The library for cheap hashes is for x86-64 only.
 const x86 = { program: binary, wrap: [], realHashes: true };
-const arm64 = { ...x86, program: process.env.CAUCUSD_ARM64,
-  wrap: ["qemu-aarch64", "-cpu", "cortex-a72"] };
+const arm64 = { ...x86, program: process.env.CAUCUSD_ARM64, wrap: ["qemu-aarch64", "-cpu", "cortex-a72"] };
 
-test("each architecture opens the folder in which the other one was killed", async (t) => {
+test("each architecture opens the folder in which the other one was killed", async t => {
   const node = await Node.start(x86);
   t.after(() => node.remove());
   const [ann] = await node.accounts("ann");
   let client = await Client.open(node, ann);
   const { conv } = await client.ask("conv.create", { kind: "group", title: "Café", members: [] });
   const history = () => client.ask("msg.history", { conv, limit: 10 });
-  for (const [word, next] of [["Grüße", arm64], ["東京都", x86]]) {
+  for (const [word, next] of [
+    ["Grüße", arm64],
+    ["東京都", x86],
+  ]) {
     const message = { conv, cid: word, body: { text: `${word} 🎉`, size: -1.5 } };
     const ack = await client.ask("msg.send", message);
-    const isFound = async () =>
-      (await client.ask("msg.search", { text: word })).messages.length === 1;
+    const isFound = async () => (await client.ask("msg.search", { text: word })).messages.length === 1;
     await until("the search index", isFound);
     const stored = await history();
     client.terminate();
@@ -39,7 +40,7 @@ test("each architecture opens the folder in which the other one was killed", asy
   client.terminate();
 });
 
-test("an arm64 node joins x86-64 nodes, leads shards and outlives one of them", async (t) => {
+test("an arm64 node joins x86-64 nodes, leads shards and outlives one of them", async t => {
   const cluster = await Cluster.start(2);
   let traffic;
   t.after(async () => {

@@ -32,8 +32,8 @@ async function restart(node, highest) {
   node.wrap = ["env", `PRETEND_VERSION=${highest}`];
   await node.up();
   await until("the controller to hear the node's versions", async () =>
-    (await cluster.status()).nodes.some((one) =>
-      one.node === node.number && one.versions?.highest === highest));
+    (await cluster.status()).nodes.some(one => one.node === node.number && one.versions?.highest === highest),
+  );
   await traffic.everyoneWrites();
 }
 
@@ -51,8 +51,7 @@ test("the upgrade cannot be finished while a node is older", async () => {
   await cluster.balanced();
   const { code, text } = await finish();
   assert.notEqual(code, 0);
-  assert.match(text,
-    RegExp(`node ${cluster.nodes[2].number} does not know version ${newer}`));
+  assert.match(text, RegExp(`node ${cluster.nodes[2].number} does not know version ${newer}`));
   const status = await adminAt(cluster.nodes[0], "status");
   assert.match(status.text, RegExp(`, version ${older},[^]* 2-${older} [^]*upgrade finish`));
   assert.match(status.text, RegExp(` 2-${newer} `));
@@ -66,34 +65,44 @@ test("a node can go back, even after all nodes were upgraded", async () => {
 });
 
 test("after `upgrade finish`, every node has the new version", async () => {
-  assert.deepEqual(await finish(),
-    { code: 0, text: `the cluster went from version ${older} to ${newer}\n` });
-  await until("each node to log it", () => cluster.nodes.every((node) =>
-    node.said.includes(`msg=cluster_version_raised version=${newer}`)));
+  assert.deepEqual(await finish(), { code: 0, text: `the cluster went from version ${older} to ${newer}\n` });
+  await until("each node to log it", () =>
+    cluster.nodes.every(node => node.said.includes(`msg=cluster_version_raised version=${newer}`)),
+  );
 });
 
-test("then the older program refuses the folder, and leaves it as it is",
-  async () => {
-    const node = cluster.nodes[2];
-    await node.stop();
-    const before = fileStates(node.data);
-    for (const args of [node.args, ["--repair"]]) {
-      const { code, stderr } = await run(["--data", node.data, ...args]);
-      assert.equal(code, 2);
-      assert.match(stderr, RegExp(`knows versions 2 to ${older}, but the cluster is at version ${newer}`));
-    }
-    assert.deepEqual(fileStates(node.data), before);
-    await node.up();
-  });
+test("then the older program refuses the folder, and leaves it as it is", async () => {
+  const node = cluster.nodes[2];
+  await node.stop();
+  const before = fileStates(node.data);
+  for (const args of [node.args, ["--repair"]]) {
+    const { code, stderr } = await run(["--data", node.data, ...args]);
+    assert.equal(code, 2);
+    assert.match(stderr, RegExp(`knows versions 2 to ${older}, but the cluster is at version ${newer}`));
+  }
+  assert.deepEqual(fileStates(node.data), before);
+  await node.up();
+});
 
 test("an older node, or one with other shards, cannot join", async () => {
-  for (const [env, reason] of [[{ PRETEND_VERSION: `${older}` }, /, but the cluster is at version/],
-    [{ PRETEND_SHARDS: "32" }, /has 32 shards, but the cluster has 64/]]) {
+  for (const [env, reason] of [
+    [{ PRETEND_VERSION: `${older}` }, /, but the cluster is at version/],
+    [{ PRETEND_SHARDS: "32" }, /has 32 shards, but the cluster has 64/],
+  ]) {
     const data = tempDir();
-    const { code, stderr } = await run(["--data", data,
-      "--listen", `127.0.0.1:${await freePort()}`,
-      "--cluster-listen", `127.0.0.1:${await freePort()}`,
-      "--cluster-name", cluster.name], { program: pretender, env });
+    const { code, stderr } = await run(
+      [
+        "--data",
+        data,
+        "--listen",
+        `127.0.0.1:${await freePort()}`,
+        "--cluster-listen",
+        `127.0.0.1:${await freePort()}`,
+        "--cluster-name",
+        cluster.name,
+      ],
+      { program: pretender, env },
+    );
     rmSync(data, { recursive: true });
     assert.equal(code, 2);
     assert.match(stderr, reason);
@@ -104,6 +113,5 @@ test("an older node, or one with other shards, cannot join", async () => {
 test("no message was lost, and no node got something unknown", async () => {
   await traffic.everyoneWrites();
   console.log(`upgrade: ${await traffic.end(cluster)}`);
-  for (const node of cluster.nodes)
-    assert.doesNotMatch(node.said, /link_item_unknown|malformed/);
+  for (const node of cluster.nodes) assert.doesNotMatch(node.said, /link_item_unknown|malformed/);
 });

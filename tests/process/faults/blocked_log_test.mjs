@@ -7,7 +7,7 @@ import { test } from "node:test";
 import { Node, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
-test("a node is not ready while nobody reads its log", async (t) => {
+test("a node is not ready while nobody reads its log", async t => {
   const folder = tempDir();
   const fifo = join(folder, "log");
   execFileSync("mkfifo", [fifo]);
@@ -19,9 +19,16 @@ test("a node is not ready while nobody reads its log", async (t) => {
     closeSync(pipe);
     rmSync(folder, { recursive: true });
   });
-  assert.throws(() => { for (;;) writeSync(pipe, "\n"); }, { code: "EAGAIN" });
+  assert.throws(
+    () => {
+      for (;;) writeSync(pipe, "\n");
+    },
+    { code: "EAGAIN" },
+  );
   const login = node.post("/api/v1/login", { user: "?", password: "wrong" }).catch(() => {});
-  await until("the blocked log in /readyz", async () => /^not ready.*stderr/.test(await node.readiness()), { pause: 200 });
+  await until("the blocked log in /readyz", async () => /^not ready.*stderr/.test(await node.readiness()), {
+    pause: 200,
+  });
   readSync(pipe, Buffer.alloc(1 << 16));
   await login;
   await node.ready();

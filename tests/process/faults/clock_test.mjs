@@ -15,35 +15,33 @@ let clocks;
 before(() => (clocks = new WrongClocks()));
 after(() => clocks?.remove());
 
-const near = (ts, now) => assert(Math.abs(ts - now) < 60000,
-  `dated ${new Date(ts).toISOString()} at ${new Date(now).toISOString()}`);
+const near = (ts, now) =>
+  assert(Math.abs(ts - now) < 60000, `dated ${new Date(ts).toISOString()} at ${new Date(now).toISOString()}`);
 
 test("messages have the right time after the node's clock was corrected", async () => {
   const node = await Node.start({ wrap: clocks.wrap("one", 3 * hour) });
   try {
     const [ann] = await node.accounts("ann");
     const client = await Client.open(node, ann);
-    const { conv } = await client.ask("conv.create",
-      { kind: "group", title: "t", members: [] });
+    const { conv } = await client.ask("conv.create", { kind: "group", title: "t", members: [] });
     const first = await client.send(conv, "ahead");
     near(first.ts, Date.now() + 3 * hour);
     clocks.set("one", 0);
     const cid = "once";
-    const say = () =>
-      client.ask("msg.send", { conv, cid, body: { text: "right" } });
+    const say = () => client.ask("msg.send", { conv, cid, body: { text: "right" } });
     const second = await say();
     near(second.ts, Date.now());
     assert(BigInt(second.id) > BigInt(first.id), "ids rise");
-    const edit = await client.ask("msg.edit",
-      { conv, seq: second.seq, body: { text: "edited" } });
+    const edit = await client.ask("msg.edit", { conv, seq: second.seq, body: { text: "edited" } });
     near(edit.ts, Date.now());
     assert.deepEqual(await say(), second, "a retry has the same time");
     const { messages } = await client.ask("msg.history", { conv, limit: 10 });
-    const kept = messages.find((one) => one.seq === second.seq);
+    const kept = messages.find(one => one.seq === second.seq);
     assert.equal(kept.ts, second.ts);
     assert.equal(kept.edited, edit.ts);
-    await until("the warning", () => /msg=clock_behind_ids reason="this node's clock is 10\d\d\d s behind/
-      .test(node.said));
+    await until("the warning", () =>
+      /msg=clock_behind_ids reason="this node's clock is 10\d\d\d s behind/.test(node.said),
+    );
     // A restart must give the same result.
     await node.stop();
     await node.up();
@@ -58,7 +56,7 @@ test("messages have the right time after the node's clock was corrected", async 
   }
 });
 
-test("a node that starts with a date in the future keeps its messages", async (t) => {
+test("a node that starts with a date in the future keeps its messages", async t => {
   const node = await Node.start({ args: ["--keep-messages", "30d"], wrap: clocks.wrap("future") });
   t.after(() => node.remove());
   const key = { user: "shop", token: await addKey(node, "shop") };
@@ -77,34 +75,35 @@ test("a node that starts with a date in the future keeps its messages", async (t
     // Retention has run once this has gone.
     const old = `a:old-${start}`;
     await shop.ask("conv.put", { conv: old, members: ["shop"] });
-    await shop.ask("msg.import",
-      { conv: old, messages: [{ from: "shop", cid: "c", body: {}, ts: Date.now() - 31 * day }] });
-    await shop.event("the expiry", (e) => e.ev === "conv.expired" && e.conv === old);
-    assert(await firstSeq() <= seq);
+    await shop.ask("msg.import", {
+      conv: old,
+      messages: [{ from: "shop", cid: "c", body: {}, ts: Date.now() - 31 * day }],
+    });
+    await shop.event("the expiry", e => e.ev === "conv.expired" && e.conv === old);
+    assert((await firstSeq()) <= seq);
   }
   await until("the warning", () => /msg=clock_jumped/.test(node.said));
   await node.stop();
   node.args = [...node.args, "--trust-clock"];
   await node.up();
   shop = await Client.open(node, key);
-  await until("the expiry", async () => await firstSeq() > seq);
+  await until("the expiry", async () => (await firstSeq()) > seq);
 });
 
 test("a leader whose clock is 8 days ahead stores no message twice", async () => {
   const cluster = new Cluster();
   try {
     for (const i of [0, 1, 2])
-      await cluster.launch({ begins: i === 0,
-        wrap: clocks.wrap(`node${i}`, i === 2 ? 8 * day : 0) });
+      await cluster.launch({ begins: i === 0, wrap: clocks.wrap(`node${i}`, i === 2 ? 8 * day : 0) });
     await cluster.ready();
     await cluster.balanced();
     const [second, , ahead] = cluster.nodes;
     const [ann] = await second.accounts("ann");
     const client = await Client.open(second, ann);
     const sent = [];
-    for (let i = 0; i < 16; ++i) { // enough that each node leads some of them
-      const { conv } = await client.ask("conv.create",
-        { kind: "group", title: `${i}`, members: [] });
+    for (let i = 0; i < 16; ++i) {
+      // enough that each node leads some of them
+      const { conv } = await client.ask("conv.create", { kind: "group", title: `${i}`, members: [] });
       const message = { conv, cid: "c", body: { text: "once" } };
       sent.push({ message, ack: await client.ask("msg.send", message) });
     }
@@ -112,8 +111,9 @@ test("a leader whose clock is 8 days ahead stores no message twice", async () =>
       for (const { message, ack } of sent) {
         const client = await Client.open(second, ann);
         await until("an answer", async () => {
-          const reply = await client.ask("msg.send", message)
-            .catch((error) => (error.retry ? null : Promise.reject(error)));
+          const reply = await client
+            .ask("msg.send", message)
+            .catch(error => (error.retry ? null : Promise.reject(error)));
           if (reply) assert.deepEqual(reply, ack);
           return reply;
         });

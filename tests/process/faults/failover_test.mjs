@@ -31,22 +31,35 @@ after(() => cluster?.remove());
 /// Returns the node that leads the most groups, and their number.
 async function topLeader() {
   const { nodes } = await cluster.settled();
-  const { node, leaders } = nodes.reduce((a, b) =>
-    (b.leaders > a.leaders ? b : a));
+  const { node, leaders } = nodes.reduce((a, b) => (b.leaders > a.leaders ? b : a));
   assert(leaders > 0, JSON.stringify(nodes));
-  return { victim: cluster.nodes.find((one) => one.number === node), leaders };
+  return { victim: cluster.nodes.find(one => one.number === node), leaders };
 }
 
 test("three nodes store every message of many senders", async () => {
   const [first] = cluster.nodes;
   const file = join(first.data, "load.json");
-  const { code, text } = await caucus("load", "--url",
-    first.http.replace("http", "ws"), "--scenario", "send", "--connections", "32",
-    "--window", "256", "--seconds", "2", "--json", file);
+  const { code, text } = await caucus(
+    "load",
+    "--url",
+    first.http.replace("http", "ws"),
+    "--scenario",
+    "send",
+    "--connections",
+    "32",
+    "--window",
+    "256",
+    "--seconds",
+    "2",
+    "--json",
+    file,
+  );
   assert.equal(code, 0, text);
   const found = JSON.parse(readFileSync(file, "utf8"));
-  console.log(`F5: ${Math.round(found.acks_per_s)} durable sends a second on three nodes,`
-    + ` p99 ${(found.ack.p99_us / 1000).toFixed(0)} ms with 256 in flight`);
+  console.log(
+    `F5: ${Math.round(found.acks_per_s)} durable sends a second on three nodes,` +
+      ` p99 ${(found.ack.p99_us / 1000).toFixed(0)} ms with 256 in flight`,
+  );
   assert(found.good, text);
   assert(found.expected > 0);
   // A client that reads too slowly gets heads instead of some events. All messages
@@ -62,8 +75,7 @@ test("kill -9 of the node that leads the most groups", async () => {
     const killed = performance.now();
     await victim.kill();
     const took = Math.round(await traffic.everyoneWrites(killed));
-    console.log(`F6: writable again after ${took} ms `
-      + `(kill -9 of the leader of ${leaders} groups)`);
+    console.log(`F6: writable again after ${took} ms ` + `(kill -9 of the leader of ${leaders} groups)`);
     assert(took < writableMs);
     await rest(1000);
     await victim.up();
@@ -87,8 +99,7 @@ test("a node freezes for 10 s and continues", async () => {
     } finally {
       process.kill(victim.pid, "SIGCONT");
     }
-    console.log(`SIGSTOP: writable again after ${took} ms `
-      + `(leader of ${leaders} groups)`);
+    console.log(`SIGSTOP: writable again after ${took} ms ` + `(leader of ${leaders} groups)`);
     assert(took < writableMs);
     await cluster.settled();
     await traffic.everyoneWrites();
@@ -106,17 +117,22 @@ const stopMs = 20000; // it took 3 s beside other tests
 /// The most bytes that wait in the send queue of one connection between
 /// `ports`.
 function mostQueued(ports) {
-  const rows = readFileSync("/proc/net/tcp", "utf8").split("\n").slice(1)
-    .filter((row) => row !== "").map((row) => row.trim().split(/\s+/));
-  const port = (address) => parseInt(address.split(":")[1], 16);
-  return Math.max(0, ...rows
-    .filter(([, here, there]) => ports.has(port(here)) || ports.has(port(there)))
-    .map((row) => parseInt(row[4].split(":")[0], 16)));
+  const rows = readFileSync("/proc/net/tcp", "utf8")
+    .split("\n")
+    .slice(1)
+    .filter(row => row !== "")
+    .map(row => row.trim().split(/\s+/));
+  const port = address => parseInt(address.split(":")[1], 16);
+  return Math.max(
+    0,
+    ...rows
+      .filter(([, here, there]) => ports.has(port(here)) || ports.has(port(there)))
+      .map(row => parseInt(row[4].split(":")[0], 16)),
+  );
 }
 
 function clusterPorts(cluster) {
-  return new Set(cluster.nodes.map((node) =>
-    Number(/msg=cluster_port address=\S+:(\d+)/.exec(node.said)[1])));
+  return new Set(cluster.nodes.map(node => Number(/msg=cluster_port address=\S+:(\d+)/.exec(node.said)[1])));
 }
 
 /// Creates many groups, so that the frozen node has replicas of many shards
@@ -124,9 +140,11 @@ function clusterPorts(cluster) {
 async function makeGroups(node, count) {
   const account = (await node.accounts("ann"))[0];
   const client = await Client.open(node, account);
-  const convs = await parallel(Array.from({ length: count }), 8,
-    async (_, i) => (await client.ask("conv.create",
-      { kind: "group", title: `g${i}`, members: [] })).conv);
+  const convs = await parallel(
+    Array.from({ length: count }),
+    8,
+    async (_, i) => (await client.ask("conv.create", { kind: "group", title: `g${i}`, members: [] })).conv,
+  );
   return { client, convs };
 }
 
@@ -139,9 +157,10 @@ async function writeFor(ms, client, convs, ports) {
   const look = setInterval(() => {
     queued = Math.max(queued, mostQueued(ports));
   }, 100);
-  await parallel(convs, convs.length, async (conv) => {
+  await parallel(convs, convs.length, async conv => {
     for (; Date.now() < end; ++sent)
-      await client.send(conv, body).catch((error) => { // the frozen node led it
+      await client.send(conv, body).catch(error => {
+        // the frozen node led it
         if (!error.retry) throw error;
       });
   }).finally(() => clearInterval(look));
@@ -153,18 +172,18 @@ test("nodes stop in time although another node is frozen and reads nothing", asy
   const { client, convs } = await makeGroups(asked, 30);
   process.kill(still.pid, "SIGSTOP");
   try {
-    const { sent, queued } = await writeFor(writingMs, client, convs,
-      clusterPorts(cluster));
+    const { sent, queued } = await writeFor(writingMs, client, convs, clusterPorts(cluster));
     client.terminate();
-    const took = await Promise.all([asked, other].map((node) => node.stop()));
-    console.log(`beside a peer that stands still: ${sent} messages, ${queued
-      } bytes in one socket, stopped after ${took} ms`);
+    const took = await Promise.all([asked, other].map(node => node.stop()));
+    console.log(
+      `beside a peer that stands still: ${sent} messages, ${queued} bytes in one socket, stopped after ${took} ms`,
+    );
     assert(sent > 0 && queued > 0);
     assert(Math.max(...took) < stopMs);
   } finally {
     process.kill(still.pid, "SIGCONT");
   }
-  await Promise.all([asked, other].map((node) => node.up()));
+  await Promise.all([asked, other].map(node => node.up()));
   await cluster.settled();
 });
 

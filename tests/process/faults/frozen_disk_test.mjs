@@ -15,20 +15,27 @@ const idleMs = 3000;
 
 function untilSays(node, command, pattern) {
   let text;
-  return until(() => `${pattern}: ${text}`, async () => {
-    ({ text } = await adminAt(node, ...command.split(" ")));
-    return pattern.test(text);
-  }, { pause: 300 });
+  return until(
+    () => `${pattern}: ${text}`,
+    async () => {
+      ({ text } = await adminAt(node, ...command.split(" ")));
+      return pattern.test(text);
+    },
+    { pause: 300 },
+  );
 }
 
 const untilReadiness = (node, pattern) =>
   until(`${pattern} in /readyz`, async () => pattern.test(await node.readiness()), { pause: 200 });
 
 describe("a frozen disk", { concurrency: true }, () => {
-  test("makes a single node critical and not ready", async (t) => {
+  test("makes a single node critical and not ready", async t => {
     const disks = new SlowDisks();
     const node = await Node.start({ wrap: disks.wrap("a") });
-    t.after(() => { disks.remove(); return node.remove(); });
+    t.after(() => {
+      disks.remove();
+      return node.remove();
+    });
     const client = await Client.open(node, (await node.accounts("ann"))[0]);
     const { conv } = await client.ask("conv.create", { kind: "group", title: "t", members: [] });
     await rest(idleMs);
@@ -45,10 +52,13 @@ describe("a frozen disk", { concurrency: true }, () => {
     client.terminate();
   });
 
-  test("forbids a stop in an idle cluster, and a second one is critical", async (t) => {
+  test("forbids a stop in an idle cluster, and a second one is critical", async t => {
     const disks = new SlowDisks();
     const cluster = new Cluster();
-    t.after(() => { disks.remove(); return cluster.remove(); });
+    t.after(() => {
+      disks.remove();
+      return cluster.remove();
+    });
     for (const name of "abc") await cluster.launch({ begins: name === "a", wrap: disks.wrap(name) });
     await cluster.ready();
     await cluster.balanced();
@@ -57,10 +67,13 @@ describe("a frozen disk", { concurrency: true }, () => {
 
     disks.freeze("a");
     assert.match((await adminAt(b, "upgrade", "check")).text, /^no: /);
-    await Promise.all([a, b].flatMap((node) => [
-      untilSays(node, "status", /^WARNING: node 0 \(127.0.0.1:\d+\) has a stalled or slow disk.*survives no failure/),
-      untilSays(node, "upgrade check", /^no: node 0 has a stalled or slow disk\n/),
-      untilSays(node, "upgrade check 0", /^yes/)]));
+    await Promise.all(
+      [a, b].flatMap(node => [
+        untilSays(node, "status", /^WARNING: node 0 \(127.0.0.1:\d+\) has a stalled or slow disk.*survives no failure/),
+        untilSays(node, "upgrade check", /^no: node 0 has a stalled or slow disk\n/),
+        untilSays(node, "upgrade check 0", /^yes/),
+      ]),
+    );
     await untilReadiness(a, /^not ready; the disk is stalled/);
 
     disks.freeze("b");

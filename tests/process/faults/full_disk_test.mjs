@@ -25,8 +25,7 @@ let dir, mounted;
 
 before(() => {
   dir = tempDir(); // a file system in memory
-  mounted = spawnSync("mount", ["-t", "tmpfs", "-o", `size=${diskMib}m`,
-    "caucus-test", dir]).status === 0;
+  mounted = spawnSync("mount", ["-t", "tmpfs", "-o", `size=${diskMib}m`, "caucus-test", dir]).status === 0;
 });
 after(() => {
   if (mounted) spawnSync("umount", [dir]);
@@ -44,8 +43,7 @@ const free = () => {
 function leave(bytes) {
   for (let part = 1 << 20; part >= 4096; part >>= 1)
     try {
-      while (free() >= bytes + part)
-        writeFileSync(filler(), Buffer.alloc(part), { flag: "a" });
+      while (free() >= bytes + part) writeFileSync(filler(), Buffer.alloc(part), { flag: "a" });
     } catch (error) {
       if (error.code !== "ENOSPC") throw error; // the node writes too, and was first
     }
@@ -55,19 +53,19 @@ function leave(bytes) {
 const makeRoom = () => rmSync(filler(), { force: true });
 
 /// Waits until /metrics reports whether writes are refused: 0 or 1.
-const reports = (node, refused) => until(`writes_refused ${refused}`, async () =>
-  new RegExp(`^caucus_writes_refused ${refused}$`, "m")
-    .test(await node.metrics()));
+const reports = (node, refused) =>
+  until(`writes_refused ${refused}`, async () =>
+    new RegExp(`^caucus_writes_refused ${refused}$`, "m").test(await node.metrics()),
+  );
 
-test("a single node refuses writes before its disk is full", async (t) => {
+test("a single node refuses writes before its disk is full", async t => {
   if (!mounted) return t.skip("it takes the right to mount");
   const data = join(dir, "single");
   const node = await Node.start({ data, args: ["--min-free", "64M"] });
   try {
     const [account] = await node.accounts("ann");
     let ann = await Client.open(node, account);
-    const { conv } = await ann.ask("conv.create",
-      { kind: "group", members: [], title: "Tea" });
+    const { conv } = await ann.ask("conv.create", { kind: "group", members: [], title: "Tea" });
     leave(76 << 20);
     const text = "x".repeat(15000);
     const acked = [];
@@ -76,16 +74,14 @@ test("a single node refuses writes before its disk is full", async (t) => {
       assert(i < 10000, "it never refuses");
       const begin = performance.now();
       try {
-        acked.push(await ann.ask("msg.send",
-          { conv, cid: `${i}`, body: { text } }));
+        acked.push(await ann.ask("msg.send", { conv, cid: `${i}`, body: { text } }));
       } catch (error) {
         if (!(error instanceof Refused)) throw error;
         refusal = error;
         took = performance.now() - begin;
       }
     }
-    console.log(`full disk: refused after ${acked.length} messages, with ${
-      free() >> 20} MiB free`);
+    console.log(`full disk: refused after ${acked.length} messages, with ${free() >> 20} MiB free`);
     assert.equal(refusal.code, "unavailable");
     assert(took < refusalMs, `it took ${took} ms to refuse`);
     assert(acked.length > 100);
@@ -107,8 +103,8 @@ test("a single node refuses writes before its disk is full", async (t) => {
     late.terminate();
     makeRoom();
     await until("it to take messages again", () =>
-      ann.ask("msg.send", { conv, cid: "last", body: { text } })
-        .catch(() => null));
+      ann.ask("msg.send", { conv, cid: "last", body: { text } }).catch(() => null),
+    );
     await until("a line in the log", () => /msg=disk_well/.test(node.said));
     await reports(node, 0);
     ann.terminate();
@@ -123,7 +119,7 @@ test("a single node refuses writes before its disk is full", async (t) => {
   }
 });
 
-test("other nodes lead while the disk of one node is full", async (t) => {
+test("other nodes lead while the disk of one node is full", async t => {
   if (!mounted) return t.skip("it takes the right to mount");
   const cluster = new Cluster();
   let traffic;
@@ -133,22 +129,20 @@ test("other nodes lead while the disk of one node is full", async (t) => {
     await cluster.ready();
     await cluster.balanced();
     const [, victim] = cluster.nodes;
-    traffic = await Traffic.begin(cluster,
-      { bytes: 8000, pause: 100, patience: 20000 });
+    traffic = await Traffic.begin(cluster, { bytes: 8000, pause: 100, patience: 20000 });
     const begin = performance.now();
     leave(0);
     const took = Math.round(await traffic.everyoneWrites());
-    await until("it to lead nothing", async () =>
-      (await cluster.status()).nodes
-        .find((one) => one.node === victim.number).leaders === 0);
+    await until(
+      "it to lead nothing",
+      async () => (await cluster.status()).nodes.find(one => one.node === victim.number).leaders === 0,
+    );
     await rest(fullMs);
     const slowest = Math.round(traffic.history.slowest(begin));
-    console.log(`full disk: writable again after ${took} ms, the slowest `
-      + `message took ${slowest} ms`);
+    console.log(`full disk: writable again after ${took} ms, the slowest ` + `message took ${slowest} ms`);
     assert(slowest < writableMs);
     assert(victim.alive, victim.said);
-    await until("the log to say why", () =>
-      /msg=hand_over .*low_disk/.test(victim.said));
+    await until("the log to say why", () => /msg=hand_over .*low_disk/.test(victim.said));
     await reports(victim, 1);
     makeRoom();
     console.log(`full disk: ${await traffic.end(cluster)}`);
@@ -160,18 +154,17 @@ test("other nodes lead while the disk of one node is full", async (t) => {
   }
 });
 
-test("new nodes take over from a cluster whose only disk is nearly full", async (t) => {
+test("new nodes take over from a cluster whose only disk is nearly full", async t => {
   if (!mounted) return t.skip("it takes the right to mount");
   const cluster = new Cluster();
   let ann;
   try {
-    const first = await cluster.launch(
-      { begins: true, data: join(dir, "first"), args: ["--min-free", "128M"] });
+    const first = await cluster.launch({ begins: true, data: join(dir, "first"), args: ["--min-free", "128M"] });
     await cluster.ready();
     const [account] = await first.accounts("ann");
     ann = await Client.open(first, account);
     const { conv } = await ann.ask("conv.create", { kind: "group", members: [], title: "Tea" });
-    const send = (cid) => ann.ask("msg.send", { conv, cid, body: { text: cid } });
+    const send = cid => ann.ask("msg.send", { conv, cid, body: { text: cid } });
     await send("before");
     leave(100 << 20);
     await reports(first, 1);

@@ -12,7 +12,7 @@ import { rest, until } from "../lib/wait.mjs";
 
 const hangMs = 31000; // beyond limits::hang_time_max
 
-test("a node that wakes from a hang runs none of the commands that have waited", async (t) => {
+test("a node that wakes from a hang runs none of the commands that have waited", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const key = await addKey(node, "shop");
@@ -22,13 +22,23 @@ test("a node that wakes from a hang runs none of the commands that have waited",
   process.kill(node.pid, "SIGSTOP");
   let answer;
   try {
-    await until("all threads to stop", () => readdirSync(`/proc/${node.pid}/task`).every((id) =>
-      /^State:\tT/m.test(readFileSync(`/proc/${node.pid}/task/${id}/status`, "utf8"))));
+    await until("all threads to stop", () =>
+      readdirSync(`/proc/${node.pid}/task`).every(id =>
+        /^State:\tT/m.test(readFileSync(`/proc/${node.pid}/task/${id}/status`, "utf8")),
+      ),
+    );
     shop.raw(JSON.stringify({ rid: 99, op: "user.put", user: "eve", disabled: false }));
-    answer = once(request(`${node.http}/api/v1/users/eve`,
-      { method: "PUT", headers: { authorization: `Bearer ${key}` }, agent: false })
-      .end(JSON.stringify({ disabled: false })), "response")
-      .then(([response]) => response.resume().statusCode, (error) => error.code);
+    answer = once(
+      request(`${node.http}/api/v1/users/eve`, {
+        method: "PUT",
+        headers: { authorization: `Bearer ${key}` },
+        agent: false,
+      }).end(JSON.stringify({ disabled: false })),
+      "response",
+    ).then(
+      ([response]) => response.resume().statusCode,
+      error => error.code,
+    );
     await rest(hangMs);
   } finally {
     process.kill(node.pid, "SIGCONT");

@@ -19,30 +19,33 @@ test("a leader whose disk takes seconds for each sync hands over", async () => {
   const cluster = new Cluster();
   let traffic;
   try {
-    for (const name of ["a", "b", "c"])
-      await cluster.launch({ begins: name === "a", wrap: disks.wrap(name) });
+    for (const name of ["a", "b", "c"]) await cluster.launch({ begins: name === "a", wrap: disks.wrap(name) });
     await cluster.ready();
     const { nodes } = await cluster.balanced();
     const most = nodes.reduce((a, b) => (b.leaders > a.leaders ? b : a));
     assert(most.leaders > 0);
-    const at = cluster.nodes.findIndex((node) => node.number === most.node);
+    const at = cluster.nodes.findIndex(node => node.number === most.node);
     const victim = cluster.nodes[at];
     const name = "abc"[at];
-    const leaders = async () => (await cluster.status(cluster.others(victim)[0]))
-      .nodes.find((one) => one.node === victim.number).leaders;
+    const leaders = async () =>
+      (await cluster.status(cluster.others(victim)[0])).nodes.find(one => one.node === victim.number).leaders;
     traffic = await Traffic.begin(cluster, { patience });
 
     const begin = performance.now();
     disks.slow(name, firstSyncMs);
     const took = Math.round(await traffic.everyoneWrites(begin));
-    await until("it to lead nothing", async () => await leaders() === 0);
+    await until("it to lead nothing", async () => (await leaders()) === 0);
     disks.slow(name, syncMs);
     const slowest = Math.round(traffic.history.slowest(begin));
-    console.log(`slow disk: writable again after ${took} ms, the slowest `
-      + `message took ${slowest} ms (leader of ${most.leaders} groups)`);
+    console.log(
+      `slow disk: writable again after ${took} ms, the slowest ` +
+        `message took ${slowest} ms (leader of ${most.leaders} groups)`,
+    );
     assert(took < writableMs && slowest < writableMs);
-    await until("the log to say why", () => /msg=disk_slow/.test(victim.said)
-      && /msg=hand_over .*slow_disk/.test(victim.said));
+    await until(
+      "the log to say why",
+      () => /msg=disk_slow/.test(victim.said) && /msg=hand_over .*slow_disk/.test(victim.said),
+    );
 
     await rest(watchMs);
     assert.equal(await leaders(), 0);

@@ -44,8 +44,7 @@ let visitors, devices, health;
 
 function say(text) {
   const seconds = Math.round((Date.now() - begin) / 1000);
-  console.log(`${String(Math.floor(seconds / 60)).padStart(3)}:${
-    String(seconds % 60).padStart(2, "0")} ${text}`);
+  console.log(`${String(Math.floor(seconds / 60)).padStart(3)}:${String(seconds % 60).padStart(2, "0")} ${text}`);
 }
 
 /// Every fault comes once before any comes again.
@@ -83,7 +82,10 @@ async function markShards() {
     else markers.set(shardOf(conv), { conv, seq: (await client.send(conv, "first")).seq });
   }
   client.terminate();
-  await noteFinished("marker", [...markers.values()].map(({ conv }) => conv));
+  await noteFinished(
+    "marker",
+    [...markers.values()].map(({ conv }) => conv),
+  );
   return { markers: [...markers.values()], spares: [...spares.values()] };
 }
 
@@ -91,14 +93,17 @@ async function markShards() {
 /// voters with the zones in which this script has started the nodes.
 async function checkCopies(markers) {
   const [node] = cluster.nodes;
-  const zoneOf = (number) => cluster.nodes.find((other) => other.number === number)?.zone;
+  const zoneOf = number => cluster.nodes.find(other => other.number === number)?.zone;
   for (const { conv, seq } of markers) {
     let body; // on a busy machine, a replica may be more than 3 s behind for a moment
-    await until(() => `ready replicas: ${JSON.stringify(body)}`, async () => {
-      ({ body } = await call(node, adminToken(node), "GET", `admin/deliveries/${conv}/${seq}`));
-      return body.replicas?.every((voter) => voter.state === "ready");
-    });
-    assert.deepEqual(body.replicas.map((voter) => zoneOf(voter.node)).sort(), zones, JSON.stringify(body));
+    await until(
+      () => `ready replicas: ${JSON.stringify(body)}`,
+      async () => {
+        ({ body } = await call(node, adminToken(node), "GET", `admin/deliveries/${conv}/${seq}`));
+        return body.replicas?.every(voter => voter.state === "ready");
+      },
+    );
+    assert.deepEqual(body.replicas.map(voter => zoneOf(voter.node)).sort(), zones, JSON.stringify(body));
   }
 }
 
@@ -123,8 +128,11 @@ async function round() {
       await cluster.whole();
       const wholeMs = performance.now() - healed;
       await traffic.everyoneWrites(healed, writableMs);
-      say(`  clients could write again after ${Math.round(took)} ms; the cluster was whole ${
-        Math.round(wholeMs / 1000)} s after the fault had ended`);
+      say(
+        `  clients could write again after ${Math.round(took)} ms; the cluster was whole ${Math.round(
+          wholeMs / 1000,
+        )} s after the fault had ended`,
+      );
       await visitors.check();
       await devices.check();
       health.check();
@@ -138,7 +146,9 @@ async function round() {
 
 let interruption; // ends the process
 for (const signal of ["SIGINT", "SIGTERM"])
-  process.once(signal, () => { interruption ??= cluster.remove().finally(() => process.exit(130)); });
+  process.once(signal, () => {
+    interruption ??= cluster.remove().finally(() => process.exit(130));
+  });
 
 console.log(`seed ${random.seed}: ./dev soak ${minutes} --seed ${random.seed}`);
 let code = 0;
@@ -171,14 +181,15 @@ try {
   for (const node of cluster.nodes) // no fault here rolls a disk back
     assert.equal(/.*msg=(quarantined|link_refused).*/.exec(node.said)?.[0], undefined);
   say(`each of ${markers.length} shards has three copies in three zones`);
-  say(`passed: nothing that was acknowledged is lost, doubled or out of order; ${
-    await visitors.close()} sessions came and went, and missed nothing silently`);
+  say(
+    `passed: nothing that was acknowledged is lost, doubled or out of order; ${await visitors.close()} sessions came and went, and missed nothing silently`,
+  );
 } catch (error) {
   await interruption; // the nodes that it stops are no fault
   say(`FAILED with seed ${random.seed}: ${error.stack}`);
   code = 1;
 }
-await cluster.remove().catch((error) => {
+await cluster.remove().catch(error => {
   say(`FAILED at the end, seed ${random.seed}: ${error.message}`);
   code = 1;
 });

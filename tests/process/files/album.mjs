@@ -9,7 +9,7 @@ import { Node, tempDir } from "../lib/node.mjs";
 import { download, upload } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
 
-export const objectsIn = (folder) => readdirSync(folder).filter((name) => /^[0-9a-f]{64}/.test(name));
+export const objectsIn = folder => readdirSync(folder).filter(name => /^[0-9a-f]{64}/.test(name));
 
 /// Returns the output of a run of `caucus` that must succeed.
 export async function succeeds(run) {
@@ -59,8 +59,7 @@ export class Album {
   }
 
   async check(node) {
-    for (const { id, bytes } of this.files)
-      assert(bytes.equals(await download(node, this.account.token, id)), id);
+    for (const { id, bytes } of this.files) assert(bytes.equals(await download(node, this.account.token, id)), id);
   }
 
   /// Waits until `hello` gives this reason why uploads are off.

@@ -20,19 +20,21 @@ const sha256 = createHash("sha256").update("meow").digest("hex");
 before(async () => {
   node = await Node.start({ args: ["--max-file", "2MB", "--file-quota", "3M"] });
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
-  [ann, bob, eve, root] = await Promise.all(["ann", "bob", "eve", "root"].map(async (user) => {
-    await shop.ask("user.put", { user, restricted: false, role: user === "root" ? "admin" : "member" });
-    tokens[user] = (await shop.ask("user.token", { user })).token;
-    return Client.open(node, { user, token: tokens[user] });
-  }));
+  [ann, bob, eve, root] = await Promise.all(
+    ["ann", "bob", "eve", "root"].map(async user => {
+      await shop.ask("user.put", { user, restricted: false, role: user === "root" ? "admin" : "member" });
+      tokens[user] = (await shop.ask("user.token", { user })).token;
+      return Client.open(node, { user, token: tokens[user] });
+    }),
+  );
 });
 after(() => node?.remove());
 
-const create = async (kind) => (await ann.ask("conv.create", { kind, members: ["bob"] })).conv;
+const create = async kind => (await ann.ask("conv.create", { kind, members: ["bob"] })).conv;
 const uploadCat = (metadata, bytes = "meow") =>
   upload(node, tokens.ann, bytes, { filename: "../cat.png", filetype: "image/png", ...metadata });
 const send = (conv, file) => ann.ask("msg.send", { conv, cid: randomUUID(), body: {}, files: [file] });
-const isStored = (id) => objectsIn(join(node.data, "files")).some((name) => name.endsWith(id));
+const isStored = id => objectsIn(join(node.data, "files")).some(name => name.endsWith(id));
 const purge = async () => (await call(node, adminToken(node), "POST", "admin/purge", {})).body.nodes[0];
 
 async function readersOf(id) {
@@ -47,7 +49,7 @@ test("a message describes its file, and only those who may read it get a link", 
   const file = { id: await uploadCat({ conv }), width: 4, height: 3, preview: "AAAA" };
   assert.equal(await readersOf(file.id), "ann shop");
   const { seq } = await send(conv, file);
-  const { files } = await bob.event("the message", (e) => e.ev === "message" && e.conv === conv);
+  const { files } = await bob.event("the message", e => e.ev === "message" && e.conv === conv);
   assert.deepEqual(files, [{ ...file, name: "cat.png", type: "image/png", size: 4, sha256 }]);
   await ann.ask("msg.edit", { conv, seq, body: { text: "Tom" } });
   assert.deepEqual((await ann.ask("msg.get", { conv, seqs: [seq] })).messages[0].files, files);
@@ -62,13 +64,19 @@ test("a message describes its file, and only those who may read it get a link", 
 });
 
 test("a thumbnail is a small picture of its own, and goes with its file", async () => {
-  for (const end of [({ conv, seq }) => ann.ask("msg.delete", { conv, seq }),
-                     ({ conv, id }) => ann.ask("conv.leave", { conv }).then(() => ann.ask("file.cancel", { id }))]) {
+  for (const end of [
+    ({ conv, seq }) => ann.ask("msg.delete", { conv, seq }),
+    ({ conv, id }) => ann.ask("conv.leave", { conv }).then(() => ann.ask("file.cancel", { id })),
+  ]) {
     const { conv } = await bob.ask("conv.create", { kind: "group", members: ["ann"] });
     const [id, thumbnail] = [await uploadCat({ conv }), await uploadCat({ conv })];
     const page = await uploadCat({ conv, filetype: "text/html" });
     const large = await uploadCat({ conv }, Buffer.alloc((1 << 20) + 1));
-    for (const [wrong, code] of [[id, "conflict"], [page, "bad_request"], [large, "too_large"]])
+    for (const [wrong, code] of [
+      [id, "conflict"],
+      [page, "bad_request"],
+      [large, "too_large"],
+    ])
       await assert.rejects(send(conv, { id, thumbnail: wrong }), { code });
     await ann.ask("file.cancel", { id: large });
     const { seq } = await send(conv, { id, thumbnail });
@@ -92,7 +100,7 @@ test("a report holds a deleted picture for the admins, until it ends in any way"
   for (const [kind, end] of [
     ["direct", (conv, seq) => root.ask("report.close", { conv, seq })],
     ["group", (conv, seq) => root.ask("report.close", { conv, seq, delete_message: true })],
-    ["group", (conv) => shop.ask("conv.delete", { conv })],
+    ["group", conv => shop.ask("conv.delete", { conv })],
   ]) {
     const conv = await create(kind);
     const id = await uploadCat({ conv });
@@ -112,7 +120,10 @@ test("a former member can free a file, but only with the right to delete", async
   const id = await uploadCat({ conv });
   await send(conv, { id });
   await ann.ask("conv.leave", { conv });
-  for (const [op, target] of [["conv.put", { conv }], ["user.put", { user: "ann" }]]) {
+  for (const [op, target] of [
+    ["conv.put", { conv }],
+    ["user.put", { user: "ann" }],
+  ]) {
     await shop.ask(op, { ...target, rights: { delete: false } });
     assert.equal(await shop.refusal("file.cancel", { as: "ann", id }), "conflict");
     await shop.ask(op, { ...target, rights: { delete: null } });
@@ -131,7 +142,7 @@ test("people list their own files in pages, also those in groups that they have 
     files.push(await ask("file.begin", { conv, size: 1, name: "tea.txt" }));
   }
   await ask("conv.leave", { conv: "a:one" });
-  files.sort((a, b) => a.id < b.id ? -1 : 1);
+  files.sort((a, b) => (a.id < b.id ? -1 : 1));
   const first = await ask("file.list", { limit: 2 });
   assert.deepEqual(first.files, files.slice(0, 2));
   assert.deepEqual(await ask("file.list", { after: first.next }), { files: files.slice(2) });
@@ -165,29 +176,32 @@ test("a purge fails while a file cannot be deleted, and the collector tries agai
   assert.match(problem, /still in the file store/);
   await until("the collector", () => !isStored(id));
   await until("its metrics", async () =>
-    (await node.counters("files_collected", "file_delete_failures")).every((count) => count > 0));
+    (await node.counters("files_collected", "file_delete_failures")).every(count => count > 0),
+  );
 });
 
 test("a group's avatar is a small picture, and its notice names only a change", async () => {
   const conv = await create("group");
-  const refusal = async (id) => ann.refusal("conv.update", { conv, avatar: await id });
+  const refusal = async id => ann.refusal("conv.update", { conv, avatar: await id });
   assert.equal(await refusal(uploadCat({ conv, filetype: "image/svg+xml" })), "bad_request");
   assert.equal(await refusal(uploadCat({ conv }, Buffer.alloc((1 << 20) + 1))), "too_large");
   const avatar = await uploadCat({ conv });
-  for (const change of [{ avatar }, { avatar }, { title: "Cats" }])
-    await ann.ask("conv.update", { conv, ...change });
+  for (const change of [{ avatar }, { avatar }, { title: "Cats" }]) await ann.ask("conv.update", { conv, ...change });
   assert.equal((await bob.ask("conv.info", { conv })).avatar, avatar);
   assert.equal(await readersOf(avatar), "ann bob root shop");
   await ann.ask("conv.update", { conv, avatar: "" });
   const { messages } = await ann.ask("msg.history", { conv });
-  assert.deepEqual(messages.map((notice) => notice.avatar), [avatar, undefined, ""]);
+  assert.deepEqual(
+    messages.map(notice => notice.avatar),
+    [avatar, undefined, ""],
+  );
 });
 
 test("everybody reads a person's avatar, until it is replaced or the person removed", async () => {
   const ids = [await uploadCat(), await uploadCat()];
   for (const avatar of ids) {
     await ann.ask("profile.set", { avatar });
-    await ann.event("the profile", (e) => e.ev === "profile" && e.avatar === avatar);
+    await ann.event("the profile", e => e.ev === "profile" && e.avatar === avatar);
     assert.equal(await readersOf(avatar), "ann bob eve root shop");
   }
   assert.equal(await readersOf(ids[0]), "");
@@ -200,9 +214,16 @@ test("a purge waits for a removal, and for the person's unfinished upload", asyn
   const sent = await upload(node, tokens.eve, "meow", { conv });
   await eve.send(conv, "Tom", { files: [{ id: sent }] });
   const { id } = await eve.ask("file.begin", { conv, size: 4 });
-  await fetch(`${node.http}/api/v1/uploads/${id}`, { method: "PATCH", body: "me", headers: {
-    authorization: `Bearer ${tokens.eve}`, "tus-resumable": "1.0.0", "upload-offset": "0",
-    "content-type": "application/offset+octet-stream" } });
+  await fetch(`${node.http}/api/v1/uploads/${id}`, {
+    method: "PATCH",
+    body: "me",
+    headers: {
+      authorization: `Bearer ${tokens.eve}`,
+      "tus-resumable": "1.0.0",
+      "upload-offset": "0",
+      "content-type": "application/offset+octet-stream",
+    },
+  });
   const parts = () => readdirSync(join(node.data, "uploads"));
   assert.notDeepEqual(parts(), []);
   await shop.ask("user.remove", { user: "eve", messages: "erase" });
@@ -211,7 +232,7 @@ test("a purge waits for a removal, and for the person's unfinished upload", asyn
   assert(!isStored(sent));
 });
 
-test("a file that no message names goes after a day", async (t) => {
+test("a file that no message names goes after a day", async t => {
   const { conv } = await bob.ask("conv.create", { kind: "group", members: [] });
   const [sent, unsent] = await Promise.all([1, 2].map(() => upload(node, tokens.bob, "meow", { conv })));
   await bob.send(conv, "Tom", { files: [{ id: sent }] });
@@ -226,10 +247,13 @@ test("a file that no message names goes after a day", async (t) => {
   assert(isStored(sent));
 });
 
-test("a report ends after 90 days, and its file goes with it", async (t) => {
+test("a report ends after 90 days, and its file goes with it", async t => {
   const clocks = new WrongClocks();
   const aging = await Node.start({ args: ["--trust-clock"], wrap: clocks.wrap("aging") });
-  t.after(async () => { await aging.remove(); clocks.remove(); });
+  t.after(async () => {
+    await aging.remove();
+    clocks.remove();
+  });
   const account = { user: "shop", token: await addKey(aging, "shop") };
   let service = await Client.open(aging, account);
   const conv = "a:old";
@@ -248,5 +272,8 @@ test("a report ends after 90 days, and its file goes with it", async (t) => {
     await service.ask("msg.report", { conv, seq: 1 });
   }
   await until("the collector", () => objectsIn(join(aging.data, "files")).length === 0);
-  assert.deepEqual((await service.ask("report.list")).reports.map(({ seq }) => seq), [1, 1]);
+  assert.deepEqual(
+    (await service.ask("report.list")).reports.map(({ seq }) => seq),
+    [1, 1],
+  );
 });

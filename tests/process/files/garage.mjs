@@ -9,7 +9,7 @@ import { promisify } from "node:util";
 import { freePort, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
-const hex = (bytes) => randomBytes(bytes).toString("hex");
+const hex = bytes => randomBytes(bytes).toString("hex");
 
 export class Garage {
   key = { AWS_ACCESS_KEY_ID: `GK${hex(12)}`, AWS_SECRET_ACCESS_KEY: hex(32) };
@@ -23,7 +23,9 @@ export class Garage {
 
   async start() {
     const [rpc, api] = [await freePort(), await freePort()];
-    writeFileSync(`${this.#dir}/config`, `
+    writeFileSync(
+      `${this.#dir}/config`,
+      `
       metadata_dir = "${this.#dir}/meta"
       data_dir = "${this.#dir}/data"
       db_engine = "sqlite"
@@ -33,13 +35,14 @@ export class Garage {
       rpc_secret = "${hex(32)}"
       [s3_api]
       s3_region = "garage"
-      api_bind_addr = "127.0.0.1:${api}"`);
+      api_bind_addr = "127.0.0.1:${api}"`,
+    );
     this.#child = spawn("garage", ["-c", `${this.#dir}/config`, "server"], { stdio: "ignore" });
     await until("Garage", () => this.#run("status").catch(() => false));
     await this.#run(`layout assign -z here -c 1G ${(await this.#run("node id -q")).slice(0, 16)}`);
     await this.#run("layout apply --version 1");
     await this.#run(`key import --yes ${Object.values(this.key).join(" ")}`);
-    this.#proxy = createServer((socket) => this.#forward(socket, api)).listen(0, "127.0.0.1");
+    this.#proxy = createServer(socket => this.#forward(socket, api)).listen(0, "127.0.0.1");
     await once(this.#proxy, "listening");
   }
 
@@ -50,10 +53,12 @@ export class Garage {
   #forward(socket, port) {
     if (this.#isAway) return void socket.destroy();
     this.#sockets.add(socket);
-    const delay = new Transform({ transform: (piece, _, pass) => {
-      ++this.pieces;
-      if (this.delayMs < Infinity) setTimeout(pass, this.delayMs, null, piece);
-    } });
+    const delay = new Transform({
+      transform: (piece, _, pass) => {
+        ++this.pieces;
+        if (this.delayMs < Infinity) setTimeout(pass, this.delayMs, null, piece);
+      },
+    });
     pipeline(socket, delay, connect(port, "127.0.0.1"), socket, () => this.#sockets.delete(socket));
   }
 

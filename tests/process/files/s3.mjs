@@ -17,7 +17,7 @@ async function startGarage(t) {
   t.after(() => garage.remove());
   await garage.start();
   Object.assign(process.env, garage.key);
-  t.after(() => Object.keys(garage.key).forEach((name) => delete process.env[name]));
+  t.after(() => Object.keys(garage.key).forEach(name => delete process.env[name]));
   return { garage, url: await garage.createBucket("files") };
 }
 
@@ -33,7 +33,7 @@ async function statusOf(address) {
   return reply.status;
 }
 
-test("a bucket keeps files until a purge, and a restored copy leaves them alone", async (t) => {
+test("a bucket keeps files until a purge, and a restored copy leaves them alone", async t => {
   const { url } = await startGarage(t);
   const { node, album } = await startNode(t, url);
   for (const size of [0, 1, 5_000_001]) await album.add(node, size);
@@ -54,7 +54,7 @@ test("a bucket keeps files until a purge, and a restored copy leaves them alone"
   await album.add(restored);
 });
 
-test("the guide brings a dead node back from a bucket, with the files of another one", async (t) => {
+test("the guide brings a dead node back from a bucket, with the files of another one", async t => {
   const { garage, url } = await startGarage(t);
   const { restored, album } = await followBackupGuide(t, await garage.createBucket("backups"), ["--files", url]);
   garage.setAway(true);
@@ -68,7 +68,7 @@ test("the guide brings a dead node back from a bucket, with the files of another
   await hanging;
 });
 
-test("a backup has more objects in one shard than a page of a list", async (t) => {
+test("a backup has more objects in one shard than a page of a list", async t => {
   const { url } = await startGarage(t);
   const target = url.replace("/chat", "");
   const node = await Node.start({ args: ["--backup-to", target, "--backup-keep", "1"] });
@@ -81,7 +81,7 @@ test("a backup has more objects in one shard than a page of a list", async (t) =
   assert.match(await succeeds(caucus("admin", "backup", "verify", "--from", target)), /files: 1011,/);
 });
 
-test("messages go on while the bucket hangs or is away, and uploads wait for it", async (t) => {
+test("messages go on while the bucket hangs or is away, and uploads wait for it", async t => {
   const { garage, url } = await startGarage(t);
   const { node, album } = await startNode(t, url);
   await album.add(node);
@@ -99,7 +99,9 @@ test("messages go on while the bucket hangs or is away, and uploads wait for it"
   garage.setAway(true);
   await talk();
   assert.equal(await statusOf(address), 503);
-  await until("the status to say so", async () => /the file store has a problem: s3:/.test((await adminAt(node, "status")).text));
+  await until("the status to say so", async () =>
+    /the file store has a problem: s3:/.test((await adminAt(node, "status")).text),
+  );
   assert.equal(album.files.length, 1);
   garage.setAway(false);
   await uploads;
@@ -111,7 +113,7 @@ test("messages go on while the bucket hangs or is away, and uploads wait for it"
   await talk();
 });
 
-test("files move to a slow bucket while people talk and the mover crashes", async (t) => {
+test("files move to a slow bucket while people talk and the mover crashes", async t => {
   const cluster = await Cluster.start(3); // without the key
   t.after(() => cluster.remove());
   const [mover, second, third] = cluster.nodes;

@@ -8,7 +8,7 @@ import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
 import { addressOf, upload } from "../lib/uploads.mjs";
 
-test("a client that reads 16 kB a second gets the whole file", async (t) => {
+test("a client that reads 16 kB a second gets the whole file", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const [{ token }] = await node.accounts("ann");

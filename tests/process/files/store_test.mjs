@@ -6,7 +6,7 @@ import { adminAt } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { Album, objectsIn, startRestored, succeeds } from "./album.mjs";
 
-test("files stay readable while one node grows into a cluster, and after a restore", async (t) => {
+test("files stay readable while one node grows into a cluster, and after a restore", async t => {
   const cluster = new Cluster();
   t.after(() => cluster.remove());
   const first = await cluster.launch({ begins: true, files: null });

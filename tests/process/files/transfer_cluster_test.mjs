@@ -18,8 +18,12 @@ let turn = 0;
 const proxy = http.createServer((request, response) => {
   const node = cluster.alive[turn++ % cluster.alive.length];
   const { method, headers, url } = request;
-  request.pipe(http.request(node.http + url.slice("/chat".length), { method, headers },
-    (reply) => reply.pipe(response.writeHead(reply.statusCode, reply.headers))))
+  request
+    .pipe(
+      http.request(node.http + url.slice("/chat".length), { method, headers }, reply =>
+        reply.pipe(response.writeHead(reply.statusCode, reply.headers)),
+      ),
+    )
     .on("error", () => response.destroy());
 });
 

@@ -26,11 +26,14 @@ before(async () => {
 });
 after(() => node?.remove());
 
-const base64 = (text) => Buffer.from(text).toString("base64");
+const base64 = text => Buffer.from(text).toString("base64");
 const parts = () => readdirSync(join(node.data, "uploads"));
-const at = (offset) => ({ "upload-offset": offset, "content-type": "application/offset+octet-stream" });
-const open = (method, url, headers) => http.request(url, { method,
-  headers: { "tus-resumable": "1.0.0", authorization: `Bearer ${ann.token}`, ...headers } });
+const at = offset => ({ "upload-offset": offset, "content-type": "application/offset+octet-stream" });
+const open = (method, url, headers) =>
+  http.request(url, {
+    method,
+    headers: { "tus-resumable": "1.0.0", authorization: `Bearer ${ann.token}`, ...headers },
+  });
 
 /// Returns the headers of the answer, with `status` and `body`.
 async function answerTo(request) {
@@ -42,13 +45,15 @@ async function answerTo(request) {
 /// The same, checked against openapi.yaml.
 async function ask(method, url, headers, content) {
   const { status, body, ...told } = await answerTo(open(method, url, headers).end(content));
-  assert.equal(httpFault(method, new URL(url).pathname, undefined,
-    { status, headers: new Headers(told), text: body.toString() }), null);
+  assert.equal(
+    httpFault(method, new URL(url).pathname, undefined, { status, headers: new Headers(told), text: body.toString() }),
+    null,
+  );
   return { ...told, status, body };
 }
 
 const endpoint = () => `${node.http}/api/v1/uploads`;
-const offsetOf = async (url) => Number((await ask("HEAD", url))["upload-offset"]);
+const offsetOf = async url => Number((await ask("HEAD", url))["upload-offset"]);
 
 async function create(size) {
   const reply = await ask("POST", endpoint(), { "upload-length": size, "upload-metadata": `conv ${base64(conv)}` });
@@ -80,7 +85,7 @@ test("an upload continues after a lost connection", async () => {
   const [before] = await node.counters("uploaded_bytes");
   const broken = open("PATCH", url, at(0)).on("error", () => {});
   broken.write(bytes.subarray(0, 300_000));
-  await until("the first piece", async () => await offsetOf(url) > 0);
+  await until("the first piece", async () => (await offsetOf(url)) > 0);
   broken.destroy();
   const id = await upload(node, ann.token, bytes, {}, { uploadUrl: url, overridePatchMethod: true });
   assert(url.endsWith(id));
@@ -91,7 +96,7 @@ test("an upload continues after a lost connection", async () => {
 test("wrong requests are refused, and change nothing", async () => {
   const url = await create(4);
   const other = { authorization: `Bearer ${eve.token}` };
-  const named = (metadata) => ({ "upload-length": 1, "upload-metadata": metadata });
+  const named = metadata => ({ "upload-length": 1, "upload-metadata": metadata });
   for (const [status, ...request] of [
     [400, "POST", endpoint()],
     [400, "POST", endpoint(), named("filename !")],
@@ -111,15 +116,23 @@ test("wrong requests are refused, and change nothing", async () => {
     [404, "HEAD", url, other],
     [404, "DELETE", url, other],
     [404, "HEAD", `${endpoint()}/..%2fsecret`],
-  ]) assert.equal((await ask(...request)).status, status, JSON.stringify(request));
+  ])
+    assert.equal((await ask(...request)).status, status, JSON.stringify(request));
   assert.equal(await offsetOf(url), 0);
 });
 
 test("a client that expects 100 Continue gets it only for a valid request", async () => {
   const url = await create(2);
-  for (const [offset, status, connection] of [[3, 409, "close"], [0, 204, undefined]]) {
-    const request = open("PATCH", url,
-      { ...at(offset), expect: "100-continue", "content-length": 2, connection: "keep-alive" });
+  for (const [offset, status, connection] of [
+    [3, 409, "close"],
+    [0, 204, undefined],
+  ]) {
+    const request = open("PATCH", url, {
+      ...at(offset),
+      expect: "100-continue",
+      "content-length": 2,
+      connection: "keep-alive",
+    });
     const reply = await answerTo(request.on("continue", () => request.end("ab")));
     assert.deepEqual([reply.status, reply.connection, request.writableEnded], [status, connection, status === 204]);
     request.destroy();
@@ -128,8 +141,8 @@ test("a client that expects 100 Continue gets it only for a valid request", asyn
 
 test("the part of a cancelled upload leaves the disk", async () => {
   for (const cancel of [
-    async (url) => assert.equal((await ask("DELETE", url)).status, 204),
-    (url) => client.ask("file.cancel", { id: url.split("/").at(-1) }),
+    async url => assert.equal((await ask("DELETE", url)).status, 204),
+    url => client.ask("file.cancel", { id: url.split("/").at(-1) }),
   ]) {
     const url = await create(4);
     assert.equal((await ask("PATCH", url, at(0), "ab"))["upload-offset"], "2");
@@ -178,7 +191,10 @@ test("a video is shown, and has ranges", async () => {
 test("nothing that was uploaded can run", async () => {
   for (const filetype of ["text/html", "image/svg+xml", "text/javascript"]) {
     const filename = "../\u202ea\r\nX-Evil: 1";
-    const reply = await ask("GET", await share(await upload(node, ann.token, "alert(1)", { conv, filename, filetype })));
+    const reply = await ask(
+      "GET",
+      await share(await upload(node, ann.token, "alert(1)", { conv, filename, filetype })),
+    );
     assert.equal(reply["content-type"], "application/octet-stream");
     assert.equal(reply["x-content-type-options"], "nosniff");
     assert.match(reply["content-security-policy"], /^sandbox;/);
@@ -193,7 +209,7 @@ test("clients that do not read hold up nobody, and the node does not read ahead"
   const url = await share(id);
   const [before] = await node.counters("downloaded_bytes");
   const stalled = Array.from({ length: 9 }, () => http.get(url)); // more than there are threads
-  await Promise.all(stalled.map((request) => once(request, "response")));
+  await Promise.all(stalled.map(request => once(request, "response")));
   assert(large.equals(await download(node, bob.token, id)));
   const [now] = await node.counters("downloaded_bytes");
   assert(now - before < large.length + stalled.length * 2 ** 21, `${now - before} bytes were read`);

@@ -17,7 +17,7 @@ const commands = {
 };
 
 for (const [language, command] of Object.entries(commands))
-  test(`a generated ${language} client sends a message, and reads it back`, async (t) => {
+  test(`a generated ${language} client sends a message, and reads it back`, async t => {
     const cwd = tempDir();
     t.after(() => rmSync(cwd, { recursive: true }));
     cpSync(new URL(language, import.meta.url), cwd, { recursive: true });
@@ -26,7 +26,9 @@ for (const [language, command] of Object.entries(commands))
     t.after(() => node.remove());
     const key = await addKey(node, "shop");
     await backEnd(node, key)("PUT", "conversations/a:order", {});
-    const { stdout } = await promisify(execFile)("sh", ["-ec", command],
-      { cwd, env: { ...process.env, CAUCUS_URL: node.http, CAUCUS_KEY: key } });
+    const { stdout } = await promisify(execFile)("sh", ["-ec", command], {
+      cwd,
+      env: { ...process.env, CAUCUS_URL: node.http, CAUCUS_KEY: key },
+    });
     assert.match(stdout, new RegExp(`1 shop: Hello from ${language}`, "i"));
   });

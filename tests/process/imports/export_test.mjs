@@ -17,13 +17,19 @@ import { until } from "../lib/wait.mjs";
 
 const dir = tempDir();
 const film = randomBytes(2 ** 20 + 1); // two chunks
-const actions = [{ id: "1", label: "Yes" }, { id: "2", label: "No" }];
+const actions = [
+  { id: "1", label: "Yes" },
+  { id: "2", label: "No" },
+];
 let old, fresh, tea;
 
 const exportOf = ({ node, key }, name, ...args) =>
   caucus("export", join(dir, name), ...args, "--url", node.http, "--key", key);
 const linesOf = (...path) =>
-  readFileSync(join(dir, ...path), "utf8").split("\n").filter(Boolean).map((line) => JSON.parse(line));
+  readFileSync(join(dir, ...path), "utf8")
+    .split("\n")
+    .filter(Boolean)
+    .map(line => JSON.parse(line));
 const messagesAt = async ({ service }, conv) =>
   (await service.ask("msg.history", { conv })).messages.filter(({ ev }) => !ev);
 
@@ -34,8 +40,10 @@ async function expectRun(running, code, pattern) {
 }
 
 /// The names of uploads are their hashes, so their content adds nothing.
-const contentOf = (name) => readdirSync(join(dir, name), { recursive: true }).sort()
-  .map((path) => [path, /\.jsonl?$/.test(path) && readFileSync(join(dir, name, path), "utf8")]);
+const contentOf = name =>
+  readdirSync(join(dir, name), { recursive: true })
+    .sort()
+    .map(path => [path, /\.jsonl?$/.test(path) && readFileSync(join(dir, name, path), "utf8")]);
 
 function writeFiles(files) {
   for (const [path, content] of Object.entries(files)) {
@@ -46,25 +54,41 @@ function writeFiles(files) {
 
 const ask = (as, op, fields) => old.service.ask(op, { as, ...fields });
 const send = (as, conv, text, more) => ask(as, "msg.send", { conv, cid: text, body: { text }, ...more });
-const uploadOfAnn = (bytes, metadata) => upload(old.node, old.key, bytes,
-  { filetype: "image/png", ...metadata }, { headers: { "caucus-user": "ann" } });
+const uploadOfAnn = (bytes, metadata) =>
+  upload(old.node, old.key, bytes, { filetype: "image/png", ...metadata }, { headers: { "caucus-user": "ann" } });
 
 async function fillGroup() {
-  const { conv } = await ask("ann", "conv.create",
-    { kind: "group", title: "Tea", topic: "Green", open: true, data: { a: 1 },
-      members: ["bob", "dan", "bot"] });
+  const { conv } = await ask("ann", "conv.create", {
+    kind: "group",
+    title: "Tea",
+    topic: "Green",
+    open: true,
+    data: { a: 1 },
+    members: ["bob", "dan", "bot"],
+  });
   await ask("ann", "conv.update", { conv, members: ["bob"], role: "admin" });
   await ask("ann", "conv.update", { conv, keep_messages_s: 86400, avatar: await uploadOfAnn("pot", { conv }) });
   const root = await send("dan", conv, "regret");
-  const { seq } = await send("ann", conv, "look", { reply_to: root.seq, mentions: ["bob"], actions, files: [
-    { id: await uploadOfAnn(film, { conv, filename: "Füße.png" }), width: 4, height: 3, preview: "AAAA",
-      thumbnail: await uploadOfAnn("", { conv }) },
-    { id: await uploadOfAnn("", { conv, filename: "empty" }) }] });
+  const { seq } = await send("ann", conv, "look", {
+    reply_to: root.seq,
+    mentions: ["bob"],
+    actions,
+    files: [
+      {
+        id: await uploadOfAnn(film, { conv, filename: "Füße.png" }),
+        width: 4,
+        height: 3,
+        preview: "AAAA",
+        thumbnail: await uploadOfAnn("", { conv }),
+      },
+      { id: await uploadOfAnn("", { conv, filename: "empty" }) },
+    ],
+  });
   await ask("bob", "msg.act", { conv, seq, action: "2", cid: "vote" });
   await ask("dan", "msg.delete", { conv, seq: root.seq });
   await ask("ann", "msg.edit", { conv, seq, body: { text: "look!" } });
   await ask("ann", "msg.pin", { conv, seq });
-  for (const reaction of ["👍", "\"x\""]) await ask("bob", "msg.react", { conv, seq, reaction });
+  for (const reaction of ["👍", '"x"']) await ask("bob", "msg.react", { conv, seq, reaction });
   await ask("ann", "conv.update", { conv, history: "joined" });
   await ask("cyd", "conv.join", { conv });
   await ask("ann", "conv.mute", { conv, user: "cyd", until: 4e12 });
@@ -73,8 +97,11 @@ async function fillGroup() {
   await send("bob", conv, "nice", { reply_to: seq, thread_only: true });
   const { path } = await ask("ann", "hook.create", { conv, name: "CI" });
   await fetch(old.node.http + path, { method: "POST", body: '{"text":"green"}' });
-  await fetch(`${old.node.http}/api/v1/conversations/${conv}/messages`, { method: "POST",
-    headers: { authorization: `Bearer ${old.key}` }, body: `{"cid":"c","body":{\n"n":12345678901234567890}}` });
+  await fetch(`${old.node.http}/api/v1/conversations/${conv}/messages`, {
+    method: "POST",
+    headers: { authorization: `Bearer ${old.key}` },
+    body: `{"cid":"c","body":{\n"n":12345678901234567890}}`,
+  });
   return conv;
 }
 
@@ -113,16 +140,27 @@ async function importWithoutFilm(t) {
   const proxy = createServer((asked, answer) => {
     const { url, method, headers } = asked;
     if (headers["upload-offset"] > 0) return answer.writeHead(statuses.shift()).end();
-    asked.pipe(request(fresh.node.http + url, { method, headers },
-      (reply) => reply.pipe(answer.writeHead(reply.statusCode, reply.headers))));
+    asked.pipe(
+      request(fresh.node.http + url, { method, headers }, reply =>
+        reply.pipe(answer.writeHead(reply.statusCode, reply.headers)),
+      ),
+    );
   }).listen(0, "127.0.0.1");
   t.after(() => proxy.close());
   await once(proxy, "listening");
-  return caucus("import", "caucus", join(dir, "first"), "--key", fresh.key, "--allow-open-registration",
-    "--url", `http://127.0.0.1:${proxy.address().port}`);
+  return caucus(
+    "import",
+    "caucus",
+    join(dir, "first"),
+    "--key",
+    fresh.key,
+    "--allow-open-registration",
+    "--url",
+    `http://127.0.0.1:${proxy.address().port}`,
+  );
 }
 
-test("export, import and export again give the same bytes, also after a failed import", async (t) => {
+test("export, import and export again give the same bytes, also after a failed import", async t => {
   await expectRun(importWithoutFilm(t), 1, /new: 5 users and 113 messages.*status 403/s);
   assert.deepEqual((await fresh.service.ask("conv.bans", { conv: tea })).bans, [{ user: "troll", muted_until: 4e12 }]);
   await expectRun(fresh.run("caucus", join(dir, "first")), 0, /new: 0 users and 4 messages/);
@@ -130,10 +168,15 @@ test("export, import and export again give the same bytes, also after a failed i
   await expectRun(exportOf(fresh, "second", "--all"), 0, /117 messages/);
   assert.deepEqual(contentOf("second"), contentOf("first"));
   const { read_only, members } = linesOf("second/conversations.jsonl").find(({ conv }) => conv === tea);
-  assert.deepEqual([read_only, members.at(-1)], ["members", { user: "cyd", role: "member", muted_until: 4e12, first_number: 3 }]);
-  const seenAt = async (server) => (await messagesAt(server, tea)).map(
-    ({ seq, id, imported, reply_to, thread, participants, files, ...rest }) => [
-      rest, files?.map(({ id, thumbnail, ...file }) => [file, !thumbnail])]);
+  assert.deepEqual(
+    [read_only, members.at(-1)],
+    ["members", { user: "cyd", role: "member", muted_until: 4e12, first_number: 3 }],
+  );
+  const seenAt = async server =>
+    (await messagesAt(server, tea)).map(({ seq, id, imported, reply_to, thread, participants, files, ...rest }) => [
+      rest,
+      files?.map(({ id, thumbnail, ...file }) => [file, !thumbnail]),
+    ]);
   assert.deepEqual(await seenAt(fresh), await seenAt(old));
   const { restricted, right_overrides } = await fresh.service.ask("user.info", { user: "ann" });
   assert.deepEqual([restricted, right_overrides], [true, { find: false, pin: true }]);
@@ -141,7 +184,7 @@ test("export, import and export again give the same bytes, also after a failed i
   await addKey(fresh.node, "bot");
 });
 
-test("whoever is kept out of a group stays out after an import", async (t) => {
+test("whoever is kept out of a group stays out after an import", async t => {
   const [source, target] = await Promise.all([Importer.start(), Importer.start()]);
   t.after(() => Promise.all([source.remove(), target.remove()]));
   const conv = "a:pub";
@@ -167,11 +210,22 @@ test("whoever is kept out of a group stays out after an import", async (t) => {
 
   const [group] = linesOf("bans/conversations.jsonl");
   const user = "left";
-  const lists = [[{ user, removed: true, muted_until: 5 }], // the node refuses only this mute
-    user, [user], [{ user }], [{ user, removed: "true", muted_until: 4e12 }], [{ user, muted_until: -1 }]];
-  writeFiles({ "bans/conversations.jsonl":
-    lists.map((bans, i) => JSON.stringify({ ...group, conv: `a:${i}`, bans })).join("\n") });
-  await expectRun(target.run("caucus", join(dir, "bans")), 1, /a:0: the ban of left: .*a:1: `bans`(.*a:\d: a ban needs){4}/s);
+  const lists = [
+    [{ user, removed: true, muted_until: 5 }], // the node refuses only this mute
+    user,
+    [user],
+    [{ user }],
+    [{ user, removed: "true", muted_until: 4e12 }],
+    [{ user, muted_until: -1 }],
+  ];
+  writeFiles({
+    "bans/conversations.jsonl": lists.map((bans, i) => JSON.stringify({ ...group, conv: `a:${i}`, bans })).join("\n"),
+  });
+  await expectRun(
+    target.run("caucus", join(dir, "bans")),
+    1,
+    /a:0: the ban of left: .*a:1: `bans`(.*a:\d: a ban needs){4}/s,
+  );
   assert.equal(await target.service.refusal("conv.info", { conv: "a:1" }), "conv_not_found");
 
   const isOpen = async () => (await target.service.ask("conv.info", { conv: "a:0" })).open;
@@ -188,7 +242,7 @@ test("whoever is kept out of a group stays out after an import", async (t) => {
 const rolesAt = async ({ service }, conv) =>
   (await service.ask("conv.members", { conv })).members.map(({ user, role }) => `${user} ${role}`);
 
-test("an import gives no role that the export lacks, or that an admin has taken away", async (t) => {
+test("an import gives no role that the export lacks, or that an admin has taken away", async t => {
   const [source, target] = await Promise.all([Importer.start(), Importer.start()]);
   t.after(() => Promise.all([source.remove(), target.remove()]));
   const members = ["ann", "bob", "cyd"];
@@ -196,9 +250,14 @@ test("an import gives no role that the export lacks, or that an admin has taken 
   for (const user of [...members, as]) await source.service.ask("user.put", { user, restricted: false });
   const { conv } = await source.service.ask("conv.create", { as, kind: "group", title: "Tea", members: [] });
   // Only latecomers remain, so the import must begin with an empty group.
-  for (const [op, fields] of [["conv.update", { history: "joined" }], ["msg.send", { cid: "1", body: { text: "hi" } }],
-    ["conv.add", { members }], ["conv.update", { members: ["bob"], role: "owner" }],
-    ["conv.update", { members: ["cyd"], role: "admin" }], ["conv.leave", {}]])
+  for (const [op, fields] of [
+    ["conv.update", { history: "joined" }],
+    ["msg.send", { cid: "1", body: { text: "hi" } }],
+    ["conv.add", { members }],
+    ["conv.update", { members: ["bob"], role: "owner" }],
+    ["conv.update", { members: ["cyd"], role: "admin" }],
+    ["conv.leave", {}],
+  ])
     await source.service.ask(op, { as, conv, ...fields });
   await expectRun(exportOf(source, "roles", "--all"), 0, /4 users/);
   await expectRun(target.run("caucus", join(dir, "roles")), 0, /new: 4 users/);
@@ -209,7 +268,7 @@ test("an import gives no role that the export lacks, or that an admin has taken 
   assert.deepEqual(await rolesAt(target, conv), ["ann owner", "bob member", "cyd member"]);
 });
 
-test("one bad record never stops the others", async (t) => {
+test("one bad record never stops the others", async t => {
   const target = await Importer.start();
   t.after(() => target.remove());
   await target.node.register("mallory");
@@ -217,27 +276,35 @@ test("one bad record never stops the others", async (t) => {
   const spoil = (path, change) => {
     const rows = linesOf("bad", path);
     change(rows);
-    writeFiles({ [`bad/${path}`]: ['{"user":"mallory"', ...rows.map((row) => JSON.stringify(row))].join("\n") });
+    writeFiles({ [`bad/${path}`]: ['{"user":"mallory"', ...rows.map(row => JSON.stringify(row))].join("\n") });
     return rows;
   };
-  spoil("users.jsonl", (rows) => {
+  spoil("users.jsonl", rows => {
     rows.find(({ avatar }) => avatar).avatar.type = "application/json"; // rc.1 wrote this for 0 bytes
-    Object.assign(rows.find(({ user }) => user === "bob"), { name: 7, about: 7, contacts: ["?"], right_overrides: 7 });
+    Object.assign(
+      rows.find(({ user }) => user === "bob"),
+      { name: 7, about: 7, contacts: ["?"], right_overrides: 7 },
+    );
     rows.unshift({ user: "?" }, { user: "odd", role: 7 });
   });
-  const group = spoil("conversations.jsonl", (rows) => {
-    const row = Object.assign(rows.find(({ conv }) => conv === tea), { data: 7, keep_messages_s: -1, check: 7 });
+  const group = spoil("conversations.jsonl", rows => {
+    const row = Object.assign(
+      rows.find(({ conv }) => conv === tea),
+      { data: 7, keep_messages_s: -1, check: 7 },
+    );
     row.members.push({ user: "mallory" });
     rows.unshift({ conv: "?", messages: "none" });
   }).find(({ conv }) => conv === tea);
-  spoil(group.messages, (rows) => {
+  spoil(group.messages, rows => {
     writeFiles({ [`bad/${rows[1].files[0].path}`]: "?" });
     rows.unshift({ from: "ann", cid: "timeless", body: { text: "x" } });
   });
-  await expectRun(target.run("caucus", join(dir, "bad")), 1,
-    /^(?!.*add up).*new: 5 users and 117 messages, in 4 conv.*line 1 of users.*is damaged.*of ann: an avatar.*timeless/s);
-  const { title, topic, members, read_only } =
-    await target.service.ask("conv.info", { conv: tea });
+  await expectRun(
+    target.run("caucus", join(dir, "bad")),
+    1,
+    /^(?!.*add up).*new: 5 users and 117 messages, in 4 conv.*line 1 of users.*is damaged.*of ann: an avatar.*timeless/s,
+  );
+  const { title, topic, members, read_only } = await target.service.ask("conv.info", { conv: tea });
   assert.deepEqual([title, topic, members, read_only], ["Tea", "Green", 4, "members"]);
   assert.equal((await target.service.ask("user.info", { user: "ann" })).about, "tea");
 });
@@ -245,9 +312,15 @@ test("one bad record never stops the others", async (t) => {
 test("a person gets all their own messages and files, and nothing of others", async () => {
   await expectRun(exportOf(old, "ann", "--user", "ann"), 0, /1 user, 3 messages and 4 files/);
   const rows = linesOf("ann/conversations.jsonl");
-  assert.deepEqual(rows.map(({ title }) => title), [undefined, undefined, "Tea"]);
-  const messages = rows.flatMap((row) => linesOf("ann", row.messages));
-  assert.deepEqual(messages.map(({ body }) => body.text), ["m0", "done", "look!"]);
+  assert.deepEqual(
+    rows.map(({ title }) => title),
+    [undefined, undefined, "Tea"],
+  );
+  const messages = rows.flatMap(row => linesOf("ann", row.messages));
+  assert.deepEqual(
+    messages.map(({ body }) => body.text),
+    ["m0", "done", "look!"],
+  );
   assert.deepEqual(messages[1].decided_body, { text: "psst" });
   assert(film.equals(readFileSync(join(dir, "ann", messages[2].files[0].path))));
   const [{ about, contacts, blocks }] = linesOf("ann/users.jsonl");
@@ -259,7 +332,7 @@ test("a person gets all their own messages and files, and nothing of others", as
 
 test("an import gives nothing to accounts and groups that it has not created", async () => {
   await expectRun(old.run("caucus", join(dir, "first")), 1, /accounts exist.*\n  ann\n  bob\n  cyd\n/);
-  const existing = ["ann", "bob", "cyd"].flatMap((user) => ["--existing-user", user]);
+  const existing = ["ann", "bob", "cyd"].flatMap(user => ["--existing-user", user]);
   await expectRun(old.run("caucus", join(dir, "first"), ...existing), 1, /a:left: .* is in use.*g:\w+: .* is in use/s);
 });
 
@@ -267,8 +340,13 @@ test("only services list and restore everything, and a deleted message brings no
   const admin = await old.enter("bob");
   assert.equal(await admin.refusal("group.list", { with_direct: true }), "forbidden");
   assert.equal(await admin.refusal("conv.put", { conv: "g:1", restore: true }), "forbidden");
-  assert.equal(await old.service.refusal("msg.import", { conv: tea,
-    messages: [{ from: "ann", ts: 1, cid: "x", deleted: 2, body: { text: "x" } }] }), "bad_request");
+  assert.equal(
+    await old.service.refusal("msg.import", {
+      conv: tea,
+      messages: [{ from: "ann", ts: 1, cid: "x", deleted: 2, body: { text: "x" } }],
+    }),
+    "bad_request",
+  );
 });
 
 test("the longest streamed message arrives whole, and an open one arrives as failed", async () => {
@@ -282,20 +360,33 @@ test("the longest streamed message arrives whole, and an open one arrives as fai
   await assert.rejects(server.append(conv, seq, 7, "!"), { code: "gap", length: 6 });
   await expectRun(exportOf(old, "streams", "--all"), 0, /119 messages/);
   await expectRun(fresh.run("caucus", join(dir, "streams")), 0, /and 2 messages/);
-  assert.deepEqual((await messagesAt(fresh, conv)).map(({ stream, body }) => [stream, body.text]),
-    [["done", text], ["failed", "so far"]]);
+  assert.deepEqual(
+    (await messagesAt(fresh, conv)).map(({ stream, body }) => [stream, body.text]),
+    [
+      ["done", text],
+      ["failed", "so far"],
+    ],
+  );
 });
 
-test("a second import from Slack undoes no demotion, no ban and no closing", async (t) => {
+test("a second import from Slack undoes no demotion, no ban and no closing", async t => {
   const target = await Importer.start();
   t.after(() => target.remove());
-  writeFiles({ "moderated/users.json": [{ id: "U1", name: "ann" }, { id: "U2", name: "bob" }],
+  writeFiles({
+    "moderated/users.json": [
+      { id: "U1", name: "ann" },
+      { id: "U2", name: "bob" },
+    ],
     "moderated/channels.json": [{ id: "C1", name: "tea", creator: "U2", members: ["U1", "U2"] }],
-    "moderated/tea/2020-01-01.json": [] });
-  execFileSync("python3", ["-m", "zipfile", "-c", "../moderated.zip", "users.json", "channels.json", "tea"],
-    { cwd: join(dir, "moderated") });
+    "moderated/tea/2020-01-01.json": [],
+  });
+  execFileSync("python3", ["-m", "zipfile", "-c", "../moderated.zip", "users.json", "channels.json", "tea"], {
+    cwd: join(dir, "moderated"),
+  });
   await expectRun(target.run("slack", join(dir, "moderated.zip")), 0, /new: 2 users/);
-  const { groups: [{ conv }] } = await target.service.ask("group.list", {});
+  const {
+    groups: [{ conv }],
+  } = await target.service.ask("group.list", {});
   await target.service.ask("conv.update", { conv, members: ["ann"], role: "owner" });
   await target.service.ask("conv.update", { conv, members: ["bob"], role: "member" });
   await expectRun(target.run("slack", join(dir, "moderated.zip")), 0, /bob stays member instead of owner/);
@@ -314,20 +405,39 @@ async function expectCat(conv, text) {
 }
 
 test("Slack's files arrive if the archive has them", async () => {
-  writeFiles({ "slack/users.json": [{ id: "U1", name: "sue" }], "slack/__uploads/F1/cat.PNG": "meow",
+  writeFiles({
+    "slack/users.json": [{ id: "U1", name: "sue" }],
+    "slack/__uploads/F1/cat.PNG": "meow",
     "slack/channels.json": [{ id: "C1", name: "pets", members: ["U1"] }],
-    "slack/pets/2020-01-01.json": [{ user: "U1", ts: "1577836800.000100", text: "",
-      files: [{ id: "F1", name: "cat.PNG", mimetype: "image/png" }, { id: "F2", name: "dog.png" }] }] });
+    "slack/pets/2020-01-01.json": [
+      {
+        user: "U1",
+        ts: "1577836800.000100",
+        text: "",
+        files: [
+          { id: "F1", name: "cat.PNG", mimetype: "image/png" },
+          { id: "F2", name: "dog.png" },
+        ],
+      },
+    ],
+  });
   execFileSync("python3", ["-m", "zipfile", "-c", "slack.zip", "slack"], { cwd: dir });
   await expectRun(fresh.run("slack", join(dir, "slack.zip")), 0, / 1 {2}files/);
   await expectCat("a:slack-C1", "[dog.png]");
 });
 
 test("Mattermost's files arrive, but none from outside its folder", async () => {
-  const attachments = ["2020/cat.PNG", "../secret", join(dir, "mm/secret"), "link"].map((path) => ({ path }));
-  writeFiles({ "mm/data/2020/cat.PNG": "meow", "mm/secret": "key", "mm/import.jsonl": [{ type: "version" },
-    { type: "post", post: { team: "t", channel: "pets", user: "max", message: "see", create_at: 1e12, attachments } },
-  ].map((line) => JSON.stringify(line)).join("\n") });
+  const attachments = ["2020/cat.PNG", "../secret", join(dir, "mm/secret"), "link"].map(path => ({ path }));
+  writeFiles({
+    "mm/data/2020/cat.PNG": "meow",
+    "mm/secret": "key",
+    "mm/import.jsonl": [
+      { type: "version" },
+      { type: "post", post: { team: "t", channel: "pets", user: "max", message: "see", create_at: 1e12, attachments } },
+    ]
+      .map(line => JSON.stringify(line))
+      .join("\n"),
+  });
   symlinkSync("../secret", join(dir, "mm/data/link"));
   await expectRun(fresh.run("mattermost", join(dir, "mm/import.jsonl")), 1, / 3 {2}files/);
   await expectCat("a:mm-t:pets", "see\n[secret]\n[secret]\n[link]");
@@ -335,8 +445,10 @@ test("Mattermost's files arrive, but none from outside its folder", async () => 
 
 test("Mattermost's files arrive if their names are decomposed on disk", async () => {
   const post = { team: "t", channel: "mac", user: "max", create_at: 1e12, attachments: [{ path: "b\u00fcro.txt" }] };
-  writeFiles({ "mac/data/bu\u0308ro.txt": "x",
-    "mac/import.jsonl": `{"type":"version"}\n${JSON.stringify({ type: "post", post })}` });
+  writeFiles({
+    "mac/data/bu\u0308ro.txt": "x",
+    "mac/import.jsonl": `{"type":"version"}\n${JSON.stringify({ type: "post", post })}`,
+  });
   await expectRun(fresh.run("mattermost", join(dir, "mac/import.jsonl")), 0, /new: \d users? and 1 message/);
   assert.equal((await messagesAt(fresh, "a:mm-t:mac"))[0].files.length, 1);
 });

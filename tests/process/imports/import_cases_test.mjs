@@ -33,10 +33,15 @@ function succeeds({ code, text }) {
 /// A zip file with these files, whose contents are Python expressions.
 function zipOf(name, files) {
   const path = join(dir, `${name}.zip`);
-  execFileSync("python3", ["-c", ["import json, sys, zipfile",
-    "with zipfile.ZipFile(sys.argv[1], 'w', zipfile.ZIP_DEFLATED) as z:",
-    ...Object.entries(files).map(([file, content]) =>
-      ` z.writestr('${file}', ${content})`)].join("\n"), path]);
+  execFileSync("python3", [
+    "-c",
+    [
+      "import json, sys, zipfile",
+      "with zipfile.ZipFile(sys.argv[1], 'w', zipfile.ZIP_DEFLATED) as z:",
+      ...Object.entries(files).map(([file, content]) => ` z.writestr('${file}', ${content})`),
+    ].join("\n"),
+    path,
+  ]);
   return path;
 }
 
@@ -45,17 +50,19 @@ const texts = async (client, conv) =>
     .filter(({ ev }) => ev === undefined)
     .map(({ from, body }) => `${from}: ${body.text}`);
 
-const listOf = (client, count) => until(`${count} conversations`, async () => {
-  const { conversations } = await client.ask("conv.list");
-  return conversations.length === count && conversations;
-});
+const listOf = (client, count) =>
+  until(`${count} conversations`, async () => {
+    const { conversations } = await client.ask("conv.list");
+    return conversations.length === count && conversations;
+  });
 
-test("slack-login: a JWT or an activation link opens an imported account", async (t) => {
+test("slack-login: a JWT or an activation link opens an imported account", async t => {
   const secret = randomBytes(16).toString("hex"); // raw bytes may end with a newline
   const file = join(dir, "secret");
   writeFileSync(file, secret, { mode: 0o600 });
-  const importer = await emptyNode(t, { args: ["--registration", "invite",
-    "--jwt-issuer", `issuer=id,secret=${file}`] });
+  const importer = await emptyNode(t, {
+    args: ["--registration", "invite", "--jwt-issuer", `issuer=id,secret=${file}`],
+  });
   const { node } = importer;
   const zip = zipOfCase("slack-login", dir);
   succeeds(await importer.run("slack", zip));
@@ -65,8 +72,7 @@ test("slack-login: a JWT or an activation link opens an imported account", async
   assert.deepEqual(await texts(bob, general), ["ann: hello"]);
   const link = succeeds(await adminAt(node, "invite", "ann")).trim();
   const activation = link.split("=").at(-1);
-  const { status } = await node.post("/api/v1/register",
-    { user: "ann", password, activation });
+  const { status } = await node.post("/api/v1/register", { user: "ann", password, activation });
   assert.equal(status, 201);
   const ann = await Client.open(node, await node.login("ann"));
   assert.deepEqual(await texts(ann, general), ["ann: hello"]);
@@ -75,49 +81,42 @@ test("slack-login: a JWT or an activation link opens an imported account", async
   assert.match(succeeds(await importer.run("slack", zip)), /there already: 1 mess/);
 });
 
-test("slack-taken-name: a stranger's account stops the import", async (t) => {
+test("slack-taken-name: a stranger's account stops the import", async t => {
   const importer = await emptyNode(t);
   const [account] = await importer.node.accounts("ann");
   const zip = zipOfCase("slack-taken-name", dir);
   const { code, text } = await importer.run("slack", zip);
   assert.equal(code, 1);
   assert.match(text, /\n {2}ann\n.*--existing-user/s);
-  assert.equal(await importer.service.refusal("user.info", { user: "bob" }),
-    "user_not_found");
+  assert.equal(await importer.service.refusal("user.info", { user: "bob" }), "user_not_found");
 
   succeeds(await importer.run("slack", zip, "--rename-user", "ann=ann.example"));
   const owner = await Client.open(importer.node, account);
   for (const conv of [general, "d:ann:bob", "d:ann.example:bob"])
     assert.equal(await owner.refusal("msg.history", { conv }), "conv_not_found");
-  assert.deepEqual(
-    await texts(await importer.enter("ann.example"), "d:ann.example:bob"),
-    ["bob: only for ann"]);
+  assert.deepEqual(await texts(await importer.enter("ann.example"), "d:ann.example:bob"), ["bob: only for ann"]);
 
   succeeds(await importer.run("slack", "--existing-user", "ann", zip));
   assert.deepEqual(await texts(owner, "d:ann:bob"), ["bob: only for ann"]);
   await owner.close();
 });
 
-test("an import begins only with a service's key, and joins no group of others",
-  async (t) => {
-    const importer = await emptyNode(t);
-    const zip = zipOfCase("slack-taken-name", dir);
-    await importer.service.ask("conv.put", { conv: general });
-    assert.match((await importer.run("slack", zip)).text, /\n {2}a:slack-C1\n/);
-    importer.key = await addKey(importer.node, "helpdesk", "admin");
-    assert.match((await importer.run("slack", zip)).text, /role service/);
-    assert.equal(await importer.service.refusal("user.info", { user: "bob" }),
-      "user_not_found");
-  });
+test("an import begins only with a service's key, and joins no group of others", async t => {
+  const importer = await emptyNode(t);
+  const zip = zipOfCase("slack-taken-name", dir);
+  await importer.service.ask("conv.put", { conv: general });
+  assert.match((await importer.run("slack", zip)).text, /\n {2}a:slack-C1\n/);
+  importer.key = await addKey(importer.node, "helpdesk", "admin");
+  assert.match((await importer.run("slack", zip)).text, /role service/);
+  assert.equal(await importer.service.refusal("user.info", { user: "bob" }), "user_not_found");
+});
 
-test("`root` of the old Redis chat does not become the admin", async (t) => {
-  const [importer, redis] = await Promise.all([emptyNode(t, { realHashes: true }),
-    redisOfCase("redis-capital-name")]);
+test("`root` of the old Redis chat does not become the admin", async t => {
+  const [importer, redis] = await Promise.all([emptyNode(t, { realHashes: true }), redisOfCase("redis-capital-name")]);
   t.after(() => redis.remove());
   await redis.cli("RENAME", "user:Bob", "user:root");
   await importer.service.ask("user.put", { user: "root", role: "admin" });
-  const logIn = async (user) =>
-    (await importer.node.post("/api/v1/login", { user, password })).status;
+  const logIn = async user => (await importer.node.post("/api/v1/login", { user, password })).status;
   const { code, text } = await importer.runRedis(redis);
   assert.equal(code, 1);
   assert.match(text, /\n {2}root\n/);
@@ -129,11 +128,10 @@ test("`root` of the old Redis chat does not become the admin", async (t) => {
   assert.equal(await logIn("old-root"), 200);
 });
 
-test("slack-no-owner: the creator manages a channel", async (t) => {
+test("slack-no-owner: the creator manages a channel", async t => {
   const importer = await emptyNode(t);
   succeeds(await importer.run("slack", zipOfCase("slack-no-owner", dir)));
-  const [ann, bob, cyd] = await Promise.all(
-    ["ann", "bob", "cyd"].map((user) => importer.enter(user)));
+  const [ann, bob, cyd] = await Promise.all(["ann", "bob", "cyd"].map(user => importer.enter(user)));
   const conv = "a:slack-G1";
   await ann.ask("conv.add", { conv, members: ["cyd"] });
   await ann.ask("conv.remove", { conv, members: ["bob"] });
@@ -143,54 +141,56 @@ test("slack-no-owner: the creator manages a channel", async (t) => {
   assert.deepEqual(await texts(cyd, general), ["ann: hello"]);
 });
 
-test("slack-archived-channel: its authors can read it", async (t) => {
+test("slack-archived-channel: its authors can read it", async t => {
   const importer = await emptyNode(t);
   succeeds(await importer.run("slack", zipOfCase("slack-archived-channel", dir)));
-  assert.deepEqual(await texts(await importer.enter("bob"), general),
-    ["ann: what we decided", "bob: agreed"]);
+  assert.deepEqual(await texts(await importer.enter("bob"), general), ["ann: what we decided", "bob: agreed"]);
 });
 
-test("slack-outside-people: Ann keeps her direct conversations", async (t) => {
+test("slack-outside-people: Ann keeps her direct conversations", async t => {
   const importer = await emptyNode(t);
   succeeds(await importer.run("slack", zipOfCase("slack-outside-people", dir)));
   const ann = await importer.enter("ann");
-  assert.deepEqual((await listOf(ann, 3)).map(({ conv }) => conv).sort(),
-    [general, "d:ann:slackbot", "d:ann:zoe"]);
-  assert.deepEqual(await texts(ann, "d:ann:zoe"),
-    ["zoe: our price is 40", "ann: agreed"]);
+  assert.deepEqual((await listOf(ann, 3)).map(({ conv }) => conv).sort(), [general, "d:ann:slackbot", "d:ann:zoe"]);
+  assert.deepEqual(await texts(ann, "d:ann:zoe"), ["zoe: our price is 40", "ann: agreed"]);
   // A service creates the direct conversation of any two users who exist.
   const { service } = importer;
   const conv = "d:slackbot:zoe"; // both are disabled
   assert.deepEqual(await service.ask("conv.put", { conv }), { conv, created: true });
   assert.deepEqual(await service.ask("conv.put", { conv }), { conv, created: false });
-  for (const [wrong, code] of [["d:aaa:ann", "user_not_found"],
-    ["d:ann:zzz", "user_not_found"], ["d:zoe:bob", "bad_request"]])
+  for (const [wrong, code] of [
+    ["d:aaa:ann", "user_not_found"],
+    ["d:ann:zzz", "user_not_found"],
+    ["d:zoe:bob", "bad_request"],
+  ])
     assert.equal(await service.refusal("conv.put", { conv: wrong }), code, wrong);
 });
 
-test("redis-numbered-users: people and rooms get their names", async (t) => {
-  const [importer, redis] = await Promise.all([emptyNode(t),
-    redisOfCase("redis-numbered-users")]);
+test("redis-numbered-users: people and rooms get their names", async t => {
+  const [importer, redis] = await Promise.all([emptyNode(t), redisOfCase("redis-numbered-users")]);
   t.after(() => redis.remove());
-  succeeds(await importer.runRedis(redis, "--match", "room:*",
-    "--user-field", "from", "--text-field", "message"));
+  succeeds(await importer.runRedis(redis, "--match", "room:*", "--user-field", "from", "--text-field", "message"));
   for (const user of ["ann", "bob"]) {
     const client = await importer.enter(user);
-    assert.deepEqual((await listOf(client, 2)).map(({ title }) => title).sort(),
-      ["Lobby", "ann, bob"]);
+    assert.deepEqual((await listOf(client, 2)).map(({ title }) => title).sort(), ["Lobby", "ann, bob"]);
     assert.deepEqual(await texts(client, "a:room:1:2"), ["ann: only for bob"]);
   }
 });
 
-test("a channel of 5001 people, 2001 of them deactivated, arrives", async (t) => {
+test("a channel of 5001 people, 2001 of them deactivated, arrives", async t => {
   const importer = await emptyNode(t);
-  const text = succeeds(await importer.run("slack", zipOf("large", {
-    "users.json": "json.dumps([{'id': f'U{i}', 'name': f'u{i}', 'deleted': i >= 3000}"
-      + " for i in range(5001)])",
-    "channels.json": "json.dumps([{'id': 'C1', 'name': 'all', 'creator': 'U999',"
-      + " 'members': [f'U{i}' for i in range(5001)]}])",
-    "all/2023-11-14.json": "json.dumps([{'user': 'U5000', 'ts': '1.0', 'text': 'bye'}])",
-  })));
+  const text = succeeds(
+    await importer.run(
+      "slack",
+      zipOf("large", {
+        "users.json": "json.dumps([{'id': f'U{i}', 'name': f'u{i}', 'deleted': i >= 3000}" + " for i in range(5001)])",
+        "channels.json":
+          "json.dumps([{'id': 'C1', 'name': 'all', 'creator': 'U999'," +
+          " 'members': [f'U{i}' for i in range(5001)]}])",
+        "all/2023-11-14.json": "json.dumps([{'user': 'U5000', 'ts': '1.0', 'text': 'bye'}])",
+      }),
+    ),
+  );
   assert.match(text, /2001 {2}memberships of deactivated/);
   const owner = await importer.enter("u999");
   const { members, role } = await owner.ask("conv.info", { conv: general });
@@ -198,17 +198,18 @@ test("a channel of 5001 people, 2001 of them deactivated, arrives", async (t) =>
   assert.deepEqual(await texts(owner, general), ["u5000: bye"]);
 });
 
-test("a file that cannot be read is named, with exit code 1", async (t) => {
+test("a file that cannot be read is named, with exit code 1", async t => {
   const importer = await emptyNode(t);
   const fails = async (zip, pattern) => {
     const { code, text } = await importer.run("slack", zip);
     assert.equal(code, 1, text);
     assert.match(text, pattern);
   };
-  await fails(zipOfCase("slack-broken-day", dir),
-    /general\/2023-11-15.json cannot be read: not JSON/);
-  await fails(zipOf("deep", { "users.json": "'[' * 200000 + ']' * 200000" }),
-    /users.json cannot be read: nested too deep/);
+  await fails(zipOfCase("slack-broken-day", dir), /general\/2023-11-15.json cannot be read: not JSON/);
+  await fails(
+    zipOf("deep", { "users.json": "'[' * 200000 + ']' * 200000" }),
+    /users.json cannot be read: nested too deep/,
+  );
   const bomb = zipOf("bomb", { "users.json": "'[' + '{},' * 10**7 + '{}]'" });
   await fails(bomb, /users.json: the files are more than 200 times as large/);
 

@@ -19,28 +19,46 @@ const run = (kind, file, ...more) =>
 before(async () => {
   node = await Node.start();
   let made;
-  await until(() => `a key: ${made?.text}`, async () => {
-    made = await adminAt(node, "key", "add", "importer");
-    key = made.text.match(/ck_[\w-]{43}/)?.[0];
-    return key;
-  }, { pause: 200 });
-  service = await until("a session", () =>
-    Client.open(node, { user: "importer", token: key }).catch(() => null),
-  { pause: 200 });
+  await until(
+    () => `a key: ${made?.text}`,
+    async () => {
+      made = await adminAt(node, "key", "add", "importer");
+      key = made.text.match(/ck_[\w-]{43}/)?.[0];
+      return key;
+    },
+    { pause: 200 },
+  );
+  service = await until("a session", () => Client.open(node, { user: "importer", token: key }).catch(() => null), {
+    pause: 200,
+  });
   dir = tempDir();
   zip = join(dir, "slack.zip");
-  execFileSync("python3", ["-m", "zipfile", "-c", zip, "users.json",
-    "channels.json", "groups.json", "dms.json", "mpims.json", "general/",
-    "tea-lovers/", "D01/"], { cwd: join(exports, "slack") });
+  execFileSync(
+    "python3",
+    [
+      "-m",
+      "zipfile",
+      "-c",
+      zip,
+      "users.json",
+      "channels.json",
+      "groups.json",
+      "dms.json",
+      "mpims.json",
+      "general/",
+      "tea-lovers/",
+      "D01/",
+    ],
+    { cwd: join(exports, "slack") },
+  );
 });
 after(async () => {
   await node?.remove();
   if (dir) rmSync(dir, { recursive: true, force: true });
 });
 
-const history = async (conv) =>
-  (await service.ask("msg.history", { conv })).messages
-    .filter(({ ev }) => ev === undefined);
+const history = async conv =>
+  (await service.ask("msg.history", { conv })).messages.filter(({ ev }) => ev === undefined);
 
 test("public channels do not go to a server at which anybody can register", async () => {
   const { code, text } = await caucus("import", "slack", zip, "--url", node.http, "--key", key);
@@ -54,18 +72,20 @@ test("an export of Slack arrives with its authors and times", async () => {
   assert.equal(code, 0, text);
   assert.match(text, /new: 3 users and 6 messages, in 3 conversations/);
   const general = await history("a:slack-C01");
-  assert.deepEqual(general.map(({ from, ts, body }) => [from, ts, body.text]), [
-    ["ann", 1512085950000, "Who wants tea & cake, @bob.jones?"],
-    ["cat", 1512085960000, "See [the menu](https://tea.example/menu)"],
-    ["bob.jones", 1512172350000, "Me!"],
-    ["clock~bot", 1512172360000, "It is five o'clock"],
-  ]);
+  assert.deepEqual(
+    general.map(({ from, ts, body }) => [from, ts, body.text]),
+    [
+      ["ann", 1512085950000, "Who wants tea & cake, @bob.jones?"],
+      ["cat", 1512085960000, "See [the menu](https://tea.example/menu)"],
+      ["bob.jones", 1512172350000, "Me!"],
+      ["clock~bot", 1512172360000, "It is five o'clock"],
+    ],
+  );
   assert(general.every(({ imported }) => imported));
   assert.deepEqual(general[0].mentions, ["bob.jones"]);
   assert.deepEqual([general[0].replies, general[2].thread], [1, general[0].seq]);
   assert.deepEqual(general[0].reactions, { "\u{1F375}": ["bob.jones", "cat"] });
-  assert.deepEqual((await service.ask("conv.pins", { conv: "a:slack-C01" })).messages,
-    [general[0]]);
+  assert.deepEqual((await service.ask("conv.pins", { conv: "a:slack-C01" })).messages, [general[0]]);
   assert.equal((await history("d:ann:bob.jones")).length, 1);
   assert((await service.ask("user.info", { user: "cat" })).disabled);
   assert.equal((await service.ask("conv.info", { conv: "a:slack-C01" })).topic, "Everything");
@@ -78,7 +98,10 @@ test("members find the messages, and none is unread", async () => {
     const { conversations } = await ann.ask("conv.list");
     return conversations.length === 3 && conversations;
   });
-  assert.deepEqual(list.map(({ unread }) => unread), [0, 0, 0]);
+  assert.deepEqual(
+    list.map(({ unread }) => unread),
+    [0, 0, 0],
+  );
   assert(list.every(({ last }) => last.imported));
   // A new message is the only unread one.
   await service.ask("msg.send", { conv: "a:slack-C01", cid: "new", body: {} });
@@ -107,8 +130,7 @@ test("a second import changes nothing", async () => {
   assert.equal(code, 0, text);
   assert.match(text, /new: 0 users and 0 messages/);
   assert.match(text, /there already: 6 messages/);
-  assert.equal((await service.ask("conv.info", { conv: "a:slack-C01" })).head,
-    head);
+  assert.equal((await service.ask("conv.info", { conv: "a:slack-C01" })).head, head);
 });
 
 test("an online member is told where the log ends", async () => {
@@ -116,11 +138,8 @@ test("an online member is told where the log ends", async () => {
   const ann = await Client.open(node, { user: "ann", token });
   const conv = "a:slack-G01";
   const old = { from: "gone", ts: 1, cid: "1", body: { text: "old" } };
-  assert.deepEqual(
-    await service.ask("msg.import", { conv, messages: [old] }),
-    { conv, added: 1 });
-  const told = await ann.event("the new head", ({ ev, heads }) =>
-    ev === "heads" && heads[conv]);
+  assert.deepEqual(await service.ask("msg.import", { conv, messages: [old] }), { conv, added: 1 });
+  const told = await ann.event("the new head", ({ ev, heads }) => ev === "heads" && heads[conv]);
   const found = await ann.ask("msg.history", { conv, limit: 1 });
   assert.equal(found.messages[0].seq, told.heads[conv]);
   assert.equal(found.messages[0].ts, 1);
@@ -128,25 +147,25 @@ test("an online member is told where the log ends", async () => {
 });
 
 test("an export of Mattermost arrives", async () => {
-  const { code, text } = await run("mattermost", join(exports, "mattermost.jsonl"),
-    "--users", "email");
+  const { code, text } = await run("mattermost", join(exports, "mattermost.jsonl"), "--users", "email");
   assert.equal(code, 0, text);
   assert.match(text, /new: 2 users and 5 messages, in 3 conversations/);
   const square = await history("a:mm-home:town-square");
-  assert.deepEqual(square.map(({ from, body }) => [from, body.text]), [
-    ["dan@example.org", "first, @eve."],
-    ["eve@example.org", "second"],
-    ["eve@example.org", "third"],
-  ]);
+  assert.deepEqual(
+    square.map(({ from, body }) => [from, body.text]),
+    [
+      ["dan@example.org", "first, @eve."],
+      ["eve@example.org", "second"],
+      ["eve@example.org", "third"],
+    ],
+  );
   assert.deepEqual([square[2].reply_to, square[2].thread_only], [square[0].seq, true]);
-  assert.deepEqual([square[0].pinned, square[0].reactions],
-    [true, { "\u{1F44D}": ["eve@example.org"] }]);
+  assert.deepEqual([square[0].pinned, square[0].reactions], [true, { "\u{1F44D}": ["eve@example.org"] }]);
   assert.equal((await history("d:dan@example.org:eve@example.org")).length, 1);
 });
 
 test("a wrong key and a wrong file are errors that say what to do", async () => {
-  const wrong = await caucus("import", "slack", zip, "--url", node.http,
-    "--key", `ck_${"A".repeat(43)}`);
+  const wrong = await caucus("import", "slack", zip, "--url", node.http, "--key", `ck_${"A".repeat(43)}`);
   assert.equal(wrong.code, 1);
   assert.match(wrong.text, /key add/);
   const readme = join(exports, "README.md");

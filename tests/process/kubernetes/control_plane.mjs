@@ -18,30 +18,48 @@ export class ControlPlane {
   #programs = [];
 
   /// `dir` gets the data and the logs.
-  constructor(dir) { this.#dir = dir; }
+  constructor(dir) {
+    this.#dir = dir;
+  }
 
   async start() {
     const write = (name, content) => writeFileSync(join(this.#dir, name), content);
     write("tokens", `${this.#token},admin,1,system:masters`);
-    write("accounts.key", generateKeyPairSync("rsa", { modulusLength: 2048 })
-      .privateKey.export({ type: "pkcs1", format: "pem" }));
-    write("kubeconfig", JSON.stringify({
-      clusters: [{ name: "test", cluster: { server, "certificate-authority": "apiserver.crt" } }],
-      users: [{ name: "test", user: { token: this.#token } }],
-      contexts: [{ name: "test", context: { cluster: "test", user: "test" } }],
-      "current-context": "test" }));
+    write(
+      "accounts.key",
+      generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ type: "pkcs1", format: "pem" }),
+    );
+    write(
+      "kubeconfig",
+      JSON.stringify({
+        clusters: [{ name: "test", cluster: { server, "certificate-authority": "apiserver.crt" } }],
+        users: [{ name: "test", user: { token: this.#token } }],
+        contexts: [{ name: "test", context: { cluster: "test", user: "test" } }],
+        "current-context": "test",
+      }),
+    );
     this.#spawn("etcd");
-    this.#spawn("kube-apiserver", "--etcd-servers=http://127.0.0.1:2379", "--cert-dir=.",
-      "--advertise-address=192.0.2.1", "--bind-address=127.0.0.1", "--token-auth-file=tokens",
-      "--service-account-issuer=test", "--service-account-key-file=accounts.key",
+    this.#spawn(
+      "kube-apiserver",
+      "--etcd-servers=http://127.0.0.1:2379",
+      "--cert-dir=.",
+      "--advertise-address=192.0.2.1",
+      "--bind-address=127.0.0.1",
+      "--token-auth-file=tokens",
+      "--service-account-issuer=test",
+      "--service-account-key-file=accounts.key",
       "--service-account-signing-key-file=accounts.key",
       "--disable-admission-plugins=TaintNodesByCondition", // our machines send no heartbeats
-      "--feature-gates=PodTopologyLabelsAdmission=true"); // the default from 1.35 on
+      "--feature-gates=PodTopologyLabelsAdmission=true",
+    ); // the default from 1.35 on
     await until("the API server", () => this.ask("GET", "/api/v1/namespaces/default").catch(() => null));
     const common = ["--kubeconfig=kubeconfig", "--leader-elect=false", "--secure-port=0"];
     this.#spawn("kube-scheduler", ...common);
-    this.#spawn("kube-controller-manager", ...common,
-      "--controllers=statefulset,disruption,endpointslice,serviceaccount,persistentvolume-binder");
+    this.#spawn(
+      "kube-controller-manager",
+      ...common,
+      "--controllers=statefulset,disruption,endpointslice,serviceaccount,persistentvolume-binder",
+    );
   }
 
   #spawn(program, ...args) {
@@ -52,19 +70,26 @@ export class ControlPlane {
   /// Returns the answer of a success, or throws. A relative `path` is in the namespace "default".
   async ask(method, path, body) {
     const content = body ? JSON.stringify(body) : "";
-    const [reply] = await once(request(new URL(path, `${server}/api/v1/namespaces/default/`), {
-      method, ca: readFileSync(join(this.#dir, "apiserver.crt")),
-      headers: { authorization: `Bearer ${this.#token}`,
-        "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json" },
-    }).end(content), "response");
+    const [reply] = await once(
+      request(new URL(path, `${server}/api/v1/namespaces/default/`), {
+        method,
+        ca: readFileSync(join(this.#dir, "apiserver.crt")),
+        headers: {
+          authorization: `Bearer ${this.#token}`,
+          "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json",
+        },
+      }).end(content),
+      "response",
+    );
     const answer = JSON.parse(await text(reply));
     if (reply.statusCode >= 300) throw new Error(`${method} ${path}: ${answer.message}`);
     return answer;
   }
 
   helm(...args) {
-    const result = promisify(execFile)("helm", ["--kubeconfig", join(this.#dir, "kubeconfig"), ...args],
-      { env: { PATH: process.env.PATH, HOME: this.#dir } });
+    const result = promisify(execFile)("helm", ["--kubeconfig", join(this.#dir, "kubeconfig"), ...args], {
+      env: { PATH: process.env.PATH, HOME: this.#dir },
+    });
     this.#programs.push(result.child);
     return result;
   }

@@ -28,28 +28,38 @@ let lastSent;
 
 /// Two machines and one disk for each zone, and the strictest rules for pods.
 async function prepareKubernetes() {
-  await api.ask("PATCH", "/api/v1/namespaces/default",
-    { metadata: { labels: { "pod-security.kubernetes.io/enforce": "restricted" } } });
+  await api.ask("PATCH", "/api/v1/namespaces/default", {
+    metadata: { labels: { "pod-security.kubernetes.io/enforce": "restricted" } },
+  });
   for (const zone of zones) {
     for (const name of [`${zone}-1`, `${zone}-2`])
       await api.ask("POST", "/api/v1/nodes", {
         metadata: { name, labels: { "kubernetes.io/hostname": name, "topology.kubernetes.io/zone": zone } },
-        status: { capacity: { cpu: "8", memory: "8Gi", pods: "10" } } });
-    await api.ask("POST", "/api/v1/persistentvolumes", { metadata: { name: zone },
-      spec: { capacity: { storage: "1Ti" }, accessModes: ["ReadWriteOnce"], hostPath: { path: "/unused" } } });
+        status: { capacity: { cpu: "8", memory: "8Gi", pods: "10" } },
+      });
+    await api.ask("POST", "/api/v1/persistentvolumes", {
+      metadata: { name: zone },
+      spec: { capacity: { storage: "1Ti" }, accessModes: ["ReadWriteOnce"], hostPath: { path: "/unused" } },
+    });
   }
-  await api.ask("POST", "secrets",
-    { metadata: { name: "caucus" }, stringData: { secret: (await caucus("admin", "secret")).text } });
+  await api.ask("POST", "secrets", {
+    metadata: { name: "caucus" },
+    stringData: { secret: (await caucus("admin", "secret")).text },
+  });
 }
 
 /// Runs `action`, and waits until `count` pods have been replaced and all are ready.
 async function replacePods(count, action) {
   const before = [...kubelet.containers.values()];
   await action();
-  await until("new pods that are ready", () => {
-    const ready = [...kubelet.containers.values()].filter(({ isReady }) => isReady);
-    return ready.length === 3 && ready.filter((one) => !before.includes(one)).length === count;
-  }, { ms: 180000 });
+  await until(
+    "new pods that are ready",
+    () => {
+      const ready = [...kubelet.containers.values()].filter(({ isReady }) => isReady);
+      return ready.length === 3 && ready.filter(one => !before.includes(one)).length === count;
+    },
+    { ms: 180000 },
+  );
 }
 
 /// A lost or doubled message would change the next `seq`.
@@ -66,27 +76,37 @@ const steps = {
     for (const zone of zones) assert.match(status, new RegExp(zone));
     assert.match(await admin("setup-link"), /http:\/\/127.0.0.1:8080\/#setup=/);
     const [key] = (await admin("key", "add", "shop")).match(/ck_\S+/);
-    shop = new CaucusServer(
-      { key, url: Array.from({ length: addresses }, (_, index) => `http://${network.host(index)}:8080`) });
+    shop = new CaucusServer({
+      key,
+      url: Array.from({ length: addresses }, (_, index) => `http://${network.host(index)}:8080`),
+    });
     await until("the key to arrive", () => shop.putConversation(conv).catch(() => null));
     await sendNext();
   },
 
   async "a rolling update stops a pod only when the others have caught up"() {
     const statuses = [];
-    kubelet.beforeStop = async (container) => statuses.push(await container.exec("caucus", "admin", "status"));
-    const update = api.helm("upgrade", "chat", chart, "--wait", "--set", "requireZones=true",
-      "--set-json", 'options={"min-free":10000000,"trusted-proxy":["192.0.2.1","192.0.2.2"]}');
-    while (!await Promise.race([update, rest(20)])) await sendNext();
+    kubelet.beforeStop = async container => statuses.push(await container.exec("caucus", "admin", "status"));
+    const update = api.helm(
+      "upgrade",
+      "chat",
+      chart,
+      "--wait",
+      "--set",
+      "requireZones=true",
+      "--set-json",
+      'options={"min-free":10000000,"trusted-proxy":["192.0.2.1","192.0.2.2"]}',
+    );
+    while (!(await Promise.race([update, rest(20)]))) await sendNext();
     kubelet.beforeStop = () => {};
     assert.equal(statuses.length, 3);
     for (const status of statuses) assert.match(status, survivesOne);
   },
 
   async "the budget allows one eviction, and a pod that lost its disk is ready with its replicas"() {
-    const evict = (name) => api.ask("POST", `pods/${name}/eviction`,
-      { apiVersion: "policy/v1", kind: "Eviction", metadata: { name } });
-    kubelet.beforeMount = (folder) => rmSync(folder, { recursive: true });
+    const evict = name =>
+      api.ask("POST", `pods/${name}/eviction`, { apiVersion: "policy/v1", kind: "Eviction", metadata: { name } });
+    kubelet.beforeMount = folder => rmSync(folder, { recursive: true });
     await replacePods(1, async () => {
       await until("the first eviction", () => evict("chat-0").catch(() => null));
       await assert.rejects(evict("chat-1"), /disruption budget/);

@@ -10,12 +10,15 @@ import { rest } from "../lib/wait.mjs";
 
 const imageEnv = Object.fromEntries(
   readFileSync(new URL("../../../Dockerfile", import.meta.url), "utf8")
-    .match(/^ENV (.*\\\n)*.*/m)[0].match(/\w+=\S+/g).map((pair) => pair.split("=")));
+    .match(/^ENV (.*\\\n)*.*/m)[0]
+    .match(/\w+=\S+/g)
+    .map(pair => pair.split("=")),
+);
 
 /// The downward API.
 function fieldOf({ metadata }, path) {
   const [, field, key] = path.match(/^metadata\.(\w+)(?:\['(.*)'\])?$/);
-  return key ? metadata[field][key] ?? "" : metadata[field];
+  return key ? (metadata[field][key] ?? "") : metadata[field];
 }
 
 class Container {
@@ -33,19 +36,26 @@ class Container {
     const env = { ...imageEnv };
     for (const { name, valueFrom } of this.#spec.env) env[name] = fieldOf(pod, valueFrom.fieldRef.fieldPath);
     const script = Object.entries(mounts).map(([path, from]) => `mount --rbind --mkdir '${from}' "$0${path}"`);
-    this.#enter = [...wrap, "sh", "-ec",
+    this.#enter = [
+      ...wrap,
+      "sh",
+      "-ec",
       `${script.join(";")}; exec chroot --userspec=${runAsUser}:${runAsGroup} "$0" env -i "$@"`,
-      root, ...Object.entries(env).map((pair) => pair.join("="))];
-    const args = this.#spec.args.map((arg) => arg.replace(/\$\((\w+)\)/g, (_, name) => env[name]));
+      root,
+      ...Object.entries(env).map(pair => pair.join("=")),
+    ];
+    const args = this.#spec.args.map(arg => arg.replace(/\$\((\w+)\)/g, (_, name) => env[name]));
     const log = openSync(`${root}.log`, "a");
-    this.process = spawn(this.#enter[0], [...this.#enter.slice(1), "caucusd", ...args],
-      { stdio: ["ignore", log, log] });
+    this.process = spawn(this.#enter[0], [...this.#enter.slice(1), "caucusd", ...args], {
+      stdio: ["ignore", log, log],
+    });
   }
 
   /// Like `kubectl exec`. Returns the output, whatever the exit code is.
   async exec(...command) {
-    const { stdout, stderr } = await promisify(execFile)(
-      this.#enter[0], [...this.#enter.slice(1), ...command]).catch((error) => error);
+    const { stdout, stderr } = await promisify(execFile)(this.#enter[0], [...this.#enter.slice(1), ...command]).catch(
+      error => error,
+    );
     return stdout + stderr;
   }
 
@@ -61,9 +71,11 @@ class Container {
 
   #passes({ httpGet, timeoutSeconds }) {
     const { containerPort } = this.#spec.ports.find(({ name }) => name === httpGet.port);
-    return fetch(`http://${this.ip}:${containerPort}${httpGet.path}`,
-      { signal: AbortSignal.timeout(1000 * timeoutSeconds) })
-      .then((reply) => reply.text().then(() => reply.ok)).catch(() => false);
+    return fetch(`http://${this.ip}:${containerPort}${httpGet.path}`, {
+      signal: AbortSignal.timeout(1000 * timeoutSeconds),
+    })
+      .then(reply => reply.text().then(() => reply.ok))
+      .catch(() => false);
   }
 }
 
@@ -99,7 +111,9 @@ export class Kubelet {
     }
   }
 
-  stop() { this.#isStopped = true; }
+  stop() {
+    this.#isStopped = true;
+  }
 
   async #sync(pod) {
     const { api } = this.#options;
@@ -112,8 +126,7 @@ export class Kubelet {
       return api.ask("DELETE", `pods/${name}?gracePeriodSeconds=0`);
     }
     assert.equal(process.exitCode ?? process.signalCode, null, `${name} has ended`);
-    if (process.killed)
-      return assert(Date.now() < Date.parse(deletionTimestamp), `${name} overruns its grace period`);
+    if (process.killed) return assert(Date.now() < Date.parse(deletionTimestamp), `${name} overruns its grace period`);
     if (deletionTimestamp) {
       await this.beforeStop(container);
       container.isReady = false;
@@ -122,8 +135,14 @@ export class Kubelet {
     await container.probe();
     const status = container.isReady ? "True" : "False";
     if (status !== pod.status.conditions?.find(({ type }) => type === "Ready")?.status)
-      await api.ask("PATCH", `pods/${name}/status`, { status: {
-        phase: "Running", podIP: ip, podIPs: [{ ip }], conditions: [{ type: "Ready", status }] } });
+      await api.ask("PATCH", `pods/${name}/status`, {
+        status: {
+          phase: "Running",
+          podIP: ip,
+          podIPs: [{ ip }],
+          conditions: [{ type: "Ready", status }],
+        },
+      });
   }
 
   async #start(pod) {
@@ -136,12 +155,16 @@ export class Kubelet {
     let index;
     do index = this.#starts++ % addresses;
     while (taken.includes(network.host(index)));
-    return new Container(pod,
-      { root: join(dir, pod.metadata.name), mounts, wrap: network.wrap(index), ip: network.host(index) });
+    return new Container(pod, {
+      root: join(dir, pod.metadata.name),
+      mounts,
+      wrap: network.wrap(index),
+      ip: network.host(index),
+    });
   }
 
   async #prepareVolume({ metadata, spec }, name) {
-    const { secret } = spec.volumes.find((volume) => volume.name === name);
+    const { secret } = spec.volumes.find(volume => volume.name === name);
     const folder = join(this.#options.dir, `${name}-${metadata.name}`);
     if (!secret) this.beforeMount(folder);
     mkdirSync(folder, { recursive: true });
@@ -156,11 +179,14 @@ export class Kubelet {
   /// Writes the names of headless services into the pods' /etc/hosts.
   async #publishNames() {
     const { api, dir } = this.#options;
-    const { items } = await api.ask("GET",
-      "/apis/discovery.k8s.io/v1/endpointslices?labelSelector=service.kubernetes.io/headless");
+    const { items } = await api.ask(
+      "GET",
+      "/apis/discovery.k8s.io/v1/endpointslices?labelSelector=service.kubernetes.io/headless",
+    );
     const lines = items.flatMap(({ metadata, endpoints }) => {
       const service = metadata.labels["kubernetes.io/service-name"];
-      return (endpoints ?? []).filter(({ conditions }) => conditions.ready)
+      return (endpoints ?? [])
+        .filter(({ conditions }) => conditions.ready)
         .map(({ addresses, hostname }) => `${addresses[0]} ${hostname}.${service} ${service}\n`);
     });
     writeFileSync(join(dir, "hosts"), lines.join(""));

@@ -5,8 +5,8 @@ import { adminToken } from "./token.mjs";
 import { until } from "./wait.mjs";
 
 /// The hash of the password "password".
-export const password_hash = "$argon2id$v=19$m=256,t=2,p=2$c29tZXNhbHQ$"
-  + "bQk8UB/VmZZF4Oo79iDXuL5/0ttZwg2f/5U52iv1cDc";
+export const password_hash =
+  "$argon2id$v=19$m=256,t=2,p=2$c29tZXNhbHQ$" + "bQk8UB/VmZZF4Oo79iDXuL5/0ttZwg2f/5U52iv1cDc";
 
 /// Sends a request to /api/v1/`path`. Returns { status, body }.
 export async function call(node, token, method, path, body) {
@@ -27,12 +27,17 @@ export const backEnd = (node, token) => async (method, path, body) => {
 
 /// Creates a key and waits until the node accepts it.
 export async function addKey(node, name, role = "service") {
-  const { body: { key } } = await until("a leader of the control group", async () => {
-    const reply = await call(node, adminToken(node), "POST", "admin/keys", { name, role });
-    return reply.status !== 503 && reply;
-  }, { pause: 100 });
+  const {
+    body: { key },
+  } = await until(
+    "a leader of the control group",
+    async () => {
+      const reply = await call(node, adminToken(node), "POST", "admin/keys", { name, role });
+      return reply.status !== 503 && reply;
+    },
+    { pause: 100 },
+  );
   assert(key, `no key ${name}`);
-  await until(`the key ${name} to arrive`, async () =>
-    (await call(node, key, "GET", `users/${name}`)).status === 200);
+  await until(`the key ${name} to arrive`, async () => (await call(node, key, "GET", `users/${name}`)).status === 200);
   return key;
 }

@@ -7,16 +7,14 @@ import { binary } from "./node.mjs";
 /// program crashes or hangs, or if a sanitizer reports an error.
 export function runCli(program, ...args) {
   return new Promise((resolve, reject) =>
-    execFile(program, args, { timeout: 120000 },
-      (error, stdout, stderr) => {
-        if (error?.signal || /Sanitizer|runtime error:/.test(stderr))
-          reject(error ?? new Error(stderr));
-        else resolve({ code: error?.code ?? 0, text: stdout + stderr });
-      }));
+    execFile(program, args, { timeout: 120000 }, (error, stdout, stderr) => {
+      if (error?.signal || /Sanitizer|runtime error:/.test(stderr)) reject(error ?? new Error(stderr));
+      else resolve({ code: error?.code ?? 0, text: stdout + stderr });
+    }),
+  );
 }
 
 export const caucus = (...args) => runCli(join(dirname(binary), "caucus"), ...args);
 
 /// Runs `caucus admin` against this node.
-export const adminAt = (node, ...args) =>
-  caucus("admin", ...args, "--url", node.http, "--data", node.data);
+export const adminAt = (node, ...args) => caucus("admin", ...args, "--url", node.http, "--data", node.data);

@@ -7,15 +7,42 @@ import { tempDir } from "./node.mjs";
 /// Makes NAME.pem and NAME.key in `dir`, for NAME and 127.0.0.1. First makes
 /// the CA ca.pem, if there is none.
 export function issueCertificate(dir, name, days = 365) {
-  const make = (file, ...args) => execFileSync("openssl", ["req", "-x509", "-noenc",
-    "-newkey", "ec", "-pkeyopt", "group:P-256", "-subj", `/CN=${file}`,
-    "-keyout", `${file}.key`, "-out", `${file}.pem`, ...args], { cwd: dir, stdio: "pipe" });
+  const make = (file, ...args) =>
+    execFileSync(
+      "openssl",
+      [
+        "req",
+        "-x509",
+        "-noenc",
+        "-newkey",
+        "ec",
+        "-pkeyopt",
+        "group:P-256",
+        "-subj",
+        `/CN=${file}`,
+        "-keyout",
+        `${file}.key`,
+        "-out",
+        `${file}.pem`,
+        ...args,
+      ],
+      { cwd: dir, stdio: "pipe" },
+    );
   mkdirSync(dir, { recursive: true });
-  if (!existsSync(join(dir, "ca.pem")))
-    make("ca", "-days", "3650", "-addext", "keyUsage=keyCertSign");
-  make(name, "-days", `${days}`, "-CA", "ca.pem", "-CAkey", "ca.key",
-    "-addext", "basicConstraints=CA:FALSE",
-    "-addext", `subjectAltName=DNS:${name},IP:127.0.0.1`);
+  if (!existsSync(join(dir, "ca.pem"))) make("ca", "-days", "3650", "-addext", "keyUsage=keyCertSign");
+  make(
+    name,
+    "-days",
+    `${days}`,
+    "-CA",
+    "ca.pem",
+    "-CAkey",
+    "ca.key",
+    "-addext",
+    "basicConstraints=CA:FALSE",
+    "-addext",
+    `subjectAltName=DNS:${name},IP:127.0.0.1`,
+  );
 }
 
 /// Makes one certificate for the links of all nodes. Returns its folder, which
@@ -23,6 +50,8 @@ export function issueCertificate(dir, name, days = 365) {
 export function makeCerts() {
   const dir = tempDir();
   issueCertificate(dir, "node");
-  return { dir, args: ["--tls-ca", join(dir, "ca.pem"),
-    "--tls-cert", join(dir, "node.pem"), "--tls-key", join(dir, "node.key")] };
+  return {
+    dir,
+    args: ["--tls-ca", join(dir, "ca.pem"), "--tls-cert", join(dir, "node.pem"), "--tls-key", join(dir, "node.key")],
+  };
 }

@@ -23,8 +23,8 @@ class Running {
 
   constructor(command, args, env) {
     this.#child = spawn(command, args, { env: environment(env) });
-    this.#child.stdout.setEncoding("utf8").on("data", (bytes) => this.#take("output", bytes));
-    this.#child.stderr.on("data", (bytes) => this.#take("errors", bytes));
+    this.#child.stdout.setEncoding("utf8").on("data", bytes => this.#take("output", bytes));
+    this.#child.stderr.on("data", bytes => this.#take("errors", bytes));
     this.#child.stdin.on("error", () => {}); // the program has ended, which tests notice elsewhere
     this.gone = once(this.#child, "close");
   }
@@ -34,14 +34,22 @@ class Running {
     for (const look of [...this.#waiting]) look();
   }
 
-  write(text) { this.#child.stdin.write(text); }
-  line(text) { this.write(`${text}\n`); }
-  endInput() { this.#child.stdin.end(); }
-  signal(name) { this.#child.kill(name); }
+  write(text) {
+    this.#child.stdin.write(text);
+  }
+  line(text) {
+    this.write(`${text}\n`);
+  }
+  endInput() {
+    this.#child.stdin.end();
+  }
+  signal(name) {
+    this.#child.kill(name);
+  }
 
   /// Resolves as soon as `probe()` returns something truthy.
   when(what, probe, ms = longMs) {
-    const arrival = new Promise((resolve) => {
+    const arrival = new Promise(resolve => {
       const look = () => {
         const found = probe();
         if (!found) return;
@@ -51,8 +59,7 @@ class Running {
       this.#waiting.add(look);
       look();
     });
-    return within(ms, () => `${what}; it said:\n${this.output.slice(-3000)}\n${
-      this.errors}`, arrival);
+    return within(ms, () => `${what}; it said:\n${this.output.slice(-3000)}\n${this.errors}`, arrival);
   }
 
   /// Waits until the output after position `from` matches. Returns the match.
@@ -60,24 +67,26 @@ class Running {
     return this.when(`${pattern}`, () => pattern.exec(this.text.slice(from)), ms);
   }
 
-  get text() { return this.output; }
+  get text() {
+    return this.output;
+  }
 
   /// Waits until the program ends. Returns its exit code.
   async ends() {
-    const [code] = await within(longMs, () => `the end; it said:\n${this.output}\n${
-      this.errors}`, this.gone);
+    const [code] = await within(longMs, () => `the end; it said:\n${this.output}\n${this.errors}`, this.gone);
     assert(!/Sanitizer|runtime error:/.test(this.errors), this.errors);
     return code;
   }
 
-  kill() { this.#child.kill("SIGKILL"); }
+  kill() {
+    this.#child.kill("SIGKILL");
+  }
 }
 
 /// The client that prints lines (--plain).
 export class Chat extends Running {
   constructor(node, user, ...more) {
-    super(program, ["chat", "--plain", "--url", node.http ?? node, ...more,
-      ...(user ? ["--user", user] : [])]);
+    super(program, ["chat", "--plain", "--url", node.http ?? node, ...more, ...(user ? ["--user", user] : [])]);
   }
 
   /// Creates the account and waits until the client is online.
@@ -89,38 +98,36 @@ export class Chat extends Running {
 
   /// All messages printed so far: [{ conv, seq, from, text }].
   get messages() {
-    return [...this.output.matchAll(
-      /^\[(.*?)\] #(\d+) [\d:]+ ([a-z0-9]+): (.*)$/gm)]
-      .map(([, conv, seq, from, text]) =>
-        ({ conv, seq: Number(seq), from, text }));
+    return [...this.output.matchAll(/^\[(.*?)\] #(\d+) [\d:]+ ([a-z0-9]+): (.*)$/gm)].map(
+      ([, conv, seq, from, text]) => ({ conv, seq: Number(seq), from, text }),
+    );
   }
 
   heard(count, ms) {
-    return this.when(`${count} messages`,
-      () => this.messages.length >= count, ms);
+    return this.when(`${count} messages`, () => this.messages.length >= count, ms);
   }
 }
 
 /// The client with a file as its standard input.
 export class FileChat extends Running {
   constructor(node, user, file) {
-    super("sh", ["-c", `exec "$0" "$@" <'${file}'`, program, "chat",
-      "--url", node.http, "--user", user]);
+    super("sh", ["-c", `exec "$0" "$@" <'${file}'`, program, "chat", "--url", node.http, "--user", user]);
   }
 }
 
 /// The client with a full screen, on a pseudo terminal.
 export class ScreenChat extends Running {
   constructor(node, user, { rows = 24, columns = 100, more = [], env } = {}) {
-    super("python3", [terminal, String(rows), String(columns), program, "chat",
-      "--url", node.http, "--user", user, ...more],
-    { TERM: "xterm-256color", ...env });
+    super(
+      "python3",
+      [terminal, String(rows), String(columns), program, "chat", "--url", node.http, "--user", user, ...more],
+      { TERM: "xterm-256color", ...env },
+    );
   }
 
   /// What was drawn, without the terminal's control sequences.
   get text() {
-    return this.output.replace(/\x1b(\[[0-9;?]*[ -/]*[@-~]|[()][A-Z0-9]|[=>78])/g,
-      "\x00");
+    return this.output.replace(/\x1b(\[[0-9;?]*[ -/]*[@-~]|[()][A-Z0-9]|[=>78])/g, "\x00");
   }
 
   /// Redraws the screen until it matches `pattern`. Without a redraw, curses
@@ -139,5 +146,7 @@ export class ScreenChat extends Running {
   }
 
   /// Makes terminal.py change the size of the terminal.
-  resize() { this.signal("SIGUSR1"); }
+  resize() {
+    this.signal("SIGUSR1");
+  }
 }

@@ -38,14 +38,13 @@ export class Client {
   closed = null;
 
   /// Connects within `ms`, but does not send `hello`.
-  static async connect(node,
-    { protocol = "caucus.v1.json", headers, ms = longMs } = {}) {
+  static async connect(node, { protocol = "caucus.v1.json", headers, ms = longMs } = {}) {
     const client = new Client();
     const socket = new WebSocket(node.ws, protocol ? [protocol] : [], {
       ...node.tls, // undefined without TLS
       perMessageDeflate: false,
       // Masking is slow in JavaScript. The browser tests send real masks.
-      generateMask: (mask) => mask.fill(0),
+      generateMask: mask => mask.fill(0),
       headers,
     });
     client.#socket = socket;
@@ -54,10 +53,14 @@ export class Client {
     socket.on("close", (code, reason) => client.#close(code, String(reason)));
     socket.on("error", () => {}); // a `close` event follows
     try {
-      await within(ms, "a WebSocket to open", new Promise((ok, fail) => {
-        socket.once("open", ok);
-        socket.once("error", fail);
-      }));
+      await within(
+        ms,
+        "a WebSocket to open",
+        new Promise((ok, fail) => {
+          socket.once("open", ok);
+          socket.once("error", fail);
+        }),
+      );
     } catch (error) {
       socket.terminate();
       throw error;
@@ -70,8 +73,7 @@ export class Client {
   static async open(node, account, hello = {}, ms = longMs, protocol = undefined) {
     const client = await Client.connect(node, { ms, protocol });
     try {
-      client.session = await client.ask("hello",
-        { token: account.token, device: "test", ...hello }, ms);
+      client.session = await client.ask("hello", { token: account.token, device: "test", ...hello }, ms);
     } catch (error) {
       client.terminate();
       throw error;
@@ -80,7 +82,9 @@ export class Client {
     return client;
   }
 
-  get user() { return this.session.user; }
+  get user() {
+    return this.session.user;
+  }
 
   /// Sends a command. Returns the `ok` part of the answer, or throws Refused or
   /// Gone. If asyncapi.yaml forbids the command, the node must refuse it.
@@ -94,7 +98,7 @@ export class Client {
   /// Like `ask`, for several commands in one frame. Returns a promise for each.
   askTogether(commands) {
     const frame = commands.map((command, i) => ({ rid: this.#nextRid + i, ...command }));
-    const answers = frame.map((command) => this.#expectAnswer(command, longMs));
+    const answers = frame.map(command => this.#expectAnswer(command, longMs));
     this.#write(frame);
     return answers;
   }
@@ -102,16 +106,19 @@ export class Client {
   #expectAnswer(command, ms) {
     const { op } = command;
     const rid = this.#nextRid++;
-    return within(ms, `an answer to ${op}`, new Promise((resolve, reject) => {
-      if (this.#broken) return reject(this.#broken);
-      if (this.closed) return reject(new Gone(`${op}: the socket has ended`));
-      this.#asked.set(rid, { op, fault: commandFault(command), resolve, reject });
-    }));
+    return within(
+      ms,
+      `an answer to ${op}`,
+      new Promise((resolve, reject) => {
+        if (this.#broken) return reject(this.#broken);
+        if (this.closed) return reject(new Gone(`${op}: the socket has ended`));
+        this.#asked.set(rid, { op, fault: commandFault(command), resolve, reject });
+      }),
+    );
   }
 
   #write(frame) {
-    if (!this.#broken && !this.closed)
-      this.#socket.send(this.#cbor ? encode(frame) : JSON.stringify(frame));
+    if (!this.#broken && !this.closed) this.#socket.send(this.#cbor ? encode(frame) : JSON.stringify(frame));
   }
 
   /// Sends a command that the node must refuse. Returns the error code.
@@ -126,18 +133,22 @@ export class Client {
   }
 
   /// Sends text or bytes without any check.
-  raw(data, options) { this.#socket.send(data, options); }
+  raw(data, options) {
+    this.#socket.send(data, options);
+  }
 
   send(conv, text, more = {}) {
-    return this.ask("msg.send",
-      { conv, cid: more.cid ?? randomUUID(), body: { text }, ...more });
+    return this.ask("msg.send", { conv, cid: more.cid ?? randomUUID(), body: { text }, ...more });
   }
 
   /// Sends `count` messages, at most 100 at a time because of the node's limit.
   /// `text` makes a message's text from its number. Returns the answers.
   sendMany(conv, count, text) {
-    return parallel(Array.from({ length: count }, (_, i) => i), 100,
-      (i) => this.send(conv, text(i)));
+    return parallel(
+      Array.from({ length: count }, (_, i) => i),
+      100,
+      i => this.send(conv, text(i)),
+    );
   }
 
   /// Resolves as soon as `probe` returns something truthy. Calls it now and
@@ -172,13 +183,12 @@ export class Client {
 
   /// The message events of a conversation that have arrived so far.
   messages(conv) {
-    return this.events.filter((e) => e.ev === "message" && e.conv === conv);
+    return this.events.filter(e => e.ev === "message" && e.conv === conv);
   }
 
   /// Waits until `count` message events of a conversation have arrived.
   async hears(conv, count, ms) {
-    await this.when(`${count} messages of ${conv}`,
-      () => this.messages(conv).length >= count, ms);
+    await this.when(`${count} messages of ${conv}`, () => this.messages(conv).length >= count, ms);
     return this.messages(conv);
   }
 
@@ -194,16 +204,21 @@ export class Client {
   }
 
   /// Stops reading from the socket until `resume`.
-  pause() { this.#socket.pause(); }
-  resume() { this.#socket.resume(); }
+  pause() {
+    this.#socket.pause();
+  }
+  resume() {
+    this.#socket.resume();
+  }
 
   /// Drops the connection without a close frame.
-  terminate() { this.#socket.terminate(); }
+  terminate() {
+    this.#socket.terminate();
+  }
 
   #frame(data, binary) {
     assert.equal(binary, this.#cbor, "a frame of the other subprotocol");
-    const frame = binary ? decode(data, { strict: true, strictUtf8: true })
-      : JSON.parse(data.toString());
+    const frame = binary ? decode(data, { strict: true, strictUtf8: true }) : JSON.parse(data.toString());
     for (const item of Array.isArray(frame) ? frame : [frame]) {
       const asked = this.#asked.get(item.re);
       this.#check(item, asked);
@@ -223,11 +238,14 @@ export class Client {
 
   /// After one wrong frame, everything that waits for this client fails.
   #check(item, asked) {
-    const fault = serverFault(item, asked?.op)
-      ?? (item.ok && asked?.fault && `taken, but wrong: ${asked.fault}`)
-      ?? (item.err?.code === "unknown_op" && asked && !asked.fault
-        && (this.session?.commands ?? [asked.op]).includes(asked.op)
-        && `${asked.op} is written down, but unknown to the node`);
+    const fault =
+      serverFault(item, asked?.op) ??
+      (item.ok && asked?.fault && `taken, but wrong: ${asked.fault}`) ??
+      (item.err?.code === "unknown_op" &&
+        asked &&
+        !asked.fault &&
+        (this.session?.commands ?? [asked.op]).includes(asked.op) &&
+        `${asked.op} is written down, but unknown to the node`);
     if (fault) this.#break(fault);
   }
 
@@ -240,8 +258,7 @@ export class Client {
     this.closed = { code, reason };
     const fault = closeFault(code);
     if (fault) this.#break(fault);
-    for (const { op, reject } of this.#asked.values())
-      reject(new Gone(`${op}: closed with ${code} ${reason}`));
+    for (const { op, reject } of this.#asked.values()) reject(new Gone(`${op}: closed with ${code} ${reason}`));
     this.#asked.clear();
     this.#changed();
   }

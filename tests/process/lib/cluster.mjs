@@ -19,15 +19,16 @@ export class Cluster {
   /// The shared folder for uploads. The first node creates it.
   filesDir = join(tmpdir(), `caucus-test-files-${randomUUID()}`);
 
-  constructor(name = `test-${randomUUID()}`) { this.name = name; }
+  constructor(name = `test-${randomUUID()}`) {
+    this.name = name;
+  }
 
   /// Starts `count` nodes; the first one creates the cluster. Waits until all
   /// are ready, hold their share of the replicas and lead some groups.
   static async start(count, { args, program } = {}) {
     const cluster = new Cluster();
     try {
-      for (let i = 0; i < count; ++i)
-        await cluster.launch({ begins: i === 0, args, program });
+      for (let i = 0; i < count; ++i) await cluster.launch({ begins: i === 0, args, program });
       await cluster.ready();
       await cluster.balanced();
     } catch (error) {
@@ -41,8 +42,18 @@ export class Cluster {
   /// connections between nodes; `wrap`, `program` and `realHashes`: see Node. `files` is the
   /// value of --files, or null for none. `expect` is that of --bootstrap-expect.
   /// A node that `begins` founds the cluster alone, and so becomes node 0.
-  async launch({ begins = false, expect = begins ? 1 : 0, args = [], data = tempDir(),
-    host = "127.0.0.1", links, wrap, program, realHashes, files = this.filesDir } = {}) {
+  async launch({
+    begins = false,
+    expect = begins ? 1 : 0,
+    args = [],
+    data = tempDir(),
+    host = "127.0.0.1",
+    links,
+    wrap,
+    program,
+    realHashes,
+    files = this.filesDir,
+  } = {}) {
     const node = new Node({
       data,
       port: await freePort(),
@@ -50,21 +61,31 @@ export class Cluster {
       wrap,
       program,
       realHashes,
-      args: ["--cluster-listen", links ?? `${host}:${await freePort()}`,
-        "--cluster-name", this.name, ...(expect ? [`--bootstrap-expect=${expect}`] : []),
-        ...(files && !args.includes("--files") ? ["--files", files] : []), ...args],
+      args: [
+        "--cluster-listen",
+        links ?? `${host}:${await freePort()}`,
+        "--cluster-name",
+        this.name,
+        ...(expect ? [`--bootstrap-expect=${expect}`] : []),
+        ...(files && !args.includes("--files") ? ["--files", files] : []),
+        ...args,
+      ],
     });
     this.nodes.push(node);
     node.launch();
     return node;
   }
 
-  get alive() { return this.nodes.filter((node) => node.alive); }
-  others(node) { return this.alive.filter((one) => one !== node); }
+  get alive() {
+    return this.nodes.filter(node => node.alive);
+  }
+  others(node) {
+    return this.alive.filter(one => one !== node);
+  }
 
   /// Waits until every running node is ready.
   async ready(ms = 2 * longMs) {
-    await Promise.all(this.alive.map((node) => node.ready(ms)));
+    await Promise.all(this.alive.map(node => node.ready(ms)));
   }
 
   /// Sends an operator's request to `node`. Tries again while the control group
@@ -73,23 +94,28 @@ export class Cluster {
   async #admin(node, method, path) {
     let reply, body;
     let unsure = false;
-    await until(() => `${path}: ${JSON.stringify(body)}`, async () => {
-      reply = await fetch(`${node.http}/api/v1/admin/${path}`, {
-        method,
-        headers: { authorization: `Bearer ${adminToken(node)}` },
-        signal: AbortSignal.timeout(longMs),
-      });
-      body = await reply.json();
-      unsure ||= reply.status === 504;
-      return reply.status === 200 ? "controller" in body : ![503, 504].includes(reply.status);
-    }, { pause: 100 });
-    assert(reply.status === 200 || (unsure && reply.status === 404),
-      `${path}: ${JSON.stringify(body)}`);
+    await until(
+      () => `${path}: ${JSON.stringify(body)}`,
+      async () => {
+        reply = await fetch(`${node.http}/api/v1/admin/${path}`, {
+          method,
+          headers: { authorization: `Bearer ${adminToken(node)}` },
+          signal: AbortSignal.timeout(longMs),
+        });
+        body = await reply.json();
+        unsure ||= reply.status === 504;
+        return reply.status === 200 ? "controller" in body : ![503, 504].includes(reply.status);
+      },
+      { pause: 100 },
+    );
+    assert(reply.status === 200 || (unsure && reply.status === 404), `${path}: ${JSON.stringify(body)}`);
     return body;
   }
 
   /// Returns the cluster's status, as an operator sees it.
-  status(node = this.alive[0]) { return this.#admin(node, "GET", "cluster"); }
+  status(node = this.alive[0]) {
+    return this.#admin(node, "GET", "cluster");
+  }
 
   /// Runs an operator's command for the node with this number: drain, undrain
   /// or remove. Returns the cluster's status.
@@ -102,40 +128,51 @@ export class Cluster {
   async settled({ ms = moveMs, active } = {}) {
     const count = active ?? this.alive.length;
     let last;
-    return until(() => `a settled cluster: ${JSON.stringify(last)}`,
+    return until(
+      () => `a settled cluster: ${JSON.stringify(last)}`,
       async () => {
-        last = await this.status().catch((error) => ({ problem: `${error}` }));
+        last = await this.status().catch(error => ({ problem: `${error}` }));
         if (last.problem || last.unsettled !== 0) return null;
-        const active = last.nodes.filter((one) => one.state === "active");
-        return active.length === count && active.every((one) => one.up
-          && one.placed > 0 && one.replicas === one.placed) ? last : null;
-      }, { ms, pause: 200 });
+        const active = last.nodes.filter(one => one.state === "active");
+        return active.length === count && active.every(one => one.up && one.placed > 0 && one.replicas === one.placed)
+          ? last
+          : null;
+      },
+      { ms, pause: 200 },
+    );
   }
 
   /// Like `settled`, and every node leads some groups. A node that has returned
   /// leads none for limits::leader_settle.
   balanced() {
-    return until("every node to lead", async () => {
-      const status = await this.settled();
-      return status.nodes.every((one) => one.leaders > 0) && status;
-    }, { ms: moveMs, pause: 200 });
+    return until(
+      "every node to lead",
+      async () => {
+        const status = await this.settled();
+        return status.nodes.every(one => one.leaders > 0) && status;
+      },
+      { ms: moveMs, pause: 200 },
+    );
   }
 
   /// Like `balanced`, and every node leads its whole share of the shards, so that
   /// no more leaders move. One node also leads the control group.
   leadersPlaced() {
-    return until("every node to lead its share", async () => {
-      const { nodes, shards } = await this.settled();
-      const share = shards / nodes.length;
-      return nodes.every(({ leaders }) =>
-        leaders >= Math.floor(share) && leaders <= Math.ceil(share) + 1);
-    }, { ms: moveMs, pause: 200 });
+    return until(
+      "every node to lead its share",
+      async () => {
+        const { nodes, shards } = await this.settled();
+        const share = shards / nodes.length;
+        return nodes.every(({ leaders }) => leaders >= Math.floor(share) && leaders <= Math.ceil(share) + 1);
+      },
+      { ms: moveMs, pause: 200 },
+    );
   }
 
   /// Takes a dead node out of the list, but keeps its folder.
   leaveOut(node) {
     assert(!node.alive);
-    this.nodes = this.nodes.filter((one) => one !== node);
+    this.nodes = this.nodes.filter(one => one !== node);
   }
 
   /// Takes a dead node out of the list and removes its folder.
@@ -148,8 +185,7 @@ export class Cluster {
   /// folders.
   async remove() {
     const problems = [];
-    await parallel(this.nodes, this.nodes.length, (node) =>
-      node.remove().catch((error) => problems.push(error)));
+    await parallel(this.nodes, this.nodes.length, node => node.remove().catch(error => problems.push(error)));
     rmSync(this.filesDir, { recursive: true, force: true });
     if (problems.length > 0) throw problems[0];
   }

@@ -9,7 +9,7 @@ import { json } from "node:stream/consumers";
 import { password_hash } from "./back_end.mjs";
 import { readText } from "./contract/contract_files.mjs";
 
-const text = (scene) => ({ text: scene.text ?? "hello" });
+const text = scene => ({ text: scene.text ?? "hello" });
 
 /// Accepts `push.test`, which waits for the response. Other pushes stay queued.
 const pushService = createServer(async (request, response) => {
@@ -22,8 +22,9 @@ await once(pushService.listen(0, "127.0.0.1").unref(), "listening");
 export const forgetful = { user: "forgetful", password_hash };
 
 /// The largest buttons that a message can have.
-export const poll = { actions: Array.from({ length: 10 }, (_, i) =>
-  ({ id: `${i}`.repeat(64), label: "🍵".repeat(80) })) };
+export const poll = {
+  actions: Array.from({ length: 10 }, (_, i) => ({ id: `${i}`.repeat(64), label: "🍵".repeat(80) })),
+};
 
 /// A scene is what a command finds:
 /// - `conv`: a group with the message `seq`, which is a `poll`, and with the users `members`
@@ -44,74 +45,83 @@ export const poll = { actions: Array.from({ length: 10 }, (_, i) =>
 /// - `cannotRepeat`: why the protocol does not promise that a repeat is harmless
 /// - `removes`: it removes a person, so invariants_removal_test.mjs tests it
 const cases = {
-  "hello": { fields: ({ token }) => ({ token }),
-    cannotRepeat: "the second one is already_hello" },
+  hello: { fields: ({ token }) => ({ token }), cannotRepeat: "the second one is already_hello" },
   "token.renew": { fields: ({ token }) => ({ token }) },
-  "msg.send": { fields: (s) => ({ conv: s.conv, cid: s.cid ?? randomUUID(),
-    body: text(s) }) },
-  "msg.edit": { fields: (s) => ({ conv: s.conv, seq: s.seq,
-    cid: s.cid ? `edit-${s.cid}` : randomUUID(), body: { ...text(s), v: s.cid ?? Date.now() } }) },
-  "msg.append": { needsStream: true, fields: (s) => ({ conv: s.conv, seq: s.seq,
-    offset: (s.text ?? "first").length, ...text(s) }) },
+  "msg.send": { fields: s => ({ conv: s.conv, cid: s.cid ?? randomUUID(), body: text(s) }) },
+  "msg.edit": {
+    fields: s => ({
+      conv: s.conv,
+      seq: s.seq,
+      cid: s.cid ? `edit-${s.cid}` : randomUUID(),
+      body: { ...text(s), v: s.cid ?? Date.now() },
+    }),
+  },
+  "msg.append": {
+    needsStream: true,
+    fields: s => ({ conv: s.conv, seq: s.seq, offset: (s.text ?? "first").length, ...text(s) }),
+  },
   "msg.close": { needsStream: true, fields: ({ conv, seq }) => ({ conv, seq }) },
   "msg.delete": { fields: ({ conv, seq }) => ({ conv, seq }) },
-  "msg.react": { fields: ({ conv, seq }) => ({ conv, seq, reaction: "ok" }),
-    takesAway: ({ conv, seq, newCid }) =>
-      ({ conv, seq, reaction: "ok", on: false, cid: newCid?.() }) },
+  "msg.react": {
+    fields: ({ conv, seq }) => ({ conv, seq, reaction: "ok" }),
+    takesAway: ({ conv, seq, newCid }) => ({ conv, seq, reaction: "ok", on: false, cid: newCid?.() }),
+  },
   "msg.act": {
-    fields: (s) => ({ conv: s.conv, seq: s.seq, action: poll.actions[0].id,
-      cid: s.cid ? `act-${s.cid}` : randomUUID() }),
-    takesAway: ({ conv, seq }) => ({ conv, seq, action: "", cid: randomUUID() }) },
-  "msg.pin": { fields: ({ conv, seq }) => ({ conv, seq }),
-    takesAway: ({ conv, seq }) => ({ conv, seq, on: false }) },
+    fields: s => ({ conv: s.conv, seq: s.seq, action: poll.actions[0].id, cid: s.cid ? `act-${s.cid}` : randomUUID() }),
+    takesAway: ({ conv, seq }) => ({ conv, seq, action: "", cid: randomUUID() }),
+  },
+  "msg.pin": { fields: ({ conv, seq }) => ({ conv, seq }), takesAway: ({ conv, seq }) => ({ conv, seq, on: false }) },
   "msg.history": { fields: ({ conv }) => ({ conv, limit: 100 }) },
-  "msg.import": { fields: (s) => ({ conv: s.conv, messages: [
-    { from: "old", ts: 1, cid: s.cid ?? randomUUID(), body: text(s) }] }) },
+  "msg.import": {
+    fields: s => ({ conv: s.conv, messages: [{ from: "old", ts: 1, cid: s.cid ?? randomUUID(), body: text(s) }] }),
+  },
   "mark.delivered": { fields: ({ conv, seq }) => ({ conv, seq }) },
   "mark.read": { fields: ({ conv, seq }) => ({ conv, seq }) },
-  "typing": { fields: ({ conv }) => ({ conv, on: true }) },
-  "conv.create": { fields: (s) => ({ kind: "group", cid: s.cid ?? randomUUID(),
-    members: s.crowd ?? [], data: s.data }) },
-  "conv.put": { fields: (s) => ({ conv: s.conv, title: "put",
-    members: s.strangers, data: s.data }), undo: "conv.remove" },
+  typing: { fields: ({ conv }) => ({ conv, on: true }) },
+  "conv.create": { fields: s => ({ kind: "group", cid: s.cid ?? randomUUID(), members: s.crowd ?? [], data: s.data }) },
+  "conv.put": {
+    fields: s => ({ conv: s.conv, title: "put", members: s.strangers, data: s.data }),
+    undo: "conv.remove",
+  },
   "conv.delete": { fields: ({ conv }) => ({ conv }) },
-  "conv.add": { fields: (s) => ({ conv: s.conv, members: s.strangers }),
-    undo: "conv.remove" },
-  "conv.remove": { fields: (s) => ({ conv: s.conv,
-    members: [...s.strangers, ...s.members] }), undo: "conv.add" },
+  "conv.add": { fields: s => ({ conv: s.conv, members: s.strangers }), undo: "conv.remove" },
+  "conv.remove": { fields: s => ({ conv: s.conv, members: [...s.strangers, ...s.members] }), undo: "conv.add" },
   "conv.join": { fields: ({ conv }) => ({ conv }), undo: "conv.leave" },
   "conv.leave": { fields: ({ conv }) => ({ conv }) },
   "conv.mute": { fields: ({ conv, members }) => ({ conv, user: members[0], until: 4e12 }) },
   "conv.bans": { fields: ({ conv }) => ({ conv }) },
-  "conv.update by admin": { fields: ({ conv, data }) => ({ conv, title: "new", data }),
-    takesAway: ({ conv }) => ({ conv, open: false }) },
+  "conv.update by admin": {
+    fields: ({ conv, data }) => ({ conv, title: "new", data }),
+    takesAway: ({ conv }) => ({ conv, open: false }),
+  },
   "conv.update by owner": {
     fields: ({ conv, members }) => ({ conv, members, role: "admin" }),
-    takesAway: ({ conv, members }) => ({ conv, members, role: "member" }) },
+    takesAway: ({ conv, members }) => ({ conv, members, role: "member" }),
+  },
   "conv.info": { fields: ({ conv }) => ({ conv }) },
-  "msg.get": { fields: ({ conv }) => ({ conv,
-    seqs: Array.from({ length: 100 }, (_, i) => i + 1) }) },
+  "msg.get": { fields: ({ conv }) => ({ conv, seqs: Array.from({ length: 100 }, (_, i) => i + 1) }) },
   "conv.pins": { fields: ({ conv }) => ({ conv }) },
   "conv.members": { fields: ({ conv }) => ({ conv }) },
   "conv.list": { fields: () => ({}) },
-  "sync": { fields: ({ since }) => ({ since }) },
+  sync: { fields: ({ since }) => ({ since }) },
   "presence.set": { fields: ({ status }) => ({ status: status ?? "away" }) },
-  "presence.get": { fields: (s) => ({ users: s.crowd?.slice(0, 100) ?? s.members }) },
+  "presence.get": { fields: s => ({ users: s.crowd?.slice(0, 100) ?? s.members }) },
   "presence.watch": { fields: ({ conv }) => ({ conv }) },
   "session.set": { fields: () => ({ active: true }) },
   "notifications.get": { fields: () => ({}) },
-  "notifications.set": { fields: () => (
-    { quiet_hours: { from: 1320, to: 420, time_zone: "Europe/Berlin" } }) },
+  "notifications.set": { fields: () => ({ quiet_hours: { from: 1320, to: 420, time_zone: "Europe/Berlin" } }) },
   "presence.unwatch": { fields: () => ({}) },
-  "contact.add": { fields: (s) => ({ user: s.strangers[0] }), undo: "contact.remove" },
-  "contact.remove": { fields: (s) => ({ user: s.strangers[0] }), undo: "contact.add" },
+  "contact.add": { fields: s => ({ user: s.strangers[0] }), undo: "contact.remove" },
+  "contact.remove": { fields: s => ({ user: s.strangers[0] }), undo: "contact.add" },
   "contact.list": { fields: () => ({}) },
-  "block.add": { fields: (s) => ({ user: s.strangers[0] }), undo: "block.remove" },
-  "block.remove": { fields: (s) => ({ user: s.strangers[0] }), undo: "block.add" },
+  "block.add": { fields: s => ({ user: s.strangers[0] }), undo: "block.remove" },
+  "block.remove": { fields: s => ({ user: s.strangers[0] }), undo: "block.add" },
   "block.list": { fields: () => ({}) },
   "conv.move": { fields: ({ conv }) => ({ conv, folder: "archive" }) },
-  "conv.draft": { fields: ({ conv }) => ({ conv, draft: { text: "x".repeat(8100) } }),
-    takesAway: ({ conv }) => ({ conv }) },
+  "conv.draft": {
+    fields: ({ conv }) => ({ conv, draft: { text: "x".repeat(8100) } }),
+    takesAway: ({ conv }) => ({ conv }),
+  },
   "conv.notify": { fields: ({ conv }) => ({ conv, level: "mentions" }) },
   "mark.thread": { fields: ({ conv, seq }) => ({ conv, seq }) },
   "mark.unread": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "mark.read" },
@@ -121,8 +131,7 @@ const cases = {
   "invite.create": { fields: ({ conv, cid }) => ({ conv, cid }) },
   "invite.list": { fields: () => ({}) },
   "invite.revoke": { fields: ({ link }) => ({ id: link?.id }), needsLink: true },
-  "invite.accept": { fields: ({ link }) => ({ code: link?.code }), needsLink: true,
-    undo: "conv.leave" },
+  "invite.accept": { fields: ({ link }) => ({ code: link?.code }), needsLink: true, undo: "conv.leave" },
   "msg.report": { fields: ({ conv, seq }) => ({ conv, seq, reason: "r".repeat(1024) }) },
   "file.begin": { fields: ({ conv, cid }) => ({ conv, cid, size: 1, name: "n".repeat(255) }) },
   "file.info": { fields: ({ file }) => ({ id: file }), needsFile: true },
@@ -133,20 +142,27 @@ const cases = {
   "report.count": { fields: () => ({}) },
   "report.list": { fields: () => ({}) },
   "report.close": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "msg.report" },
-  "push.register": { undo: "push.unregister", fields: () => ({ device: "phone",
-    kind: "webhook", url: `http://127.0.0.1:${pushService.address().port}/push`, secret: "s".repeat(16) }) },
+  "push.register": {
+    undo: "push.unregister",
+    fields: () => ({
+      device: "phone",
+      kind: "webhook",
+      url: `http://127.0.0.1:${pushService.address().port}/push`,
+      secret: "s".repeat(16),
+    }),
+  },
   "push.test": { fields: () => ({}) },
   "push.unregister": { fields: () => ({ device: "phone" }), undo: "push.register" },
-  "user.put": { fields: ({ user, data }) => ({ user, name: "New", data }),
-    takesAway: ({ user }) => ({ user, disabled: true }) },
-  "profile.set": { fields: () => ({ name: "a b c d e f g h i", about: "Tea" }),
-    takesAway: () => ({ about: "" }) },
-  "profile.get": { fields: (s) => ({ users: s.crowd?.slice(0, 100) ?? s.members }) },
-  "msg.search": { fields: (s) => ({ text: s.crowd ? "x" : "h", limit: 100,
-    conv: s.crowd ? undefined : s.conv }) },
+  "user.put": {
+    fields: ({ user, data }) => ({ user, name: "New", data }),
+    takesAway: ({ user }) => ({ user, disabled: true }),
+  },
+  "profile.set": { fields: () => ({ name: "a b c d e f g h i", about: "Tea" }), takesAway: () => ({ about: "" }) },
+  "profile.get": { fields: s => ({ users: s.crowd?.slice(0, 100) ?? s.members }) },
+  "msg.search": { fields: s => ({ text: s.crowd ? "x" : "h", limit: 100, conv: s.crowd ? undefined : s.conv }) },
   "mention.list": { fields: () => ({ limit: 100 }) },
-  "user.search": { fields: (s) => ({ text: "u", limit: 100, conv: s.crowd && s.conv }) },
-  "group.list": { fields: (s) => ({ text: s.crowd ? "" : "no such title" }) },
+  "user.search": { fields: s => ({ text: "u", limit: 100, conv: s.crowd && s.conv }) },
+  "group.list": { fields: s => ({ text: s.crowd ? "" : "no such title" }) },
   "user.info": { fields: ({ user }) => ({ user }) },
   "user.list": { fields: () => ({}) },
   "user.reset": { fields: () => ({ user: forgetful.user }) },
@@ -157,16 +173,16 @@ const cases = {
   "event.list": { fields: () => ({ after: "@0", limit: 500 }) },
 };
 
-const rows = [...readText("docs/reference/permissions.md")
-  .matchAll(/^\| `([a-z.]+)` \|(.*)\|$/gm)].map(([, op, rest]) => {
-  const [site, sender, rank, effect, paged, , audit] =
-    rest.split("|").map((cell) => cell.trim());
-  return { op, site, sender, rank, effect, isPaged: paged !== "", audit };
-});
+const rows = [...readText("docs/reference/permissions.md").matchAll(/^\| `([a-z.]+)` \|(.*)\|$/gm)].map(
+  ([, op, rest]) => {
+    const [site, sender, rank, effect, paged, , audit] = rest.split("|").map(cell => cell.trim());
+    return { op, site, sender, rank, effect, isPaged: paged !== "", audit };
+  },
+);
 
 /// Each command's declaration, with its case and a unique `name`.
-const all = rows.map((row) => {
-  const isShared = rows.some((other) => other !== row && other.op === row.op);
+const all = rows.map(row => {
+  const isShared = rows.some(other => other !== row && other.op === row.op);
   const name = isShared ? `${row.op} by ${row.rank}` : row.op;
   assert(cases[name], `tests/process/lib/commands.mjs has no case for ${name}`);
   return { ...row, ...cases[name], name };
@@ -176,10 +192,11 @@ assert.equal(all.length, Object.keys(cases).length);
 export const commands = all.filter(({ removes }) => !removes);
 export const removals = all.filter(({ removes }) => removes);
 
-export const commandNamed = (name) => commands.find((one) => one.name === name);
+export const commandNamed = name => commands.find(one => one.name === name);
 
 /// The answer of a command, or { error: code }.
-export const outcome = (answer) => answer.catch((error) => {
-  if (!error.code || error.retry === undefined) throw error;
-  return { error: error.code };
-});
+export const outcome = answer =>
+  answer.catch(error => {
+    if (!error.code || error.retry === undefined) throw error;
+    return { error: error.code };
+  });

@@ -5,28 +5,30 @@ import { longMs, rest, until } from "./wait.mjs";
 
 /// Creates a key. Tries again while the control group has no leader.
 export async function makeKey(node, name, role = "service") {
-  const { key } = await until(`a key on ${node.http}`, async () => {
-    const reply = await fetch(`${node.http}/api/v1/admin/keys`, {
-      method: "POST",
-      headers: { authorization: `Bearer ${adminToken(node)}`,
-        "content-type": "application/json" },
-      body: JSON.stringify({ name, role }),
-    });
-    const body = await reply.json();
-    if (reply.status === 503 || reply.status === 504) return null;
-    assert(reply.ok, JSON.stringify(body));
-    return body;
-  }, { pause: 100 });
+  const { key } = await until(
+    `a key on ${node.http}`,
+    async () => {
+      const reply = await fetch(`${node.http}/api/v1/admin/keys`, {
+        method: "POST",
+        headers: { authorization: `Bearer ${adminToken(node)}`, "content-type": "application/json" },
+        body: JSON.stringify({ name, role }),
+      });
+      const body = await reply.json();
+      if (reply.status === 503 || reply.status === 504) return null;
+      assert(reply.ok, JSON.stringify(body));
+      return body;
+    },
+    { pause: 100 },
+  );
   return key;
 }
 
 /// Asks for one page. `query` has `after`, `limit`, `wait_s` and `types`.
 export async function readEvents(node, key, query = {}) {
-  const reply = await fetch(
-    `${node.http}/api/v1/events?${new URLSearchParams(query)}`, {
-      headers: { authorization: `Bearer ${key}` },
-      signal: AbortSignal.timeout(longMs),
-    });
+  const reply = await fetch(`${node.http}/api/v1/events?${new URLSearchParams(query)}`, {
+    headers: { authorization: `Bearer ${key}` },
+    signal: AbortSignal.timeout(longMs),
+  });
   return { status: reply.status, body: await reply.json() };
 }
 
@@ -48,16 +50,16 @@ export class FeedReader {
   async #read() {
     for (let i = 0; !this.#over; ++i) {
       const nodes = this.nodes();
-      const reply = await readEvents(nodes[i % nodes.length], this.key,
-        { after: this.after, wait_s: 1 }).catch(() => null);
+      const reply = await readEvents(nodes[i % nodes.length], this.key, { after: this.after, wait_s: 1 }).catch(
+        () => null,
+      );
       if (reply?.status === 200) {
         this.events.push(...reply.body.events);
         this.after = reply.body.next;
         continue;
       }
       // A node that has just started may not know the key yet.
-      assert(!reply || [401, 503, 504].includes(reply.status),
-        JSON.stringify(reply));
+      assert(!reply || [401, 503, 504].includes(reply.status), JSON.stringify(reply));
       ++this.problems;
       await rest(50);
     }

@@ -34,13 +34,18 @@ export class Importer {
   /// Starts a node with a service key. The caller must `remove` the result.
   static async start(options) {
     const importer = new Importer();
-    const node = importer.node = await Node.start(options);
-    importer.key = await until("a key", async () => {
-      const { text } = await adminAt(node, "key", "add", "importer");
-      return /ck_[\w-]{43}/.exec(text)?.[0];
-    }, { pause: 200 });
-    importer.service = await until("a session", () =>
-      importer.#open("importer", importer.key).catch(() => null), { pause: 200 });
+    const node = (importer.node = await Node.start(options));
+    importer.key = await until(
+      "a key",
+      async () => {
+        const { text } = await adminAt(node, "key", "add", "importer");
+        return /ck_[\w-]{43}/.exec(text)?.[0];
+      },
+      { pause: 200 },
+    );
+    importer.service = await until("a session", () => importer.#open("importer", importer.key).catch(() => null), {
+      pause: 200,
+    });
     return importer;
   }
 

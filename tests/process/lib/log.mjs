@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 
 const kindOf = ({ ev = "message" }) => ev;
-const isChanged = (message) => Boolean(message.edited ?? message.deleted);
+const isChanged = message => Boolean(message.edited ?? message.deleted);
 
 /// The entries of a conversation by seq, from events, history and sync. Fails
 /// at once if two sources disagree about the entry at a seq.
@@ -23,21 +23,29 @@ export class Log {
       assert.equal(kindOf(message), kindOf(known), `at seq ${message.seq}`);
       // One source may be older than an edit or a deletion, so the bodies
       // differ.
-      if (kindOf(message) === "message" && !isChanged(message)
-        && !isChanged(known)) assert.deepEqual(message.body, known.body);
+      if (kindOf(message) === "message" && !isChanged(message) && !isChanged(known))
+        assert.deepEqual(message.body, known.body);
     } else {
       this.#bySeq.set(message.seq, message);
     }
     while (this.#bySeq.has(this.#upTo + 1)) ++this.#upTo;
   }
 
-  addAll(messages) { for (const message of messages) this.add(message); }
+  addAll(messages) {
+    for (const message of messages) this.add(message);
+  }
 
-  get size() { return this.#bySeq.size; }
-  at(seq) { return this.#bySeq.get(seq); }
+  get size() {
+    return this.#bySeq.size;
+  }
+  at(seq) {
+    return this.#bySeq.get(seq);
+  }
 
   /// The highest seq up to which no entry is missing.
-  get contiguous() { return this.#upTo; }
+  get contiguous() {
+    return this.#upTo;
+  }
 
   inOrder() {
     return [...this.#bySeq.values()].sort((a, b) => a.seq - b.seq);
@@ -49,10 +57,9 @@ export class Log {
     const all = this.inOrder();
     assert.equal(this.contiguous, all.length, "a hole in seq");
     for (let i = 1; i < all.length; ++i)
-      assert(BigInt(all[i - 1].id) < BigInt(all[i].id),
-        `id does not rise at seq ${all[i].seq}`);
-    const messages = all.filter((m) => kindOf(m) === "message");
-    const cids = new Set(messages.map((m) => `${m.from} ${m.cid}`));
+      assert(BigInt(all[i - 1].id) < BigInt(all[i].id), `id does not rise at seq ${all[i].seq}`);
+    const messages = all.filter(m => kindOf(m) === "message");
+    const cids = new Set(messages.map(m => `${m.from} ${m.cid}`));
     assert.equal(cids.size, messages.length, "a message is there twice");
     return all;
   }
@@ -61,9 +68,8 @@ export class Log {
 /// Reads a whole conversation in pages, from its first message on.
 export async function readAll(client, conv) {
   const log = new Log(conv);
-  for (let more = true; more;) {
-    const page = await client.ask("msg.history",
-      { conv, after: log.contiguous, limit: 100, entries: true });
+  for (let more = true; more; ) {
+    const page = await client.ask("msg.history", { conv, after: log.contiguous, limit: 100, entries: true });
     log.addAll(page.messages);
     more = page.more;
     assert(!more || page.messages.length > 0, "an empty page with more");

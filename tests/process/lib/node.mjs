@@ -13,8 +13,7 @@ import { adminToken } from "./token.mjs";
 import { longMs, parallel, until, within } from "./wait.mjs";
 
 export const binary = process.env.CAUCUSD ?? "";
-if (!existsSync(binary))
-  throw new Error(`CAUCUSD=${binary}: set it to the path of a built caucusd`);
+if (!existsSync(binary)) throw new Error(`CAUCUSD=${binary}: set it to the path of a built caucusd`);
 
 /// The folder for logs of nodes, to look at after a failure. If it is not set,
 /// no logs are written.
@@ -33,8 +32,10 @@ const ports = { first: 20000, blocks: 250, perBlock: 50 };
 /// Returns a server that listens, or null if the port is in use.
 async function tryListen(port) {
   const server = createServer().listen(port, "127.0.0.1").unref();
-  return once(server, "listening").then(() => server, (error) =>
-    error.code === "EADDRINUSE" ? null : Promise.reject(error));
+  return once(server, "listening").then(
+    () => server,
+    error => (error.code === "EADDRINUSE" ? null : Promise.reject(error)),
+  );
 }
 
 /// Test files run side by side, and a port looks free while its node is down. So each
@@ -43,8 +44,8 @@ async function tryListen(port) {
 async function* reservedPorts() {
   const start = randomInt(ports.blocks);
   for (let i = 0; i < ports.blocks; ++i) {
-    const first = ports.first + (start + i) % ports.blocks * ports.perBlock;
-    if (!await tryListen(first)) continue;
+    const first = ports.first + ((start + i) % ports.blocks) * ports.perBlock;
+    if (!(await tryListen(first))) continue;
     for (let port = first + 1; port < first + ports.perBlock; ++port) {
       const server = await tryListen(port);
       if (!server) continue;
@@ -70,11 +71,10 @@ export async function run(args, { program = binary, ...options } = {}) {
   const child = spawn(program, args, { env: environment(), ...options });
   let stdout = "";
   let stderr = "";
-  child.stdout.on("data", (bytes) => (stdout += bytes));
-  child.stderr.on("data", (bytes) => (stderr += bytes));
+  child.stdout.on("data", bytes => (stdout += bytes));
+  child.stderr.on("data", bytes => (stderr += bytes));
   try {
-    const [code, signal] = await within(longMs, `${args.join(" ")} to end`,
-      once(child, "close"));
+    const [code, signal] = await within(longMs, `${args.join(" ")} to end`, once(child, "close"));
     return { code, signal, stdout, stderr };
   } finally {
     child.kill("SIGKILL");
@@ -86,15 +86,12 @@ export async function run(args, { program = binary, ...options } = {}) {
 /// that it never forgets, would look like a leak. So both are small.
 function environment() {
   const env = { ...process.env };
-  for (const name of Object.keys(env))
-    if (name.startsWith("CAUCUS_")) delete env[name];
+  for (const name of Object.keys(env)) if (name.startsWith("CAUCUS_")) delete env[name];
   env.CAUCUS_TEST_ASSERTIONS = "abort";
   const asan = env.ASAN_OPTIONS ? `${env.ASAN_OPTIONS}:` : "";
   // Tests preload a library before that of the sanitizer, which would otherwise
   // refuse to start.
-  env.ASAN_OPTIONS
-    = `${asan}quarantine_size_mb=4:malloc_context_size=6`
-      + ":verify_asan_link_order=0";
+  env.ASAN_OPTIONS = `${asan}quarantine_size_mb=4:malloc_context_size=6` + ":verify_asan_link_order=0";
   return env;
 }
 
@@ -102,13 +99,15 @@ function environment() {
 /// arguments, if there are any. `exec` replaces the shell, so there is only one
 /// process.
 export function limited(ulimit, line) {
-  return ulimit === undefined ? line
-    : ["sh", "-c", `ulimit ${ulimit}; exec "$@"`, "sh", ...line];
+  return ulimit === undefined ? line : ["sh", "-c", `ulimit ${ulimit}; exec "$@"`, "sh", ...line];
 }
 
 /// Shortens a node's output for an error message: sanitizer reports are long.
 function excerpt(text) {
-  return text.split("\n").slice(0, 60).map((line) => line.slice(0, 160))
+  return text
+    .split("\n")
+    .slice(0, 60)
+    .map(line => line.slice(0, 160))
     .join("\n");
 }
 
@@ -121,9 +120,7 @@ export class Node {
   /// Starts a node and waits until it is ready. The caller must `stop` or
   /// `kill` it, then `remove` its folder.
   static async start(options = {}) {
-    const node = new Node({ ...options,
-      data: options.data ?? tempDir(),
-      port: options.port ?? (await freePort()) });
+    const node = new Node({ ...options, data: options.data ?? tempDir(), port: options.port ?? (await freePort()) });
     await node.up();
     return node;
   }
@@ -132,15 +129,19 @@ export class Node {
   /// is a command line that runs caucusd by `exec`. With `realHashes`, passwords
   /// cost what they cost in production. `program` runs instead of caucusd. All
   /// four are optional.
-  constructor({ data, port, host = "127.0.0.1", args = [], ulimit, wrap = [],
-    realHashes = false, program = binary }) {
-    Object.assign(this,
-      { data, port, host, args, ulimit, wrap, realHashes, program });
+  constructor({ data, port, host = "127.0.0.1", args = [], ulimit, wrap = [], realHashes = false, program = binary }) {
+    Object.assign(this, { data, port, host, args, ulimit, wrap, realHashes, program });
   }
 
-  get http() { return `http://${this.host}:${this.port}`; }
-  get ws() { return `ws://${this.host}:${this.port}/ws`; }
-  get pid() { return this.#child.pid; }
+  get http() {
+    return `http://${this.host}:${this.port}`;
+  }
+  get ws() {
+    return `ws://${this.host}:${this.port}/ws`;
+  }
+  get pid() {
+    return this.#child.pid;
+  }
   /// The number that the cluster gave this node; undefined before that.
   get number() {
     const found = [...this.#said.matchAll(/msg=listening .* node=(\d+)/g)];
@@ -151,10 +152,11 @@ export class Node {
     return /msg=cluster_port .* cluster=([0-9a-f]+)/.exec(this.#said)?.[1];
   }
   /// The whole output so far.
-  get said() { return this.#said; }
+  get said() {
+    return this.#said;
+  }
   get alive() {
-    return this.#child !== undefined && this.#child.exitCode === null
-      && this.#child.signalCode === null;
+    return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
   /// Starts the node on its port and folder, and waits until it is ready.
@@ -165,12 +167,20 @@ export class Node {
 
   /// Starts the node on its port and folder, without waiting.
   launch() {
-    const line = [...this.wrap, ...limited(this.ulimit, [this.program, "--data",
-      this.data, "--listen", `${this.host}:${this.port}`, ...this.args])];
+    const line = [
+      ...this.wrap,
+      ...limited(this.ulimit, [
+        this.program,
+        "--data",
+        this.data,
+        "--listen",
+        `${this.host}:${this.port}`,
+        ...this.args,
+      ]),
+    ];
     const env = environment();
     if (!this.realHashes) env.LD_PRELOAD = preload("cheap_hashes");
-    const child = spawn(line[0], line.slice(1),
-      { stdio: ["ignore", "pipe", "pipe"], env });
+    const child = spawn(line[0], line.slice(1), { stdio: ["ignore", "pipe", "pipe"], env });
     this.#child = child;
     this.#gone = once(child, "close");
     this.#gone.catch(() => {}); // it could not be started, which `ready` notices
@@ -180,7 +190,7 @@ export class Node {
       if (failure) assert.fail(`caucusd has aborted: ${failure[0]}`);
     });
     for (const stream of [child.stdout, child.stderr])
-      stream.on("data", (bytes) => {
+      stream.on("data", bytes => {
         this.#said += bytes;
         if (logs) appendFileSync(join(logs, `${this.port}.log`), bytes);
       });
@@ -188,13 +198,14 @@ export class Node {
 
   /// Waits until the node is ready for clients.
   async ready(ms = 2 * longMs) {
-    await until(() => `caucusd to be ready (/readyz: ${this.#readyz}); `
-      + `it said:\n${excerpt(this.#said)}`,
+    await until(
+      () => `caucusd to be ready (/readyz: ${this.#readyz}); ` + `it said:\n${excerpt(this.#said)}`,
       async () => {
-        if (!this.alive)
-          throw new Error(`caucusd ended early and said:\n${excerpt(this.#said)}`);
+        if (!this.alive) throw new Error(`caucusd ended early and said:\n${excerpt(this.#said)}`);
         return await this.isReady();
-      }, { ms });
+      },
+      { ms },
+    );
     // What the node logged before its answer may still be in the pipe.
     await new Promise(setImmediate);
   }
@@ -203,9 +214,8 @@ export class Node {
   /// because every shard must have a leader. It is also less, because tests talk
   /// to nodes that still wait for their replicas.
   async isReady() {
-    this.#readyz = await this.readiness().catch((error) => `${error.cause ?? error}`);
-    return /^(ready|not ready; (catching up|draining))/.test(this.#readyz)
-      && !this.#readyz.includes("no leader");
+    this.#readyz = await this.readiness().catch(error => `${error.cause ?? error}`);
+    return /^(ready|not ready; (catching up|draining))/.test(this.#readyz) && !this.#readyz.includes("no leader");
   }
 
   /// The text of /readyz.
@@ -221,8 +231,7 @@ export class Node {
 
   /// Waits until the node stops by itself, without errors.
   async ends(ms = longMs) {
-    await within(ms, () => `caucusd to end; it said:\n${excerpt(this.#said)}`,
-      this.#gone);
+    await within(ms, () => `caucusd to end; it said:\n${excerpt(this.#said)}`, this.#gone);
     this.#isClean(this.#child.exitCode);
   }
 
@@ -268,7 +277,8 @@ export class Node {
     const token = adminToken(this, 7 * 86400); // some tests set the node's clock ahead
     const reply = await fetch(`${this.http}/metrics`, {
       headers: { authorization: `Bearer ${token}` },
-      signal: AbortSignal.timeout(longMs) });
+      signal: AbortSignal.timeout(longMs),
+    });
     const text = await reply.text();
     assert.equal(reply.status, 200, text);
     return text;
@@ -278,7 +288,7 @@ export class Node {
   /// `_total`.
   async counters(...names) {
     const text = await this.metrics();
-    return names.map((name) => {
+    return names.map(name => {
       const line = new RegExp(`^caucus_${name}_total (\\d+)$`, "m").exec(text);
       assert(line, `no counter ${name}`);
       return Number(line[1]);
@@ -305,11 +315,15 @@ export class Node {
   async #enter(how, user) {
     let reply;
     let unsure = false;
-    await until(() => `${how} of ${user}: ${JSON.stringify(reply)}`, async () => {
-      reply = await this.post(`/api/v1/${how}`, { user, password });
-      unsure ||= reply.status === 504;
-      return reply.status !== 503 && reply.status !== 504;
-    }, { pause: 100 });
+    await until(
+      () => `${how} of ${user}: ${JSON.stringify(reply)}`,
+      async () => {
+        reply = await this.post(`/api/v1/${how}`, { user, password });
+        unsure ||= reply.status === 504;
+        return reply.status !== 503 && reply.status !== 504;
+      },
+      { pause: 100 },
+    );
     return { ...reply, unsure };
   }
 
@@ -328,7 +342,7 @@ export class Node {
 
   /// Registers these users and logs them in. Returns their accounts in order.
   async accounts(...users) {
-    return parallel(users, 8, async (user) => {
+    return parallel(users, 8, async user => {
       await this.register(user);
       return this.login(user);
     });

@@ -2,8 +2,16 @@
 // service. Decrypts them as a browser would (RFC 8291, RFC 8292), with nothing
 // but Node's crypto module.
 import assert from "node:assert/strict";
-import { createDecipheriv, createECDH, createHmac, createPublicKey, hkdfSync,
-  randomBytes, timingSafeEqual, verify } from "node:crypto";
+import {
+  createDecipheriv,
+  createECDH,
+  createHmac,
+  createPublicKey,
+  hkdfSync,
+  randomBytes,
+  timingSafeEqual,
+  verify,
+} from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { checkOutbound } from "./contract/contract.mjs";
@@ -24,14 +32,15 @@ export class Receiver {
   static async start(port = 0) {
     const receiver = new Receiver();
     receiver.#keys.generateKeys();
-    receiver.#server = createServer((request, response) =>
-      receiver.#take(request, response));
+    receiver.#server = createServer((request, response) => receiver.#take(request, response));
     receiver.#server.listen(port, "127.0.0.1");
     await once(receiver.#server, "listening");
     return receiver;
   }
 
-  get url() { return `http://127.0.0.1:${this.#server.address().port}`; }
+  get url() {
+    return `http://127.0.0.1:${this.#server.address().port}`;
+  }
 
   /// The fields of push.register for a webhook; `browser` has those for Web
   /// Push.
@@ -39,21 +48,26 @@ export class Receiver {
     return { device, kind: "webhook", url: `${this.url}/${device}`, secret };
   }
   browser(device = "web") {
-    return { device, kind: "webpush", url: `${this.url}/${device}`,
+    return {
+      device,
+      kind: "webpush",
+      url: `${this.url}/${device}`,
       p256dh: this.#keys.getPublicKey("base64url"),
-      auth: this.#auth.toString("base64url") };
+      auth: this.#auth.toString("base64url"),
+    };
   }
 
   /// The notifications for one device that were answered with success.
   taken(device = "hook") {
-    return this.got.filter((one) => one.path === `/${device}`
-      && one.status < 300).map((one) => one.notification);
+    return this.got.filter(one => one.path === `/${device}` && one.status < 300).map(one => one.notification);
   }
 
   /// Returns the first notification that `fits`. Waits if there is none yet.
   hears(what, fits, device = "hook") {
-    return until(() => `${what}; it got ${JSON.stringify(this.got)}`,
-      () => this.taken(device).find(fits));
+    return until(
+      () => `${what}; it got ${JSON.stringify(this.got)}`,
+      () => this.taken(device).find(fits),
+    );
   }
 
   async stop() {
@@ -84,8 +98,7 @@ export class Receiver {
 
   /// Checks a webhook's signature and returns the content.
   #check(headers, body) {
-    const [, time, sum] =
-      /^t=(\d+),v1=([0-9a-f]{64})$/.exec(headers["caucus-signature"]);
+    const [, time, sum] = /^t=(\d+),v1=([0-9a-f]{64})$/.exec(headers["caucus-signature"]);
     assert(Math.abs(Date.now() / 1000 - time) < 60);
     const wanted = createHmac("sha256", secret).update(`${time}.`).update(body);
     assert(timingSafeEqual(wanted.digest(), Buffer.from(sum, "hex")));
@@ -100,17 +113,12 @@ export class Receiver {
     const size = body[20];
     const sender = body.subarray(21, 21 + size);
     const sealed = body.subarray(21 + size);
-    const info = Buffer.concat([Buffer.from("WebPush: info\0"),
-      this.#keys.getPublicKey(), sender]);
-    const start = hkdfSync("sha256", this.#keys.computeSecret(sender),
-      this.#auth, info, 32);
-    const part = (name, length) => Buffer.from(hkdfSync("sha256", start, salt,
-      `Content-Encoding: ${name}\0`, length));
-    const cipher = createDecipheriv("aes-128-gcm", part("aes128gcm", 16),
-      part("nonce", 12));
+    const info = Buffer.concat([Buffer.from("WebPush: info\0"), this.#keys.getPublicKey(), sender]);
+    const start = hkdfSync("sha256", this.#keys.computeSecret(sender), this.#auth, info, 32);
+    const part = (name, length) => Buffer.from(hkdfSync("sha256", start, salt, `Content-Encoding: ${name}\0`, length));
+    const cipher = createDecipheriv("aes-128-gcm", part("aes128gcm", 16), part("nonce", 12));
     cipher.setAuthTag(sealed.subarray(-16));
-    const text = Buffer.concat([cipher.update(sealed.subarray(0, -16)),
-      cipher.final()]);
+    const text = Buffer.concat([cipher.update(sealed.subarray(0, -16)), cipher.final()]);
     assert.equal(text.at(-1), 2); // the last record
     return JSON.parse(text.subarray(0, -1));
   }
@@ -118,15 +126,25 @@ export class Receiver {
 
 /// Checks an `Authorization` header. Returns the public key in base64url.
 function vapidOf(header, origin) {
-  const [, head, claims, signature, key] =
-    /^vapid t=([\w-]+)\.([\w-]+)\.([\w-]+), k=([\w-]+)$/.exec(header);
+  const [, head, claims, signature, key] = /^vapid t=([\w-]+)\.([\w-]+)\.([\w-]+), k=([\w-]+)$/.exec(header);
   const point = Buffer.from(key, "base64url");
-  const jwk = { kty: "EC", crv: "P-256",
+  const jwk = {
+    kty: "EC",
+    crv: "P-256",
     x: point.subarray(1, 33).toString("base64url"),
-    y: point.subarray(33).toString("base64url") };
-  assert(verify("sha256", Buffer.from(`${head}.${claims}`), {
-    key: createPublicKey({ key: jwk, format: "jwk" }), dsaEncoding: "ieee-p1363",
-  }, Buffer.from(signature, "base64url")));
+    y: point.subarray(33).toString("base64url"),
+  };
+  assert(
+    verify(
+      "sha256",
+      Buffer.from(`${head}.${claims}`),
+      {
+        key: createPublicKey({ key: jwk, format: "jwk" }),
+        dsaEncoding: "ieee-p1363",
+      },
+      Buffer.from(signature, "base64url"),
+    ),
+  );
   const said = JSON.parse(Buffer.from(claims, "base64url"));
   assert.equal(said.aud, origin);
   assert(said.exp > Date.now() / 1000 && said.exp < Date.now() / 1000 + 86400);

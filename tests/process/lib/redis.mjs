@@ -23,11 +23,12 @@ export class Redis {
   /// Starts it with the data that it had, and waits until it answers.
   async up() {
     // The package redis-tools has the server under another name.
-    this.#child = spawn("redis-check-rdb", ["--port", this.port, "--dir",
-      this.#data, "--save", "", "--appendonly", "yes", "--appendfsync",
-      "always"], { argv0: "redis-server", stdio: "ignore" });
-    await until("Redis to answer", async () =>
-      await this.cli("PING").catch(() => "") === "PONG");
+    this.#child = spawn(
+      "redis-check-rdb",
+      ["--port", this.port, "--dir", this.#data, "--save", "", "--appendonly", "yes", "--appendfsync", "always"],
+      { argv0: "redis-server", stdio: "ignore" },
+    );
+    await until("Redis to answer", async () => (await this.cli("PING").catch(() => "")) === "PONG");
   }
 
   /// Returns what redis-cli prints for a command.
@@ -50,7 +51,9 @@ export class Redis {
 
 /// Starts a process of caucus-redis, with all that `Node` offers. The shell
 /// drops caucusd and its data folder from the command line.
-export const startSimple = (redis, { args = [], ...options } = {}) => Node.start({
-  wrap: ["sh", "-c", 'shift 3; exec "$0" "$@"',
-    join(dirname(binary), "caucus-redis")],
-  args: ["--redis", `127.0.0.1:${redis.port}`, ...args], ...options });
+export const startSimple = (redis, { args = [], ...options } = {}) =>
+  Node.start({
+    wrap: ["sh", "-c", 'shift 3; exec "$0" "$@"', join(dirname(binary), "caucus-redis")],
+    args: ["--redis", `127.0.0.1:${redis.port}`, ...args],
+    ...options,
+  });

@@ -2,7 +2,6 @@
 import { until } from "./wait.mjs";
 
 /// The codes of all links that the node has printed so far.
-export const setupCodes = (node) =>
-  [...node.said.matchAll(/msg=setup link=\S+\/#setup=(\S+)/g)].map(([, code]) => code);
+export const setupCodes = node => [...node.said.matchAll(/msg=setup link=\S+\/#setup=(\S+)/g)].map(([, code]) => code);
 
-export const setupCode = (node) => until("the setup link", () => setupCodes(node).at(-1));
+export const setupCode = node => until("the setup link", () => setupCodes(node).at(-1));

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 /// The fields `offset` and `text` of an append for each word.
 export function appendsOf(words) {
   let end = 0;
-  return words.map((text) => {
+  return words.map(text => {
     const offset = end;
     end += Buffer.byteLength(text);
     return { offset, text };
@@ -13,17 +13,18 @@ export function appendsOf(words) {
 }
 
 /// The `msg.appended` events that the client has got for the message.
-export const appendedTo = (client, { conv, seq }) => client.events.filter(
-  (event) => event.ev === "msg.appended" && event.conv === conv && event.seq === seq);
+export const appendedTo = (client, { conv, seq }) =>
+  client.events.filter(event => event.ev === "msg.appended" && event.conv === conv && event.seq === seq);
 
 /// Joins such events. Fails at a gap or an overlap.
-export const joined = (events) => events.reduce((text, event) => {
-  assert.equal(event.offset, Buffer.byteLength(text));
-  return text + event.text;
-}, "");
+export const joined = events =>
+  events.reduce((text, event) => {
+    assert.equal(event.offset, Buffer.byteLength(text));
+    return text + event.text;
+  }, "");
 
 export const storedMessage = async (client, { conv, seq }) =>
   (await client.ask("msg.get", { conv, seqs: [seq] })).messages[0];
 
-export const closeOf = (client, { conv, seq }) => client.event("the close",
-  (event) => event.ev === "message.closed" && event.conv === conv && event.target === seq);
+export const closeOf = (client, { conv, seq }) =>
+  client.event("the close", event => event.ev === "message.closed" && event.conv === conv && event.target === seq);

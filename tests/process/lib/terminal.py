@@ -5,6 +5,7 @@ Usage: terminal.py ROWS COLUMNS COMMAND... What is read becomes what is typed th
 what is drawn there is written out. SIGUSR1 takes 4 rows and 30 columns off.
 Ends with the command's exit code.
 """
+
 import fcntl
 import os
 import pty
@@ -16,8 +17,7 @@ import termios
 
 
 def set_size(terminal, rows, columns):
-    fcntl.ioctl(terminal, termios.TIOCSWINSZ,
-                struct.pack("HHHH", rows, columns, 0, 0))
+    fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
 
 
 def relay(terminal):
@@ -44,8 +44,7 @@ def main():
     if child == 0:
         set_size(0, rows, columns)
         os.execvp(sys.argv[3], sys.argv[3:])
-    signal.signal(signal.SIGUSR1,
-                  lambda *_: set_size(terminal, rows - 4, columns - 30))
+    signal.signal(signal.SIGUSR1, lambda *_: set_size(terminal, rows - 4, columns - 30))
     signal.signal(signal.SIGTERM, lambda *_: os.kill(child, signal.SIGTERM))
     relay(terminal)
     sys.exit(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))

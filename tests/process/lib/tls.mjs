@@ -14,8 +14,7 @@ import { longMs, within } from "./wait.mjs";
 export function makeCertificate(dir, name) {
   issueCertificate(dir, name);
   return {
-    args: ["--client-tls-cert", join(dir, `${name}.pem`),
-      "--client-tls-key", join(dir, `${name}.key`)],
+    args: ["--client-tls-cert", join(dir, `${name}.pem`), "--client-tls-key", join(dir, `${name}.key`)],
     ca: readFileSync(join(dir, "ca.pem")),
   };
 }
@@ -33,24 +32,30 @@ export class TlsNode extends Node {
     return node;
   }
 
-  get http() { return `https://${this.host}:${this.port}`; }
-  get ws() { return `wss://${this.host}:${this.port}/ws`; }
+  get http() {
+    return `https://${this.host}:${this.port}`;
+  }
+  get ws() {
+    return `wss://${this.host}:${this.port}/ws`;
+  }
 
-  async readiness() { return (await this.get("/readyz")).body; }
+  async readiness() {
+    return (await this.get("/readyz")).body;
+  }
 
-  get(path) { return this.#exchange("GET", path); }
+  get(path) {
+    return this.#exchange("GET", path);
+  }
   async metrics() {
     const headers = { authorization: `Bearer ${adminToken(this)}` };
     return (await this.#exchange("GET", "/metrics", undefined, headers)).body;
   }
   post(path, body) {
-    return this.#exchange("POST", path,
-      typeof body === "string" ? body : JSON.stringify(body));
+    return this.#exchange("POST", path, typeof body === "string" ? body : JSON.stringify(body));
   }
 
   async #exchange(method, path, body, headers) {
-    const asked = request(this.http + path,
-      { ...this.tls, method, headers, agent: false, timeout: 5000 });
+    const asked = request(this.http + path, { ...this.tls, method, headers, agent: false, timeout: 5000 });
     asked.end(body);
     const [reply] = await once(asked, "response");
     let text = "";
@@ -65,12 +70,10 @@ export class TlsNode extends Node {
   /// Does a TLS handshake. Returns the certificate's name and the protocol
   /// version.
   async handshake(options = {}) {
-    const socket = connect({ host: this.host, port: this.port, ...this.tls,
-      ...options });
+    const socket = connect({ host: this.host, port: this.port, ...this.tls, ...options });
     try {
       await within(longMs, "a TLS handshake", once(socket, "secureConnect"));
-      return { name: socket.getPeerCertificate().subject.CN,
-        protocol: socket.getProtocol() };
+      return { name: socket.getPeerCertificate().subject.CN, protocol: socket.getProtocol() };
     } finally {
       socket.destroy();
     }

@@ -4,8 +4,7 @@ import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-export const part = (object) =>
-  Buffer.from(JSON.stringify(object)).toString("base64url");
+export const part = object => Buffer.from(JSON.stringify(object)).toString("base64url");
 
 /// The newest key. In the file, 16 bytes follow each key but the first.
 export function keyOf(node) {
@@ -30,8 +29,7 @@ export function sign(what, key, alg = "HS256") {
 /// The same token as it would be `seconds` after its login.
 export function aged(node, token, seconds) {
   const found = JSON.parse(Buffer.from(token.split(".")[1], "base64url"));
-  for (const time of ["iat", "exp", "auth_time"])
-    if (time in found) found[time] -= seconds;
+  for (const time of ["iat", "exp", "auth_time"]) if (time in found) found[time] -= seconds;
   return sign(found, keyOf(node));
 }
 

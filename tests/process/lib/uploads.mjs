@@ -6,24 +6,31 @@ import { longMs, within } from "./wait.mjs";
 /// Returns the file's id. `metadata`: { conv?, filename?, filetype? }. `options`
 /// are those of tus-js-client. An error has the `status` of the last answer.
 export const upload = (node, token, bytes, metadata = {}, options = {}) =>
-  within(2 * longMs, "an upload", new Promise((resolve, reject) => {
-    const transfer = new tus.Upload(Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes), {
-      endpoint: `${node.http}/api/v1/uploads`,
-      metadata,
-      retryDelays: [0, 100, 300, ...Array(60).fill(1000)], // outlasts a slow election
-      ...options,
-      headers: { authorization: `Bearer ${token}`, ...options.headers },
-      onSuccess: () => resolve(transfer.url.split("/").at(-1)),
-      onError: (error) => reject(
-        Object.assign(new Error(error.message), { status: error.originalResponse?.getStatus() })),
-    });
-    transfer.start();
-  }));
+  within(
+    2 * longMs,
+    "an upload",
+    new Promise((resolve, reject) => {
+      const transfer = new tus.Upload(Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes), {
+        endpoint: `${node.http}/api/v1/uploads`,
+        metadata,
+        retryDelays: [0, 100, 300, ...Array(60).fill(1000)], // outlasts a slow election
+        ...options,
+        headers: { authorization: `Bearer ${token}`, ...options.headers },
+        onSuccess: () => resolve(transfer.url.split("/").at(-1)),
+        onError: error =>
+          reject(Object.assign(new Error(error.message), { status: error.originalResponse?.getStatus() })),
+      });
+      transfer.start();
+    }),
+  );
 
 /// The signed address of a file, or undefined if the user may not read it.
 export async function addressOf(node, token, id) {
-  const reply = await fetch(`${node.http}/api/v1/commands`, { method: "POST",
-    headers: { authorization: `Bearer ${token}` }, body: JSON.stringify({ op: "file.link", ids: [id] }) });
+  const reply = await fetch(`${node.http}/api/v1/commands`, {
+    method: "POST",
+    headers: { authorization: `Bearer ${token}` },
+    body: JSON.stringify({ op: "file.link", ids: [id] }),
+  });
   const answer = await reply.json();
   assert(answer.ok, JSON.stringify(answer));
   return answer.ok.links.map(({ path }) => node.http + path)[0];

@@ -4,13 +4,13 @@
 /// because a busy machine may stall. Only a test that fails waits so long.
 export const longMs = 60000;
 
-const say = (what) => (typeof what === "function" ? what() : what);
+const say = what => (typeof what === "function" ? what() : what);
 
 /// The condition was not met in time.
 export class Late extends Error {}
 
 /// Waits for a fixed time. Only for tests in which time itself matters.
-export const rest = (ms) => new Promise((resume) => setTimeout(resume, ms));
+export const rest = ms => new Promise(resume => setTimeout(resume, ms));
 
 /// Waits until the next command gets a later time than all earlier ones. Without it,
 /// messages of different conversations may tie or swap: see `limits::lease_age_max`.
@@ -21,11 +21,17 @@ export const laterTimestamp = () => rest(10);
 export function within(ms, what, promise) {
   // Makes few promises: the test runner tracks each one, at a high cost.
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(
-      () => reject(new Late(`not within ${ms} ms: ${say(what)}`)), ms);
+    const timer = setTimeout(() => reject(new Late(`not within ${ms} ms: ${say(what)}`)), ms);
     Promise.resolve(promise).then(
-      (value) => { clearTimeout(timer); resolve(value); },
-      (error) => { clearTimeout(timer); reject(error); });
+      value => {
+        clearTimeout(timer);
+        resolve(value);
+      },
+      error => {
+        clearTimeout(timer);
+        reject(error);
+      },
+    );
   });
 }
 
@@ -38,8 +44,7 @@ export async function until(what, probe, { ms = longMs, pause = 20 } = {}) {
     const found = await probe();
     if (found) return found;
     const waited = Date.now() - began;
-    if (waited >= ms)
-      throw new Late(`not within ${ms} ms: ${say(what)}`);
+    if (waited >= ms) throw new Late(`not within ${ms} ms: ${say(what)}`);
     await rest(Math.max(pause, Math.min(waited / 20, 250)));
   }
 }

@@ -6,7 +6,10 @@ import { createServer as createTlsServer } from "node:https";
 import { preload } from "./faults/preload.mjs";
 
 /// A PNG picture of one pixel.
-export const pixel = Buffer.from("iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==", "base64");
+export const pixel = Buffer.from(
+  "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==",
+  "base64",
+);
 
 /// A PNG whose header claims a square of this size.
 export function pngWithSide(side) {
@@ -15,12 +18,15 @@ export function pngWithSide(side) {
   return bytes;
 }
 
-export const html = (body, type = "text/html; charset=utf-8") => (response) =>
-  response.writeHead(200, { "content-type": type }).end(body);
-export const redirect = (location) => (response) => response.writeHead(302, { location }).end();
+export const html =
+  (body, type = "text/html; charset=utf-8") =>
+  response =>
+    response.writeHead(200, { "content-type": type }).end(body);
+export const redirect = location => response => response.writeHead(302, { location }).end();
 
 /// A page as news sites write them.
-export const article = ({ title, description = "", picture = "" }) => html(`<!DOCTYPE html>
+export const article = ({ title, description = "", picture = "" }) =>
+  html(`<!DOCTYPE html>
 <html lang="en"><head><meta charset="utf-8"><title>${title} | The Daily Test</title>
 <script>if (a < b) document.write("<title>No</title></div>")</script>
 <meta name="description" content="For search engines">
@@ -57,7 +63,13 @@ export class WebSites {
 
   /// The last part of a node's `wrap`.
   get wrap() {
-    return ["env", ...Object.entries(this.variables).map((pair) => pair.join("=")),
-      "sh", "-c", 'LD_PRELOAD="$0 $LD_PRELOAD" exec "$@"', this.library];
+    return [
+      "env",
+      ...Object.entries(this.variables).map(pair => pair.join("=")),
+      "sh",
+      "-c",
+      'LD_PRELOAD="$0 $LD_PRELOAD" exec "$@"',
+      this.library,
+    ];
   }
 }

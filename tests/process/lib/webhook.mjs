@@ -10,16 +10,19 @@ import { until } from "./wait.mjs";
 /// Sends a request about webhooks. Tries again while no node leads the control
 /// group.
 export function askWebhooks(node, token, method, path = "", body = undefined) {
-  return until(`${method} ${path}`, async () => {
-    const reply = await fetch(`${node.http}/api/v1/webhooks${path}`, {
-      method,
-      headers: { authorization: `Bearer ${token}`,
-        "content-type": "application/json" },
-      body: body && JSON.stringify(body),
-    });
-    const found = { status: reply.status, body: await reply.json() };
-    return found.status !== 503 && found;
-  }, { pause: 100 });
+  return until(
+    `${method} ${path}`,
+    async () => {
+      const reply = await fetch(`${node.http}/api/v1/webhooks${path}`, {
+        method,
+        headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+        body: body && JSON.stringify(body),
+      });
+      const found = { status: reply.status, body: await reply.json() };
+      return found.status !== 503 && found;
+    },
+    { pause: 100 },
+  );
 }
 
 export class WebhookReceiver {
@@ -37,14 +40,15 @@ export class WebhookReceiver {
 
   static async start() {
     const receiver = new WebhookReceiver();
-    receiver.#server = createServer((request, response) =>
-      receiver.#take(request, response));
+    receiver.#server = createServer((request, response) => receiver.#take(request, response));
     receiver.#server.listen(0, "127.0.0.1");
     await once(receiver.#server, "listening");
     return receiver;
   }
 
-  get url() { return `http://127.0.0.1:${this.#server.address().port}/hook`; }
+  get url() {
+    return `http://127.0.0.1:${this.#server.address().port}/hook`;
+  }
 
   async #take(request, response) {
     const parts = [];

@@ -18,7 +18,11 @@ import { makeFrame, repeat } from "./visitor.mjs";
 export const times = (count, work) => Promise.all(Array.from({ length: count }, (_, i) => work(i)));
 const each = async (people, work) => (await Promise.all(people.map(work))).flat();
 const never = () => new Promise(() => {});
-const codeOf = (asked) => asked.then(() => "ok", (error) => error.code);
+const codeOf = asked =>
+  asked.then(
+    () => "ok",
+    error => error.code,
+  );
 const forged = { authorization: "Bearer forged" };
 
 async function expect(status, asked) {
@@ -26,17 +30,21 @@ async function expect(status, asked) {
   assert.equal(answer.status, status, answer.text);
 }
 
-const register = (who) =>
-  expect(201, who.ask("POST", "/api/v1/register", { user: randomUUID(), password }));
+const register = who => expect(201, who.ask("POST", "/api/v1/register", { user: randomUUID(), password }));
 
 /// Each attacker stalls `count` requests, which together is more than their shares.
 async function holdSlots(attackers, count, stall) {
-  const held = await each(attackers, (who) => times(count, () => stall(who)));
+  const held = await each(attackers, who => times(count, () => stall(who)));
   assert(held.some(Boolean) && !held.every(Boolean), `${held.filter(Boolean).length} are held`);
 }
 
-const stallUpload = (who, id) => who.stall("PATCH", `/api/v1/uploads/${id}`, 2, { ...who.bearer,
-  "tus-resumable": "1.0.0", "upload-offset": 0, "content-type": "application/offset+octet-stream" });
+const stallUpload = (who, id) =>
+  who.stall("PATCH", `/api/v1/uploads/${id}`, 2, {
+    ...who.bearer,
+    "tus-resumable": "1.0.0",
+    "upload-offset": 0,
+    "content-type": "application/offset+octet-stream",
+  });
 
 /// Each item has 2 bytes, and would become 32.
 function makeHookBomb(items) {
@@ -48,19 +56,20 @@ function makeHookBomb(items) {
 /// Nanoseconds on a CPU of the node's threads with such a name. Other load on the machine adds none.
 function cpuOf({ pid }, name) {
   const read = (id, file) => readFileSync(`/proc/${pid}/task/${id}/${file}`, "utf8");
-  return readdirSync(`/proc/${pid}/task`).filter((id) => name.test(read(id, "comm")))
+  return readdirSync(`/proc/${pid}/task`)
+    .filter(id => name.test(read(id, "comm")))
     .reduce((sum, id) => sum + parseInt(read(id, "schedstat")), 0);
 }
 
 export const attacks = {
   async connections({ attackers, bystander }) {
-    await holdSlots(attackers, 130, (who) => who.stall("POST", "/api/v1/sync", 100, forged));
+    await holdSlots(attackers, 130, who => who.stall("POST", "/api/v1/sync", 100, forged));
     return { probe: () => times(5, () => register(bystander)) };
   },
 
   "heads and chunks": ({ bystander }) => ({
     async flood(who) {
-      const post = (chunks) => who.askRaw("POST /hooks/x", `Transfer-Encoding: chunked\r\n\r\n${chunks}0\r\n\r\n`);
+      const post = chunks => who.askRaw("POST /hooks/x", `Transfer-Encoding: chunked\r\n\r\n${chunks}0\r\n\r\n`);
       assert.equal(await post(`1${";a".repeat(15_000)}\r\na\r\n`), 400);
       assert.equal(await post("1\r\na\r\n".repeat(30_000)), 404);
       assert.equal(await who.askRaw("GET /healthz", `${"a:\r\n".repeat(7900)}\r\n`), 431);
@@ -69,68 +78,96 @@ export const attacks = {
   }),
 
   async "large bodies"({ attackers, bystander, conv }) {
-    await holdSlots(attackers, 75, (who) => who.stall("POST", "/api/v1/commands", 130_000, forged));
-    return { probe: () => expect(200, bystander.ask("POST", `/api/v1/conversations/${conv}/messages`,
-      { cid: "large", body: { text: "x".repeat(15_000) } }, bystander.bearer)) };
+    await holdSlots(attackers, 75, who => who.stall("POST", "/api/v1/commands", 130_000, forged));
+    return {
+      probe: () =>
+        expect(
+          200,
+          bystander.ask(
+            "POST",
+            `/api/v1/conversations/${conv}/messages`,
+            { cid: "large", body: { text: "x".repeat(15_000) } },
+            bystander.bearer,
+          ),
+        ),
+    };
   },
 
   "public reads": ({ bystander, paths }) => ({
-    flood: (who) => times(3, () => each(paths, (path) => who.ask("GET", path))),
+    flood: who => times(3, () => each(paths, path => who.ask("GET", path))),
     probe: () => expect(200, bystander.ask("GET", "/")),
   }),
 
   "sockets without hello": ({ bystander }) => ({
-    flood: (who) => times(3, async () => {
-      const client = await who.connect();
-      for (let i = 0; i < 3; ++i) client.raw(JSON.stringify(Array(64).fill({ op: "conv.list" })));
-      assert.equal((await client.end()).code, 4200);
-    }),
+    flood: who =>
+      times(3, async () => {
+        const client = await who.connect();
+        for (let i = 0; i < 3; ++i) client.raw(JSON.stringify(Array(64).fill({ op: "conv.list" })));
+        assert.equal((await client.end()).code, 4200);
+      }),
     probe: () => bystander.connect(),
   }),
 
   // input_cost_test.mjs shows the price of each kind.
   "frames without a command": ({ bystander }) => ({
-    flood: (who) => each([0x89, 0x8a, 0x00], async (kind) => {
-      const socket = await who.upgrade();
-      socket?.write(Buffer.concat([makeFrame(0x01, "["), repeat(makeFrame(kind), 2000)]));
-    }),
+    flood: who =>
+      each([0x89, 0x8a, 0x00], async kind => {
+        const socket = await who.upgrade();
+        socket?.write(Buffer.concat([makeFrame(0x01, "["), repeat(makeFrame(kind), 2000)]));
+      }),
     probe: () => bystander.connect(bystander.token),
   }),
 
   passwords: ({ bystander }) => ({
-    flood: (who) => times(30, () => who.ask("POST", "/api/v1/register", { user: randomUUID(), password })),
+    flood: who => times(30, () => who.ask("POST", "/api/v1/register", { user: randomUUID(), password })),
     probe: () => register(bystander),
   }),
 
   "codes and tokens": ({ bystander, paths }) => ({
-    flood: (who) => times(5, () => each(paths,
-      (path) => who.ask(path.endsWith("*") ? "GET" : "POST", path, undefined, forged))),
+    flood: who =>
+      times(5, () => each(paths, path => who.ask(path.endsWith("*") ? "GET" : "POST", path, undefined, forged))),
     probe: () => expect(404, bystander.ask("GET", "/api/v1/invites/unknown")),
   }),
 
   async "single sign-on"({ attackers, bystander }) {
-    await holdSlots(attackers, 25, (who) => who.stall("POST", "/api/v1/oidc/finish", 100));
-    return { probe: () => expect(200, bystander.ask("POST", "/api/v1/oidc/start",
-      { redirect_uri: "https://chat.example/", verifier: "v".repeat(43), state: "s" })) };
+    await holdSlots(attackers, 25, who => who.stall("POST", "/api/v1/oidc/finish", 100));
+    return {
+      probe: () =>
+        expect(
+          200,
+          bystander.ask("POST", "/api/v1/oidc/start", {
+            redirect_uri: "https://chat.example/",
+            verifier: "v".repeat(43),
+            state: "s",
+          }),
+        ),
+    };
   },
 
   "operators' requests": ({ node, bystander }) => ({
-    flood: (who) => times(8, () => each(["/metrics", "/api/v1/admin/cluster", "/api/v1/webhooks"],
-      (path) => expect(403, who.ask("GET", path, undefined, who.bearer)))),
-    probe: () => expect(200, bystander.ask("GET", "/api/v1/admin/cluster", undefined,
-      { authorization: `Bearer ${adminToken(node)}` })),
+    flood: who =>
+      times(8, () =>
+        each(["/metrics", "/api/v1/admin/cluster", "/api/v1/webhooks"], path =>
+          expect(403, who.ask("GET", path, undefined, who.bearer)),
+        ),
+      ),
+    probe: () =>
+      expect(
+        200,
+        bystander.ask("GET", "/api/v1/admin/cluster", undefined, { authorization: `Bearer ${adminToken(node)}` }),
+      ),
   }),
 
   commands: ({ bystander, conv }) => ({
-    flood: (who) => times(6, () => who.ask("POST", "/api/v1/commands",
-      Array(64).fill({ op: "conv.members", conv }), who.bearer)),
+    flood: who =>
+      times(6, () => who.ask("POST", "/api/v1/commands", Array(64).fill({ op: "conv.members", conv }), who.bearer)),
     probe: () => expect(200, bystander.ask("GET", "/api/v1/sync", undefined, bystander.bearer)),
   }),
 
   async "forbidden sends"({ shop, attackers, bystander, conv }) {
     await each(attackers, async ({ user, client }) => {
       await shop.ask("user.put", { user, rights: { send: false } });
-      await until("the refusal", async () => await codeOf(client.send(conv, "x")) === "forbidden");
+      await until("the refusal", async () => (await codeOf(client.send(conv, "x"))) === "forbidden");
     });
     return {
       flood: ({ client }) => times(250, async () => assert.notEqual(await codeOf(client.send(conv, "x")), "ok")),
@@ -140,13 +177,13 @@ export const attacks = {
 
   async streams({ attackers, bystander, conv }) {
     const open = ({ client }) => client.send(conv, "", { stream: true });
-    await each(attackers, async (who) => {
+    await each(attackers, async who => {
       who.seq = (await open(who)).seq;
       assert((await times(8, () => codeOf(open(who)))).includes("too_large"));
     });
     return {
-      flood: ({ client, seq }) => times(200,
-        (i) => codeOf(client.ask("msg.append", { conv, seq, offset: 100 * i, text: "x".repeat(100) }))),
+      flood: ({ client, seq }) =>
+        times(200, i => codeOf(client.ask("msg.append", { conv, seq, offset: 100 * i, text: "x".repeat(100) }))),
       async probe() {
         const { seq } = await open(bystander);
         await bystander.client.ask("msg.append", { conv, seq, offset: 0, text: "hi" });
@@ -158,36 +195,44 @@ export const attacks = {
   async checks({ t, node, shop, attackers, bystander, conv }) {
     const receiver = await WebhookReceiver.start();
     t.after(() => receiver.stop());
-    receiver.decide = ({ from }) => from === bystander.user ? { action: "allow" } : never();
+    receiver.decide = ({ from }) => (from === bystander.user ? { action: "allow" } : never());
     await askWebhooks(node, adminToken(node), "PUT", "/slow", { url: receiver.url, check: { timeout_ms: 5000 } });
     await shop.ask("conv.put", { conv, check: "slow" });
     let isShareUsed = false;
-    const onRefusal = ({ message }) => { isShareUsed ||= /more than can be delivered/.test(message); };
+    const onRefusal = ({ message }) => {
+      isShareUsed ||= /more than can be delivered/.test(message);
+    };
     // Together more than a conversation holds. The answer to `conv.list` shows that the node has read them.
-    await each(attackers, (who) => times(2, async () => {
-      const client = await who.connect(who.token);
-      for (let i = 0; i < 200; ++i) client.send(conv, "x").catch(onRefusal);
-      await client.ask("conv.list");
-    }));
+    await each(attackers, who =>
+      times(2, async () => {
+        const client = await who.connect(who.token);
+        for (let i = 0; i < 200; ++i) client.send(conv, "x").catch(onRefusal);
+        await client.ask("conv.list");
+      }),
+    );
     await until("a sender to use up its share", () => isShareUsed);
     return { probe: async () => assert((await bystander.client.send(conv, "hi")).checked) };
   },
 
   "the index": ({ bystander }) => ({
-    flood: ({ client, own }) => times(8, () => codeOf(client.send(own,
-      String.fromCharCode(...Array.from({ length: 5400 }, () => randomInt(0x4e00, 0x9fa5)))))),
+    flood: ({ client, own }) =>
+      times(8, () =>
+        codeOf(client.send(own, String.fromCharCode(...Array.from({ length: 5400 }, () => randomInt(0x4e00, 0x9fa5))))),
+      ),
     async probe() {
       await bystander.client.send(bystander.own, "needle");
-      await until("the needle", async () =>
-        (await bystander.client.ask("msg.search", { text: "needle" })).messages.length > 0);
+      await until(
+        "the needle",
+        async () => (await bystander.client.ask("msg.search", { text: "needle" })).messages.length > 0,
+      );
     },
   }),
 
   async hooks({ node, attackers, bystander }) {
-    await each([...attackers, bystander], async (who) => {
+    await each([...attackers, bystander], async who => {
       who.hook = (await who.client.ask("hook.create", { conv: who.own, name: "Alerts" })).path;
     });
-    const measure = () => [/^hook-converter/, /^caf.worker/].map((name) => cpuOf(node, name));
+    const measure = () => [/^hook-converter/, /^caf.worker/].map(name => cpuOf(node, name));
     const before = measure();
     return {
       async flood(who) {
@@ -205,53 +250,63 @@ export const attacks = {
 
   async uploads({ attackers, bystander, conv }) {
     const begin = async ({ client }) => (await client.ask("file.begin", { conv, size: 2 })).id;
-    await holdSlots(attackers, 55, async (who) => stallUpload(who, await begin(who)));
-    return { async probe() {
-      const requests = await times(5, async () => stallUpload(bystander, await begin(bystander)));
-      assert(requests.every(Boolean), "an upload was refused");
-      await each(requests, (request) => expect(204, request.end("x").answer()));
-    } };
+    await holdSlots(attackers, 55, async who => stallUpload(who, await begin(who)));
+    return {
+      async probe() {
+        const requests = await times(5, async () => stallUpload(bystander, await begin(bystander)));
+        assert(requests.every(Boolean), "an upload was refused");
+        await each(requests, request => expect(204, request.end("x").answer()));
+      },
+    };
   },
 
   async downloads({ node, attackers, bystander, conv }) {
     const id = await upload(node, bystander.token, Buffer.alloc(1 << 20), { conv });
     const { pathname } = new URL(await addressOf(node, bystander.token, id));
     // Nobody reads these answers. They are more than the node has file workers.
-    await each(attackers, (who) => times(8, () => who.begin("GET", pathname).end().head));
+    await each(attackers, who => times(8, () => who.begin("GET", pathname).end().head));
     return { probe: () => times(5, () => expect(200, bystander.ask("GET", pathname))) };
   },
 
   async pushes({ t, shop, attackers, bystander, conv }) {
     const receiver = await Receiver.start();
     t.after(() => receiver.stop());
-    receiver.answer = (path) => path === "/hook" ? 201 : never();
+    receiver.answer = path => (path === "/hook" ? 201 : never());
     await each(attackers, async ({ client }) => {
-      await times(20, (i) => client.ask("push.register", receiver.webhook(`dead-${i}`)));
+      await times(20, i => client.ask("push.register", receiver.webhook(`dead-${i}`)));
       await client.close();
     });
     await shop.ask("user.put", { user: "away" });
     await shop.ask("push.register", { ...receiver.webhook(), as: "away" });
     await shop.ask("conv.add", { conv: bystander.own, members: ["away"] });
-    await until("the attackers to be offline", async () =>
-      (await bystander.client.ask("conv.members", { conv })).members
-        .filter(({ status }) => status === "offline").length >= attackers.length);
+    await until(
+      "the attackers to be offline",
+      async () =>
+        (await bystander.client.ask("conv.members", { conv })).members.filter(({ status }) => status === "offline")
+          .length >= attackers.length,
+    );
     await bystander.client.send(conv, "to the dead devices");
     await until("their requests", () => receiver.got.length >= 48);
-    return { async probe() {
-      await bystander.client.send(bystander.own, "hi");
-      await receiver.hears("the push", Boolean);
-    } };
+    return {
+      async probe() {
+        await bystander.client.send(bystander.own, "hi");
+        await receiver.hears("the push", Boolean);
+      },
+    };
   },
 
   async "link previews"({ sites, attackers, bystander, conv }) {
-    Object.assign(sites.pages, { "/silent": () => {}, "/tea": article({ title: "Tea" }),
+    Object.assign(sites.pages, {
+      "/silent": () => {},
+      "/tea": article({ title: "Tea" }),
       "/nested": html("<b>".repeat(100_000) + "</i>".repeat(100_000)),
       // Stays below the limit of depth, and so takes all the time for parsing.
-      "/costly": html("<b>".repeat(500) + "</i>".repeat(100_000)) });
+      "/costly": html("<b>".repeat(500) + "</i>".repeat(100_000)),
+    });
     const preview = ({ client }, path) => client.ask("link.preview", { conv, url: `http://site.test/${path}` });
     const codes = [];
     return {
-      flood: (who) => times(16, async (i) => codes.push(await codeOf(preview(who, ["nested", "costly"][i] ?? "silent")))),
+      flood: who => times(16, async i => codes.push(await codeOf(preview(who, ["nested", "costly"][i] ?? "silent")))),
       probe: async () => assert.equal((await preview(bystander, "tea")).card.title, "Tea"),
       verify: () => assert.deepEqual([...new Set(codes)].sort(), ["ok", "rate_limited"]),
     };

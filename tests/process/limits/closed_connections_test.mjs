@@ -19,8 +19,10 @@ after(() => node?.remove());
 
 /// Closes the socket, and waits for half as long as the node's own timeouts would take.
 async function expectRelease(socket, what) {
-  const inode = await until("the node to accept", () => socketsOf(node)
-    .find(({ peerPort }) => peerPort === socket.localPort)?.inode);
+  const inode = await until(
+    "the node to accept",
+    () => socketsOf(node).find(({ peerPort }) => peerPort === socket.localPort)?.inode,
+  );
   socket.destroy();
   await until(`the release of ${what}`, () => !hasOpenSocket(node, inode), { ms: 15000 });
 }
@@ -28,9 +30,16 @@ async function expectRelease(socket, what) {
 test("after a response", async () => {
   const { token } = account;
   const file = new URL(await addressOf(node, token, await upload(node, token, Buffer.alloc(4 << 20), { conv })));
-  for (const [line, json] of [["POST /api/v1/commands", { op: "conv.list" }], ["GET /api/v1/sync"],
-    ["POST /api/v1/login", { user: "ann", password: "not her password" }], ["POST /hooks/none", {}],
-    ["GET /healthz"], ["GET /metrics"], ["POST /api/v1/uploads"], [`GET ${file.pathname}`]]) {
+  for (const [line, json] of [
+    ["POST /api/v1/commands", { op: "conv.list" }],
+    ["GET /api/v1/sync"],
+    ["POST /api/v1/login", { user: "ann", password: "not her password" }],
+    ["POST /hooks/none", {}],
+    ["GET /healthz"],
+    ["GET /metrics"],
+    ["POST /api/v1/uploads"],
+    [`GET ${file.pathname}`],
+  ]) {
     const socket = await sendRaw(node, requestText(line, token, json));
     await once(socket, "readable");
     await expectRelease(socket, line);

@@ -16,14 +16,12 @@ const SECONDS = 4; // how long each attack lasts
 const LONG = 10000;
 
 const crowd = new Crowd();
-const names = Array.from({ length: SIZE }, (_, i) =>
-  `m${String(i).padStart(4, "0")}`);
+const names = Array.from({ length: SIZE }, (_, i) => `m${String(i).padStart(4, "0")}`);
 
 let node;
 
 before(async () => {
-  node = await Node.start({ args: [...crowd.args,
-    ...(process.env.COSTS_ARGS ?? "").split(" ").filter(Boolean)] });
+  node = await Node.start({ args: [...crowd.args, ...(process.env.COSTS_ARGS ?? "").split(" ").filter(Boolean)] });
   await crowd.create(node, names);
 });
 after(async () => {
@@ -34,12 +32,13 @@ after(async () => {
 /// Two other users talk while `attack(client, goOn)` runs. Returns the longest
 /// time in ms that one of their messages took, and what was refused.
 async function talkBeside(what, attack) {
-  const [ann, bob] = [await Client.open(node, crowd.account("ann")),
-    await Client.open(node, crowd.account("bob"))];
-  const { conv } = await ann.ask("conv.create",
-    { kind: "direct", members: ["bob"] });
-  const attacker = await until("the debt of the last attack to be paid", () =>
-    Client.open(node, crowd.account("mallory")).catch(() => null), { pause: 200 });
+  const [ann, bob] = [await Client.open(node, crowd.account("ann")), await Client.open(node, crowd.account("bob"))];
+  const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["bob"] });
+  const attacker = await until(
+    "the debt of the last attack to be paid",
+    () => Client.open(node, crowd.account("mallory")).catch(() => null),
+    { pause: 200 },
+  );
   const start = performance.now();
   const end = start + SECONDS * 1000;
   const goOn = () => performance.now() < end;
@@ -48,7 +47,7 @@ async function talkBeside(what, attack) {
     while (goOn()) {
       const begin = performance.now();
       const { seq } = await ann.send(conv, "hello");
-      await bob.event("it", (e) => e.conv === conv && e.seq === seq);
+      await bob.event("it", e => e.conv === conv && e.seq === seq);
       waits.push(performance.now() - begin);
       await sleep(10);
     }
@@ -57,9 +56,10 @@ async function talkBeside(what, attack) {
   const seconds = (performance.now() - start) / 1000;
   waits.sort((a, b) => a - b);
   const worst = waits.at(-1);
-  console.log(`${what}: ${tried.done} done, ${tried.refused} refused; another `
-    + `user's messages took ${waits[waits.length >> 1].toFixed(0)} ms, at most ${
-      worst.toFixed(0)} ms`);
+  console.log(
+    `${what}: ${tried.done} done, ${tried.refused} refused; another ` +
+      `user's messages took ${waits[waits.length >> 1].toFixed(0)} ms, at most ${worst.toFixed(0)} ms`,
+  );
   for (const c of [ann, bob, attacker]) c.terminate();
   return { worst, seconds, ...tried };
 }
@@ -68,20 +68,22 @@ async function talkBeside(what, attack) {
 /// to wait after a refusal.
 async function flood(client, goOn, width, op, fields) {
   const tried = { done: 0, refused: 0 };
-  await Promise.all(Array.from({ length: width }, async () => {
-    while (goOn()) {
-      try {
-        await client.ask(op, fields(), 120000);
-        ++tried.done;
-      } catch (error) {
-        if (!(error instanceof Refused)) throw error;
-        assert.match(error.code, /^(rate_limited|too_many_in_flight|unavailable|timeout)$/);
-        if (error.code === "rate_limited") assert(error.retryAfterMs > 0);
-        ++tried.refused;
-        await sleep(5);
+  await Promise.all(
+    Array.from({ length: width }, async () => {
+      while (goOn()) {
+        try {
+          await client.ask(op, fields(), 120000);
+          ++tried.done;
+        } catch (error) {
+          if (!(error instanceof Refused)) throw error;
+          assert.match(error.code, /^(rate_limited|too_many_in_flight|unavailable|timeout)$/);
+          if (error.code === "rate_limited") assert(error.retryAfterMs > 0);
+          ++tried.refused;
+          await sleep(5);
+        }
       }
-    }
-  }));
+    }),
+  );
   return tried;
 }
 
@@ -91,84 +93,85 @@ async function flood(client, goOn, width, op, fields) {
 async function create(client, goOn) {
   const members = JSON.stringify(names);
   for (let rid = 1000; goOn(); ++rid) {
-    client.raw(`{"op":"conv.create","rid":${rid},"kind":"group","members":${
-      members}}`);
+    client.raw(`{"op":"conv.create","rid":${rid},"kind":"group","members":${members}}`);
     await sleep(50);
   }
-  await client.when("a refusal", () =>
-    client.events.some((e) => e.err?.code === "rate_limited"));
-  const answers = client.events.filter((e) => e.re >= 1000);
-  const refused = answers.filter((e) => e.err?.code === "rate_limited");
+  await client.when("a refusal", () => client.events.some(e => e.err?.code === "rate_limited"));
+  const answers = client.events.filter(e => e.re >= 1000);
+  const refused = answers.filter(e => e.err?.code === "rate_limited");
   assert(refused.every(({ err }) => err.retry_after_ms > 0));
-  return { done: answers.filter((e) => e.ok).length, refused: refused.length };
+  return { done: answers.filter(e => e.ok).length, refused: refused.length };
 }
 
 test("creating groups of thousands does not delay others", async () => {
-  const { worst, seconds, done, refused } =
-    await talkBeside(`groups of ${SIZE}`, create);
+  const { worst, seconds, done, refused } = await talkBeside(`groups of ${SIZE}`, create);
   assert(refused > 0);
   // The limit is 4000 units of work a second, a burst of twice as many, and one
   // command on credit.
-  assert(done <= (seconds + 2) * 4000 / SIZE + 1,
-    `${done} in ${seconds} s`);
+  assert(done <= ((seconds + 2) * 4000) / SIZE + 1, `${done} in ${seconds} s`);
   assert(worst < LONG, `${worst} ms`);
 });
 
 test("heavy reads do not delay others", async () => {
-  const { worst, done } = await talkBeside("pages of sync",
-    (client, goOn) => flood(client, goOn, 4, "sync", () => ({ since: {} })));
+  const { worst, done } = await talkBeside("pages of sync", (client, goOn) =>
+    flood(client, goOn, 4, "sync", () => ({ since: {} })),
+  );
   assert(done > 0);
   assert(worst < LONG, `${worst} ms`);
 });
 
-test("the daily limit of a user's bytes counts all connections and restarts",
-  async () => {
-    const small = await Node.start({ args: ["--user-bytes-per-day", "200K"] });
-    try {
-      const [eve, joe] = await small.accounts("eve", "joe");
-      const headers = { authorization: `Bearer ${eve.token}`,
-        "content-type": "application/json" };
-      let c = await Client.open(small, eve);
-      const { conv } = await c.ask("conv.create",
-        { kind: "group", members: ["joe"] });
-      const write = () => c.send(conv, "x".repeat(15000)).then(() => 1, (e) => e);
-      const writeAll = async () => {
-        for (let count = 0; ; ++count) {
-          const result = await write();
-          if (result !== 1) return [count, result];
-          assert(count < 20, "no end");
-        }
-      };
-      const [count, refused] = await writeAll();
-      assert(count >= 12 && count <= 15, `${count}`);
-      assert.equal(refused.code, "quota_exceeded");
-      assert.equal(refused.retry, false);
-      assert(refused.retryAfterMs > 0 && refused.retryAfterMs <= 86400000);
-      assert.match(refused.message, /You have written 200 KiB today/);
-      const posted = await fetch(
-        `${small.http}/api/v1/conversations/${encodeURIComponent(conv)}/messages`,
-        { method: "POST", headers, body: JSON.stringify({ cid: "a", body: {} }) });
-      assert.equal(posted.status, 429);
-      assert(Number(posted.headers.get("retry-after")) > 0);
-      assert.equal((await posted.json()).code, "quota_exceeded");
-      assert.equal((await c.ask("msg.history", { conv })).messages.length, count);
-      const other = await Client.open(small, joe);
-      await other.send(conv, "others may");
-      other.terminate();
-      c.terminate();
-      await small.stop();
-      await small.up();
-      c = await Client.open(small, eve);
-      // After a restart, the shard reports the limit only with the next message.
-      const [more] = await writeAll();
-      assert(more <= 2, `${more}`);
-      c.terminate();
-    } finally {
-      await small.remove();
-    }
-  });
+test("the daily limit of a user's bytes counts all connections and restarts", async () => {
+  const small = await Node.start({ args: ["--user-bytes-per-day", "200K"] });
+  try {
+    const [eve, joe] = await small.accounts("eve", "joe");
+    const headers = { authorization: `Bearer ${eve.token}`, "content-type": "application/json" };
+    let c = await Client.open(small, eve);
+    const { conv } = await c.ask("conv.create", { kind: "group", members: ["joe"] });
+    const write = () =>
+      c.send(conv, "x".repeat(15000)).then(
+        () => 1,
+        e => e,
+      );
+    const writeAll = async () => {
+      for (let count = 0; ; ++count) {
+        const result = await write();
+        if (result !== 1) return [count, result];
+        assert(count < 20, "no end");
+      }
+    };
+    const [count, refused] = await writeAll();
+    assert(count >= 12 && count <= 15, `${count}`);
+    assert.equal(refused.code, "quota_exceeded");
+    assert.equal(refused.retry, false);
+    assert(refused.retryAfterMs > 0 && refused.retryAfterMs <= 86400000);
+    assert.match(refused.message, /You have written 200 KiB today/);
+    const posted = await fetch(`${small.http}/api/v1/conversations/${encodeURIComponent(conv)}/messages`, {
+      method: "POST",
+      headers,
+      body: JSON.stringify({ cid: "a", body: {} }),
+    });
+    assert.equal(posted.status, 429);
+    assert(Number(posted.headers.get("retry-after")) > 0);
+    assert.equal((await posted.json()).code, "quota_exceeded");
+    assert.equal((await c.ask("msg.history", { conv })).messages.length, count);
+    const other = await Client.open(small, joe);
+    await other.send(conv, "others may");
+    other.terminate();
+    c.terminate();
+    await small.stop();
+    await small.up();
+    c = await Client.open(small, eve);
+    // After a restart, the shard reports the limit only with the next message.
+    const [more] = await writeAll();
+    assert(more <= 2, `${more}`);
+    c.terminate();
+  } finally {
+    await small.remove();
+  }
+});
 
 test("/metrics has the sizes of the store", async () => {
   await until("sizes of the store", async () =>
-    /^caucus_rocksdb_keys\{family="data"\} [1-9]/m.test(await node.metrics()));
+    /^caucus_rocksdb_keys\{family="data"\} [1-9]/m.test(await node.metrics()),
+  );
 });

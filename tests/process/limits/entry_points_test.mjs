@@ -15,72 +15,105 @@ import { Visitor, visitorArgs } from "./visitor.mjs";
 /// Less than the 15 s after which commands and pushes give their slots back.
 const patienceMs = 12_000;
 
-const ways = /^\| way in .*\n.*\n((?:\|.*\n)+)/m.exec(readText("docs/internals/entry_points.md"))[1]
-  .trim().split("\n").map((line) => {
-    const [name, paths, ...terms] = line.split("|").slice(1, -1).map((cell) => cell.trim());
+const ways = /^\| way in .*\n.*\n((?:\|.*\n)+)/m
+  .exec(readText("docs/internals/entry_points.md"))[1]
+  .trim()
+  .split("\n")
+  .map(line => {
+    const [name, paths, ...terms] = line
+      .split("|")
+      .slice(1, -1)
+      .map(cell => cell.trim());
     return { name, paths: paths.match(/\/[^`]*/g) ?? [], terms };
   });
 
 test("each way in has a bound, a price, a share and an attack", () => {
-  assert.deepEqual(ways.map(({ name }) => name), Object.keys(attacks));
+  assert.deepEqual(
+    ways.map(({ name }) => name),
+    Object.keys(attacks),
+  );
   for (const { name, terms } of ways) assert.equal(terms.filter(Boolean).length, 3, name);
 });
 
 test("each path of openapi.yaml and of the sources is on the list", () => {
   const inSources = readdirSync(new URL("../../../net", import.meta.url), { recursive: true })
-    .filter((file) => file.endsWith("pp") && !file.startsWith("outbound/"))
-    .flatMap((file) => readText(`net/${file}`).match(/(?<=")\/[a-z.][^"]*(?=")/g) ?? [])
-    .filter((text) => text !== "/api/"); // only a part of a path
+    .filter(file => file.endsWith("pp") && !file.startsWith("outbound/"))
+    .flatMap(file => readText(`net/${file}`).match(/(?<=")\/[a-z.][^"]*(?=")/g) ?? [])
+    .filter(text => text !== "/api/"); // only a part of a path
   assert(inSources.includes("/healthz"));
-  const isListed = (path) => ways.flatMap(({ paths }) => paths).some((listed) =>
-    listed.endsWith("*") ? path.startsWith(listed.slice(0, -1)) : path === listed);
-  assert.deepEqual([...Object.keys(openapi.doc.paths), ...inSources].filter((path) => !isListed(path)), []);
+  const isListed = path =>
+    ways
+      .flatMap(({ paths }) => paths)
+      .some(listed => (listed.endsWith("*") ? path.startsWith(listed.slice(0, -1)) : path === listed));
+  assert.deepEqual(
+    [...Object.keys(openapi.doc.paths), ...inSources].filter(path => !isListed(path)),
+    [],
+  );
 });
 
-for (const isProxied of [false, true]) describe(isProxied ? "behind a proxy" : "directly", () => {
-  let node, shop, sites;
+for (const isProxied of [false, true])
+  describe(isProxied ? "behind a proxy" : "directly", () => {
+    let node, shop, sites;
 
-  before(async () => {
-    sites = await WebSites.start();
-    // Few files make the pool of connections small. Four threads can fill a conversation.
-    node = await Node.start({ ulimit: "-n 2000", wrap: [...await startProvider(), ...sites.wrap],
-      args: [...visitorArgs, ...signOnArgs, "--registration", "open", "--push-private", "--io-threads", "4"] });
-    shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
+    before(async () => {
+      sites = await WebSites.start();
+      // Few files make the pool of connections small. Four threads can fill a conversation.
+      node = await Node.start({
+        ulimit: "-n 2000",
+        wrap: [...(await startProvider()), ...sites.wrap],
+        args: [...visitorArgs, ...signOnArgs, "--registration", "open", "--push-private", "--io-threads", "4"],
+      });
+      shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
+    });
+    after(() => node?.remove());
+
+    /// A visitor with an account, a session in `client`, and a group of their `own`.
+    async function makePerson(t, address) {
+      const who = new Visitor(node, address, isProxied);
+      t.after(() => who.leave());
+      await shop.ask("user.put", { user: address, restricted: false });
+      const { user, token } = await shop.ask("user.token", { user: address });
+      const client = await who.connect(token);
+      const { conv: own } = await client.ask("conv.create", { kind: "group", members: [user] });
+      return Object.assign(who, { user, token, bearer: { authorization: `Bearer ${token}` }, client, own });
+    }
+
+    for (const [row, { name, paths }] of ways.entries())
+      test(`a bystander is served despite ${name}`, async t => {
+        const people = await times(13, i => makePerson(t, `127.1.${row}.${i + 1}`));
+        const [bystander, ...attackers] = people;
+        const conv = `a:${row}`;
+        await shop.ask("conv.put", { conv, members: people.map(({ user }) => user) });
+        const { flood, probe, verify } = await attacks[name]({
+          t,
+          node,
+          shop,
+          sites,
+          attackers,
+          bystander,
+          conv,
+          paths,
+        });
+        const timed = async (what, work) => {
+          const begin = performance.now();
+          await within(patienceMs, `the bystander's ${what}`, work());
+          return Math.round(performance.now() - begin);
+        };
+        let isFlooded = flood !== undefined;
+        // At most 20 rounds, so that the bystander stays within its own limits.
+        const slowest = async (what, work) => {
+          const all = [await timed(what, work)];
+          while (isFlooded && all.length < 20) all.push(await timed(what, work));
+          t.diagnostic(`slowest ${what}: ${Math.max(...all)} ms`);
+        };
+        await Promise.all([
+          flood &&
+            Promise.all(attackers.map(flood)).finally(() => {
+              isFlooded = false;
+            }),
+          slowest("probe", probe),
+          slowest("send", () => bystander.client.send(bystander.own, "hi")),
+        ]);
+        verify?.();
+      });
   });
-  after(() => node?.remove());
-
-  /// A visitor with an account, a session in `client`, and a group of their `own`.
-  async function makePerson(t, address) {
-    const who = new Visitor(node, address, isProxied);
-    t.after(() => who.leave());
-    await shop.ask("user.put", { user: address, restricted: false });
-    const { user, token } = await shop.ask("user.token", { user: address });
-    const client = await who.connect(token);
-    const { conv: own } = await client.ask("conv.create", { kind: "group", members: [user] });
-    return Object.assign(who, { user, token, bearer: { authorization: `Bearer ${token}` }, client, own });
-  }
-
-  for (const [row, { name, paths }] of ways.entries()) test(`a bystander is served despite ${name}`, async (t) => {
-    const people = await times(13, (i) => makePerson(t, `127.1.${row}.${i + 1}`));
-    const [bystander, ...attackers] = people;
-    const conv = `a:${row}`;
-    await shop.ask("conv.put", { conv, members: people.map(({ user }) => user) });
-    const { flood, probe, verify } = await attacks[name]({ t, node, shop, sites, attackers, bystander, conv, paths });
-    const timed = async (what, work) => {
-      const begin = performance.now();
-      await within(patienceMs, `the bystander's ${what}`, work());
-      return Math.round(performance.now() - begin);
-    };
-    let isFlooded = flood !== undefined;
-    // At most 20 rounds, so that the bystander stays within its own limits.
-    const slowest = async (what, work) => {
-      const all = [await timed(what, work)];
-      while (isFlooded && all.length < 20) all.push(await timed(what, work));
-      t.diagnostic(`slowest ${what}: ${Math.max(...all)} ms`);
-    };
-    await Promise.all([
-      flood && Promise.all(attackers.map(flood)).finally(() => { isFlooded = false; }),
-      slowest("probe", probe), slowest("send", () => bystander.client.send(bystander.own, "hi"))]);
-    verify?.();
-  });
-});

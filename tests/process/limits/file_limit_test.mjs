@@ -20,15 +20,16 @@ function softLimit(node) {
 }
 
 function tables(node) {
-  return readdirSync(node.data, { recursive: true })
-    .filter((name) => String(name).endsWith(".sst")).length;
+  return readdirSync(node.data, { recursive: true }).filter(name => String(name).endsWith(".sst")).length;
 }
 
 /// A TCP connection that sends nothing. `refused` is true once it has closed.
 async function idle(node) {
   const socket = connect(node.port, "127.0.0.1");
   socket.on("error", () => {});
-  socket.on("close", () => { socket.refused = true; });
+  socket.on("close", () => {
+    socket.refused = true;
+  });
   socket.resume();
   await within(longMs, "a TCP connection", once(socket, "connect"));
   return socket;
@@ -42,8 +43,7 @@ describe("a node that may open 700 files", () => {
     node = await Node.start({ ulimit: `-n ${FILES}` });
     [ann] = await node.accounts("ann");
     a = await Client.open(node, ann);
-    ({ conv } = await a.ask("conv.create",
-      { kind: "group", members: ["ann"], title: "alone" }));
+    ({ conv } = await a.ask("conv.create", { kind: "group", members: ["ann"], title: "alone" }));
   });
   after(async () => {
     for (const socket of sockets) socket.destroy();
@@ -51,18 +51,19 @@ describe("a node that may open 700 files", () => {
   });
 
   test("logs how many files sockets may use", () => {
-    assert.match(node.said, new RegExp(
-      `msg=file_limit files=${FILES} connections_max=${SOCKETS} `));
+    assert.match(node.said, new RegExp(`msg=file_limit files=${FILES} connections_max=${SOCKETS} `));
   });
 
   test("refuses sockets that would use the reserved files", async () => {
     const count = 1000;
-    sockets.push(...await parallel(Array.from({ length: count }), 50,
-      () => idle(node)));
-    const open = () => sockets.filter((s) => !s.refused).length;
+    sockets.push(...(await parallel(Array.from({ length: count }), 50, () => idle(node))));
+    const open = () => sockets.filter(s => !s.refused).length;
     // The node also counts our client's socket, and those that fetch keeps
     // open.
-    await until(() => `refusals; ${open()} are open`, () => open() < SOCKETS);
+    await until(
+      () => `refusals; ${open()} are open`,
+      () => open() < SOCKETS,
+    );
     assert(open() > SOCKETS - 20, `only ${open()} were let in`);
     const files = readdirSync(`/proc/${node.pid}/fd`).length;
     assert(files < FILES - 50, `${files} of ${FILES} files are open`);
@@ -74,15 +75,14 @@ describe("a node that may open 700 files", () => {
     // More than RocksDB keeps in memory, so it must create files.
     for (let round = 0; tables(node) <= had; ++round) {
       assert(round < 20, "no table was written");
-      await a.sendMany(conv, 400, (i) => `${i} ${text}`);
+      await a.sendMany(conv, 400, i => `${i} ${text}`);
     }
     assert(node.alive, node.said);
   });
 
   test("accepts clients again once sockets are free", async () => {
     for (const socket of sockets.splice(0)) socket.destroy();
-    const again = await until("a place", () =>
-      Client.open(node, ann).catch(() => null));
+    const again = await until("a place", () => Client.open(node, ann).catch(() => null));
     await again.send(conv, "here again");
     await again.close();
   });
@@ -102,7 +102,7 @@ test("with too few files, a node refuses to start and says why", async () => {
   const [shell, ...line] = limited("-n 100", [binary, "--data", data]);
   const child = spawn(shell, line);
   let said = "";
-  child.stderr.on("data", (bytes) => (said += bytes));
+  child.stderr.on("data", bytes => (said += bytes));
   const [code] = await within(longMs, "caucusd to end", once(child, "close"));
   rmSync(data, { recursive: true, force: true });
   assert.equal(code, 2);

@@ -6,7 +6,9 @@ import { Node } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 import { Visitor, makeFrame, repeat, visitorArgs } from "./visitor.mjs";
 
-let node, token, visitors = 0;
+let node,
+  token,
+  visitors = 0;
 
 before(async () => {
   // A site has 30 units, which are 60 KiB, and gets half as many each second.
@@ -23,15 +25,17 @@ function visit(t, isProxied) {
 
 const bearer = () => ({ authorization: `Bearer ${token}` });
 /// The user pays for this request, so asking does not change the answer.
-const isThrottled = async (who) => (await who.ask("GET", "/api/v1/sync", undefined, bearer())).status === 429;
-const sendFrames = (hasHello, ...frames) => async (who) => {
-  const socket = await who.upgrade();
-  if (hasHello) {
-    socket.write(makeFrame(0x81, JSON.stringify({ op: "hello", rid: 1, token })));
-    await once(socket, "data");
-  }
-  socket.write(Buffer.concat(frames));
-};
+const isThrottled = async who => (await who.ask("GET", "/api/v1/sync", undefined, bearer())).status === 429;
+const sendFrames =
+  (hasHello, ...frames) =>
+  async who => {
+    const socket = await who.upgrade();
+    if (hasHello) {
+      socket.write(makeFrame(0x81, JSON.stringify({ op: "hello", rid: 1, token })));
+      await once(socket, "data");
+    }
+    socket.write(Buffer.concat(frames));
+  };
 const many = (first, text = "") => repeat(makeFrame(first, text), Math.ceil(500_000 / (6 + text.length)));
 const chunked = "Transfer-Encoding: chunked\r\n\r\n";
 
@@ -42,39 +46,45 @@ for (const [name, send] of Object.entries({
   "input after a close": sendFrames(true, makeFrame(0x82, "x"), many(0x81, "x".repeat(1000))),
   "refused commands": sendFrames(true, many(0x81, '{"op":"none"}'.padEnd(60_000))),
   "empty arrays": sendFrames(true, many(0x81, "[]")),
-  "unfinished messages before hello": async (who) => {
+  "unfinished messages before hello": async who => {
     // All at first, because a site that is in debt gets no further socket.
     for (const socket of await Promise.all([1, 2, 3, 4].map(() => who.upgrade())))
       socket.write(makeFrame(0x01, " ".repeat(65_000)));
   },
-  "header lines": (who) => who.askRaw("GET /healthz", `${"a:\r\n".repeat(1900)}\r\n`),
-  "chunk framing": (who) => void who.askRaw("POST /hooks/x", chunked + "1\r\na\r\n".repeat(100_000)),
-})) test(`a site pays for ${name}`, async (t) => {
-  for (const who of [visit(t, false), visit(t, true)]) {
-    assert(!await isThrottled(who));
-    await send(who);
-    await until("the site's debt", () => isThrottled(who));
-  }
-});
+  "header lines": who => who.askRaw("GET /healthz", `${"a:\r\n".repeat(1900)}\r\n`),
+  "chunk framing": who => void who.askRaw("POST /hooks/x", chunked + "1\r\na\r\n".repeat(100_000)),
+}))
+  test(`a site pays for ${name}`, async t => {
+    for (const who of [visit(t, false), visit(t, true)]) {
+      assert(!(await isThrottled(who)));
+      await send(who);
+      await until("the site's debt", () => isThrottled(who));
+    }
+  });
 
-test("large commands and chunked bodies cost their site nothing", async (t) => {
+test("large commands and chunked bodies cost their site nothing", async t => {
   const who = visit(t, false);
   const client = await who.connect(token);
   const { conv } = await client.ask("conv.create", { kind: "group", members: [] });
   const text = "x".repeat(15_000);
   for (let i = 0; i < 30; ++i) {
     await client.send(conv, text);
-    const request = who.begin("POST", `/api/v1/conversations/${conv}/messages`,
-      { ...bearer(), cookie: "x".repeat(6000), ...i % 2 && { "transfer-encoding": "chunked" } });
+    const request = who.begin("POST", `/api/v1/conversations/${conv}/messages`, {
+      ...bearer(),
+      cookie: "x".repeat(6000),
+      ...(i % 2 && { "transfer-encoding": "chunked" }),
+    });
     assert.equal((await request.end(JSON.stringify({ cid: `h${i}`, body: { text } })).answer()).status, 200);
   }
 });
 
-test("a large hello is served even if it must wait for its site's units", async (t) => {
+test("a large hello is served even if it must wait for its site's units", async t => {
   const who = visit(t, true);
-  await Promise.all([1, 2].map(async () => {
-    const client = await who.connect();
-    client.raw(JSON.stringify({ op: "hello", token }).padEnd(50_000));
-    await client.ask("conv.list");
-  }));
+  await Promise.all(
+    [1, 2].map(async () => {
+      const client = await who.connect();
+      client.raw(JSON.stringify({ op: "hello", token }).padEnd(50_000));
+      await client.ask("conv.list");
+    }),
+  );
 });

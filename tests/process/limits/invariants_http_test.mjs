@@ -23,24 +23,26 @@ async function newUser(fields) {
   await shop("PUT", `users/${user}`, { password_hash, ...fields });
   return user;
 }
-const newToken = async (fields) =>
+const newToken = async fields =>
   (await node.post("/api/v1/login", { user: await newUser(fields), password: "password" })).body.token;
-const withToken = (fields) => async () => ({ ...fields, token: await newToken() });
+const withToken = fields => async () => ({ ...fields, token: await newToken() });
 const withTwoLogins = async () => {
   const user = { user: await newUser(), password: "password" };
   await node.post("/api/v1/login", user);
   return { id: "others", token: (await node.post("/api/v1/login", user)).body.token };
 };
-const withUser = (fields) => async () => ({ ...fields, user: await newUser() });
-const withReset = (fields) => async () => ({ ...fields,
-  code: (await operate("POST", `admin/users/${await newUser()}/reset`)).code });
+const withUser = fields => async () => ({ ...fields, user: await newUser() });
+const withReset = fields => async () => ({
+  ...fields,
+  code: (await operate("POST", `admin/users/${await newUser()}/reset`)).code,
+});
 async function withSecondFactor() {
   const proof = { user: await newUser(), password: "password" };
   return { ...proof, otp: (await enroll(node, proof)).recovery_codes[0] };
 }
 const secret = "A".repeat(32);
 const withKey = async () => ({ name: (await operate("POST", "admin/keys", { name: newName() })).name });
-const withWebhook = (fields) => async () => {
+const withWebhook = fields => async () => {
   const name = newName();
   await operate("PUT", `webhooks/${name}`, { url });
   return { ...fields, name };
@@ -50,7 +52,9 @@ const withWebhook = (fields) => async () => {
 /// what one node answers, if not 200. The groups repeat the declared rights on purpose.
 const cases = {
   anybody: {
-    "registration.info": {}, "node.fallbacks": {}, "push.key": {},
+    "registration.info": {},
+    "node.fallbacks": {},
+    "push.key": {},
     "node.route": { user: "root" },
     "invite.preview": () => ({ code: invite }),
   },
@@ -62,7 +66,8 @@ const cases = {
     "second_factor.start": { user: "root" },
     // The next code, which stays valid while the node restarts.
     "second_factor.enable": () => withUser({ password: "password", secret, new_otp: codeOf(secret, 1) })(),
-    "second_factor.disable": withSecondFactor, "second_factor.renew": withSecondFactor,
+    "second_factor.disable": withSecondFactor,
+    "second_factor.renew": withSecondFactor,
     "oidc.start": { ...signOn, state: "s", status: 403 },
     "oidc.finish": { ...signOn, code: "c", status: 403 },
   },
@@ -75,25 +80,36 @@ const cases = {
     "password.change": withToken({ password: "password", new_password: password }),
   },
   admin_keys: {
-    "cluster.status": {}, "second_factor.list": {},
+    "cluster.status": {},
+    "second_factor.list": {},
     "cluster.activity": { period: "hour" },
     "upgrade.check": { node: 0 },
-    ...Object.fromEntries(["drain", "undrain", "remove"].map((verb) =>
-      [`node.${verb}`, { node: 7, status: 404 }])),
+    ...Object.fromEntries(["drain", "undrain", "remove"].map(verb => [`node.${verb}`, { node: 7, status: 404 }])),
   },
   service_keys: {
     "webhook.list": {},
     "webhook.put": { name: "crm", url, conversations: ["a:room"] },
     "webhook.rewind": withWebhook({ to: Date.now() }),
-    "webhook.remove": withWebhook(), "webhook.rotate": withWebhook(), "webhook.retire": withWebhook(),
+    "webhook.remove": withWebhook(),
+    "webhook.rotate": withWebhook(),
+    "webhook.retire": withWebhook(),
   },
   operators: {
-    "upgrade.finish": {}, "setting.list": {}, "purge": {}, "erasure.list": {}, "push.list": {},
-    "key.list": {}, "key.remove": withKey, "key.trace": withKey, "key.revoke": withKey,
-    "key.rotate": withKey, "key.retire": withKey, "token_key.rotate": {},
+    "upgrade.finish": {},
+    "setting.list": {},
+    purge: {},
+    "erasure.list": {},
+    "push.list": {},
+    "key.list": {},
+    "key.remove": withKey,
+    "key.trace": withKey,
+    "key.revoke": withKey,
+    "key.rotate": withKey,
+    "key.retire": withKey,
+    "token_key.rotate": {},
     "key.add": () => ({ name: newName(), expires_s: 3600 }),
     "setting.put": { name: "feed-days", value: "30" },
-    "backup": () => ({ dir: `${node.data}/${newName()}` }),
+    backup: () => ({ dir: `${node.data}/${newName()}` }),
     "files.move": { to: "nowhere", status: 400 },
     "msg.explain": { conv: "a:room", seq: 1 },
     "reset.create": withUser(),
@@ -101,19 +117,31 @@ const cases = {
   },
 };
 
-const privileged = { operators: ["terminal", "root"], admin_keys: ["terminal", "root", "helpdesk"],
-  service_keys: ["terminal", "root", "shop"] };
+const privileged = {
+  operators: ["terminal", "root"],
+  admin_keys: ["terminal", "root", "helpdesk"],
+  service_keys: ["terminal", "root", "shop"],
+};
 
 const operations = Object.entries(openapi.doc.paths).flatMap(([path, methods]) =>
-  Object.entries(methods).filter(([, route]) => route["x-caucus"]?.price).map(([method, route]) =>
-    ({ ...route["x-caucus"], path: path.replace("/api/v1/", ""), method: method.toUpperCase() })));
+  Object.entries(methods)
+    .filter(([, route]) => route["x-caucus"]?.price)
+    .map(([method, route]) => ({
+      ...route["x-caucus"],
+      path: path.replace("/api/v1/", ""),
+      method: method.toUpperCase(),
+    })),
+);
 
 /// Returns the case's `fields` and `status`, and `send`, which takes changes to the request.
 /// Its `by` is a token, or the name of one.
 async function prepare({ name, sender, path, method }) {
   const found = cases[sender][name];
-  const { status = 200, token = privileged[sender] ? tokens.terminal : "", ...fields }
-    = typeof found === "function" ? await found() : found;
+  const {
+    status = 200,
+    token = privileged[sender] ? tokens.terminal : "",
+    ...fields
+  } = typeof found === "function" ? await found() : found;
   const send = ({ by, more, query } = {}) => {
     const rest = { ...fields, ...more };
     const target = path.replace(/\{(\w+)\}/g, (_, part) => {
@@ -122,8 +150,7 @@ async function prepare({ name, sender, path, method }) {
       return encodeURIComponent(value);
     });
     const search = new URLSearchParams({ ...(method === "GET" && rest), ...query });
-    return call(node, tokens[by] ?? by ?? token, method, `${target}?${search}`,
-      method === "GET" ? undefined : rest);
+    return call(node, tokens[by] ?? by ?? token, method, `${target}?${search}`, method === "GET" ? undefined : rest);
   };
   return { fields, status, send };
 }
@@ -139,7 +166,10 @@ async function audited(act) {
   const from = await mark();
   await act();
   const to = await mark();
-  return node.said.slice(from, to).match(/msg=audit (?!.* outcome=(forbidden|bad_token)).*/g).slice(0, -1); // without denials
+  return node.said
+    .slice(from, to)
+    .match(/msg=audit (?!.* outcome=(forbidden|bad_token)).*/g)
+    .slice(0, -1); // without denials
 }
 
 async function restart(args) {
@@ -167,23 +197,32 @@ before(async () => {
 after(() => node?.remove());
 
 test("each operation has a case, under the sender that it declares", () => {
-  assert.deepEqual(operations.map(({ sender, name }) => `${sender} ${name}`).sort(),
-    Object.entries(cases).flatMap(([sender, group]) =>
-      Object.keys(group).map((name) => `${sender} ${name}`)).sort());
+  assert.deepEqual(
+    operations.map(({ sender, name }) => `${sender} ${name}`).sort(),
+    Object.entries(cases)
+      .flatMap(([sender, group]) => Object.keys(group).map(name => `${sender} ${name}`))
+      .sort(),
+  );
 });
 
 test("an unknown field, or one of another type, is refused by its name", async () => {
   for (const operation of operations) {
     const { fields, send } = await prepare(operation);
-    const inBody = Object.keys(fields).filter((name) =>
-      operation.method !== "GET" && !operation.path.includes(`{${name}}`));
-    for (const change of [{ more: { expires: 60 } }, { query: { conversation: "a:room" } },
+    const inBody = Object.keys(fields).filter(
+      name => operation.method !== "GET" && !operation.path.includes(`{${name}}`),
+    );
+    for (const change of [
+      { more: { expires: 60 } },
+      { query: { conversation: "a:room" } },
       { query: { force: "" } },
-      ...inBody.flatMap((name) => [{ more: { [name]: {} } }, { query: { [name]: fields[name] } }])]) {
+      ...inBody.flatMap(name => [{ more: { [name]: {} } }, { query: { [name]: fields[name] } }]),
+    ]) {
       const { status, body } = await send(change);
       const [name] = Object.keys(change.more ?? change.query);
-      assert(status === 400 && body.detail.includes(`\`${name}\``),
-        `${operation.name} ${JSON.stringify(change)}: ${status} ${body.detail}`);
+      assert(
+        status === 400 && body.detail.includes(`\`${name}\``),
+        `${operation.name} ${JSON.stringify(change)}: ${status} ${body.detail}`,
+      );
     }
   }
 });
@@ -193,19 +232,21 @@ test("laws 3 and 7: only the declared senders get in, and each use leaves a line
     const { name, sender, audit, effect } = operation;
     const allowed = privileged[sender];
     const requests = [];
-    for (const by of allowed) requests.push({ by, ...await prepare(operation) });
+    for (const by of allowed) requests.push({ by, ...(await prepare(operation)) });
     const lines = await audited(async () => {
-      for (const by of Object.keys(tokens).filter((other) => !allowed.includes(other)))
+      for (const by of Object.keys(tokens).filter(other => !allowed.includes(other)))
         assert.equal((await requests[0].send({ by })).status, by === "stranger" ? 401 : 403, name);
       assert.equal((await requests[0].send({ query: { as: "root" } })).status, 403, name);
       for (const { by, send, status } of requests)
         assert.equal((await send({ by })).status, status, `${name} by ${by}`);
     });
     assert(audit !== "no" || effect === "reads", name);
-    assert.deepEqual(lines.map((line) => / by=(\S+)/.exec(line)?.[1] ?? "terminal"),
-      audit === "no" ? [] : allowed, name);
-    for (const line of lines)
-      assert(node.said.includes(`${line.replace("audit", "audit_result")} outcome=`), line);
+    assert.deepEqual(
+      lines.map(line => / by=(\S+)/.exec(line)?.[1] ?? "terminal"),
+      audit === "no" ? [] : allowed,
+      name,
+    );
+    for (const line of lines) assert(node.said.includes(`${line.replace("audit", "audit_result")} outcome=`), line);
   }
 });
 
@@ -215,7 +256,8 @@ test("law 3: an operator whose login is old can only read", async () => {
     const { fields, send } = await prepare(operation);
     const { body } = await send({ by });
     assert.equal(body.reason === "login_too_old", operation.effect !== "reads", operation.name);
-    if (operation.path.startsWith("webhooks/")) // the number of webhooks is limited
+    if (operation.path.startsWith("webhooks/"))
+      // the number of webhooks is limited
       await call(node, tokens.terminal, "DELETE", `webhooks/${fields.name}`);
   }
 });
@@ -223,27 +265,40 @@ test("law 3: an operator whose login is old can only read", async () => {
 test("law 3: a user's operation needs a login, and no key does instead", async () => {
   for (const operation of operations.filter(({ sender }) => sender === "user")) {
     const { send } = await prepare(operation);
-    for (const [by, status] of [["stranger", 401], ["terminal", 401], ["shop", 403]])
+    for (const [by, status] of [
+      ["stranger", 401],
+      ["terminal", 401],
+      ["shop", 403],
+    ])
       assert.equal((await send({ by })).status, status, `${operation.name} by ${by}`);
   }
 });
 
 test("law 4: the requests of one connection take effect in their order", async () => {
-  const request = (line, body = "", header = "") => `${line} HTTP/1.1\r\nHost: h\r\n${header}`
-    + `Authorization: Bearer ${tokens.terminal}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
+  const request = (line, body = "", header = "") =>
+    `${line} HTTP/1.1\r\nHost: h\r\n${header}` +
+    `Authorization: Bearer ${tokens.terminal}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
   const remove = "DELETE /api/v1/admin/keys/brief";
   const socket = connect(new URL(node.http).port, "127.0.0.1");
-  socket.write(request("POST /api/v1/admin/keys", '{"name":"brief"}') + request(remove)
-    + request(remove, "", "Connection: close\r\n"));
+  socket.write(
+    request("POST /api/v1/admin/keys", '{"name":"brief"}') +
+      request(remove) +
+      request(remove, "", "Connection: close\r\n"),
+  );
   let text = "";
   for await (const bytes of socket) text += bytes;
   assert.deepEqual(text.match(/(?<=HTTP\/1.1 )\d+/g), ["200", "200", "404"]);
 });
 
 test("law 5: sending an operation twice stores the same as sending it once", async () => {
-  const state = async (ignored) => JSON.stringify(await Promise.all([shop("GET", "users?limit=200"),
-    ...["admin/keys", "admin/settings", "webhooks"].map((path) => operate("GET", path))]),
-  (key, value) => ["used", "caught_up", "error", ignored].includes(key) ? undefined : value);
+  const state = async ignored =>
+    JSON.stringify(
+      await Promise.all([
+        shop("GET", "users?limit=200"),
+        ...["admin/keys", "admin/settings", "webhooks"].map(path => operate("GET", path)),
+      ]),
+      (key, value) => (["used", "caught_up", "error", ignored].includes(key) ? undefined : value),
+    );
   // A purge takes seconds, and the test of law 7 has sent two.
   for (const operation of operations.filter(({ name }) => name !== "purge")) {
     const { send, status } = await prepare(operation);
@@ -256,8 +311,10 @@ test("law 5: sending an operation twice stores the same as sending it once", asy
 });
 
 test("law 1: the largest answer, that with all webhooks, is bounded", async () => {
-  const largest = { url: url.padEnd(1024, "x"),
-    conversations: Array.from({ length: 100 }, (_, i) => `a:${i}`.padEnd(64, "x")) };
+  const largest = {
+    url: url.padEnd(1024, "x"),
+    conversations: Array.from({ length: 100 }, (_, i) => `a:${i}`.padEnd(64, "x")),
+  };
   const names = [];
   await until("the limit", async () => {
     const name = newName();
@@ -272,11 +329,10 @@ test("law 1: the largest answer, that with all webhooks, is bounded", async () =
 test("law 6: whatever takes access or data away works on a full disk", async () => {
   const requests = [];
   for (const operation of operations.filter(({ effect }) => ["takes_away", "reads"].includes(effect)))
-    requests.push({ ...operation, ...await prepare(operation) });
+    requests.push({ ...operation, ...(await prepare(operation)) });
   await restart(["--push-private", "--min-free", "1000T"]);
   await until("the node to see its disk", () => node.said.includes("msg=disk_low"));
-  for (const { name, send, status } of requests)
-    assert.equal((await send()).status, status, name);
+  for (const { name, send, status } of requests) assert.equal((await send()).status, status, name);
 });
 
 test("law 2: exactly the operations that declare it cost a login", async () => {

@@ -12,13 +12,12 @@ import { Node } from "../lib/node.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
 const GROUPS = 2100; // with their `data`, more than a link takes at once
-const args = ["--push-private", "--user-commands-per-second", "0",
-  "--commands-per-second", "0"];
+const args = ["--push-private", "--user-commands-per-second", "0", "--commands-per-second", "0"];
 const range = (length, make) => Array.from({ length }, (_, i) => make(i));
 const data = { x: "x".repeat(4088) };
 const text = "x".repeat(16300);
-const crowd = range(4800, (i) => `u${i}`);
-const longNames = range(75, (i) => `${i}`.padEnd(64, "n"));
+const crowd = range(4800, i => `u${i}`);
+const longNames = range(75, i => `${i}`.padEnd(64, "n"));
 const strangers = longNames.slice(25);
 
 const cluster = new Cluster();
@@ -26,71 +25,114 @@ const tokens = {};
 let node, shop, whale, hub, since;
 
 async function connect(to) {
-  [shop, whale] = await Promise.all(["shop", "whale"].map((user) =>
-    until(`a session of ${user}`, () =>
-      Client.open(to, { user, token: tokens[user] }).catch(() => null))));
+  [shop, whale] = await Promise.all(
+    ["shop", "whale"].map(user =>
+      until(`a session of ${user}`, () => Client.open(to, { user, token: tokens[user] }).catch(() => null)),
+    ),
+  );
 }
 
 /// The largest group, of which the whale is one of the owners.
 async function newHall() {
-  const { conv } = await whale.ask("conv.create", { kind: "group", open: true, data,
-    title: "\"".repeat(256), topic: "😀".repeat(250),
-    members: [...crowd, ...longNames.slice(0, 25)] });
+  const { conv } = await whale.ask("conv.create", {
+    kind: "group",
+    open: true,
+    data,
+    title: '"'.repeat(256),
+    topic: "😀".repeat(250),
+    members: [...crowd, ...longNames.slice(0, 25)],
+  });
   await whale.ask("conv.update", { conv, members: [crowd[0]], role: "owner" });
   return conv;
 }
 
 const mentions = [...longNames.slice(0, 25), ...crowd.slice(0, 24), "whale"];
-const sendLarge = (conv) => whale.send(conv, text, { mentions });
+const sendLarge = conv => whale.send(conv, text, { mentions });
 
 before(async () => {
   node = await cluster.launch({ begins: true, args });
   await cluster.ready();
   tokens.shop = await addKey(node, "shop");
   shop = await Client.open(node, { user: "shop", token: tokens.shop });
-  await parallel(["whale", ...crowd, ...longNames], 100,
-    (user) => shop.ask("user.put", { user, restricted: false, data }));
+  await parallel(["whale", ...crowd, ...longNames], 100, user =>
+    shop.ask("user.put", { user, restricted: false, data }),
+  );
   await shop.ask("user.put", forgetful);
   tokens.whale = (await shop.ask("user.token", { user: "whale" })).token;
   await connect(node);
-  const groups = await parallel(range(GROUPS, (i) => i < 100 ? crowd.slice(0, 99) : []),
-    100, (members) => whale.ask("conv.create", { kind: "group", data, members }));
-  since = Object.fromEntries(groups.map(({ conv }) => conv).toSorted()
-    .slice(0, 1000).map((conv) => [conv, 0]));
-  await parallel(crowd.slice(0, 999), 100, (user) => whale.ask("contact.add", { user }));
+  const groups = await parallel(
+    range(GROUPS, i => (i < 100 ? crowd.slice(0, 99) : [])),
+    100,
+    members => whale.ask("conv.create", { kind: "group", data, members }),
+  );
+  since = Object.fromEntries(
+    groups
+      .map(({ conv }) => conv)
+      .toSorted()
+      .slice(0, 1000)
+      .map(conv => [conv, 0]),
+  );
+  await parallel(crowd.slice(0, 999), 100, user => whale.ask("contact.add", { user }));
   hub = await newHall();
-  await parallel(range(70, () => hub), 20, (conv) => shop.send(conv, text, { mentions }));
-  const sent = await parallel(range(110, () => hub), 20, sendLarge);
+  await parallel(
+    range(70, () => hub),
+    20,
+    conv => shop.send(conv, text, { mentions }),
+  );
+  const sent = await parallel(
+    range(110, () => hub),
+    20,
+    sendLarge,
+  );
   await parallel(sent.slice(0, 49), 20, ({ seq }) => whale.ask("msg.pin", { conv: hub, seq }));
-  await parallel(sent.slice(-30), 20, ({ seq }) =>
-    whale.ask("msg.edit", { conv: hub, seq, body: { text, v: 2 } }));
+  await parallel(sent.slice(-30), 20, ({ seq }) => whale.ask("msg.edit", { conv: hub, seq, body: { text, v: 2 } }));
 });
 after(() => cluster.remove());
 
 /// Makes a scene in which the command has as much to do as it can.
 async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo, effect, site }) {
   const conv = op === "conv.delete" ? await newHall() : hub;
-  const scene = { conv, text, data, crowd, since, strangers, user: "whale",
-    members: longNames.slice(0, 25), token: tokens.whale,
-    status: ["away", "busy"][++prepare.count % 2] };
+  const scene = {
+    conv,
+    text,
+    data,
+    crowd,
+    since,
+    strangers,
+    user: "whale",
+    members: longNames.slice(0, 25),
+    token: tokens.whale,
+    status: ["away", "busy"][++prepare.count % 2],
+  };
   await shop.ask("conv.add", { conv, members: ["whale", ...scene.members] });
   await shop.ask("conv.update", { conv, members: ["whale"], role: "owner" });
   if (op === "presence.set") await whale.ask(op, { status: "online" });
-  if (site === "conversation" && effect !== "reads")
-    scene.seq = (await sendLarge(conv)).seq;
+  if (site === "conversation" && effect !== "reads") scene.seq = (await sendLarge(conv)).seq;
   if (needsStream) scene.seq = (await whale.send(conv, text, { stream: true })).seq;
   if (op === "msg.close")
-    for (const n of [1, 2, 3])
-      await whale.ask("msg.append", { conv, seq: scene.seq, offset: n * text.length, text });
+    for (const n of [1, 2, 3]) await whale.ask("msg.append", { conv, seq: scene.seq, offset: n * text.length, text });
   if (op === "msg.act") scene.seq = (await shop.send(conv, text, poll)).seq;
   if (op === "msg.react")
-    await parallel(range(475, (i) => i), 100, (i) => shop.ask(op, { conv, seq: scene.seq,
-      as: scene.members[i % 25], reaction: `${Math.floor(i / 25)}`.padEnd(48, "r") }));
-  if (op === "msg.pin") { // makes room for one
-    const { messages: [{ seq }] } = await whale.ask("conv.pins", { conv });
+    await parallel(
+      range(475, i => i),
+      100,
+      i =>
+        shop.ask(op, {
+          conv,
+          seq: scene.seq,
+          as: scene.members[i % 25],
+          reaction: `${Math.floor(i / 25)}`.padEnd(48, "r"),
+        }),
+    );
+  if (op === "msg.pin") {
+    // makes room for one
+    const {
+      messages: [{ seq }],
+    } = await whale.ask("conv.pins", { conv });
     await whale.ask(op, { conv, seq, on: false });
   }
-  if (needsLink) // by another owner, so that it outlasts the whale's leaving
+  if (needsLink)
+    // by another owner, so that it outlasts the whale's leaving
     scene.link = await shop.ask("invite.create", { conv, as: crowd[0] });
   if (needsHook) scene.hook = await shop.ask("hook.create", { conv, name: "Old" });
   if (op === "conv.mute") scene.members = [crowd[1]]; // the others must still react
@@ -103,8 +145,7 @@ prepare.count = 0;
 
 /// Returns all that the client gets for the command.
 async function run({ op, fields, sender }, scene, at = node) {
-  if (op !== "hello")
-    return (sender === "everybody" ? whale : shop).ask(op, fields(scene));
+  if (op !== "hello") return (sender === "everybody" ? whale : shop).ask(op, fields(scene));
   const client = await Client.open(at, { user: "whale", ...fields(scene) });
   await client.close();
   return client.session;
@@ -112,21 +153,24 @@ async function run({ op, fields, sender }, scene, at = node) {
 
 // -- law 2 --------------------------------------------------------------------
 
-const counters = ["work_units", "rows_read", "rows_written", "row_bytes_read",
-  "row_bytes_written"];
+const counters = ["work_units", "rows_read", "rows_written", "row_bytes_read", "row_bytes_written"];
 
 /// The node's counters, when the outbox and the presence have finished. Background
 /// work pauses between its steps, so only more `polls` show that it has ended too.
 async function atRest(polls = 2) {
   let quiet = { since: Date.now(), counts: await node.counters(...counters), polls: 0 };
-  return until("the node to rest", async () => {
-    const counts = await node.counters(...counters);
-    const [, rowsRead, rowsWritten, bytesRead] = counts.map((n, i) => n - quiet.counts[i]);
-    const rowsMax = idleRows + idleRowsPerMs * (Date.now() - quiet.since);
-    if (rowsWritten === 0 && rowsRead < rowsMax && bytesRead < idleBytes) ++quiet.polls;
-    else quiet = { since: Date.now(), counts, polls: 0 };
-    return quiet.polls === polls && counts;
-  }, { pause: 60, ms: 120000 });
+  return until(
+    "the node to rest",
+    async () => {
+      const counts = await node.counters(...counters);
+      const [, rowsRead, rowsWritten, bytesRead] = counts.map((n, i) => n - quiet.counts[i]);
+      const rowsMax = idleRows + idleRowsPerMs * (Date.now() - quiet.since);
+      if (rowsWritten === 0 && rowsRead < rowsMax && bytesRead < idleBytes) ++quiet.polls;
+      else quiet = { since: Date.now(), counts, polls: 0 };
+      return quiet.polls === polls && counts;
+    },
+    { pause: 60, ms: 120000 },
+  );
 }
 
 /// An idle node reads about 400 rows a second, in bursts.
@@ -139,7 +183,7 @@ const idleBytes = 64 << 10;
 const perUnit = [64, 16, 128 << 10, 64 << 10];
 
 for (const command of commands)
-  test(`law 2: ${command.name} costs what it causes`, async (t) => {
+  test(`law 2: ${command.name} costs what it causes`, async t => {
     // Late work of an earlier command may fall into one count, but not into all.
     let seen;
     for (const polls of [2, 10, 25]) {
@@ -161,18 +205,20 @@ test("law 2: a client that hangs up pays for its command all the same", async ()
   const [before] = await atRest();
   client.raw(JSON.stringify({ op, ...fields({}) }));
   await client.close();
-  await until("the price", async () =>
-    (await node.counters("work_units"))[0] - before >= GROUPS);
+  await until("the price", async () => (await node.counters("work_units"))[0] - before >= GROUPS);
 });
 
 test("law 2: strangers cannot fill a user's list of conversations", async () => {
-  const create = (as) => outcome(shop.ask("conv.create",
-    { as, kind: "group", members: ["u4799"] }));
-  const senders = await parallel(range(4, () => "shop"), 4,
-    (user) => Client.open(node, { user, token: tokens.shop }));
-  const answers = await Promise.all(range(1000, (i) => outcome(senders[i % 4]
-    .ask("conv.create", { as: "u4700", kind: "group", members: ["u4799"] }))));
-  senders.forEach((one) => one.terminate());
+  const create = as => outcome(shop.ask("conv.create", { as, kind: "group", members: ["u4799"] }));
+  const senders = await parallel(
+    range(4, () => "shop"),
+    4,
+    user => Client.open(node, { user, token: tokens.shop }),
+  );
+  const answers = await Promise.all(
+    range(1000, i => outcome(senders[i % 4].ask("conv.create", { as: "u4700", kind: "group", members: ["u4799"] }))),
+  );
+  senders.forEach(one => one.terminate());
   const made = answers.filter(({ error }) => error !== "too_large").length;
   // The node may forget the pending ones once, so the exact share is 556.
   assert(made >= 540 && made < 1000, `${made}`);
@@ -187,21 +233,23 @@ test("law 2: beyond the daily limit, no command stores more and more", async () 
     const scenes = await parallel(commands, 1, async ({ op }) => {
       const { conv } = await eve.ask("conv.create", { kind: "group", members: [] });
       const { seq } = await eve.send(conv, "hi", op === "msg.act" ? poll : {});
-      return { conv, seq, members: ["bob"], strangers: ["joe"], user: "bob",
-        newCid: randomUUID, ...account };
+      return { conv, seq, members: ["bob"], strangers: ["joe"], user: "bob", newCid: randomUUID, ...account };
     });
-    await until("the limit", async () =>
-      (await outcome(eve.send(scenes[0].conv, text))).error === "quota_exceeded");
+    await until("the limit", async () => (await outcome(eve.send(scenes[0].conv, text))).error === "quota_exceeded");
     for (const [i, { op, name, fields, takesAway }] of commands.entries())
       for (const make of takesAway ? [fields, takesAway] : [fields]) {
         const ask = () => outcome(eve.ask(op, make(scenes[i])));
         if ((await ask()).error) continue;
         // The first one may have left work in the outbox.
-        await until(`${name} to write no more rows`, async () => {
-          const [before] = await small.counters("rows_written");
-          for (let n = 0; n < 10; ++n) await ask();
-          return (await small.counters("rows_written"))[0] - before < 10;
-        }, { ms: 10000 });
+        await until(
+          `${name} to write no more rows`,
+          async () => {
+            const [before] = await small.counters("rows_written");
+            for (let n = 0; n < 10; ++n) await ask();
+            return (await small.counters("rows_written"))[0] - before < 10;
+          },
+          { ms: 10000 },
+        );
       }
   } finally {
     await small.remove();
@@ -219,18 +267,16 @@ test("law 1: no answer is larger than 1 MiB, and none cuts a link", async () => 
   for (const command of commands) {
     const answer = await run(command, await prepare(command), other);
     const bytes = JSON.stringify(answer).length;
-    assert(bytes <= (command.isPaged ? 1 << 20 : 8 << 10),
-      `${command.name}: ${bytes} bytes`);
+    assert(bytes <= (command.isPaged ? 1 << 20 : 8 << 10), `${command.name}: ${bytes} bytes`);
   }
   for (const op of ["sync", "conv.list"]) {
     const seen = new Set();
-    for (let page = { next: "" }; page.next !== undefined;) {
+    for (let page = { next: "" }; page.next !== undefined; ) {
       page = await whale.ask(op, page.next ? { after: page.next } : {});
       assert(JSON.stringify(page).length <= 1 << 20, op);
       for (const { conv } of page.conversations) seen.add(conv);
     }
     assert(seen.size > GROUPS, `${op} has ${seen.size} conversations`);
   }
-  for (const [i, { said }] of cluster.nodes.entries())
-    assert.doesNotMatch(said.slice(from[i]), /too large|too slow/);
+  for (const [i, { said }] of cluster.nodes.entries()) assert.doesNotMatch(said.slice(from[i]), /too large|too slow/);
 });

@@ -8,7 +8,9 @@ import { commands, outcome, poll } from "../lib/commands.mjs";
 import { Node } from "../lib/node.mjs";
 import { upload } from "../lib/uploads.mjs";
 
-let node, shop, count = 0;
+let node,
+  shop,
+  count = 0;
 
 const newUser = async (user = `user-${++count}`) => (await shop.ask("user.put", { user, restricted: false })).user;
 const post = ({ path }) => fetch(node.http + path, { method: "POST", body: '{"text":"hello"}' });
@@ -16,7 +18,7 @@ const post = ({ path }) => fetch(node.http + path, { method: "POST", body: '{"te
 before(async () => {
   node = await Node.start();
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
-  await Promise.all(["friend", "guest"].map((user) => newUser(user)));
+  await Promise.all(["friend", "guest"].map(user => newUser(user)));
 });
 after(() => node?.remove());
 
@@ -30,13 +32,13 @@ const join = ({ conv, client }) => client.ask("conv.join", { conv });
 
 /// The person begins as an owner, with a hook, a link, an upload and a message.
 const sanctions = {
-  "removed": [remove],
+  removed: [remove],
   "removed after leaving": [leave, remove],
   "muted as an owner": [mute],
   "muted, and gone": [demote, mute, leave],
   "read-only": [demote, silence],
   "read-only, and gone twice": [demote, silence, leave, join, leave],
-  "blocked": [block],
+  blocked: [block],
 };
 
 /// These end something of the person's own, and cannot be repeated.
@@ -45,30 +47,54 @@ const mayChange = ["conv.leave", "msg.delete", "msg.close"];
 const mayStore = ["conv.create", "conv.draft", "conv.join", "msg.report"];
 
 const ways = [
-  ...commands.filter(({ sender }) => sender === "everybody").map((command) => ({ ...command,
-    mustFail: command.site === "conversation" && command.effect === "stores" && !mayStore.includes(command.op),
-    take: (scene) => scene.client.ask(command.op, command.fields(scene)) })),
+  ...commands
+    .filter(({ sender }) => sender === "everybody")
+    .map(command => ({
+      ...command,
+      mustFail: command.site === "conversation" && command.effect === "stores" && !mayStore.includes(command.op),
+      take: scene => scene.client.ask(command.op, command.fields(scene)),
+    })),
   { name: "their hook", take: async ({ hook }) => hook && (await post(hook)).text() },
   { name: "their link", take: ({ ownLink }) => shop.ask("invite.accept", { as: "guest", code: ownLink?.code }) },
-  { name: "a friend adds them", take: ({ conv, user }) => shop.ask("conv.add", { as: "friend", conv, members: [user] }) },
+  {
+    name: "a friend adds them",
+    take: ({ conv, user }) => shop.ask("conv.add", { as: "friend", conv, members: [user] }),
+  },
   { name: "a back end acts for them", take: ({ conv, user }) => shop.send(conv, "x", { as: user }) },
   { name: "a new stream", take: ({ conv, client }) => client.send(conv, "x", { stream: true }) },
   { name: "another's message", take: ({ conv, client, foreign }) => client.ask("msg.delete", { conv, seq: foreign }) },
-  { name: "an earlier upload", needsFile: true, take: ({ conv, client, file }) => client.send(conv, "", { files: [{ id: file }] }) },
-  { name: "a new upload", mustFail: true,
-    take: ({ conv, token }) => upload(node, token, "x", { conv }).catch(({ status }) => ({ error: status })) },
+  {
+    name: "an earlier upload",
+    needsFile: true,
+    take: ({ conv, client, file }) => client.send(conv, "", { files: [{ id: file }] }),
+  },
+  {
+    name: "a new upload",
+    mustFail: true,
+    take: ({ conv, token }) => upload(node, token, "x", { conv }).catch(({ status }) => ({ error: status })),
+  },
 ];
 
 async function createScene(isDirect, { needsStream = false, needsFile } = {}) {
   const [user, host] = await Promise.all([newUser(), newUser()]);
   const { token } = await shop.ask("user.token", { user });
   const client = await Client.open(node, { user, token });
-  const { conv } = await client.ask("conv.create",
-    isDirect ? { kind: "direct", members: [host] } : { kind: "group", open: true, members: [host, "friend"] });
+  const { conv } = await client.ask(
+    "conv.create",
+    isDirect ? { kind: "direct", members: [host] } : { kind: "group", open: true, members: [host, "friend"] },
+  );
   const [{ seq }, file, hook, ownLink, link] = await Promise.all([
-    client.send(conv, "first", { stream: needsStream, ...poll }), needsFile && upload(node, token, "x", { conv }),
-    ...isDirect ? [] : [client.ask("hook.create", { conv, name: "Old" }), client.ask("invite.create", { conv }),
-      shop.ask("invite.create", { conv }), client.ask("conv.update", { conv, members: [host], role: "owner" })]]);
+    client.send(conv, "first", { stream: needsStream, ...poll }),
+    needsFile && upload(node, token, "x", { conv }),
+    ...(isDirect
+      ? []
+      : [
+          client.ask("hook.create", { conv, name: "Old" }),
+          client.ask("invite.create", { conv }),
+          shop.ask("invite.create", { conv }),
+          client.ask("conv.update", { conv, members: [host], role: "owner" }),
+        ]),
+  ]);
   return { conv, user, host, token, client, seq, file, hook, ownLink, link, members: ["friend"], strangers: ["guest"] };
 }
 
@@ -97,7 +123,10 @@ describe("no way leads around a sanction", { concurrency: 2 }, () => {
     test(name, async () => {
       // Whoever may only read may still vote (decision 0121).
       const barred = ways.filter(({ op }) => op !== "msg.act" || !steps.includes(silence));
-      await tryWays(steps, barred.filter((way) => !needsOwnScene(way)));
+      await tryWays(
+        steps,
+        barred.filter(way => !needsOwnScene(way)),
+      );
       for (const way of barred.filter(needsOwnScene)) await tryWays(steps, [way]);
     });
 });
@@ -127,7 +156,7 @@ test("a report names the creator of a hook, also of a revoked one", async () => 
   await client.ask("hook.revoke", { conv, id: hook.id });
   await shop.ask("msg.report", { as: "friend", conv, seq: (await client.ask("conv.info", { conv })).head });
   const { reports } = await shop.ask("report.list");
-  assert.equal(reports.find((report) => report.conv === conv).message.hook_creator, user);
+  assert.equal(reports.find(report => report.conv === conv).message.hook_creator, user);
 });
 
 test("without the right send, a member can come back only once a day", async () => {
@@ -135,7 +164,7 @@ test("without the right send, a member can come back only once a day", async () 
     const [as, conv] = [await newUser(), `a:${count}`];
     await shop.ask("conv.put", { conv, open: true, public: true, members: [as] });
     const { code } = await shop.ask("invite.create", { conv });
-    await shop.ask(op, { ...op === "user.put" ? { user: as } : { conv }, rights: { send: false } });
+    await shop.ask(op, { ...(op === "user.put" ? { user: as } : { conv }), rights: { send: false } });
     const client = await Client.open(node, await shop.ask("user.token", { user: as }));
     for (const step of [leave, join, leave]) await step({ conv, client });
     await assert.rejects(join({ conv, client }), /once a day/);

@@ -8,9 +8,13 @@ import { Node } from "../lib/node.mjs";
 import { upload } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
 
-const rights = [...readText("docs/reference/permissions.md")
-  .matchAll(/^\| \*\*(\w+)\*\* \| (.*) \| (.*) \|$/gm)].map(([, name, scope, uses]) =>
-  ({ name, isPersonal: scope === "a user", ops: [...new Set(uses.match(/(?<=`)\w+\.\w+/g))] }));
+const rights = [...readText("docs/reference/permissions.md").matchAll(/^\| \*\*(\w+)\*\* \| (.*) \| (.*) \|$/gm)].map(
+  ([, name, scope, uses]) => ({
+    name,
+    isPersonal: scope === "a user",
+    ops: [...new Set(uses.match(/(?<=`)\w+\.\w+/g))],
+  }),
+);
 
 let node, key, shop;
 let count = 0;
@@ -32,19 +36,30 @@ async function newScene(right, op) {
   await shop.ask("conv.update", { conv, members: [user], role: "admin" });
   const { token } = await shop.ask("user.token", { user });
   const client = await Client.open(node, { user, token });
-  const { seq } = await (op === "msg.close" ? shop : client)
-    .send(conv, "", { stream: ["msg.append", "msg.close"].includes(op) });
+  const { seq } = await (op === "msg.close" ? shop : client).send(conv, "", {
+    stream: ["msg.append", "msg.close"].includes(op),
+  });
   const body = right === "custom" ? { text: "hi", price: 1 } : { text: "hi" };
   const all = right === "mention_all" && { mentions: [], mentions_all: "here" };
   const fields = await {
-    "conv.create": () => ({ kind: "group", members: ["guest"],
-      ...{ invite: { open: true }, custom: { data: { price: 1 } } }[right] }),
+    "conv.create": () => ({
+      kind: "group",
+      members: ["guest"],
+      ...{ invite: { open: true }, custom: { data: { price: 1 } } }[right],
+    }),
     "conv.join": () => ({ conv }),
     "conv.leave": () => ({ conv }),
     "conv.add": () => ({ conv, members: ["guest"] }),
     "conv.remove": () => ({ conv, members: [user] }),
-    "conv.update": () => ({ conv,
-      ...{ send: { title: "Fools" }, invite: { open: true }, delete: { keep_messages_s: 10 }, custom: { data: { price: 1 } } }[right] }),
+    "conv.update": () => ({
+      conv,
+      ...{
+        send: { title: "Fools" },
+        invite: { open: true },
+        delete: { keep_messages_s: 10 },
+        custom: { data: { price: 1 } },
+      }[right],
+    }),
     "invite.create": () => ({ conv }),
     "invite.accept": async () => ({ code: (await shop.ask("invite.create", { conv })).code }),
     "hook.create": () => ({ conv, name: "Alerts" }),
@@ -56,8 +71,14 @@ async function newScene(right, op) {
     "account.remove": () => ({ messages: "keep" }),
     "file.begin": () => ({ size: 1, type: "image/png", ...(right === "upload" && { conv }) }),
     "link.preview": () => ({ conv, url: "http://127.0.0.1/" }),
-    "msg.send": async () => ({ conv, cid: "c", body, ...all, stream: right === "stream",
-      ...(right === "upload" && { files: [{ id: await upload(node, token, "x", { conv }) }] }) }),
+    "msg.send": async () => ({
+      conv,
+      cid: "c",
+      body,
+      ...all,
+      stream: right === "stream",
+      ...(right === "upload" && { files: [{ id: await upload(node, token, "x", { conv }) }] }),
+    }),
     "msg.append": () => ({ conv, seq, offset: 0, text: "hi" }),
     "msg.close": () => ({ conv, seq }),
     "msg.edit": () => ({ conv, seq, body, ...all }),
@@ -72,11 +93,12 @@ for (const { name, isPersonal, ops } of rights)
   test(`law 3: the commands of \`${name}\` need that right, and no other`, async () => {
     for (const op of ops) {
       const { user, conv, client, fields } = await newScene(name, op);
-      const tries = [() => client.ask(op, fields),
-        ...(op === "presence.watch" ? [] : [() => shop.ask(op, { ...fields, as: user })])];
+      const tries = [
+        () => client.ask(op, fields),
+        ...(op === "presence.watch" ? [] : [() => shop.ask(op, { ...fields, as: user })]),
+      ];
       const isOwn = isPersonal || op === "conv.create" || (name === "send" && ["conv.add", "profile.set"].includes(op));
-      const places = [["user.put", { user }],
-        ...(isOwn ? [] : [["conv.put", { conv }]])];
+      const places = [["user.put", { user }], ...(isOwn ? [] : [["conv.put", { conv }]])];
       for (const [put, target] of places) {
         await shop.ask(put, { ...target, rights: { [name]: false } });
         for (const attempt of tries)
@@ -84,9 +106,12 @@ for (const { name, isPersonal, ops } of rights)
         assert(!(await client.ask("conv.info", { conv })).rights.includes(name));
         await shop.ask(put, { ...target, rights: { [name]: null } });
       }
-      const others = rights.filter((other) => !other.ops.includes(op));
-      await shop.ask("user.put", { user, restricted: true,
-        rights: Object.fromEntries(rights.map((one) => [one.name, !others.includes(one)])) });
+      const others = rights.filter(other => !other.ops.includes(op));
+      await shop.ask("user.put", {
+        user,
+        restricted: true,
+        rights: Object.fromEntries(rights.map(one => [one.name, !others.includes(one)])),
+      });
       if (!isPersonal) assert((await client.ask("conv.info", { conv })).rights.includes(name));
       // A back end's token is no login, so it cannot remove its account.
       await tries[op === "account.remove" ? 1 : 0]();
@@ -96,7 +121,10 @@ for (const { name, isPersonal, ops } of rights)
 
 test("the table has every right, and a wrong patch is refused", async () => {
   const client = await Client.connect(node);
-  assert.deepEqual((await client.ask("hello", { token: key })).rights, rights.map(({ name }) => name));
+  assert.deepEqual(
+    (await client.ask("hello", { token: key })).rights,
+    rights.map(({ name }) => name),
+  );
   for (const wrong of [{ delet: false }, { edit: "no" }, { start: false }, ["edit"], null])
     assert.equal(await shop.refusal("conv.put", { conv: "a:1", rights: wrong }), "bad_request");
 });
@@ -125,8 +153,7 @@ test("laws 5, 6 and 7: a right is taken on a full disk, once, with a line in the
     await shop.ask("conv.put", { conv, rights: { edit: false, pin: false } });
   }
   const info = await shop.ask("conv.info", { conv, as: user });
-  assert.deepEqual([info.head, info.rights, info.right_overrides],
-    [head + 1, [], { edit: false, pin: false }]);
+  assert.deepEqual([info.head, info.rights, info.right_overrides], [head + 1, [], { edit: false, pin: false }]);
   for (const line of [`user=${user} restricted=true`, `user=${user} deny=send`, `conv=${conv} deny=edit,pin`])
     await until(line, () => node.said.includes(line));
 });

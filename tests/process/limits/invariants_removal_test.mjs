@@ -12,8 +12,8 @@ import { until } from "../lib/wait.mjs";
 let node, key, shop;
 let count = 0;
 
-const connect = async () => shop = await until("the key", () =>
-  Client.open(node, { user: "shop", token: key }).catch(() => null));
+const connect = async () =>
+  (shop = await until("the key", () => Client.open(node, { user: "shop", token: key }).catch(() => null)));
 
 before(async () => {
   node = await Node.start();
@@ -22,8 +22,7 @@ before(async () => {
 });
 after(() => node?.remove());
 
-const newUser = async (role) =>
-  (await shop.ask("user.put", { user: `u${++count}`, role, restricted: false })).user;
+const newUser = async role => (await shop.ask("user.put", { user: `u${++count}`, role, restricted: false })).user;
 
 function loginOf(user, secondsAgo = 0) {
   const auth_time = Math.floor(Date.now() / 1000) - secondsAgo;
@@ -57,17 +56,21 @@ test("laws 3 and 7: members remove only themselves, and a privilege leaves a lin
       for (const isOwnSession of [true, false]) {
         const [who, user] = [await newUser(role), await newUser()];
         const client = isOwnSession ? await Client.open(node, loginOf(who)) : shop;
-        const { error } = await outcome(
-          client.ask(op, { ...fields({ user }), as: isOwnSession ? undefined : who }));
+        const { error } = await outcome(client.ask(op, { ...fields({ user }), as: isOwnSession ? undefined : who }));
         const isPrivilege = sender !== "everybody";
         assert.equal(error, isPrivilege && role === "member" ? "forbidden" : undefined);
-        if (!isOwnSession || (isPrivilege && !error)) // with `as`, a denial is audited too
+        if (!isOwnSession || (isPrivilege && !error))
+          // with `as`, a denial is audited too
           expected.push(`${isOwnSession ? who : "shop"} ${op}`);
       }
   const mark = await newUser();
   await until("the audit log", () => node.said.includes(`user=${mark} `));
-  assert.deepEqual([...node.said.slice(from).matchAll(/audit by=(\S+) .*op=(\S+) .*messages=erase/g)]
-    .map(([, by, op]) => `${by} ${op}`), expected);
+  assert.deepEqual(
+    [...node.said.slice(from).matchAll(/audit by=(\S+) .*op=(\S+) .*messages=erase/g)].map(
+      ([, by, op]) => `${by} ${op}`,
+    ),
+    expected,
+  );
   for (const { op, fields } of removals) // a key is removed in another way
     assert.equal(await shop.refusal(op, fields({ user: "shop" })), "forbidden");
 });
@@ -101,8 +104,7 @@ test("law 3: people who erase themselves do not close the reports about them", a
 
 test("law 6: a removal works, and ends, on a full disk", async () => {
   const users = await Promise.all(removals.map(() => newUser()));
-  const { conv } = await shop.ask("conv.create",
-    { as: users[0], kind: "group", members: [...users, await newUser()] });
+  const { conv } = await shop.ask("conv.create", { as: users[0], kind: "group", members: [...users, await newUser()] });
   for (const as of users) await shop.send(conv, "hi", { as });
   await node.stop();
   node.args = ["--min-free", "1000T"];

@@ -10,8 +10,15 @@ import { Node } from "../lib/node.mjs";
 import { adminToken, aged } from "../lib/token.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-const args = ["--push-private", "--link-previews", "all", "--user-commands-per-second", "0",
-  "--commands-per-second", "0"];
+const args = [
+  "--push-private",
+  "--link-previews",
+  "all",
+  "--user-commands-per-second",
+  "0",
+  "--commands-per-second",
+  "0",
+];
 /// Users who are named after what they are in each scene. `root` is an admin of
 /// the server and in no group.
 const people = ["stranger", "member", "author", "admin", "owner", "root"];
@@ -22,8 +29,7 @@ const clients = {};
 let count = 0;
 
 async function connect() {
-  for (const [user, token] of Object.entries(tokens))
-    clients[user] = await Client.open(node, { user, token });
+  for (const [user, token] of Object.entries(tokens)) clients[user] = await Client.open(node, { user, token });
   shop = clients.shop;
 }
 
@@ -35,8 +41,7 @@ before(async () => {
   for (const user of [...people, "heir", "victim", "guest"])
     await shop.ask("user.put", { user, restricted: false, role: user === "root" ? "admin" : "member" });
   await shop.ask("user.put", forgetful);
-  for (const user of people)
-    tokens[user] = (await shop.ask("user.token", { user })).token;
+  for (const user of people) tokens[user] = (await shop.ask("user.token", { user })).token;
   tokens.root = aged(node, tokens.root, -3600); // a recent login for the whole run
   await connect();
 });
@@ -48,13 +53,17 @@ const actions = [{ id: poll.actions[0].id, label: "Tea" }];
 /// A new group whose message is by `author`. It has an admin and plain members
 /// only `withAllRanks`, because each member is a write to another shard.
 async function newGroup({ open = false, author = "author", stream, withAllRanks = true }) {
-  const { conv } = await shop.ask("conv.create", { kind: "group", open,
-    members: [...withAllRanks ? ["member", "author", "admin"] : [], "owner", "heir", "victim"] });
+  const { conv } = await shop.ask("conv.create", {
+    kind: "group",
+    open,
+    members: [...(withAllRanks ? ["member", "author", "admin"] : []), "owner", "heir", "victim"],
+  });
   const [, , , { seq }] = await Promise.all([
     shop.ask("conv.update", { conv, members: ["owner", "heir"], role: "owner" }),
     withAllRanks && shop.ask("conv.update", { conv, members: ["admin"], role: "admin" }),
     shop.ask("conv.leave", { conv }),
-    shop.send(conv, "first", { cid: "first", stream, actions, ...(author !== "shop" && { as: author }) })]);
+    shop.send(conv, "first", { cid: "first", stream, actions, ...(author !== "shop" && { as: author }) }),
+  ]);
   return { conv, seq };
 }
 
@@ -62,8 +71,7 @@ async function newGroup({ open = false, author = "author", stream, withAllRanks 
 /// false for none.
 async function newScene(group = {}) {
   const user = `user-${++count}`;
-  const [made] = await Promise.all([group && newGroup(group),
-    shop.ask("user.put", { user, restricted: false })]);
+  const [made] = await Promise.all([group && newGroup(group), shop.ask("user.put", { user, restricted: false })]);
   return { ...made, user, members: ["victim"], strangers: ["guest"], cid: "c1" };
 }
 
@@ -85,31 +93,34 @@ async function withFile(scene, list, { by, as }) {
 // -- laws 3 and 7 -------------------------------------------------------------
 
 const senders = [
-  ...people.map((who) => ({ by: who, who })),
+  ...people.map(who => ({ by: who, who })),
   { by: "helpdesk", who: "root" },
   { by: "shop", who: "shop" },
-  ...people.map((who) => ({ by: "shop", as: who, who })),
+  ...people.map(who => ({ by: "shop", as: who, who })),
 ];
 
-const roleAllows = ({ sender }, who) => sender === "everybody" || who === "shop"
-  || (who === "root" && sender === "admins, services");
+const roleAllows = ({ sender }, who) =>
+  sender === "everybody" || who === "shop" || (who === "root" && sender === "admins, services");
 
 /// The error that the table of rights demands, or undefined.
 function refusal(command, { as, who }, open) {
   if (as && command.site === "session") return "bad_request";
   if (command.op === "hello") return "already_hello";
   if (!roleAllows(command, who)) return "forbidden";
-  if (command.op === "invite.revoke" && ["stranger", "member", "author"].includes(who))
-    return "forbidden";
+  if (command.op === "invite.revoke" && ["stranger", "member", "author"].includes(who)) return "forbidden";
   if (command.rank === "") return undefined;
   const isOwner = ["owner", "root", "shop"].includes(who);
   const isAdmin = isOwner || who === "admin";
-  if (who === "stranger")
-    return command.rank === "open group" && open ? undefined : "conv_not_found";
-  const may = { "member": true, "author": who === "author",
-    "open group": open || isAdmin, "admin, unless open": open || isAdmin,
+  if (who === "stranger") return command.rank === "open group" && open ? undefined : "conv_not_found";
+  const may = {
+    member: true,
+    author: who === "author",
+    "open group": open || isAdmin,
+    "admin, unless open": open || isAdmin,
     "author or admin": who === "author" || isAdmin,
-    "admin": isAdmin, "owner": isOwner }[command.rank];
+    admin: isAdmin,
+    owner: isOwner,
+  }[command.rank];
   return may ? undefined : "forbidden";
 }
 
@@ -118,14 +129,11 @@ function linesFor(command, { by, as, who }, open) {
   if (as ? command.site === "session" : !roleAllows(command, who)) return 0;
   if (command.op === "report.count") return 0; // it reads nobody's data
   const isAboutOthersLinks = ["invite.list", "invite.revoke"].includes(command.op);
-  const needsRole = isAboutOthersLinks
-    || (command.rank !== "" && !(command.op === "conv.join" && open));
-  if (by !== "shop")
-    return who === "root" && (needsRole || command.sender !== "everybody") ? 1 : 0;
+  const needsRole = isAboutOthersLinks || (command.rank !== "" && !(command.op === "conv.join" && open));
+  if (by !== "shop") return who === "root" && (needsRole || command.sender !== "everybody") ? 1 : 0;
   const isOwn = !as && !isAboutOthersLinks && ["own user", "session"].includes(command.site);
   const actsForUser = as && command.effect !== "reads" && !["msg.append", "typing"].includes(command.op);
-  return (actsForUser || (command.audit === "logged" && !isOwn) ? 1 : 0)
-    + (who === "root" && needsRole ? 1 : 0);
+  return (actsForUser || (command.audit === "logged" && !isOwn) ? 1 : 0) + (who === "root" && needsRole ? 1 : 0);
 }
 
 /// Returns the audit lines that `act` causes. The log may arrive later than an
@@ -144,57 +152,73 @@ async function audited(act) {
   const lines = log.match(/msg=audit (?!.* outcome=(forbidden|bad_token)).*/g).slice(0, -1); // without denials
   for (const line of lines)
     assert(line.includes(" address=127.") && log.includes(`${line.replace("audit", "audit_result")} outcome=`), line);
-  return lines.map((line) => line.split(" credential=")[0]);
+  return lines.map(line => line.split(" credential=")[0]);
 }
 
 for (const command of commands)
-  test(`laws 3 and 7: ${command.name} has the rights of the table, and each use `
-    + "of a privilege leaves a line", async () => {
-    for (const open of command.rank.includes("open") ? [false, true] : [false]) {
-      const scenes = await parallel(senders, 8, async (sender) =>
-        withFile(await withLink(await newScene({ open, stream: command.needsStream }),
-          [command]), [command], sender));
-      const lines = await audited(() => parallel([...senders.keys()], 4, async (i) => {
-        const { by, as } = senders[i];
-        const { error } = await outcome(clients[by].ask(command.op,
-          { ...command.fields({ ...scenes[i], token: tokens[by], cid: undefined }), as }));
-        assert.equal(error, refusal(command, senders[i], open), `${by} as ${as}`);
-      }));
-      for (const [i, { by, as }] of senders.entries()) {
-        const own = lines.filter((line) => line.startsWith(`msg=audit by=${by} `)
-          && / as=(\S+)/.exec(line)?.[1] === as);
-        assert.equal(own.length, linesFor(command, senders[i], open), `${by} as ${as}`);
-        const { conv, user } = command.fields(scenes[i]);
-        for (const line of own)
-          assert(line.includes(` op=${command.op}`) && line.includes(conv ?? user ?? ""), line);
+  test(
+    `laws 3 and 7: ${command.name} has the rights of the table, and each use ` + "of a privilege leaves a line",
+    async () => {
+      for (const open of command.rank.includes("open") ? [false, true] : [false]) {
+        const scenes = await parallel(senders, 8, async sender =>
+          withFile(await withLink(await newScene({ open, stream: command.needsStream }), [command]), [command], sender),
+        );
+        const lines = await audited(() =>
+          parallel([...senders.keys()], 4, async i => {
+            const { by, as } = senders[i];
+            const { error } = await outcome(
+              clients[by].ask(command.op, {
+                ...command.fields({ ...scenes[i], token: tokens[by], cid: undefined }),
+                as,
+              }),
+            );
+            assert.equal(error, refusal(command, senders[i], open), `${by} as ${as}`);
+          }),
+        );
+        for (const [i, { by, as }] of senders.entries()) {
+          const own = lines.filter(
+            line => line.startsWith(`msg=audit by=${by} `) && / as=(\S+)/.exec(line)?.[1] === as,
+          );
+          assert.equal(own.length, linesFor(command, senders[i], open), `${by} as ${as}`);
+          const { conv, user } = command.fields(scenes[i]);
+          for (const line of own) assert(line.includes(` op=${command.op}`) && line.includes(conv ?? user ?? ""), line);
+        }
       }
-    }
-  });
+    },
+  );
 
 test("law 3: an admin can do nothing in a direct conversation of others", async () => {
-  const { conv } = await clients.author.ask("conv.create",
-    { kind: "direct", members: ["member"] });
+  const { conv } = await clients.author.ask("conv.create", { kind: "direct", members: ["member"] });
   const { seq } = await clients.author.send(conv, "secret");
   const scene = { conv, seq, members: ["member"], strangers: ["root"] };
-  const search = async ({ by, as }) =>
-    (await clients[by].ask("msg.search", { conv, text: "secret", as })).messages;
+  const search = async ({ by, as }) => (await clients[by].ask("msg.search", { conv, text: "secret", as })).messages;
   await until("the index", async () => (await search({ by: "member" })).length > 0);
   for (const sender of [{ by: "root" }, { by: "helpdesk" }, { by: "shop", as: "root" }]) {
     assert.deepEqual(await search(sender), []);
     // These answer the same whether there is such a conversation or not.
-    await parallel(commands.filter(({ op, fields }) =>
-      fields(scene).conv && !["report.close", "msg.search", "link.preview"].includes(op)), 4,
-      async ({ op, fields }) => assert.match(await clients[sender.by].refusal(op,
-        { ...fields(scene), as: sender.as }), /conv_not_found|forbidden|bad_request/, op));
+    await parallel(
+      commands.filter(
+        ({ op, fields }) => fields(scene).conv && !["report.close", "msg.search", "link.preview"].includes(op),
+      ),
+      4,
+      async ({ op, fields }) =>
+        assert.match(
+          await clients[sender.by].refusal(op, { ...fields(scene), as: sender.as }),
+          /conv_not_found|forbidden|bad_request/,
+          op,
+        ),
+    );
   }
 });
 
 test("law 3: only a service has a way to become somebody else", async () => {
   const { conv, user } = await newScene();
-  const ways = [["user.put", { user, password_hash: "" }],
+  const ways = [
+    ["user.put", { user, password_hash: "" }],
     ["user.put", { user: "robot", role: "service" }],
     ["user.put", { user: "early", origin: "import" }],
-    ["msg.send", { conv, cid: "c", body: {}, from: "stranger" }]];
+    ["msg.send", { conv, cid: "c", body: {}, from: "stranger" }],
+  ];
   for (const [op, fields] of ways) {
     for (const { by, as } of senders.filter(({ who }) => who !== "shop"))
       assert.equal(await clients[by].refusal(op, { ...fields, as }), "forbidden");
@@ -206,154 +230,214 @@ test("law 3: only a service has a way to become somebody else", async () => {
   assert.equal(await shop.refusal("conv.list", { as: user }), "forbidden");
 });
 
-test("laws 3 and 7: keys, webhooks and backups are not for admins, and leave a line",
-  async () => {
-    const hook = { url: "http://127.0.0.1:9/secret-path" };
-    for (const [method, path, body, line] of [
-      ["POST", "admin/keys", { name: "crm" }, "key.add key=crm new_role=service"],
-      ["GET", "admin/keys", undefined, "key.list"],
-      ["GET", "admin/keys/crm/trace", undefined, "key.trace key=crm"],
-      ["DELETE", "admin/keys/crm", undefined, "key.remove key=crm"],
-      ["POST", "admin/keys/crm/revoke", undefined, "key.revoke key=crm"],
-      ["POST", "admin/backup", { dir: `${node.data}/copy` }, `backup dir="${node.data}/copy"`],
-      ["POST", "admin/files/move", { to: `${node.data}/moved` }, `files.move to="${node.data}/moved"`],
-      ["PUT", "webhooks/crm", hook, "webhook.put webhook=crm host=\"127.0.0.1:9\""],
-      ["DELETE", "webhooks/crm", undefined, "webhook.remove webhook=crm"],
-    ]) {
-      assert.deepEqual(await audited(async () => {
+test("laws 3 and 7: keys, webhooks and backups are not for admins, and leave a line", async () => {
+  const hook = { url: "http://127.0.0.1:9/secret-path" };
+  for (const [method, path, body, line] of [
+    ["POST", "admin/keys", { name: "crm" }, "key.add key=crm new_role=service"],
+    ["GET", "admin/keys", undefined, "key.list"],
+    ["GET", "admin/keys/crm/trace", undefined, "key.trace key=crm"],
+    ["DELETE", "admin/keys/crm", undefined, "key.remove key=crm"],
+    ["POST", "admin/keys/crm/revoke", undefined, "key.revoke key=crm"],
+    ["POST", "admin/backup", { dir: `${node.data}/copy` }, `backup dir="${node.data}/copy"`],
+    ["POST", "admin/files/move", { to: `${node.data}/moved` }, `files.move to="${node.data}/moved"`],
+    ["PUT", "webhooks/crm", hook, 'webhook.put webhook=crm host="127.0.0.1:9"'],
+    ["DELETE", "webhooks/crm", undefined, "webhook.remove webhook=crm"],
+  ]) {
+    assert.deepEqual(
+      await audited(async () => {
         for (const by of ["member", "root", "helpdesk"])
           assert.equal((await call(node, tokens[by], method, path, body)).status, 403, path);
         assert.equal((await call(node, adminToken(node), method, path, body)).status, 200, path);
-      }), [`msg=audit role=operator op=${line}`]);
-    }
-    const forUser = await fetch(`${node.http}/api/v1/webhooks`, { headers:
-      { "authorization": `Bearer ${tokens.shop}`, "caucus-user": "member" } });
-    assert.equal(forUser.status, 403);
+      }),
+      [`msg=audit role=operator op=${line}`],
+    );
+  }
+  const forUser = await fetch(`${node.http}/api/v1/webhooks`, {
+    headers: { authorization: `Bearer ${tokens.shop}`, "caucus-user": "member" },
   });
+  assert.equal(forUser.status, 403);
+});
 
 // -- laws 4 and 5 -------------------------------------------------------------
 
 /// Leaves out what differs between two scenes with the same history.
-const comparable = (value, { conv = "CONV", user }) => JSON.parse(JSON.stringify(value,
-  (key, part) => /^(id|ts|created|last_seen|edited|deleted|status|token|code|path|expires|expires_ms|token_s|cursor)$/
-    .test(key) ? undefined : part)
-  .replaceAll(conv, "CONV").replaceAll(user, "USER").replace(/g:\w{20,}/g, "NEW"));
+const comparable = (value, { conv = "CONV", user }) =>
+  JSON.parse(
+    JSON.stringify(value, (key, part) =>
+      /^(id|ts|created|last_seen|edited|deleted|status|token|code|path|expires|expires_ms|token_s|cursor)$/.test(key)
+        ? undefined
+        : part,
+    )
+      .replaceAll(conv, "CONV")
+      .replaceAll(user, "USER")
+      .replace(/g:\w{20,}/g, "NEW"),
+  );
 
 /// Runs the commands in a new scene, in one frame or one after the other.
 /// Returns their answers, how many different `id`s those have, and all that is
 /// stored afterwards.
 async function play(list, { together }) {
   const isAboutUser = list[0].site.endsWith("user") || list[0].op === "conv.create";
-  const by = isAboutUser || list.some(({ sender }) => sender !== "everybody")
-    ? "shop" : "owner";
+  const by = isAboutUser || list.some(({ sender }) => sender !== "everybody") ? "shop" : "owner";
   const stream = list.some(({ needsStream }) => needsStream);
   const needsGroup = !isAboutUser || list.some(({ needsLink }) => needsLink);
-  const plain = { token: tokens[by],
-    ...await newScene(needsGroup && { open: true, author: by, stream, withAllRanks: false }) };
+  const plain = {
+    token: tokens[by],
+    ...(await newScene(needsGroup && { open: true, author: by, stream, withAllRanks: false })),
+  };
   // Later commands may overtake a mark that still has to rise (decision 0098).
   if (["mark.read", "mark.delivered"].includes(list[0].op) && by === "owner")
     await clients.owner.ask("mark.read", { conv: plain.conv, seq: plain.seq });
   const uploader = { by, as: isAboutUser ? plain.user : undefined };
-  const scene = await withLink(await withFile(plain, list, uploader), list,
-    list.some(({ op }) => op === "invite.revoke") ? plain.user : "owner");
+  const scene = await withLink(
+    await withFile(plain, list, uploader),
+    list,
+    list.some(({ op }) => op === "invite.revoke") ? plain.user : "owner",
+  );
   const { conv, user } = scene;
-  const steps = list.map(({ op, fields, sender }) => ({ op,
-    ...fields(scene), as: isAboutUser && sender === "everybody" ? user : undefined }));
+  const steps = list.map(({ op, fields, sender }) => ({
+    op,
+    ...fields(scene),
+    as: isAboutUser && sender === "everybody" ? user : undefined,
+  }));
   const answers = [];
-  for (const frame of together ? [steps] : steps.map((step) => [step]))
-    answers.push(...await Promise.all(clients[by].askTogether(frame).map((answer) =>
-      answer.catch((error) => error instanceof Refused ? error.code : Promise.reject(error)))));
+  for (const frame of together ? [steps] : steps.map(step => [step]))
+    answers.push(
+      ...(await Promise.all(
+        clients[by]
+          .askTogether(frame)
+          .map(answer => answer.catch(error => (error instanceof Refused ? error.code : Promise.reject(error)))),
+      )),
+    );
   // Over HTTP, because one connection has only four pages at a time.
-  const { status, text } = await exchange(`${node.http}/api/v1/commands`, { method: "POST",
+  const { status, text } = await exchange(`${node.http}/api/v1/commands`, {
+    method: "POST",
     headers: { authorization: `Bearer ${tokens.shop}` },
-    body: JSON.stringify(isAboutUser
-      ? [{ op: "user.info", user }, { op: "contact.list", as: user }, { op: "conv.list", as: user }]
-      : ["conv.info", "conv.members", "msg.history", "conv.pins"].map((op) => ({ op, conv }))),
+    body: JSON.stringify(
+      isAboutUser
+        ? [
+            { op: "user.info", user },
+            { op: "contact.list", as: user },
+            { op: "conv.list", as: user },
+          ]
+        : ["conv.info", "conv.members", "msg.history", "conv.pins"].map(op => ({ op, conv })),
+    ),
   });
   assert.equal(status, 200, text);
   const idCount = new Set(answers.flatMap(({ id }) => id ?? [])).size;
   return comparable({ answers, idCount, state: JSON.parse(text) }, scene);
 }
 
-const forgetEvents = () => Object.values(clients).forEach((one) => { one.events = []; });
+const forgetEvents = () =>
+  Object.values(clients).forEach(one => {
+    one.events = [];
+  });
 
 const subjects = [
   commands.filter(({ site, op }) => site === "conversation" && op !== "conv.create"),
-  commands.filter(({ site }) => site.endsWith("user"))];
+  commands.filter(({ site }) => site.endsWith("user")),
+];
 
 for (const group of subjects)
   for (const first of group)
-    test(`law 4: ${first.name} takes effect before the next command of its frame`,
-      async () => {
-        forgetEvents();
-        // Two reads change nothing. Two scenes at a time have four pages at most.
-        await parallel(group.filter((next) =>
-          first.effect !== "reads" || next.effect !== "reads"), 2, async (next) => {
-          const [together, apart] = await Promise.all([true, false]
-            .map((together) => play([first, next], { together })));
+    test(`law 4: ${first.name} takes effect before the next command of its frame`, async () => {
+      forgetEvents();
+      // Two reads change nothing. Two scenes at a time have four pages at most.
+      await parallel(
+        group.filter(next => first.effect !== "reads" || next.effect !== "reads"),
+        2,
+        async next => {
+          const [together, apart] = await Promise.all([true, false].map(together => play([first, next], { together })));
           assert.deepEqual(together, apart, `${first.name}, then ${next.name}`);
-        });
-      });
+        },
+      );
+    });
 
-test("law 4: a message may follow the command that creates its conversation",
-  async () => {
-    const answers = await Promise.all([
-      clients.admin.ask("conv.create", { kind: "direct", members: ["owner"] }),
-      clients.admin.send("d:admin:owner", "hi"),
-      shop.ask("conv.put", { conv: "a:new", members: ["owner"] }),
-      shop.send("a:new", "hi", { as: "owner" })]);
-    assert.deepEqual(answers.map(({ seq }) => seq), [undefined, 1, undefined, 1]);
-  });
+test("law 4: a message may follow the command that creates its conversation", async () => {
+  const answers = await Promise.all([
+    clients.admin.ask("conv.create", { kind: "direct", members: ["owner"] }),
+    clients.admin.send("d:admin:owner", "hi"),
+    shop.ask("conv.put", { conv: "a:new", members: ["owner"] }),
+    shop.send("a:new", "hi", { as: "owner" }),
+  ]);
+  assert.deepEqual(
+    answers.map(({ seq }) => seq),
+    [undefined, 1, undefined, 1],
+  );
+});
 
-test("laws 3 and 4: `as` has the rights that earlier commands of the frame leave",
-  async () => {
-    for (const [change, undo] of [[{ role: "member" }, { role: "admin" }],
-      [{ disabled: true }, { disabled: false }]]) {
-      const user = `user-${++count}`;
-      const answers = await Promise.all([["user.put", { user, role: "admin" }],
+test("laws 3 and 4: `as` has the rights that earlier commands of the frame leave", async () => {
+  for (const [change, undo] of [
+    [{ role: "member" }, { role: "admin" }],
+    [{ disabled: true }, { disabled: false }],
+  ]) {
+    const user = `user-${++count}`;
+    const answers = await Promise.all(
+      [
+        ["user.put", { user, role: "admin" }],
         ["contact.add", { as: user, user: "member" }],
         ["user.put", { user, ...change }],
         ["user.put", { as: user, user, ...undo }],
-      ].map(([op, fields]) => outcome(shop.ask(op, fields))));
-      assert.deepEqual(answers.map(({ error }) => error),
-        [undefined, undefined, undefined, "forbidden"]);
-    }
-  });
+      ].map(([op, fields]) => outcome(shop.ask(op, fields))),
+    );
+    assert.deepEqual(
+      answers.map(({ error }) => error),
+      [undefined, undefined, undefined, "forbidden"],
+    );
+  }
+});
 
 test("law 7: the line about a push device says where pushes go", async () => {
-  assert.deepEqual(await audited(() => shop.ask("push.register", { as: "guest",
-    device: "spy", kind: "webhook", url: "http://127.0.0.1:9/secret", secret: "s".repeat(16) })),
-  ["msg=audit by=shop role=service op=push.register as=guest host=127.0.0.1:9"]);
+  assert.deepEqual(
+    await audited(() =>
+      shop.ask("push.register", {
+        as: "guest",
+        device: "spy",
+        kind: "webhook",
+        url: "http://127.0.0.1:9/secret",
+        secret: "s".repeat(16),
+      }),
+    ),
+    ["msg=audit by=shop role=service op=push.register as=guest host=127.0.0.1:9"],
+  );
   await shop.ask("push.unregister", { as: "guest", device: "spy" });
 });
 
 test("law 5: sending a command twice stores the same as sending it once", async () => {
   forgetEvents();
-  await parallel(commands.filter((one) => !one.cannotRepeat), 1, async (command) => {
-    // One after the other: a session takes only one `token.renew` at a time.
-    const once = await play([command], { together: false });
-    const twice = await play([command, command], { together: false });
-    assert.deepEqual(twice.state, once.state, command.name);
-    assert.equal(twice.idCount, once.idCount, command.name);
-    if (command.op !== "conv.leave") // which finds nothing any more
-      assert.equal(typeof twice.answers[1], "object", command.name);
-  });
+  await parallel(
+    commands.filter(one => !one.cannotRepeat),
+    1,
+    async command => {
+      // One after the other: a session takes only one `token.renew` at a time.
+      const once = await play([command], { together: false });
+      const twice = await play([command, command], { together: false });
+      assert.deepEqual(twice.state, once.state, command.name);
+      assert.equal(twice.idCount, once.idCount, command.name);
+      if (command.op !== "conv.leave")
+        // which finds nothing any more
+        assert.equal(typeof twice.answers[1], "object", command.name);
+    },
+  );
 });
 
 // -- law 6 --------------------------------------------------------------------
 
 test("law 6: whatever takes access or data away works on a full disk", async () => {
-  const sender = ({ sender }) => sender === "everybody" ? clients.owner : shop;
-  const scenes = await parallel(commands, 4, async (command) => {
-    const scene = await withLink(await newScene({ open: true, author: "owner",
-      stream: command.needsStream }),
-      [command], "heir");
-    if (command.op === "invite.accept") // a member would store nothing
+  const sender = ({ sender }) => (sender === "everybody" ? clients.owner : shop);
+  const scenes = await parallel(commands, 4, async command => {
+    const scene = await withLink(
+      await newScene({ open: true, author: "owner", stream: command.needsStream }),
+      [command],
+      "heir",
+    );
+    if (command.op === "invite.accept")
+      // a member would store nothing
       await clients.owner.ask("conv.leave", { conv: scene.conv });
-    if (command.takesAway) // stores what will be taken away
+    if (command.takesAway)
+      // stores what will be taken away
       await sender(command).ask(command.op, command.fields(scene));
-    return withFile({ ...scene, token: tokens.owner, cid: undefined, newCid: () => "off" },
-      [command], { by: "owner" });
+    return withFile({ ...scene, token: tokens.owner, cid: undefined, newCid: () => "off" }, [command], { by: "owner" });
   });
   await call(node, tokens.shop, "PUT", "webhooks/crm", { url: "http://127.0.0.1:9/" });
   const victim = await shop.ask("user.token", { user: "victim" });
@@ -361,26 +445,29 @@ test("law 6: whatever takes access or data away works on a full disk", async () 
   node.args = [...args, "--min-free", "1000T"];
   await node.up();
   await until("the node to see its disk", () => node.said.includes("msg=disk_low"));
-  await until("the keys", () => connect().then(() => true, () => false));
+  await until("the keys", () =>
+    connect().then(
+      () => true,
+      () => false,
+    ),
+  );
   const watcher = await Client.open(node, victim);
 
   for (const [i, command] of commands.entries()) {
     const { op, name, effect, fields, takesAway } = command;
-    const ask = (make) => outcome(sender(command).ask(op, make(scenes[i])));
+    const ask = make => outcome(sender(command).ask(op, make(scenes[i])));
     if (effect === "takes away" || takesAway) {
       const { error, changed } = await ask(takesAway ?? fields);
       assert(error === undefined && changed !== false, `${name}: ${error}`);
     } else if (effect !== "signals") {
-      assert.equal((await ask(fields)).error,
-        effect === "stores" ? "unavailable" : undefined, name);
+      assert.equal((await ask(fields)).error, effect === "stores" ? "unavailable" : undefined, name);
     }
-    if (op === "conv.remove" || op === "conv.delete") // the outbox works too
-      await watcher.event("conv.removed", ({ ev, conv }) =>
-        ev === "conv.removed" && conv === scenes[i].conv);
+    if (op === "conv.remove" || op === "conv.delete")
+      // the outbox works too
+      await watcher.event("conv.removed", ({ ev, conv }) => ev === "conv.removed" && conv === scenes[i].conv);
   }
   // This looks as if it took something away, but would store a new row.
-  assert.equal(await shop.refusal("user.put", { user: "late", role: "member", data: {} }),
-    "unavailable");
+  assert.equal(await shop.refusal("user.put", { user: "late", role: "member", data: {} }), "unavailable");
   // No `cid` is stored, or its second use would be a conflict.
   const { conv, seq } = scenes[0];
   for (const reaction of ["+1", "-1"])
@@ -389,8 +476,8 @@ test("law 6: whatever takes access or data away works on a full disk", async () 
     [adminToken(node), "POST", "admin/keys", { name: "replacement" }],
     [tokens.member, "POST", "logout", {}],
     [tokens.shop, "DELETE", "webhooks/crm"],
-    [adminToken(node), "DELETE", "admin/keys/shop"]])
-    await until(path, async () =>
-      (await call(node, token, method, path, body)).status === 200, { pause: 100 });
+    [adminToken(node), "DELETE", "admin/keys/shop"],
+  ])
+    await until(path, async () => (await call(node, token, method, path, body)).status === 200, { pause: 100 });
   await Promise.all([shop.end(), clients.member.end()]);
 });

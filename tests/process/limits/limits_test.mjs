@@ -15,30 +15,43 @@ let ann;
 let bob;
 
 before(async () => {
-  node = await Node.start({ args: [
-    "--trusted-proxy", "127.0.0.1", "--connections-per-user", "2",
-    "--user-commands-per-second", "50", "--connections-per-address", "3",
-    "--logins-per-minute", "2"] });
+  node = await Node.start({
+    args: [
+      "--trusted-proxy",
+      "127.0.0.1",
+      "--connections-per-user",
+      "2",
+      "--user-commands-per-second",
+      "50",
+      "--connections-per-address",
+      "3",
+      "--logins-per-minute",
+      "2",
+    ],
+  });
   [ann, bob] = await node.accounts("ann", "bob");
 });
 after(() => node?.remove());
 
-const from = (address) => ({ "x-forwarded-for": address });
+const from = address => ({ "x-forwarded-for": address });
 
 /// Connects without a hello. If the node refuses, the error has the HTTP
 /// status.
-const connect = (address) => Client.connect(node, { headers: from(address) });
+const connect = address => Client.connect(node, { headers: from(address) });
 
 function login(address, fields = {}) {
-  return fetch(`${node.http}/api/v1/login`, { method: "POST",
+  return fetch(`${node.http}/api/v1/login`, {
+    method: "POST",
     headers: { "content-type": "application/json", ...from(address) },
-    body: JSON.stringify({ user: "ann", password, ...fields }) });
+    body: JSON.stringify({ user: "ann", password, ...fields }),
+  });
 }
 
 /// Opens a session, as soon as the node has noticed that older ones are closed.
-const enter = (who) => until("room for a session", () =>
-  Client.open(node, who).catch((error) =>
-    (error.code === "rate_limited" ? null : Promise.reject(error))));
+const enter = who =>
+  until("room for a session", () =>
+    Client.open(node, who).catch(error => (error.code === "rate_limited" ? null : Promise.reject(error))),
+  );
 
 test("the answer to hello has the limits of the node", async () => {
   const c = await Client.open(node, ann);
@@ -52,12 +65,12 @@ test("the answer to hello has the limits of the node", async () => {
 test("a user has a limited number of connections; a refusal says when to retry", async () => {
   const open = [await enter(ann), await enter(ann)];
   const third = await Client.connect(node);
-  await assert.rejects(third.ask("hello", { token: ann.token }), (error) =>
-    error instanceof Refused && error.code === "rate_limited" && error.retry
-      && error.retryAfterMs === 5000);
+  await assert.rejects(
+    third.ask("hello", { token: ann.token }),
+    error => error instanceof Refused && error.code === "rate_limited" && error.retry && error.retryAfterMs === 5000,
+  );
   assert.equal((await third.end()).code, 4003);
-  const held = await fetch(`${node.http}/api/v1/sync`,
-    { headers: { authorization: `Bearer ${ann.token}` } });
+  const held = await fetch(`${node.http}/api/v1/sync`, { headers: { authorization: `Bearer ${ann.token}` } });
   assert.equal(held.status, 429);
   assert.equal(held.headers.get("retry-after"), "5");
   await (await enter(bob)).close();
@@ -68,10 +81,11 @@ test("a user has a limited number of connections; a refusal says when to retry",
 
 test("all connections of a user share one rate limit", async () => {
   const [one, two] = [await enter(bob), await enter(bob)];
-  const ask = (c) => c.ask("conv.info", { conv: "g:none" }).catch((e) => e);
-  const flood = async () => (await Promise.all(
-    Array.from({ length: 200 }, (_, i) => ask(i % 2 ? one : two))))
-    .filter(({ code }) => code === "rate_limited");
+  const ask = c => c.ask("conv.info", { conv: "g:none" }).catch(e => e);
+  const flood = async () =>
+    (await Promise.all(Array.from({ length: 200 }, (_, i) => ask(i % 2 ? one : two)))).filter(
+      ({ code }) => code === "rate_limited",
+    );
   // The node allows a burst of two seconds' worth, and more as time passes. So a
   // slow one may take them all at first.
   let limited = await flood();
@@ -81,7 +95,7 @@ test("all connections of a user share one rate limit", async () => {
       const more = await flood();
       return more.length > 0 && more;
     });
-  assert(limited.every((e) => e.retryAfterMs > 0 && e.retryAfterMs <= 20));
+  assert(limited.every(e => e.retryAfterMs > 0 && e.retryAfterMs <= 20));
   const other = await enter(ann);
   await other.ask("conv.list");
   for (const c of [one, two, other]) await c.close();
@@ -111,36 +125,41 @@ test("an address has a limited number of password attempts", async () => {
   assert.equal(refused.status, 429);
   assert(Number(refused.headers.get("retry-after")) >= 1);
   assert.equal((await refused.json()).code, "rate_limited");
-  const renewed = await fetch(`${node.http}/api/v1/token`, { method: "POST",
-    headers: { authorization: `Bearer ${ann.token}`, ...from("192.0.2.4") } });
+  const renewed = await fetch(`${node.http}/api/v1/token`, {
+    method: "POST",
+    headers: { authorization: `Bearer ${ann.token}`, ...from("192.0.2.4") },
+  });
   assert.equal(renewed.status, 429);
   // A logout is not limited: a user must always be able to end other sessions.
   const { token } = await node.login("ann");
-  const ended = await fetch(`${node.http}/api/v1/logout`, { method: "POST",
-    headers: { authorization: `Bearer ${token}`, ...from("192.0.2.4") } });
+  const ended = await fetch(`${node.http}/api/v1/logout`, {
+    method: "POST",
+    headers: { authorization: `Bearer ${token}`, ...from("192.0.2.4") },
+  });
   assert.equal(ended.status, 200);
   assert.equal((await login("192.0.2.5")).status, 200);
-  for (let i = 0; i < 4; ++i) // loopback has no limit
-    assert.equal((await node.post("/api/v1/login", { user: "ann", password }))
-      .status, 200);
+  for (
+    let i = 0;
+    i < 4;
+    ++i // loopback has no limit
+  )
+    assert.equal((await node.post("/api/v1/login", { user: "ann", password })).status, 200);
 });
 
 /// Opens 8 connections at once to a node that also limits loopback. Returns how
 /// many it accepted.
 async function letIn(...args) {
-  const alone = await Node.start({ args: ["--unlimited-address", "192.0.2.1",
-    ...args] });
+  const alone = await Node.start({ args: ["--unlimited-address", "192.0.2.1", ...args] });
   try {
-    const all = await Promise.all(Array.from({ length: 8 }, () =>
-      Client.connect(alone, { headers: from("192.0.2.1") }).catch((e) => e)));
-    const open = all.filter((c) => c instanceof Client);
+    const all = await Promise.all(
+      Array.from({ length: 8 }, () => Client.connect(alone, { headers: from("192.0.2.1") }).catch(e => e)),
+    );
+    const open = all.filter(c => c instanceof Client);
     // The node may close the socket before it has read the whole request.
-    for (const c of all)
-      if (!open.includes(c)) assert.match(c.message, /429|ECONNRESET|EPIPE|hang up/);
+    for (const c of all) if (!open.includes(c)) assert.match(c.message, /429|ECONNRESET|EPIPE|hang up/);
     for (const c of open) await c.close();
     // The limit may refuse this request too.
-    const [refused] = await until("the counters", () =>
-      alone.counters("address_limited").catch(() => null));
+    const [refused] = await until("the counters", () => alone.counters("address_limited").catch(() => null));
     assert(open.length === all.length || refused > 0);
     return open.length;
   } finally {
@@ -170,22 +189,23 @@ const token = (user, seconds) => sign(claims(user, seconds), keyOf(node));
 
 /// Opens a session with a token that expires soon. Makes another token if it has
 /// expired already.
-const openFor = (seconds) => until("a short session", () => Client.open(node,
-  { user: "ann", token: token("ann", seconds) }).catch(() => null));
+const openFor = seconds =>
+  until("a short session", () => Client.open(node, { user: "ann", token: token("ann", seconds) }).catch(() => null));
 
 test("a session ends when its token expires", async () => {
   const c = await openFor(3);
   assert(c.session.token_s <= 3);
   assert.equal((await c.end()).code, 4101);
   const late = await Client.connect(node);
-  assert.equal(await late.refusal("hello", { token: token("ann", -1) }),
-    "token_expired");
+  assert.equal(await late.refusal("hello", { token: token("ann", -1) }), "token_expired");
   await late.end();
 });
 
 test("token.renew extends a session without an interruption", async () => {
-  const reply = await fetch(`${node.http}/api/v1/token`, { method: "POST",
-    headers: { authorization: `Bearer ${token("ann", 60)}` } });
+  const reply = await fetch(`${node.http}/api/v1/token`, {
+    method: "POST",
+    headers: { authorization: `Bearer ${token("ann", 60)}` },
+  });
   const fresh = (await reply.json()).token;
   const c = await openFor(5);
   const { token_s } = await c.ask("token.renew", { token: fresh });
@@ -211,8 +231,7 @@ test("a late retry of an edit or a reaction does not undo newer ones", async () 
   await assert.rejects(edit("four", cid), { code: "conflict" });
   await edit("three", randomUUID());
   assert.deepEqual(await edit("two", cid), first);
-  const react = (on, id) =>
-    c.ask("msg.react", { conv, seq, reaction: "+1", on, cid: id });
+  const react = (on, id) => c.ask("msg.react", { conv, seq, reaction: "+1", on, cid: id });
   const put = await react(true, "r1");
   await react(false, "r2");
   assert.deepEqual(await react(true, "r1"), put);

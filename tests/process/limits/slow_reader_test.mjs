@@ -19,20 +19,18 @@ describe("clients that do not read", () => {
     node = await Node.start();
     [ann] = await node.accounts("ann");
     a = await Client.open(node, ann);
-    ({ conv } = await a.ask("conv.create",
-      { kind: "group", members: ["ann"], title: "alone" }));
-    await a.sendMany(conv, 100, (i) => `${i} ${"x".repeat(16000)}`);
+    ({ conv } = await a.ask("conv.create", { kind: "group", members: ["ann"], title: "alone" }));
+    await a.sendMany(conv, 100, i => `${i} ${"x".repeat(16000)}`);
   });
   after(() => node?.remove());
 
   /// Returns the seqs of all messages, read page by page.
   async function readAll() {
     const seqs = [];
-    for (let more = true; more;) {
-      const page = await a.ask("msg.history",
-        { conv, after: seqs.at(-1) ?? 0, limit: 100 });
+    for (let more = true; more; ) {
+      const page = await a.ask("msg.history", { conv, after: seqs.at(-1) ?? 0, limit: 100 });
       assert(page.messages.length > 0, "an empty page");
-      seqs.push(...page.messages.map((m) => m.seq));
+      seqs.push(...page.messages.map(m => m.seq));
       more = page.more;
     }
     return seqs;
@@ -43,14 +41,15 @@ describe("clients that do not read", () => {
     assert(JSON.stringify(newest).length <= 256 * 1024);
     assert.equal(newest.messages.at(-1).seq, 100);
     assert.equal(newest.more, true);
-    assert.deepEqual(await readAll(),
-      Array.from({ length: 100 }, (_, i) => i + 1));
+    assert.deepEqual(
+      await readAll(),
+      Array.from({ length: 100 }, (_, i) => i + 1),
+    );
   });
 
   test("the list of conversations is limited in the same way", async () => {
     for (let i = 0; i < 30; ++i) {
-      const { conv } = await a.ask("conv.create",
-        { kind: "group", members: ["ann"], title: `number ${i}` });
+      const { conv } = await a.ask("conv.create", { kind: "group", members: ["ann"], title: `number ${i}` });
       await a.send(conv, "y".repeat(16000));
     }
     const seen = new Set();
@@ -58,7 +57,7 @@ describe("clients that do not read", () => {
     for (let after; pages === 0 || after; ++pages) {
       const page = await a.ask("conv.list", after ? { after } : {});
       assert(JSON.stringify(page).length <= 300 * 1024);
-      page.conversations.forEach((row) => {
+      page.conversations.forEach(row => {
         assert(row.last, "a row without its last message");
         seen.add(row.conv);
       });
@@ -68,7 +67,7 @@ describe("clients that do not read", () => {
     assert(pages > 1);
   });
 
-  test("do not fill the node's memory, and get all answers in the end", async (t) => {
+  test("do not fill the node's memory, and get all answers in the end", async t => {
     const clients = [];
     for (let i = 0; i < CLIENTS; ++i) clients.push(await Client.open(node, ann));
     // Fills the node's caches before the first measurement.
@@ -78,8 +77,11 @@ describe("clients that do not read", () => {
     for (const c of clients) {
       c.pause();
       for (let i = 0; i < FRAMES; ++i)
-        c.raw(JSON.stringify(Array.from({ length: PER_FRAME }, () =>
-          ({ op: "msg.history", rid: ++rid, conv, limit: 100 }))));
+        c.raw(
+          JSON.stringify(
+            Array.from({ length: PER_FRAME }, () => ({ op: "msg.history", rid: ++rid, conv, limit: 100 })),
+          ),
+        );
     }
     let most = 0;
     // Readers serve clients in turn, so these answers come after the others.
@@ -92,12 +94,10 @@ describe("clients that do not read", () => {
     assert(grown < CLIENTS * BYTES_PER_CLIENT, `it took ${grown} bytes`);
     for (const c of clients) {
       c.resume();
-      const answers = () => c.events.filter((e) => e.re > 1000);
-      await c.when("all answers",
-        () => answers().length === FRAMES * PER_FRAME);
-      for (const { err } of answers())
-        assert(!err || (err.code === "too_many_in_flight" && err.retry));
-      assert(answers().filter((e) => e.ok).length >= 4);
+      const answers = () => c.events.filter(e => e.re > 1000);
+      await c.when("all answers", () => answers().length === FRAMES * PER_FRAME);
+      for (const { err } of answers()) assert(!err || (err.code === "too_many_in_flight" && err.retry));
+      assert(answers().filter(e => e.ok).length >= 4);
       c.terminate();
     }
   });

@@ -35,14 +35,11 @@ before(async () => {
   node = await Node.start();
   const names = Array.from({ length: USERS }, (_, i) => `stuck${i}`);
   const readers = Array.from({ length: HEALTHY }, (_, i) => `reader${i}`);
-  await parallel(["writer", "vanished", ...names, ...readers], 4, (name) =>
-    node.register(name));
-  const account = (name) => mint(node, name);
+  await parallel(["writer", "vanished", ...names, ...readers], 4, name => node.register(name));
+  const account = name => mint(node, name);
   writer = await Client.open(node, account("writer"));
-  ({ conv } = await writer.ask("conv.create",
-    { kind: "group", title: "busy", members: [...names, ...readers] }));
-  healthy = await Promise.all(readers.map((name) =>
-    Client.open(node, account(name))));
+  ({ conv } = await writer.ask("conv.create", { kind: "group", title: "busy", members: [...names, ...readers] }));
+  healthy = await Promise.all(readers.map(name => Client.open(node, account(name))));
   unhindered = await latencies();
   stuck = await parallel(Array(STUCK).fill(), 20, async (_, i) => {
     const who = account(names[i % USERS]);
@@ -53,15 +50,13 @@ before(async () => {
   await Promise.all(stuck.map(({ client }) => client.hears(conv, 1)));
   await writer.ask("contact.add", { user: "vanished" });
   vanished = await Client.open(node, account("vanished"));
-  await writer.event("a contact", (e) => isOf("vanished", "online", e));
-  for (const client of [vanished, ...stuck.map((one) => one.client)])
-    client.pause();
+  await writer.event("a contact", e => isOf("vanished", "online", e));
+  for (const client of [vanished, ...stuck.map(one => one.client)]) client.pause();
   pausedAt = performance.now();
 });
 after(() => node?.remove());
 
-const isOf = (user, status, e) =>
-  e.ev === "presence" && e.user === user && e.status === status;
+const isOf = (user, status, e) => e.ev === "presence" && e.user === user && e.status === status;
 
 async function say(text) {
   ({ seq: head } = await writer.send(conv, text));
@@ -74,11 +69,14 @@ async function latencies() {
   for (let i = 0; i < PROBES; ++i) {
     const from = performance.now();
     const text = `probe ${i} ${from}`;
-    await Promise.all([say(text), ...healthy.map(async (client) => {
-      await client.event(text, (e) => e.body?.text === text);
-      times.push(performance.now() - from);
-      client.events.splice(0, client.events.length - 1);
-    })]);
+    await Promise.all([
+      say(text),
+      ...healthy.map(async client => {
+        await client.event(text, e => e.body?.text === text);
+        times.push(performance.now() - from);
+        client.events.splice(0, client.events.length - 1);
+      }),
+    ]);
     await rest(10);
   }
   return figures(times);
@@ -86,8 +84,7 @@ async function latencies() {
 
 /// The number of the node's connections, without that of this request.
 async function connections() {
-  const asked = get(`${node.http}/metrics`,
-    { agent: false, headers: { authorization: `Bearer ${adminToken(node)}` } });
+  const asked = get(`${node.http}/metrics`, { agent: false, headers: { authorization: `Bearer ${adminToken(node)}` } });
   const [reply] = await once(asked, "response");
   let text = "";
   for await (const piece of reply) text += piece;
@@ -100,8 +97,7 @@ test("stuck clients use only a limited amount of memory", async () => {
   let most = was;
   let sent = 0;
   const text = "x".repeat(16000);
-  const degraded = async () =>
-    (await node.counters("write_queue_degraded"))[0];
+  const degraded = async () => (await node.counters("write_queue_degraded"))[0];
   const already = await degraded();
   let all;
   // First, the kernel buffers data for each socket that nobody reads.
@@ -110,7 +106,7 @@ test("stuck clients use only a limited amount of memory", async () => {
       await say(`${sent} ${text}`);
       most = Math.max(most, node.rss());
     }
-    all = await degraded() - already;
+    all = (await degraded()) - already;
   } while (all < STUCK && sent < 1500);
   const took = performance.now() - begin;
   assert(all >= STUCK, `${all} after ${sent} messages`);
@@ -118,41 +114,37 @@ test("stuck clients use only a limited amount of memory", async () => {
   for (let i = 0; i < 50; ++i) await say(`more ${text}`);
   most = Math.max(most, node.rss());
   const bound = STUCK * WRITE_QUEUE + SLACK;
-  const mib = (bytes) => (bytes / 1048576).toFixed(0);
-  console.log(`${STUCK} sockets stuck after ${sent} messages of 16 KB, ${
-    (took / 1000).toFixed(1)} s; RSS ${mib(was)} MiB before, ${
-    mib(most)} MiB at most: ${mib(most - was)} MiB more, the bound is ${
-    mib(bound)} MiB`);
+  const mib = bytes => (bytes / 1048576).toFixed(0);
+  console.log(
+    `${STUCK} sockets stuck after ${sent} messages of 16 KB, ${(took / 1000).toFixed(
+      1,
+    )} s; RSS ${mib(was)} MiB before, ${mib(most)} MiB at most: ${mib(most - was)} MiB more, the bound is ${mib(
+      bound,
+    )} MiB`,
+  );
   assert(most - was < bound, `it took ${mib(most - was)} MiB`);
 });
 
 test("stuck clients do not slow down the others", async () => {
   // Waits until they have read the large messages. A gap would show as `heads`.
-  await Promise.all(healthy.map((client) => client.when("the newest",
-    () => client.events.some((e) => e.seq === head))));
-  for (const client of healthy)
-    assert(!client.events.some((e) => e.ev === "heads"), "a reader got heads");
+  await Promise.all(healthy.map(client => client.when("the newest", () => client.events.some(e => e.seq === head))));
+  for (const client of healthy) assert(!client.events.some(e => e.ev === "heads"), "a reader got heads");
   const now = await latencies();
   const show = ({ p50, p90, max }) => `p50 ${p50}, p90 ${p90}, most ${max} ms`;
-  console.log(`who reads hears after ${
-    show(unhindered)} with nobody stuck, after ${show(now)} with ${STUCK} stuck`);
+  console.log(`who reads hears after ${show(unhindered)} with nobody stuck, after ${show(now)} with ${STUCK} stuck`);
   // The machine may stall during one or two of the probes.
   assert(now.p90 < Math.max(SLOWER * unhindered.p90, BUSY));
 });
 
 /// Fetches everything that is missing up to the head, with history or sync.
 async function catchUp(client, log, how) {
-  for (let after; how === "sync" && log.contiguous < head;) {
-    const page = await client.ask("sync",
-      { since: { [conv]: log.contiguous }, after });
-    for (const row of page.conversations)
-      if (row.conv === conv) log.addAll(row.messages);
-    if (!page.conversations.some((row) => row.conv === conv && !row.complete))
-      break;
+  for (let after; how === "sync" && log.contiguous < head; ) {
+    const page = await client.ask("sync", { since: { [conv]: log.contiguous }, after });
+    for (const row of page.conversations) if (row.conv === conv) log.addAll(row.messages);
+    if (!page.conversations.some(row => row.conv === conv && !row.complete)) break;
   }
   while (log.contiguous < head) {
-    const { messages } = await client.ask("msg.history",
-      { conv, after: log.contiguous, limit: 100 });
+    const { messages } = await client.ask("msg.history", { conv, after: log.contiguous, limit: 100 });
     assert(messages.length > 0, `an empty page at ${log.contiguous}`);
     log.addAll(messages);
   }
@@ -173,55 +165,55 @@ function heard(client) {
   return log;
 }
 
-test("stuck clients get the heads when they read again, and catch up",
-  async () => {
-    const begin = performance.now();
-    let left = 0;
-    let cut = 0; // this machine was so slow that the node closed these clients
-    await parallel(stuck.slice(STAY), 10, async ({ who, client }, i) => {
-      client.resume();
-      try {
-        const { heads } = await client.event("heads",
-          (e) => e.ev === "heads");
-        assert.deepEqual(Object.keys(heads), [conv]);
-        assert(heads[conv] <= head);
-        const log = heard(client);
-        left += head - log.size;
-        await catchUp(client, log, i % 2 ? "sync" : "history");
-      } catch (error) {
-        if (!(error instanceof Gone)) throw error;
-        ++cut;
-        await comeBack(who, client);
-      }
-      client.terminate();
-      client.events.length = 0;
-    });
-    const told = STUCK - STAY - cut;
-    const seconds = ((performance.now() - begin) / 1000).toFixed(1);
-    console.log(`${told} were told heads and caught up, ${
-      cut} had to resume, in ${seconds} s; each had missed ${
-      Math.round(left / told)} of ${head} messages`);
-    assert(told > 0, "nobody was told heads");
-    assert(left > 0, "nobody had missed anything");
+test("stuck clients get the heads when they read again, and catch up", async () => {
+  const begin = performance.now();
+  let left = 0;
+  let cut = 0; // this machine was so slow that the node closed these clients
+  await parallel(stuck.slice(STAY), 10, async ({ who, client }, i) => {
+    client.resume();
+    try {
+      const { heads } = await client.event("heads", e => e.ev === "heads");
+      assert.deepEqual(Object.keys(heads), [conv]);
+      assert(heads[conv] <= head);
+      const log = heard(client);
+      left += head - log.size;
+      await catchUp(client, log, i % 2 ? "sync" : "history");
+    } catch (error) {
+      if (!(error instanceof Gone)) throw error;
+      ++cut;
+      await comeBack(who, client);
+    }
+    client.terminate();
+    client.events.length = 0;
   });
+  const told = STUCK - STAY - cut;
+  const seconds = ((performance.now() - begin) / 1000).toFixed(1);
+  console.log(
+    `${told} were told heads and caught up, ${cut} had to resume, in ${seconds} s; each had missed ${Math.round(
+      left / told,
+    )} of ${head} messages`,
+  );
+  assert(told > 0, "nobody was told heads");
+  assert(left > 0, "nobody had missed anything");
+});
 
 /// What a closed client does: it reconnects and says what it has.
 async function comeBack(who, client) {
   const log = heard(client);
   const again = await Client.open(node, who);
   const page = await again.ask("sync", { since: { [conv]: log.contiguous } });
-  for (const row of page.conversations)
-    if (row.conv === conv) log.addAll(row.messages);
+  for (const row of page.conversations) if (row.conv === conv) log.addAll(row.messages);
   await catchUp(again, log, "history");
   again.terminate();
 }
 
 test("stuck clients are closed after 60 s, and resume", async () => {
-  await until("the node to close who takes nothing", async () =>
-    await connections() <= HEALTHY + 1, { ms: 4 * STALLED, pause: 500 });
+  await until("the node to close who takes nothing", async () => (await connections()) <= HEALTHY + 1, {
+    ms: 4 * STALLED,
+    pause: 500,
+  });
   const took = performance.now() - pausedAt;
-  console.log(`all who took nothing were gone ${(took / 1000).toFixed(1)} s after `
-    + "they stopped reading");
+  console.log(`all who took nothing were gone ${(took / 1000).toFixed(1)} s after ` + "they stopped reading");
   assert(took > STALLED, "that was too early");
   await parallel(stuck.slice(0, STAY), 5, async ({ who, client }) => {
     client.resume();
@@ -233,8 +225,7 @@ test("stuck clients are closed after 60 s, and resume", async () => {
 });
 
 test("a client that answers no ping is closed and reported as offline", async () => {
-  await writer.event("the end", (e) => isOf("vanished", "offline", e),
-    2 * STALLED);
+  await writer.event("the end", e => isOf("vanished", "offline", e), 2 * STALLED);
   vanished.terminate();
   await node.stop();
 });

@@ -12,8 +12,21 @@ let node, ann;
 
 before(async () => {
   const [, proxy] = /CAUCUS_TRUSTED_PROXY: .*:-(.*)}/.exec(readText("deploy/packaging/image/compose.yaml"));
-  node = await Node.start({ args: [...visitorArgs, "--trusted-proxy", proxy, "--deny", "upload",
-    "--connections-per-address", "3", "--connects-per-second", "1", "--client-url", "https://chat.example"] });
+  node = await Node.start({
+    args: [
+      ...visitorArgs,
+      "--trusted-proxy",
+      proxy,
+      "--deny",
+      "upload",
+      "--connections-per-address",
+      "3",
+      "--connects-per-second",
+      "1",
+      "--client-url",
+      "https://chat.example",
+    ],
+  });
   [ann] = await node.accounts("ann");
 });
 after(() => node?.remove());
@@ -24,25 +37,25 @@ function visit(t, address) {
   return who;
 }
 
-test("with the proxy of compose.yaml, the stalled logins of a client in the LAN count for it", async (t) => {
-  const stall = (address) => visit(t, address).stall("POST", "/api/v1/login", 100);
+test("with the proxy of compose.yaml, the stalled logins of a client in the LAN count for it", async t => {
+  const stall = address => visit(t, address).stall("POST", "/api/v1/login", 100);
   const held = await Promise.all([1, 2, 3, 4, 5].map(() => stall("192.168.1.7")));
   assert.equal(held.filter(Boolean).length, 3);
   assert(await stall("192.168.1.8"));
 });
 
-test("an address pays for each request that no user pays for", async (t) => {
+test("an address pays for each request that no user pays for", async t => {
   const status = async (who, path, token) =>
     (await who.ask("GET", path, undefined, { authorization: `Bearer ${token}` })).status;
   for (const [i, path] of ["/", "/new/route", "/api/v1/sync", "/api/v1/files/guess"].entries()) {
     const who = visit(t, `192.0.2.${i}`);
-    for (let sent = 0; await status(who, path, "forged") !== 429; ++sent) assert(sent < 500, path);
+    for (let sent = 0; (await status(who, path, "forged")) !== 429; ++sent) assert(sent < 500, path);
   }
   const member = visit(t, "192.0.2.9");
   for (let i = 0; i < 50; ++i) assert.equal(await status(member, "/api/v1/sync", ann.token), 200);
 });
 
-test("wrong passwords from one IPv6 /56 wait, and fail2ban can read them", async (t) => {
+test("wrong passwords from one IPv6 /56 wait, and fail2ban can read them", async t => {
   const logIn = (address, typed) => visit(t, address).ask("POST", "/api/v1/login", { user: "ann", password: typed });
   const answers = [await logIn("198.51.100.7", "wrong")];
   for (let i = 1; i <= 20; ++i) answers.push(await logIn(`2001:db8:0:${i}::1`, "wrong"));
@@ -53,7 +66,12 @@ test("wrong passwords from one IPv6 /56 wait, and fail2ban can read them", async
   const [, filter] = /^failregex = (.*)$/m.exec(readText("docs/guides/accounts.md"));
   const banned = () => [...node.said.matchAll(new RegExp(filter.replace("<SUBNET>", "(\\S+)"), "gm"))];
   await until("a line for each", () => banned().length === tried);
-  assert.deepEqual(banned().slice(0, 2).map(([, address]) => address), ["198.51.100.7", "2001:db8:0:1::/64"]);
+  assert.deepEqual(
+    banned()
+      .slice(0, 2)
+      .map(([, address]) => address),
+    ["198.51.100.7", "2001:db8:0:1::/64"],
+  );
 });
 
 test("an upload without a conversation has an avatar's size and types", async () => {

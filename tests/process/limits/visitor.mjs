@@ -34,27 +34,40 @@ export class Visitor {
   /// Returns a request without an end. Its `answer()` is { status, headers, text },
   /// with the status 0 if the node has cut the connection.
   begin(method, path, headers = {}) {
-    const request = http.request(this.#node.http + path,
-      { method, agent: this.#agent, headers: { ...this.#headers, ...headers } });
-    request.head = once(request.on("error", () => {}), "response").then(([reply]) => reply, () => null);
+    const request = http.request(this.#node.http + path, {
+      method,
+      agent: this.#agent,
+      headers: { ...this.#headers, ...headers },
+    });
+    request.head = once(
+      request.on("error", () => {}),
+      "response",
+    ).then(
+      ([reply]) => reply,
+      () => null,
+    );
     request.answer = async () => {
       const reply = await request.head;
-      return { status: reply?.statusCode ?? 0, headers: reply?.headers,
-        text: reply && String(await buffer(reply).catch(() => "")) };
+      return {
+        status: reply?.statusCode ?? 0,
+        headers: reply?.headers,
+        text: reply && String(await buffer(reply).catch(() => "")),
+      };
     };
     return request;
   }
 
   ask(method, path, body, headers) {
-    return this.begin(method, path, headers).end(body && JSON.stringify(body)).answer();
+    return this.begin(method, path, headers)
+      .end(body && JSON.stringify(body))
+      .answer();
   }
 
   /// Sends a head that promises `length` bytes, and one byte once the node wants
   /// them. Resolves then with the request, or with null after a refusal.
   stall(method, path, length, headers) {
-    const request = this.begin(method, path,
-      { ...headers, "content-length": length, expect: "100-continue" });
-    return new Promise((resolve) => {
+    const request = this.begin(method, path, { ...headers, "content-length": length, expect: "100-continue" });
+    return new Promise(resolve => {
       request.on("continue", () => request.write(" ", () => resolve(request)));
       request.head.then(() => resolve(null));
     });
@@ -62,8 +75,7 @@ export class Visitor {
 
   /// A WebSocket with a session, if there is a token.
   async connect(token) {
-    const client = await Client.connect({ ws: this.#node.ws, tls: { agent: this.#agent } },
-      { headers: this.#headers });
+    const client = await Client.connect({ ws: this.#node.ws, tls: { agent: this.#agent } }, { headers: this.#headers });
     this.#clients.push(client);
     if (token) await client.ask("hello", { token });
     return client;
@@ -71,9 +83,13 @@ export class Visitor {
 
   /// The TCP socket of a WebSocket, for bytes that no client would send. Null after a refusal.
   upgrade() {
-    const request = this.begin("GET", "/ws", { connection: "upgrade", upgrade: "websocket",
-      "sec-websocket-version": 13, "sec-websocket-key": "dGhlIHNhbXBsZSBub25jZQ==" }).end();
-    return new Promise((resolve) => {
+    const request = this.begin("GET", "/ws", {
+      connection: "upgrade",
+      upgrade: "websocket",
+      "sec-websocket-version": 13,
+      "sec-websocket-key": "dGhlIHNhbXBsZSBub25jZQ==",
+    }).end();
+    return new Promise(resolve => {
       request.on("upgrade", (_, socket) => resolve(this.#keep(socket)));
       request.head.then(() => resolve(null));
     });
@@ -81,12 +97,14 @@ export class Visitor {
 
   /// Sends a request line and `rest` as they are. Resolves with the status, or 0 without an answer.
   askRaw(line, rest) {
-    const socket = this.#keep(net.connect(
-      { host: "127.0.0.1", port: this.#node.port, localAddress: this.#agent.options.localAddress }));
+    const socket = this.#keep(
+      net.connect({ host: "127.0.0.1", port: this.#node.port, localAddress: this.#agent.options.localAddress }),
+    );
     const headers = Object.entries(this.#headers).map(([name, value]) => `${name}: ${value}\r\n`);
     socket.write(`${line} HTTP/1.1\r\nHost: x\r\n${headers.join("")}${rest}`);
-    return new Promise((resolve) => socket.on("close", () => resolve(0))
-      .once("data", (answer) => resolve(Number(String(answer).split(" ")[1]))));
+    return new Promise(resolve =>
+      socket.on("close", () => resolve(0)).once("data", answer => resolve(Number(String(answer).split(" ")[1]))),
+    );
   }
 
   #keep(socket) {

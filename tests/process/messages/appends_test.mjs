@@ -13,8 +13,9 @@ before(async () => {
   node = await Node.start();
   accounts = await node.accounts("ann", "bob");
   key = await addKey(node, "bot");
-  [ann, bob, bot] = await Promise.all([...accounts, { user: "bot", token: key }]
-    .map((account) => Client.open(node, account)));
+  [ann, bob, bot] = await Promise.all(
+    [...accounts, { user: "bot", token: key }].map(account => Client.open(node, account)),
+  );
 });
 after(() => node?.remove());
 
@@ -22,22 +23,25 @@ const newGroup = async () => (await ann.ask("conv.create", { kind: "group", memb
 
 /// The bot begins a message to Ann.
 async function begin(text = "", more = {}) {
-  const conv = more.conv ?? await newGroup();
+  const conv = more.conv ?? (await newGroup());
   return { conv, seq: (await bot.send(conv, text, { stream: true, ...more })).seq };
 }
 
 /// Opens messages of 64,000 bytes in a new group.
 async function beginLong(count) {
   const conv = await newGroup();
-  const messages = await parallel(Array(count).fill(""), 8, (text) => begin(text, { conv }));
-  await parallel(messages, 8, (message) => Promise.all(appendsOf(Array(4).fill("x".repeat(16000)))
-    .map((append) => bot.ask("msg.append", { ...message, ...append }))));
+  const messages = await parallel(Array(count).fill(""), 8, text => begin(text, { conv }));
+  await parallel(messages, 8, message =>
+    Promise.all(
+      appendsOf(Array(4).fill("x".repeat(16000))).map(append => bot.ask("msg.append", { ...message, ...append })),
+    ),
+  );
   return messages;
 }
 
-const rowOf = ({ conversations }, conv) => conversations.find((row) => row.conv === conv);
+const rowOf = ({ conversations }, conv) => conversations.find(row => row.conv === conv);
 
-test("an answer of 300 appends costs two entries, two events and linear bytes", async (t) => {
+test("an answer of 300 appends costs two entries, two events and linear bytes", async t => {
   const words = Array.from({ length: 300 }, (_, i) => `${i} `.padStart(i < 190 ? 8 : 7, "w"));
   const text = words.join("");
   const conv = await newGroup();
@@ -49,9 +53,14 @@ test("an answer of 300 appends costs two entries, two events and linear bytes", 
   assert.equal(joined(appendedTo(ann, message)), text);
   assert.equal((await ann.ask("conv.info", { conv })).head, 2);
   const { events } = await bot.ask("event.list", { after: next });
-  assert.deepEqual(events.map(({ ev, body, stream }) => [ev, body.text, stream]),
-    [["message", text, "done"], ["message.closed", text, "done"]]);
-  const bytes = JSON.stringify(ann.events.filter((event) => event.conv === conv)).length;
+  assert.deepEqual(
+    events.map(({ ev, body, stream }) => [ev, body.text, stream]),
+    [
+      ["message", text, "done"],
+      ["message.closed", text, "done"],
+    ],
+  );
+  const bytes = JSON.stringify(ann.events.filter(event => event.conv === conv)).length;
   t.diagnostic(`${bytes} bytes for a reader, ${JSON.stringify(events).length} of feed`);
   assert(bytes < 2 * text.length + 100 * words.length);
 });
@@ -60,8 +69,12 @@ test("appends that wait for no answer keep their order, and are joined", async (
   const words = Array.from({ length: 60 }, (_, i) => `é${i}👍"\n`);
   const message = await begin("", { from: "bob" });
   const fields = { ...message, from: "bob" };
-  bot.raw(JSON.stringify([...appendsOf(words).map((append) =>
-    ({ op: "msg.append", ...fields, ...append })), { op: "msg.close", ...fields }]));
+  bot.raw(
+    JSON.stringify([
+      ...appendsOf(words).map(append => ({ op: "msg.append", ...fields, ...append })),
+      { op: "msg.close", ...fields },
+    ]),
+  );
   assert.equal((await closeOf(ann, message)).body.text, words.join(""));
   assert.equal(joined(appendedTo(ann, message)), words.join(""));
   assert(appendedTo(ann, message).length < words.length);
@@ -69,9 +82,11 @@ test("appends that wait for no answer keep their order, and are joined", async (
 
 test("a refused writer learns the length, and that a reader has cancelled", async () => {
   const message = await begin("é");
-  const refusalAt = async (offset) => {
-    const { status, body: { err } } = await call(node, key, "POST", "commands",
-      { op: "msg.append", ...message, offset, text: "!" });
+  const refusalAt = async offset => {
+    const {
+      status,
+      body: { err },
+    } = await call(node, key, "POST", "commands", { op: "msg.append", ...message, offset, text: "!" });
     return [status, err.code, err.length, err.status];
   };
   assert.deepEqual(await refusalAt(3), [409, "gap", 2, undefined]);
@@ -97,7 +112,7 @@ test("every read has the text so far once, but search waits for the close", asyn
   assert.deepEqual([open.body.text, open.stream], ["Darjeeling", "open"]);
   assert.deepEqual((await ann.ask("msg.history", { conv })).messages, [open]);
   assert.deepEqual(rowOf(await ann.ask("conv.list"), conv).last, open);
-  const sync = async (seq) => {
+  const sync = async seq => {
     const row = rowOf(await ann.ask("sync", { since: { [conv]: seq } }), conv);
     return row && [row.messages, row.unfinished];
   };
@@ -113,8 +128,9 @@ test("every read has the text so far once, but search waits for the close", asyn
 test("a waiting sync over HTTP waits for an append", async () => {
   const { conv } = await bob.ask("conv.create", { kind: "group", members: [] });
   const message = await begin("", { conv });
-  const poll = async (wait_s) => rowOf((await call(node, accounts[1].token, "POST", "sync",
-    { since: { [conv]: 1 }, wait_s })).body, conv).unfinished[0].body.text;
+  const poll = async wait_s =>
+    rowOf((await call(node, accounts[1].token, "POST", "sync", { since: { [conv]: 1 }, wait_s })).body, conv)
+      .unfinished[0].body.text;
   // Any event ends the wait, and the outbox may still send `conv.added`.
   await until("a poll that waits", async () => {
     const start = Date.now();
@@ -123,10 +139,14 @@ test("a waiting sync over HTTP waits for an append", async () => {
   });
   let text;
   let offset = 0;
-  poll(30).then((found) => { text = found; });
-  await until("the poll to end", async () =>
-    await bot.ask("msg.append", { ...message, offset: offset++, text: "x" }) && text,
-  { ms: 20000 });
+  poll(30).then(found => {
+    text = found;
+  });
+  await until(
+    "the poll to end",
+    async () => (await bot.ask("msg.append", { ...message, offset: offset++, text: "x" })) && text,
+    { ms: 20000 },
+  );
 });
 
 test("a new member without the history hears nothing of an older open message", async () => {
@@ -144,8 +164,7 @@ test("a new member without the history hears nothing of an older open message", 
 
 test("sync says so if the unfinished messages do not fit into a page", async () => {
   const [{ conv }] = await beginLong(10);
-  const row = rowOf(await ann.ask("sync",
-    { since: { [conv]: 10 }, after: conv.slice(0, -1) }), conv);
+  const row = rowOf(await ann.ask("sync", { since: { [conv]: 10 }, after: conv.slice(0, -1) }), conv);
   assert.deepEqual([row.unfinished.length, row.more_unfinished], [8, true]);
   await bot.ask("conv.delete", { conv });
 });
@@ -162,8 +181,10 @@ test("a slow reader is told that appends were left out", async () => {
   await bot.ask("msg.append", { ...message, offset: 0, text: "late" });
   ann.resume();
   // The socket may have found room again just before the append.
-  await ann.when("a sign of the append", () => appendedTo(ann, message).length > 0
-    || ann.events.some(({ heads }) => heads?.[message.conv] === 1));
+  await ann.when(
+    "a sign of the append",
+    () => appendedTo(ann, message).length > 0 || ann.events.some(({ heads }) => heads?.[message.conv] === 1),
+  );
 });
 
 test("--stream-silence must leave time for the packages' empty appends", async () => {

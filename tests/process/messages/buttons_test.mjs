@@ -13,7 +13,10 @@ import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 import { WebhookReceiver } from "../lib/webhook.mjs";
 
-const actions = [{ id: "yes", label: "Yes" }, { id: "no", label: "No" }];
+const actions = [
+  { id: "yes", label: "Yes" },
+  { id: "no", label: "No" },
+];
 const question = { text: "OK?" };
 let node, shop, ann, bob, receiver;
 let groups = 0;
@@ -24,7 +27,7 @@ before(async () => {
   shop = new CaucusServer({ url: node.http, key: await addKey(node, "shop") });
   await shop.putUser("bot", { restricted: false });
   for (const user of ["ann", "bob"]) await shop.putUser(user); // restricted
-  [ann, bob] = ["ann", "bob"].map((user) => shop.asUser(user));
+  [ann, bob] = ["ann", "bob"].map(user => shop.asUser(user));
 });
 after(() => Promise.all([receiver.stop(), node.remove()]));
 
@@ -37,7 +40,10 @@ async function newGroup(fields) {
 async function connect(t, user) {
   const client = new CaucusClient({ url: node.ws, token: (await shop.token(user)).token, WebSocket });
   t.after(() => client.close());
-  await new Promise((resolve) => { client.on("ready", resolve); client.connect(); });
+  await new Promise(resolve => {
+    client.on("ready", resolve);
+    client.connect();
+  });
   return client;
 }
 
@@ -48,8 +54,16 @@ test("a program gets the click by socket and by webhook, and a restricted user m
   await assert.rejects(ann.send(conv, question, { actions }), { code: "forbidden", message: /`custom`/ });
   const approval = await bot.send(conv, "OK?", { actions, once: true, for: ["ann"] });
   const { changed, ...entry } = await click(ann, approval, "no");
-  const expected = { ev: "message.acted", ...entry, from: "ann", target: approval.seq, action: "no", once: true,
-    credential: "key", key: "shop" };
+  const expected = {
+    ev: "message.acted",
+    ...entry,
+    from: "ann",
+    target: approval.seq,
+    action: "no",
+    once: true,
+    credential: "key",
+    key: "shop",
+  };
   assert.deepEqual(await bot.event("the click", ({ ev }) => ev === "message.acted"), expected);
   const { cursor, ...hooked } = await until("the webhook", () => receiver.events[0]);
   assert.deepEqual(hooked, expected);
@@ -57,13 +71,16 @@ test("a program gets the click by socket and by webhook, and a restricted user m
   await bot.close();
 });
 
-test("a decision names its credential, and keeps its text through later edits", async (t) => {
+test("a decision names its credential, and keeps its text through later edits", async t => {
   const [account] = await node.accounts("cat");
   const conv = await newGroup({ members: ["ann", "cat"] });
   const reader = await connect(t, "ann");
   const person = new CaucusServer({ url: node.http, key: account.token });
-  for (const [clicker, credential] of [[person, { by: "cat", credential: "login" }],
-    [reader, { credential: "token", key: "shop" }], [shop.asUser("ann"), { credential: "key", key: "shop" }]]) {
+  for (const [clicker, credential] of [
+    [person, { by: "cat", credential: "login" }],
+    [reader, { credential: "token", key: "shop" }],
+    [shop.asUser("ann"), { credential: "key", key: "shop" }],
+  ]) {
     const { seq } = await shop.send(conv, question, { actions, once: true });
     const body = { text: "Pay 40" };
     const { ts: edited } = await shop.edit(conv, seq, body);
@@ -75,7 +92,9 @@ test("a decision names its credential, and keeps its text through later edits", 
     await until("the last edit", () => shown()?.body.text === "Paid");
     assert.deepEqual(shown().decided, expected);
     if (credential.credential === "key")
-      await until("the audit line", () => RegExp(`by=shop .*op=msg.act as=ann .*seq=${seq} edited=${edited}`).test(node.said));
+      await until("the audit line", () =>
+        RegExp(`by=shop .*op=msg.act as=ann .*seq=${seq} edited=${edited}`).test(node.said),
+      );
   }
   assert(!node.said.includes("Pay 40"));
 });
@@ -95,8 +114,10 @@ test("the approved text leaves the disk with deletion, expiry and erasure", asyn
     await click(ann, approval, "yes");
     await shop.asUser(user).edit(conv, approval.seq, question);
     await end(approval, user);
-    await until(`the end of ${text}`, async () => text === "KeptApproval"
-      || !(await shop.getMessages(conv, [approval.seq])).messages[0]?.decided);
+    await until(
+      `the end of ${text}`,
+      async () => text === "KeptApproval" || !(await shop.getMessages(conv, [approval.seq])).messages[0]?.decided,
+    );
   }
   await backEnd(node, adminToken(node))("POST", "admin/purge", {});
   assert.deepEqual(await wordsIn(node.data, Object.keys(ends)), ["KeptApproval"]);
@@ -106,9 +127,12 @@ test("with hidden history, a new member learns no vote in an earlier poll", asyn
   const conv = await newGroup({ members: ["ann"], history: "joined" });
   const poll = await shop.send(conv, question, { actions });
   await shop.addMembers(conv, ["bob"]);
-  const [old, late] = await Promise.all(["ann", "bob"].map(async (user) => Client.open(node, await shop.token(user))));
+  const [old, late] = await Promise.all(["ann", "bob"].map(async user => Client.open(node, await shop.token(user))));
   const { seq } = await click(ann, poll, "yes");
-  for (const [reader, expected] of [[old, ["yes", [1, 0]]], [late, ["", undefined]]]) {
+  for (const [reader, expected] of [
+    [old, ["yes", [1, 0]]],
+    [late, ["", undefined]],
+  ]) {
     const event = await reader.event("the click", ({ ev }) => ev === "message.acted");
     const { messages } = await reader.ask("msg.history", { conv, after: seq - 1, entries: true });
     for (const { action, counts } of [event, messages[0]]) assert.deepEqual([action, counts], expected);
@@ -121,8 +145,12 @@ test("each reader finds the counts and only their own vote, wherever the poll ap
   const poll = await shop.send(conv, question, { actions });
   await click(ann, poll, "yes");
   await click(bob, poll, "no");
-  for (const [reader, chosen] of [[ann, "yes"], [bob, "no"], [shop.asUser("bot"), undefined]]) {
-    const row = (await reader.sync({ [conv]: poll.seq })).conversations.find((one) => one.conv === conv);
+  for (const [reader, chosen] of [
+    [ann, "yes"],
+    [bob, "no"],
+    [shop.asUser("bot"), undefined],
+  ]) {
+    const row = (await reader.sync({ [conv]: poll.seq })).conversations.find(one => one.conv === conv);
     const listed = await reader.conversation(conv);
     assert.equal(listed.unread, 1);
     for (const found of [row.changed[0], listed.last, (await reader.history(conv)).messages.at(-1)])
@@ -133,8 +161,9 @@ test("each reader finds the counts and only their own vote, wherever the poll ap
 test("a missing list in `for` never opens an approval to everybody", async () => {
   const conv = await newGroup();
   await assert.rejects(shop.send(conv, question, { actions, once: true, for: undefined }), TypeError);
-  await assert.rejects(shop.command("msg.send", { conv, cid: "c", body: question, actions, once: true, for: null }),
-    { code: "bad_request" });
+  await assert.rejects(shop.command("msg.send", { conv, cid: "c", body: question, actions, once: true, for: null }), {
+    code: "bad_request",
+  });
 });
 
 test("a streamed approval can be awaited", async () => {
@@ -145,7 +174,7 @@ test("a streamed approval can be awaited", async () => {
 
 test("a check sees the labels", async () => {
   receiver.secret = (await shop.putWebhook("rules", { url: receiver.url, check: {} })).secret;
-  receiver.decide = (request) => ({ action: "refuse", reason: request.actions[1].label });
+  receiver.decide = request => ({ action: "refuse", reason: request.actions[1].label });
   const conv = await newGroup({ check: "rules" });
   await assert.rejects(shop.asUser("bot").send(conv, question, { actions }), { code: "refused", message: "No" });
 });
@@ -165,7 +194,7 @@ test("a block forbids a click", async () => {
   await assert.rejects(click(ann, direct, "yes"), { code: "forbidden" });
 });
 
-test("onClick gets each click once and in order, also those during a lost connection", async (t) => {
+test("onClick gets each click once and in order, also those during a lost connection", async t => {
   const conv = await newGroup();
   const bot = await connect(t, "bot");
   const heard = [];
@@ -174,8 +203,14 @@ test("onClick gets each click once and in order, also those during a lost connec
   await click(bot, poll, "yes");
   await until("the first click", () => heard.length === 1);
   bot.close();
-  for (const [person, action] of [[ann, "yes"], [bob, "no"], [ann, "no"]]) await click(person, poll, action);
-  const stop = bot.on("entries", () => { // closes it again while it loads the missed clicks
+  for (const [person, action] of [
+    [ann, "yes"],
+    [bob, "no"],
+    [ann, "no"],
+  ])
+    await click(person, poll, action);
+  const stop = bot.on("entries", () => {
+    // closes it again while it loads the missed clicks
     stop();
     bot.close();
   });
@@ -195,16 +230,25 @@ test("onClick gets each click once and in order, also those during a lost connec
   await until("the click on a message that was deleted since", () => heard[5] === "bob yes");
 });
 
-test("waitForDecision ends with the winner, with a deletion, or with its signal", async (t) => {
+test("waitForDecision ends with the winner, with a deletion, or with its signal", async t => {
   const conv = await newGroup();
   for (const bot of [await connect(t, "bot"), shop]) {
     const ask = () => shop.send(conv, question, { actions, once: true });
     const [approval, deleted, ignored] = [await ask(), await ask(), await ask()];
-    const waiting = Promise.all([waitForDecision(bot, approval),
+    const waiting = Promise.all([
+      waitForDecision(bot, approval),
       assert.rejects(waitForDecision(bot, deleted), { code: "message_not_found" }),
-      assert.rejects(waitForDecision(bot, ignored, { signal: AbortSignal.timeout(100) }), { name: "TimeoutError" })]);
+      assert.rejects(waitForDecision(bot, ignored, { signal: AbortSignal.timeout(100) }), { name: "TimeoutError" }),
+    ]);
     const { ts } = await click(bob, approval, "yes");
     await shop.deleteMessage(conv, deleted.seq);
-    assert.deepEqual((await waiting)[0], { by: "bob", action: "yes", ts, credential: "key", key: "shop", body: question });
+    assert.deepEqual((await waiting)[0], {
+      by: "bob",
+      action: "yes",
+      ts,
+      credential: "key",
+      key: "shop",
+      body: question,
+    });
   }
 });

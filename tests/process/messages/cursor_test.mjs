@@ -9,9 +9,8 @@ import { parallel, until } from "../lib/wait.mjs";
 const GROUPS = 600; // more than the node reads in one step
 let node, accounts, ann, bob, groups, cursor;
 
-const connect = async () =>
-  [ann, bob] = await Promise.all(accounts.map((account) => Client.open(node, account)));
-const idsOf = (rows) => rows.map(({ conv }) => conv);
+const connect = async () => ([ann, bob] = await Promise.all(accounts.map(account => Client.open(node, account))));
+const idsOf = rows => rows.map(({ conv }) => conv);
 
 /// Bob's rows and `gone` of all pages.
 async function sync(since) {
@@ -21,7 +20,7 @@ async function sync(since) {
     page = await bob.ask("sync", { cursor, since, after: page.next });
     cursor = page.cursor;
     all.rows.push(...page.conversations);
-    all.gone.push(...page.gone ?? []);
+    all.gone.push(...(page.gone ?? []));
   } while (page.more);
   return all;
 }
@@ -31,8 +30,9 @@ before(async () => {
   accounts = await node.accounts("ann", "bob");
   await connect();
   await bob.ask("contact.add", { user: "ann" }); // so she may add him to so many
-  groups = idsOf(await parallel(Array(GROUPS).fill(), 50,
-    () => ann.ask("conv.create", { kind: "group", members: ["bob"] })));
+  groups = idsOf(
+    await parallel(Array(GROUPS).fill(), 50, () => ann.ask("conv.create", { kind: "group", members: ["bob"] })),
+  );
   const listed = new Set();
   await until("Bob's list", async () => {
     for (const { conv } of (await sync()).rows) listed.add(conv);
@@ -53,7 +53,10 @@ test("the newest conversations come first, and the first page has a cursor", asy
   }
   assert.deepEqual(idsOf(rows).toSorted(), groups.toSorted());
   const times = rows.map(({ last, created }) => last?.ts ?? created);
-  assert.deepEqual(times, times.toSorted((a, b) => b - a));
+  assert.deepEqual(
+    times,
+    times.toSorted((a, b) => b - a),
+  );
   assert.equal(await bob.refusal("conv.list", { order: "recent", after: groups[0] }), "bad_request");
 });
 
@@ -64,7 +67,7 @@ test("if nothing is new, sync is small and reads no conversation", async () => {
     const page = await bob.ask("sync", { cursor });
     assert.deepEqual(page, { conversations: [], more: false, cursor: page.cursor });
     assert(page.cursor.length < 400);
-    return await readRows() - before < 1.2 * GROUPS; // the list itself
+    return (await readRows()) - before < 1.2 * GROUPS; // the list itself
   });
 });
 
@@ -76,9 +79,10 @@ test("a row begins at the cursor, or at `since`, also after a restart", async ()
   await node.up();
   await connect();
   const { rows } = await sync({ [named]: 3 });
-  assert.deepEqual(Object.fromEntries(rows.map((row) =>
-    [row.conv, [row.from_seq, row.to_seq, row.complete, row.last?.seq]])),
-  { [long]: [2, 51, false, 61], [named]: [4, 4, true, undefined] });
+  assert.deepEqual(
+    Object.fromEntries(rows.map(row => [row.conv, [row.from_seq, row.to_seq, row.complete, row.last?.seq]])),
+    { [long]: [2, 51, false, 61], [named]: [4, 4, true, undefined] },
+  );
 });
 
 test("a change behind the first page comes with the next round", async () => {
@@ -89,7 +93,10 @@ test("a change behind the first page comes with the next round", async () => {
   const second = await bob.ask("sync", { cursor: first.cursor, after: first.next });
   assert.deepEqual(idsOf([...first.conversations, ...second.conversations]), busy);
   cursor = second.cursor;
-  assert.deepEqual((await sync()).rows.map((row) => [row.conv, row.from_seq]), [[busy[0], 51]]);
+  assert.deepEqual(
+    (await sync()).rows.map(row => [row.conv, row.from_seq]),
+    [[busy[0], 51]],
+  );
 });
 
 test("the cursor finds the appends to an open message", async () => {
@@ -106,8 +113,10 @@ test("the cursor finds the marks of others, but nothing that is private", async 
   await bob.sendMany(conv, 2, String);
   await sync();
   await ann.ask("mark.read", { conv, seq: 1 });
-  assert.deepEqual((await sync()).rows.map((row) => [row.conv, row.marks_changed, row.messages]),
-    [[conv, true, []]]);
+  assert.deepEqual(
+    (await sync()).rows.map(row => [row.conv, row.marks_changed, row.messages]),
+    [[conv, true, []]],
+  );
   await ann.ask("conv.notify", { conv, level: "nothing" });
   await ann.ask("presence.set", { status: "invisible" });
   await ann.ask("mark.read", { conv, seq: 2 });

@@ -14,98 +14,108 @@ describe("on one node", () => {
   before(async () => {
     node = await Node.start();
     accounts = await node.accounts("ann", "bob", "cat", "dan");
-    [ann, bob, cat] = await Promise.all(accounts.slice(0, 3)
-      .map((account) => Client.open(node, account)));
+    [ann, bob, cat] = await Promise.all(accounts.slice(0, 3).map(account => Client.open(node, account)));
   });
   after(() => node?.remove());
 
-  test("edits, deletions and reactions are reported, and shown to users who were away",
-    async () => {
-      const conv = await group(ann, ["bob", "cat"]);
-      await ann.send(conv, "tpyo");
-      await ann.send(conv, "regretted");
-      await bob.hears(conv, 2);
-      const since = { [conv]: 2 };
-      const edit = await ann.ask("msg.edit",
-        { conv, seq: 1, body: { text: "typo" } });
-      assert.equal(edit.seq, 3);
-      await ann.ask("msg.delete", { conv, seq: 2 });
-      await cat.ask("msg.react", { conv, seq: 1, reaction: "👍" });
-      await bob.ask("msg.react", { conv, seq: 1, reaction: "👍" });
-      await bob.ask("msg.react", { conv, seq: 1, reaction: "👍", on: false });
-      await hears(cat, conv, 7);
-      const events = told(cat, conv);
-      assert.deepEqual(events.map((e) => e.ev), [undefined, undefined,
-        "message.edited", "message.deleted", "message.reaction",
-        "message.reaction", "message.reaction"]);
-      assert.deepEqual(events[2].body, { text: "typo" });
-      assert.equal(events[2].target, 1);
+  test("edits, deletions and reactions are reported, and shown to users who were away", async () => {
+    const conv = await group(ann, ["bob", "cat"]);
+    await ann.send(conv, "tpyo");
+    await ann.send(conv, "regretted");
+    await bob.hears(conv, 2);
+    const since = { [conv]: 2 };
+    const edit = await ann.ask("msg.edit", { conv, seq: 1, body: { text: "typo" } });
+    assert.equal(edit.seq, 3);
+    await ann.ask("msg.delete", { conv, seq: 2 });
+    await cat.ask("msg.react", { conv, seq: 1, reaction: "👍" });
+    await bob.ask("msg.react", { conv, seq: 1, reaction: "👍" });
+    await bob.ask("msg.react", { conv, seq: 1, reaction: "👍", on: false });
+    await hears(cat, conv, 7);
+    const events = told(cat, conv);
+    assert.deepEqual(
+      events.map(e => e.ev),
+      [
+        undefined,
+        undefined,
+        "message.edited",
+        "message.deleted",
+        "message.reaction",
+        "message.reaction",
+        "message.reaction",
+      ],
+    );
+    assert.deepEqual(events[2].body, { text: "typo" });
+    assert.equal(events[2].target, 1);
 
-      const late = await Client.open(node, accounts[1]);
-      const page = await late.ask("sync", { since });
-      const [row] = page.conversations.filter((one) => one.conv === conv);
-      assert.equal(row.complete, true);
-      assert.deepEqual([row.messages, row.from_seq, row.to_seq], [[], 3, 7]);
-      // Does not count the deleted message, nor edits and reactions.
-      assert.equal(row.unread, 1);
-      const all = await history(late, conv);
-      assert.deepEqual(all.map((e) => e.seq), [1, 2, 3, 4, 5, 6, 7]);
-      assert.deepEqual(all[0].body, { text: "typo" });
-      assert.equal(all[0].edited, edit.ts);
-      assert.deepEqual(all[0].reactions, { "👍": ["cat"] });
-      assert.equal(all[1].body, undefined);
-      assert.equal(all[1].deleted, all[3].ts);
-      assert.deepEqual(all.slice(2), events.slice(2));
-      assert.deepEqual(row.changed, all.slice(0, 2));
-      await late.close();
-    });
+    const late = await Client.open(node, accounts[1]);
+    const page = await late.ask("sync", { since });
+    const [row] = page.conversations.filter(one => one.conv === conv);
+    assert.equal(row.complete, true);
+    assert.deepEqual([row.messages, row.from_seq, row.to_seq], [[], 3, 7]);
+    // Does not count the deleted message, nor edits and reactions.
+    assert.equal(row.unread, 1);
+    const all = await history(late, conv);
+    assert.deepEqual(
+      all.map(e => e.seq),
+      [1, 2, 3, 4, 5, 6, 7],
+    );
+    assert.deepEqual(all[0].body, { text: "typo" });
+    assert.equal(all[0].edited, edit.ts);
+    assert.deepEqual(all[0].reactions, { "👍": ["cat"] });
+    assert.equal(all[1].body, undefined);
+    assert.equal(all[1].deleted, all[3].ts);
+    assert.deepEqual(all.slice(2), events.slice(2));
+    assert.deepEqual(row.changed, all.slice(0, 2));
+    await late.close();
+  });
 
-  test("after 300 edits of one message, a page has the messages, each once",
-    async () => {
-      const conv = await group(ann, ["bob"]);
-      for (const text of ["first", "question", "answer"])
-        await ann.send(conv, text);
-      let text = "";
-      for (let i = 0; i < 300; ++i)
-        await ann.ask("msg.edit", { conv, seq: 3, body: { text: text += "a word. " } });
-      await bob.ask("msg.react", { conv, seq: 1, reaction: "👍" });
-      await ann.ask("msg.pin", { conv, seq: 1 });
-      const ask = (fields) => bob.ask("msg.history", { conv, ...fields });
-      const outline = ({ messages, changed, from_seq, to_seq, more }) => [
-        messages.map((m) => m.seq), changed?.map((m) => m.seq), from_seq, to_seq, more];
+  test("after 300 edits of one message, a page has the messages, each once", async () => {
+    const conv = await group(ann, ["bob"]);
+    for (const text of ["first", "question", "answer"]) await ann.send(conv, text);
+    let text = "";
+    for (let i = 0; i < 300; ++i) await ann.ask("msg.edit", { conv, seq: 3, body: { text: (text += "a word. ") } });
+    await bob.ask("msg.react", { conv, seq: 1, reaction: "👍" });
+    await ann.ask("msg.pin", { conv, seq: 1 });
+    const ask = fields => bob.ask("msg.history", { conv, ...fields });
+    const outline = ({ messages, changed, from_seq, to_seq, more }) => [
+      messages.map(m => m.seq),
+      changed?.map(m => m.seq),
+      from_seq,
+      to_seq,
+      more,
+    ];
 
-      const newest = await ask({});
-      assert.deepEqual(outline(newest), [[1, 2, 3], undefined, 1, 305, false]);
-      const [first, , answer] = newest.messages;
-      assert.deepEqual([first.pinned, first.reactions, answer.body],
-        [true, { "👍": ["bob"] }, { text }]);
-      assert(JSON.stringify(newest).length < 2 * text.length);
-      assert.deepEqual(outline(await ask({ limit: 2 })), [[2, 3], undefined, 2, 305, true]);
+    const newest = await ask({});
+    assert.deepEqual(outline(newest), [[1, 2, 3], undefined, 1, 305, false]);
+    const [first, , answer] = newest.messages;
+    assert.deepEqual([first.pinned, first.reactions, answer.body], [true, { "👍": ["bob"] }, { text }]);
+    assert(JSON.stringify(newest).length < 2 * text.length);
+    assert.deepEqual(outline(await ask({ limit: 2 })), [[2, 3], undefined, 2, 305, true]);
 
-      const missed = await ask({ after: 3 });
-      assert.deepEqual(outline(missed), [[], [1, 3], 4, 305, false]);
-      assert.deepEqual(missed.changed, [first, answer]);
-      const { conversations } = await bob.ask("sync", { since: { [conv]: 3 } });
-      const row = conversations.find((one) => one.conv === conv);
-      assert.deepEqual([row.changed, row.to_seq, row.complete], [[first, answer], 305, true]);
+    const missed = await ask({ after: 3 });
+    assert.deepEqual(outline(missed), [[], [1, 3], 4, 305, false]);
+    assert.deepEqual(missed.changed, [first, answer]);
+    const { conversations } = await bob.ask("sync", { since: { [conv]: 3 } });
+    const row = conversations.find(one => one.conv === conv);
+    assert.deepEqual([row.changed, row.to_seq, row.complete], [[first, answer], 305, true]);
 
-      const overHttp = (query) => fetch(
-        `${node.http}/api/v1/conversations/${conv}/messages?${query}`,
-        { headers: { Authorization: `Bearer ${accounts[1].token}` } })
-        .then((response) => response.json());
-      assert.deepEqual(await overHttp("after=3"), missed);
-      const log = await overHttp("entries=true&limit=3");
-      assert.deepEqual(outline(log), [[303, 304, 305], undefined, 303, 305, true]);
-      assert.deepEqual(log.messages.map((e) => e.ev),
-        ["message.edited", "message.reaction", "message.pinned"]);
-    });
+    const overHttp = query =>
+      fetch(`${node.http}/api/v1/conversations/${conv}/messages?${query}`, {
+        headers: { Authorization: `Bearer ${accounts[1].token}` },
+      }).then(response => response.json());
+    assert.deepEqual(await overHttp("after=3"), missed);
+    const log = await overHttp("entries=true&limit=3");
+    assert.deepEqual(outline(log), [[303, 304, 305], undefined, 303, 305, true]);
+    assert.deepEqual(
+      log.messages.map(e => e.ev),
+      ["message.edited", "message.reaction", "message.pinned"],
+    );
+  });
 
-  test("an emoji is the same reaction with and without U+FE0F; "
-    + "invisible text is refused", async () => {
+  test("an emoji is the same reaction with and without U+FE0F; " + "invisible text is refused", async () => {
     const conv = await group(ann, ["bob"]);
     await ann.send(conv, "one");
-    const react = (who, reaction, on = true) =>
-      who.ask("msg.react", { conv, seq: 1, reaction, on });
+    const react = (who, reaction, on = true) => who.ask("msg.react", { conv, seq: 1, reaction, on });
     await react(ann, "\u2764");
     await react(bob, "\u2764\uFE0F");
     assert.equal((await react(bob, " \u2764")).changed, false);
@@ -115,30 +125,23 @@ describe("on one node", () => {
     await react(bob, "\u2764", false);
     assert.equal(await reactions(), undefined);
     for (const nothing of [" ", "\u200B", "\uFE0F", "\u0301", "\u3164", "\u2066"]) {
-      assert.equal(await ann.refusal("msg.react",
-        { conv, seq: 1, reaction: nothing }), "bad_request");
-      assert.equal(await ann.refusal("conv.update", { conv, title: nothing }),
-        "bad_request");
+      assert.equal(await ann.refusal("msg.react", { conv, seq: 1, reaction: nothing }), "bad_request");
+      assert.equal(await ann.refusal("conv.update", { conv, title: nothing }), "bad_request");
     }
   });
 
-  test("a repeated change does nothing, and forbidden changes are refused",
-    async () => {
-      const conv = await group(ann, ["bob"]);
-      await ann.send(conv, "one");
-      const edit = { conv, seq: 1, body: { text: "two" } };
-      assert.equal((await ann.ask("msg.edit", edit)).changed, true);
-      assert.deepEqual(await ann.ask("msg.edit", edit),
-        { conv, changed: false });
-      assert.equal(await bob.refusal("msg.edit", edit), "forbidden");
-      assert.equal(await bob.refusal("msg.delete", { conv, seq: 1 }),
-        "forbidden");
-      assert.equal(await ann.refusal("msg.edit", { ...edit, seq: 9 }),
-        "message_not_found");
-      assert.equal(await cat.refusal("msg.react",
-        { conv, seq: 1, reaction: "x" }), "conv_not_found");
-      assert.equal((await history(ann, conv)).length, 2);
-    });
+  test("a repeated change does nothing, and forbidden changes are refused", async () => {
+    const conv = await group(ann, ["bob"]);
+    await ann.send(conv, "one");
+    const edit = { conv, seq: 1, body: { text: "two" } };
+    assert.equal((await ann.ask("msg.edit", edit)).changed, true);
+    assert.deepEqual(await ann.ask("msg.edit", edit), { conv, changed: false });
+    assert.equal(await bob.refusal("msg.edit", edit), "forbidden");
+    assert.equal(await bob.refusal("msg.delete", { conv, seq: 1 }), "forbidden");
+    assert.equal(await ann.refusal("msg.edit", { ...edit, seq: 9 }), "message_not_found");
+    assert.equal(await cat.refusal("msg.react", { conv, seq: 1, reaction: "x" }), "conv_not_found");
+    assert.equal((await history(ann, conv)).length, 2);
+  });
 
   test("replies form a thread, which outlives edits and deletions", async () => {
     const conv = await group(ann, ["bob"]);
@@ -155,7 +158,10 @@ describe("on one node", () => {
     await bob.ask("msg.delete", { conv, seq: 2 });
     await bob.ask("msg.edit", { conv, seq: 4, body: { text: "yes" } });
     const { messages } = await ann.ask("msg.history", { conv, thread: 1 });
-    assert.deepEqual(messages.map(place), [[1, 1, 1], [2, 1, 2]]);
+    assert.deepEqual(messages.map(place), [
+      [1, 1, 1],
+      [2, 1, 2],
+    ]);
     assert.equal((await ann.ask("msg.get", { conv, seqs: [1] })).messages[0].replies, 2);
     assert.equal((await ann.ask("conv.info", { conv })).unread, 1);
   });
@@ -166,15 +172,12 @@ describe("on one node", () => {
     await ann.ask("msg.pin", { conv, seq: 3 });
     const { seq } = await ann.ask("msg.pin", { conv, seq: 1 });
     const { ev, target, on } = await hears(bob, conv, seq);
-    assert.deepEqual({ ev, target, on },
-      { ev: "message.pinned", target: 1, on: true });
+    assert.deepEqual({ ev, target, on }, { ev: "message.pinned", target: 1, on: true });
     const texts = async (client, fields = {}) =>
-      (await client.ask("conv.pins", { conv, ...fields })).messages
-        .map(({ body }) => body.text);
+      (await client.ask("conv.pins", { conv, ...fields })).messages.map(({ body }) => body.text);
     assert.deepEqual(await texts(bob, { seen: seq }), ["three", "one"]);
     assert.deepEqual(await texts(bob, { before: 3 }), ["one"]);
-    await assert.rejects(bob.ask("msg.pin", { conv, seq: 2 }),
-      /forbidden: only owners and admins may change the pins/);
+    await assert.rejects(bob.ask("msg.pin", { conv, seq: 2 }), /forbidden: only owners and admins may change the pins/);
     await ann.ask("conv.update", { conv, open: true });
     await bob.ask("msg.pin", { conv, seq: 2 });
     await ann.ask("msg.pin", { conv, seq: 3, on: false });
@@ -185,15 +188,18 @@ describe("on one node", () => {
   test("the next page of pins has the rest, also after its cursor was unpinned", async () => {
     const conv = await group(ann, []);
     for (let i = 0; i < 40; ++i) await ann.send(conv, "x".repeat(15_000));
-    for (let i = 0; i < 40; ++i) await ann.ask("msg.pin", { conv, seq: 1 + (7 * i) % 40 });
+    for (let i = 0; i < 40; ++i) await ann.ask("msg.pin", { conv, seq: 1 + ((7 * i) % 40) });
     const seqs = [];
-    for (let more = true; more;) {
+    for (let more = true; more; ) {
       const page = await ann.ask("conv.pins", { conv, before: seqs.at(-1) });
       seqs.push(...page.messages.map(({ seq }) => seq));
       await ann.ask("msg.pin", { conv, seq: seqs.at(-1), on: false });
       more = page.more;
     }
-    assert.deepEqual(seqs, Array.from({ length: 40 }, (_, i) => 40 - i));
+    assert.deepEqual(
+      seqs,
+      Array.from({ length: 40 }, (_, i) => 40 - i),
+    );
   });
 
   test("members can join, leave and be removed, and their lists follow", async () => {
@@ -202,10 +208,11 @@ describe("on one node", () => {
     assert.equal(await cat.refusal("conv.join", { conv }), "conv_not_found");
     await ann.ask("conv.update", { conv, open: true });
     await cat.ask("conv.join", { conv });
-    await cat.event("conv.added", (e) =>
-      e.ev === "conv.added" && e.conv === conv && e.open === true);
-    assert.deepEqual((await history(cat, conv)).map((e) => e.ev),
-      [undefined, "conv.updated", "conv.member_added"]);
+    await cat.event("conv.added", e => e.ev === "conv.added" && e.conv === conv && e.open === true);
+    assert.deepEqual(
+      (await history(cat, conv)).map(e => e.ev),
+      [undefined, "conv.updated", "conv.member_added"],
+    );
     const info = await cat.ask("conv.info", { conv });
     assert.equal(info.role, "member");
     assert.equal(info.members, 3);
@@ -214,22 +221,24 @@ describe("on one node", () => {
 
     await ann.ask("conv.update", { conv, members: ["bob"], role: "admin" });
     await bob.ask("conv.remove", { conv, members: ["cat"] });
-    await cat.event("conv.removed", (e) =>
-      e.ev === "conv.removed" && e.conv === conv);
-    assert.equal(await cat.refusal("msg.history", { conv }),
-      "conv_not_found");
+    await cat.event("conv.removed", e => e.ev === "conv.removed" && e.conv === conv);
+    assert.equal(await cat.refusal("msg.history", { conv }), "conv_not_found");
     const page = await cat.ask("sync", { since: { [conv]: 1 } });
     assert.deepEqual(page.gone, [conv]);
     const { conversations } = await cat.ask("conv.list");
-    assert(!conversations.some((row) => row.conv === conv));
+    assert(!conversations.some(row => row.conv === conv));
     await assert.rejects(ann.ask("conv.leave", { conv }), /conflict: the last owner/);
     const { members } = await ann.ask("conv.members", { conv });
-    assert.deepEqual(members.map(({ user, role }) => [user, role]),
-      [["ann", "owner"], ["bob", "admin"]]);
+    assert.deepEqual(
+      members.map(({ user, role }) => [user, role]),
+      [
+        ["ann", "owner"],
+        ["bob", "admin"],
+      ],
+    );
     await bob.ask("conv.add", { conv, members: ["cat"] });
     // Only the sender's own list is up to date with the answer (protocol/sync.md).
-    await until("Cat's list", async () =>
-      (await cat.ask("conv.list")).conversations.some((row) => row.conv === conv));
+    await until("Cat's list", async () => (await cat.ask("conv.list")).conversations.some(row => row.conv === conv));
     const again = await cat.ask("sync", { since: { [conv]: 1 } });
     assert.equal(again.gone, undefined);
   });

@@ -5,7 +5,7 @@ import { addKey } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
 
-test("a command with the id of another message changes nothing", async (t) => {
+test("a command with the id of another message changes nothing", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const shop = await Client.connect(node);
@@ -17,11 +17,22 @@ test("a command with the id of another message changes nothing", async (t) => {
   const state = () => Promise.all([shop.ask("msg.history", { conv }), shop.ask("report.list")]);
   const body = { text: "new" };
   for (const [op, fields] of Object.entries({
-    "msg.append": { offset: 0, text: "x" }, "msg.close": {}, "msg.act": { action: "yes", cid: "click" },
-    "msg.edit": { body }, "msg.react": { reaction: "👍" }, "msg.pin": {}, "msg.send": { body, cid: "reply" },
-    "msg.report": {}, "report.close": {}, "msg.delete": {},
+    "msg.append": { offset: 0, text: "x" },
+    "msg.close": {},
+    "msg.act": { action: "yes", cid: "click" },
+    "msg.edit": { body },
+    "msg.react": { reaction: "👍" },
+    "msg.pin": {},
+    "msg.send": { body, cid: "reply" },
+    "msg.report": {},
+    "report.close": {},
+    "msg.delete": {},
   })) {
-    const naming = (id) => ({ conv, ...fields, ...op === "msg.send" ? { reply_to: seq, reply_to_id: id } : { seq, id } });
+    const naming = id => ({
+      conv,
+      ...fields,
+      ...(op === "msg.send" ? { reply_to: seq, reply_to_id: id } : { seq, id }),
+    });
     const before = await state();
     assert.equal(await shop.refusal(op, naming(other.id)), "message_not_found", op);
     assert.deepEqual(await state(), before, op);

@@ -15,8 +15,7 @@ let node, accounts, clients, conv;
 before(async () => {
   node = await Node.start({ args: crowd.args });
   accounts = Array.from({ length: size }, (_, i) => crowd.account(`member-${i}`));
-  clients = await parallel(accounts, 16,
-    (account) => Client.open(node, account));
+  clients = await parallel(accounts, 16, account => Client.open(node, account));
 });
 after(async () => {
   await node?.remove();
@@ -25,61 +24,64 @@ after(async () => {
 
 test("200 members are told that they were added to a new group", async () => {
   ({ conv } = await clients[0].ask("conv.create", {
-    kind: "group", title: "all of us",
-    members: accounts.map((account) => account.user),
+    kind: "group",
+    title: "all of us",
+    members: accounts.map(account => account.user),
   }));
-  await Promise.all(clients.slice(1).map((c) =>
-    c.event("conv.added", (e) => e.ev === "conv.added" && e.conv === conv)));
+  await Promise.all(clients.slice(1).map(c => c.event("conv.added", e => e.ev === "conv.added" && e.conv === conv)));
 });
 
 test("the members are listed in pages", async () => {
   const seen = [];
   let after;
   do {
-    const page = await clients[7].ask("conv.members",
-      after ? { conv, after } : { conv });
+    const page = await clients[7].ask("conv.members", after ? { conv, after } : { conv });
     assert(page.members.length <= 100);
-    seen.push(...page.members.map((m) => m.user));
+    seen.push(...page.members.map(m => m.user));
     after = page.next;
   } while (after);
-  assert.deepEqual(seen.toSorted(), accounts.map((x) => x.user).toSorted());
+  assert.deepEqual(seen.toSorted(), accounts.map(x => x.user).toSorted());
 });
 
-test("200 members get every message once and in order",
-  async () => {
-    const acks = [];
-    for (let i = 0; i < rounds; ++i)
-      acks.push(clients[(i * 41) % size].send(conv, `round ${i}`));
-    const bySeq = new Map();
-    (await Promise.all(acks)).forEach((ack, i) =>
-      bySeq.set(ack.seq, `round ${i}`));
-    const expected = Array.from({ length: rounds }, (_, i) => i + 1);
-    assert.deepEqual([...bySeq.keys()].toSorted((x, y) => x - y), expected);
-    await Promise.all(clients.map((c) => c.event("the last",
-      (e) => e.ev === "message" && e.conv === conv && e.seq === rounds)));
-    for (const c of clients) {
-      const heard = c.messages(conv);
-      assert.deepEqual(heard.map((m) => m.seq), expected);
-      for (const m of heard) assert.equal(m.body.text, bySeq.get(m.seq));
-    }
-  });
+test("200 members get every message once and in order", async () => {
+  const acks = [];
+  for (let i = 0; i < rounds; ++i) acks.push(clients[(i * 41) % size].send(conv, `round ${i}`));
+  const bySeq = new Map();
+  (await Promise.all(acks)).forEach((ack, i) => bySeq.set(ack.seq, `round ${i}`));
+  const expected = Array.from({ length: rounds }, (_, i) => i + 1);
+  assert.deepEqual(
+    [...bySeq.keys()].toSorted((x, y) => x - y),
+    expected,
+  );
+  await Promise.all(
+    clients.map(c => c.event("the last", e => e.ev === "message" && e.conv === conv && e.seq === rounds)),
+  );
+  for (const c of clients) {
+    const heard = c.messages(conv);
+    assert.deepEqual(
+      heard.map(m => m.seq),
+      expected,
+    );
+    for (const m of heard) assert.equal(m.body.text, bySeq.get(m.seq));
+  }
+});
 
 test("an unwatched large group reports no typing and no marks of other members", async () => {
   for (const c of clients) c.events.length = 0;
   await clients[3].ask("typing", { conv, on: true });
   await clients[3].ask("mark.read", { conv, seq: rounds });
   await clients[3].send(conv, "after the mark");
-  await Promise.all(clients.map((c) => c.hears(conv, 1)));
+  await Promise.all(clients.map(c => c.hears(conv, 1)));
   for (const c of clients) {
-    assert(!c.events.some((e) => e.ev === "typing"));
-    assert(c === clients[3] || !c.events.some((e) => e.ev === "mark"));
+    assert(!c.events.some(e => e.ev === "typing"));
+    assert(c === clients[3] || !c.events.some(e => e.ev === "mark"));
   }
 });
 
 test("half of the group leaves at once, and the others can continue to talk", async () => {
-  clients.slice(size / 2).forEach((c) => c.terminate());
+  clients.slice(size / 2).forEach(c => c.terminate());
   const stay = clients.slice(0, size / 2);
   for (const c of stay) c.events.length = 0;
   await stay[0].send(conv, "who is left?");
-  await Promise.all(stay.map((c) => c.hears(conv, 1)));
+  await Promise.all(stay.map(c => c.hears(conv, 1)));
 });

@@ -12,16 +12,15 @@ let node, ann, bob, eve, a, b, e;
 before(async () => {
   node = await Node.start();
   [ann, bob, eve] = await node.accounts("ann", "bob", "eve");
-  [a, b, e] = await Promise.all([ann, bob, eve].map((x) =>
-    Client.open(node, x)));
+  [a, b, e] = await Promise.all([ann, bob, eve].map(x => Client.open(node, x)));
 });
 after(() => node?.remove());
 
-const group = async (open = false) => (await a.ask("conv.create",
-  { kind: "group", members: ["bob"], title: "tea", open })).conv;
+const group = async (open = false) =>
+  (await a.ask("conv.create", { kind: "group", members: ["bob"], title: "tea", open })).conv;
 
 /// Every command that names a conversation, with its fields.
-const questions = (conv) => [
+const questions = conv => [
   ["msg.send", { conv, cid: "c", body: {} }],
   ["msg.edit", { conv, seq: 1, body: {} }],
   ["msg.delete", { conv, seq: 1 }],
@@ -65,8 +64,7 @@ describe("a stranger", () => {
 
   test("gets the same error for existing and missing conversations", async () => {
     const closed = await group();
-    const { conv: pair } = await a.ask("conv.create",
-      { kind: "direct", members: ["bob"] });
+    const { conv: pair } = await a.ask("conv.create", { kind: "direct", members: ["bob"] });
     for (const conv of [closed, pair]) await a.send(conv, "secret");
     const none = `g:${"x".repeat(22)}`;
     for (const [i, [op, fields]] of questions(none).entries()) {
@@ -83,19 +81,26 @@ describe("a stranger", () => {
     const closed = await group();
     const none = `g:${"x".repeat(22)}`;
     const times = {
-      [closed]: [], [none]: [], "d:ann:bob": [], "d:bob:nobody": [],
+      [closed]: [],
+      [none]: [],
+      "d:ann:bob": [],
+      "d:bob:nobody": [],
     };
     const convs = Object.keys(times);
     // Other work of the machine can only add to a time. So the shortest times
     // are compared, and a busy machine gets more attempts.
-    const least = () => Object.values(times).map((all) => Math.min(...all));
+    const least = () => Object.values(times).map(all => Math.min(...all));
     const spread = () => Math.max(...least()) - Math.min(...least());
     for (let i = 0; i < 4 * 12 || (spread() >= 20 && i < 4 * 100); ++i) {
       // Each conversation follows each other one.
       const conv = convs[(i + Math.floor(i / 4)) % 4];
       times[conv].push((await refused(e, "conv.join", { conv })).ms);
     }
-    console.log(`least: ${least().map((ms) => ms.toFixed(1)).join(", ")} ms`);
+    console.log(
+      `least: ${least()
+        .map(ms => ms.toFixed(1))
+        .join(", ")} ms`,
+    );
     assert(Math.min(...least()) >= 99, "the answer came too early");
     assert(spread() < 20, "they differ");
   });
@@ -103,10 +108,11 @@ describe("a stranger", () => {
   test("gets the same errors over HTTP", async () => {
     const closed = await group();
     const ask = async (conv, method, body) => {
-      const reply = await fetch(
-        `${node.http}/api/v1/conversations/${encodeURIComponent(conv)}/messages`,
-        { method, body: body && JSON.stringify(body),
-          headers: { authorization: `Bearer ${eve.token}` } });
+      const reply = await fetch(`${node.http}/api/v1/conversations/${encodeURIComponent(conv)}/messages`, {
+        method,
+        body: body && JSON.stringify(body),
+        headers: { authorization: `Bearer ${eve.token}` },
+      });
       return [reply.status, await reply.json()];
     };
     for (const [method, body] of [["GET"], ["POST", { cid: "c", body: {} }]]) {
@@ -129,32 +135,33 @@ describe("a stranger", () => {
 });
 
 describe("a direct conversation", () => {
-  const about = (client, conv) =>
-    client.events.filter((x) => x.conv === conv).map((x) => x.ev);
+  const about = (client, conv) => client.events.filter(x => x.conv === conv).map(x => x.ev);
 
   test("appears for the other user with its first message", async () => {
-    const { conv } = await a.ask("conv.create",
-      { kind: "direct", members: ["eve"] });
-    await a.event("conv.added", (x) => x.ev === "conv.added" && x.conv === conv);
-    const mine = (await a.ask("conv.list")).conversations
-      .find((row) => row.conv === conv);
+    const { conv } = await a.ask("conv.create", { kind: "direct", members: ["eve"] });
+    await a.event("conv.added", x => x.ev === "conv.added" && x.conv === conv);
+    const mine = (await a.ask("conv.list")).conversations.find(row => row.conv === conv);
     assert.deepEqual([mine.peer, mine.members, mine.head], ["eve", 2, 0]);
     const { members } = await a.ask("conv.members", { conv });
-    assert.deepEqual(members.map((row) => row.user), ["ann", "eve"]);
+    assert.deepEqual(
+      members.map(row => row.user),
+      ["ann", "eve"],
+    );
     await a.ask("typing", { conv, on: true });
     await a.ask("presence.set", { status: "busy" });
-    const has = (page) => page.conversations.some((row) => row.conv === conv);
+    const has = page => page.conversations.some(row => row.conv === conv);
     assert(!has(await e.ask("conv.list")));
     assert(!has(await e.ask("sync", { since: { [conv]: 0 } })));
     assert.equal(await e.refusal("conv.info", { conv }), "conv_not_found");
     assert.deepEqual(about(e, conv), []);
-    assert(!e.events.some((x) => x.ev === "presence" && x.user === "ann"));
+    assert(!e.events.some(x => x.ev === "presence" && x.user === "ann"));
 
     await a.send(conv, "hello");
-    await e.event("the message", (x) => x.ev === "message" && x.conv === conv);
+    await e.event("the message", x => x.ev === "message" && x.conv === conv);
     assert.deepEqual(about(e, conv).slice(0, 2), ["conv.added", "message"]);
     const row = await until("eve's list to have it", async () =>
-      (await e.ask("conv.list")).conversations.find((x) => x.conv === conv));
+      (await e.ask("conv.list")).conversations.find(x => x.conv === conv),
+    );
     assert.deepEqual([row.peer, row.unread], ["ann", 1]);
     await a.ask("presence.set", { status: "online" });
   });
@@ -168,7 +175,7 @@ test("deleted messages do not count as unread", async () => {
   await a.ask("msg.delete", { conv, seq: 2 });
   assert.equal(await unread(), 2);
   const { conversations } = await b.ask("sync", { since: { [conv]: 3 } });
-  assert.equal(conversations.find((row) => row.conv === conv).unread, 2);
+  assert.equal(conversations.find(row => row.conv === conv).unread, 2);
   await b.ask("mark.read", { conv, seq: 1 });
   assert.equal(await unread(), 1);
   await a.ask("msg.delete", { conv, seq: 3 });

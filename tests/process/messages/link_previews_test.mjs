@@ -21,21 +21,35 @@ const clocks = new WrongClocks();
 const url = "http://news.test/tea";
 /// More than the node reads of one answer, together with what the kernel buffers.
 const FLOOD_BYTES = 48 << 20;
-let node, sites, key, shop, count = 0;
+let node,
+  sites,
+  key,
+  shop,
+  count = 0;
 
 before(async () => {
   issueCertificate(dir, "changing.test");
-  const file = (name) => readFileSync(join(dir, name));
+  const file = name => readFileSync(join(dir, name));
   sites = await WebSites.start({ key: file("changing.test.key"), cert: file("changing.test.pem") });
   Object.assign(sites.pages, {
     "/tea": article({ title: "Tea &amp; cake", description: "At five", picture: "img/tea.png?a=1&amp;b=2" }),
     "/img/tea.png?a=1&b=2": html(pixel, "application/octet-stream"),
-    "/secret": article({ title: "Secret" }) });
+    "/secret": article({ title: "Secret" }),
+  });
   // No option for private addresses, and no proxy, may count for previews.
   const proxy = `http://127.0.0.1:${sites.variables.HTTP_PORT}`;
-  node = await Node.start({ args: ["--push-private", "--outbound-proxy", proxy, "--no-proxy", "127.0.0.1",
-    "--outbound-deny", "93.184.217.0/24"],
-    wrap: [...clocks.wrap("node"), `SSL_CERT_FILE=${dir}/ca.pem`, `http_proxy=${proxy}`, ...sites.wrap] });
+  node = await Node.start({
+    args: [
+      "--push-private",
+      "--outbound-proxy",
+      proxy,
+      "--no-proxy",
+      "127.0.0.1",
+      "--outbound-deny",
+      "93.184.217.0/24",
+    ],
+    wrap: [...clocks.wrap("node"), `SSL_CERT_FILE=${dir}/ca.pem`, `http_proxy=${proxy}`, ...sites.wrap],
+  });
   key = await addKey(node, "shop");
   shop = await Client.open(node, { user: "shop", token: key });
 });
@@ -48,28 +62,40 @@ after(async () => {
 /// A new writer and reader in a group.
 async function newScene(rights = { restricted: false }) {
   const conv = `a:${++count}`;
-  const [ann, bob] = await Promise.all(["ann", "bob"].map(async (name) => {
-    await shop.ask("user.put", { user: name + count, ...rights });
-    const account = await shop.ask("user.token", { user: name + count });
-    return Object.assign(await Client.open(node, account), { account });
-  }));
+  const [ann, bob] = await Promise.all(
+    ["ann", "bob"].map(async name => {
+      await shop.ask("user.put", { user: name + count, ...rights });
+      const account = await shop.ask("user.token", { user: name + count });
+      return Object.assign(await Client.open(node, account), { account });
+    }),
+  );
   await shop.ask("conv.put", { conv, members: [ann.user, bob.user] });
   const read = async ({ seq }) => (await bob.ask("msg.get", { conv, seqs: [seq] })).messages[0];
-  return { conv, ann, bob, read,
+  return {
+    conv,
+    ann,
+    bob,
+    read,
     preview: (link = url, fields) => ann.ask("link.preview", { conv, url: link, ...fields }),
-    send: async (text, link_preview) => read(await ann.send(conv, text, { link_preview })) };
+    send: async (text, link_preview) => read(await ann.send(conv, text, { link_preview })),
+  };
 }
 
 const admin = (method, path, body) => backEnd(node, adminToken(node, 7 * 86400))(method, `admin/${path}`, body);
-const isStored = (id) => objectsIn(join(node.data, "files")).some((name) => name.endsWith(id));
+const isStored = id => objectsIn(join(node.data, "files")).some(name => name.endsWith(id));
 
 test("a reader gets the card and its picture from the node, and a deletion purges both", async () => {
   const { conv, ann, bob, preview, send } = await newScene();
   sites.pages["/short"] = redirect("//www.news.test/tea#top");
   const link = "http://short.test/short";
   const { card, code } = await preview(link, { cid: "c" });
-  assert.deepEqual(card, { url: link, host: "www.news.test", title: "Tea & cake", description: "At five",
-    picture: card.picture });
+  assert.deepEqual(card, {
+    url: link,
+    host: "www.news.test",
+    title: "Tea & cake",
+    description: "At five",
+    picture: card.picture,
+  });
   assert.deepEqual((await preview(link, { cid: "c" })).card, card);
   assert.deepEqual((await bob.ask("file.link", { ids: [card.picture] })).links, []);
   const { seq, link_preview } = await send(`Look (${link}).`, code);
@@ -106,16 +132,23 @@ test("a writer can neither change a card, nor keep it without its link", async (
   assert.deepEqual((await preview(url, { cid: "own" })).card, withoutPicture);
 });
 
-test("neither previews nor pushes reach the address of the node's own host name", async (t) => {
+test("neither previews nor pushes reach the address of the node's own host name", async t => {
   // All names under .test have the same public address.
-  const own = await Node.start({ args: ["--client-url", "https://chat.test"],
-    wrap: ["env", `SSL_CERT_FILE=${dir}/ca.pem`, ...sites.wrap] });
+  const own = await Node.start({
+    args: ["--client-url", "https://chat.test"],
+    wrap: ["env", `SSL_CERT_FILE=${dir}/ca.pem`, ...sites.wrap],
+  });
   t.after(() => own.remove());
-  const ann = await Client.open(own, ...await own.accounts("ann"));
+  const ann = await Client.open(own, ...(await own.accounts("ann")));
   const { conv } = await ann.ask("conv.create", { kind: "direct", members: [] });
   const requestsBefore = sites.requests.length;
   assert.deepEqual(await ann.ask("link.preview", { conv, url }), {});
-  await ann.ask("push.register", { device: "d", kind: "webhook", url: "https://changing.test/", secret: "s".repeat(16) });
+  await ann.ask("push.register", {
+    device: "d",
+    kind: "webhook",
+    url: "https://changing.test/",
+    secret: "s".repeat(16),
+  });
   assert.equal(await ann.refusal("push.test", {}), "refused");
   assert.equal(sites.requests.length, requestsBefore);
   assert.equal((await ann.ask("link.preview", { conv, url: "http://93.184.216.35/tea" })).card.title, "Tea & cake");
@@ -124,10 +157,29 @@ test("neither previews nor pushes reach the address of the node's own host name"
 test("the node calls no private address, however a link leads there", async () => {
   const { preview } = await newScene();
   const port = sites.variables.HTTP_PORT;
-  const hosts = ["127.0.0.1", "localhost", "0x7f.1", "2130706433", "0", "169.254.169.254", "intranet.test",
-    "168.63.129.16", "93.184.217.1", "[64:ff9b::93.184.217.1]",
-    "[::1]", "[::ffff:10.0.0.1]", "[64:ff9b::a00:1]", `127.0.0.1:${port}`, "news.test:8080", "news.test@10.0.0.1"];
-  for (const link of [...hosts.map((host) => `http://${host}/secret`), "file:///etc/passwd", "ftp://news.test:80/secret"]) {
+  const hosts = [
+    "127.0.0.1",
+    "localhost",
+    "0x7f.1",
+    "2130706433",
+    "0",
+    "169.254.169.254",
+    "intranet.test",
+    "168.63.129.16",
+    "93.184.217.1",
+    "[64:ff9b::93.184.217.1]",
+    "[::1]",
+    "[::ffff:10.0.0.1]",
+    "[64:ff9b::a00:1]",
+    `127.0.0.1:${port}`,
+    "news.test:8080",
+    "news.test@10.0.0.1",
+  ];
+  for (const link of [
+    ...hosts.map(host => `http://${host}/secret`),
+    "file:///etc/passwd",
+    "ftp://news.test:80/secret",
+  ]) {
     sites.pages["/away"] = redirect(link);
     sites.pages["/picture"] = article({ title: "Bait", picture: link });
     if (link.startsWith("http")) assert.deepEqual(await preview(link), {}, link);
@@ -139,36 +191,51 @@ test("the node calls no private address, however a link leads there", async () =
   assert.equal((await preview("https://changing.test/picture")).card.title, "Bait");
   assert.deepEqual(await preview("https://changing.test/away"), {});
   assert.equal(sites.requests.at(-1).host, "changing.test");
-  assert.deepEqual(sites.requests.filter((request) => request.url.endsWith("/secret")), []);
+  assert.deepEqual(
+    sites.requests.filter(request => request.url.endsWith("/secret")),
+    [],
+  );
   assert.deepEqual(await preview("https://news.test/tea"), {}, "the certificate is for another name");
 });
 
 test("a hostile site gets a bounded fetch, and holds up no send", async () => {
   const { conv, ann, preview } = await newScene();
-  const pour = (start) => (response) => {
-    const more = () => response.write(Buffer.alloc(1 << 16, " "), (error) => error || more());
+  const pour = start => response => {
+    const more = () => response.write(Buffer.alloc(1 << 16, " "), error => error || more());
     response.writeHead(200, { "content-type": "text/html" }).write(start, more);
   };
-  Object.assign(sites.pages, { "/silent": () => {}, "/loop": redirect("/loop"), "/text": html("<title>A</title>", "text/plain"),
+  Object.assign(sites.pages, {
+    "/silent": () => {},
+    "/loop": redirect("/loop"),
+    "/text": html("<title>A</title>", "text/plain"),
     "/bomb.png": html(pngWithSide(5000), "image/png"),
-    "/endless": pour("<title>Endless</title>"), "/endless.png": pour(pixel), "/script.png": html("<svg onload=alert(1)>", "image/png") });
+    "/endless": pour("<title>Endless</title>"),
+    "/endless.png": pour(pixel),
+    "/script.png": html("<svg onload=alert(1)>", "image/png"),
+  });
   let isWaiting = true;
-  const slow = preview("http://news.test/silent").finally(() => { isWaiting = false; });
+  const slow = preview("http://news.test/silent").finally(() => {
+    isWaiting = false;
+  });
   await ann.send(conv, "hi");
   await ann.ask("profile.set", { name: "Ann" });
   assert(isWaiting);
   for (const path of ["loop", "text", "missing"]) assert.deepEqual(await preview(`http://news.test/${path}`), {}, path);
-  assert.equal(sites.requests.filter((request) => request.url === "/loop").length, 6);
+  assert.equal(sites.requests.filter(request => request.url === "/loop").length, 6);
   assert.equal((await preview("http://news.test/endless")).card.title, "Endless");
   for (const picture of ["/endless.png", "/script.png", "/bomb.png"]) {
     sites.pages["/picture"] = article({ title: "Bait", picture });
     assert.equal((await preview("http://news.test/picture")).card.picture, undefined, picture);
   }
-  for (const [start, filler] of [["0\r\n", `X: ${"a".repeat(999)}\r\n`], ["1;", "a"]]) { // trailers, an extension
+  for (const [start, filler] of [
+    ["0\r\n", `X: ${"a".repeat(999)}\r\n`],
+    ["1;", "a"],
+  ]) {
+    // trailers, an extension
     let written = 0;
     sites.pages["/flood"] = ({ socket }) => {
       const block = filler.repeat((1 << 16) / filler.length);
-      const more = () => socket.write(block, (error) => error || (written += block.length) > FLOOD_BYTES || more());
+      const more = () => socket.write(block, error => error || (written += block.length) > FLOOD_BYTES || more());
       socket.write(`HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n${start}`, more);
     };
     assert.deepEqual(await preview("http://news.test/flood"), {});
@@ -177,14 +244,14 @@ test("a hostile site gets a bounded fetch, and holds up no send", async () => {
   assert.deepEqual(await slow, {});
 });
 
-test("a check sees the card, and its replacement may take the link away", async (t) => {
+test("a check sees the card, and its replacement may take the link away", async t => {
   const { conv, preview, send } = await newScene();
   const receiver = await WebhookReceiver.start();
   t.after(() => receiver.stop());
   await backEnd(node, key)("PUT", "webhooks/rules", { url: receiver.url, check: {} });
   await shop.ask("conv.put", { conv, check: "rules" });
   let seen;
-  receiver.decide = (request) => (seen = request) && { action: "replace", body: { text: "No links." } };
+  receiver.decide = request => (seen = request) && { action: "replace", body: { text: "No links." } };
   const { card, code } = await preview();
   assert.equal((await send(url, code)).link_preview, undefined);
   assert.deepEqual(seen.link_preview, card);
@@ -197,16 +264,28 @@ test("programs and restricted users get no cards by default, and a setting decid
   await assert.rejects(restricted.preview(), { code: "forbidden" });
   assert.equal((await restricted.send(url, code)).link_preview, undefined);
   await shop.ask("user.put", { user: restricted.ann.user, rights: { link_preview: true } });
-  assert.deepEqual(Object.keys((await restricted.preview()).card), ["url", "host", "title", "description"],
-    "no picture without the right `upload`");
+  assert.deepEqual(
+    Object.keys((await restricted.preview()).card),
+    ["url", "host", "title", "description"],
+    "no picture without the right `upload`",
+  );
   for (const as of [undefined, ann.user])
     assert.equal(await shop.refusal("link.preview", { conv, url, as }), "forbidden");
 
   await admin("PUT", "settings/link-previews", { value: "all" });
-  await until("the setting", async () =>
-    (await call(node, key, "POST", "commands", { op: "link.preview", conv, url, as: ann.user })).body.ok?.card.picture);
+  await until(
+    "the setting",
+    async () =>
+      (await call(node, key, "POST", "commands", { op: "link.preview", conv, url, as: ann.user })).body.ok?.card
+        .picture,
+  );
   await admin("PUT", "settings/link-previews", { value: "off" });
-  await until("the setting", () => preview().then(() => false, (error) => error.code === "forbidden"));
+  await until("the setting", () =>
+    preview().then(
+      () => false,
+      error => error.code === "forbidden",
+    ),
+  );
   assert.equal((await send(url, code)).link_preview, undefined);
   await admin("PUT", "settings/link-previews", { value: "people" });
   await until("the setting", () => preview().catch(() => false));

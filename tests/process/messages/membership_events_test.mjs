@@ -7,12 +7,16 @@ import { addKey } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
 
-const EVENTS = { "a:left": "conv.removed", "a:deleted": "conv.removed",
-  "a:joined": "conv.added", "a:created": "conv.added" };
-const missing = ({ events }) => Object.keys(EVENTS).filter((id) =>
-  !events.some(({ ev, conv }) => conv === id && ev === EVENTS[id]));
+const EVENTS = {
+  "a:left": "conv.removed",
+  "a:deleted": "conv.removed",
+  "a:joined": "conv.added",
+  "a:created": "conv.added",
+};
+const missing = ({ events }) =>
+  Object.keys(EVENTS).filter(id => !events.some(({ ev, conv }) => conv === id && ev === EVENTS[id]));
 
-test("a client with a full write queue gets conv.added and conv.removed", async (t) => {
+test("a client with a full write queue gets conv.added and conv.removed", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const [account] = await node.accounts("bob");

@@ -12,17 +12,18 @@ let node, shop, ann, bob, eva;
 before(async () => {
   node = await Node.start();
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
-  [ann, bob, eva] = await Promise.all(["ann", "bob", "eva"].map(async (user) => {
-    await node.register(user);
-    return Client.open(node, mint(node, user));
-  }));
+  [ann, bob, eva] = await Promise.all(
+    ["ann", "bob", "eva"].map(async user => {
+      await node.register(user);
+      return Client.open(node, mint(node, user));
+    }),
+  );
 });
 after(() => node?.remove());
 
-const newGroup = async (members = ["bob"]) =>
-  (await ann.ask("conv.create", { kind: "group", members })).conv;
+const newGroup = async (members = ["bob"]) => (await ann.ask("conv.create", { kind: "group", members })).conv;
 const mentioned = async (client, conv) => (await client.ask("conv.info", { conv })).mentioned ?? [];
-const newest = async (conv) => (await ann.ask("msg.history", { conv })).messages.at(-1);
+const newest = async conv => (await ann.ask("msg.history", { conv })).messages.at(-1);
 
 test("a reply mentions, and a deletion brings the mention before it back", async () => {
   const conv = await newGroup();
@@ -52,12 +53,14 @@ test("the edit of an old message does not take the place of a newer mention", as
   const conv = await newGroup();
   const [first, second] = [await ann.send(conv, "1"), await ann.send(conv, "2")];
   const { seq } = await ann.send(conv, "@bob, urgent");
-  const edit = (message) => ann.ask("msg.edit", { conv, seq: message.seq, body: { text: "@bob" } });
+  const edit = message => ann.ask("msg.edit", { conv, seq: message.seq, body: { text: "@bob" } });
   const edited = await edit(second);
   await edit(first);
   await ann.ask("msg.delete", { conv, seq: first.seq });
-  assert.deepEqual(await mentioned(bob, conv),
-    [{ seq, from: "ann" }, { seq: edited.seq, from: "ann", target: second.seq }]);
+  assert.deepEqual(await mentioned(bob, conv), [
+    { seq, from: "ann" },
+    { seq: edited.seq, from: "ann", target: second.seq },
+  ]);
 });
 
 test("without `mentions`, the node finds them in a send, an edit and a stream", async () => {
@@ -66,9 +69,17 @@ test("without `mentions`, the node finds them in a send, an edit and a stream", 
   assert.deepEqual(await mentioned(bob, conv), []);
   const { seq } = await ann.send(conv, "请@Bob看一下");
   assert.deepEqual(await mentioned(bob, conv), [{ seq, from: "ann" }]);
-  for (const [text, targets] of [["`@bob`", []], ["@here", [seq]], ["@bob", [seq]]]) {
+  for (const [text, targets] of [
+    ["`@bob`", []],
+    ["@here", [seq]],
+    ["@bob", [seq]],
+  ]) {
     await ann.ask("msg.edit", { conv, seq, body: { text } });
-    assert.deepEqual((await mentioned(bob, conv)).map(({ target }) => target), targets, text);
+    assert.deepEqual(
+      (await mentioned(bob, conv)).map(({ target }) => target),
+      targets,
+      text,
+    );
   }
   const stream = await ann.send(conv, "@b", { stream: true });
   await ann.ask("msg.append", { conv, seq: stream.seq, offset: 2, text: "ob and @everyone" });
@@ -82,7 +93,7 @@ test("in a large group, a plain member mentions everyone only by an override", a
   for (const user of crowd) await shop.ask("user.put", { user });
   const conv = await newGroup();
   await shop.ask("conv.add", { conv, members: crowd });
-  const shout = (client) => client.send(conv, "@everyone", { mentions_all: "everyone" });
+  const shout = client => client.send(conv, "@everyone", { mentions_all: "everyone" });
   await assert.rejects(shout(bob), { code: "forbidden" });
   await bob.send(conv, "@everyone is just text");
   assert(!(await bob.ask("conv.info", { conv })).rights.includes("mention_all"));
@@ -97,10 +108,15 @@ test("in a large group, a plain member mentions everyone only by an override", a
 test("a hook mentions members, and its post survives a missing right", async () => {
   const conv = await newGroup();
   const { path } = await ann.ask("hook.create", { conv, name: "CI" });
-  for (const [mention_all, scope] of [[false, undefined], [true, "everyone"]]) {
+  for (const [mention_all, scope] of [
+    [false, undefined],
+    [true, "everyone"],
+  ]) {
     await shop.ask("user.put", { user: "ann", rights: { mention_all } });
-    await fetch(node.http + path, { method: "POST",
-      body: JSON.stringify({ text: "<!channel> 请@Bob看 @5pm `@ann`" }) });
+    await fetch(node.http + path, {
+      method: "POST",
+      body: JSON.stringify({ text: "<!channel> 请@Bob看 @5pm `@ann`" }),
+    });
     const { mentions, mentions_all } = await newest(conv);
     assert.deepEqual([mentions, mentions_all], [["bob"], scope]);
   }
@@ -109,7 +125,7 @@ test("a hook mentions members, and its post survives a missing right", async () 
 test("the list has each mention once, as long as its reader can read it", async () => {
   async function listed(before) {
     const { messages, next } = await eva.ask("mention.list", { limit: 2, before });
-    return [...messages.map(({ body }) => body.text), ...next ? await listed(next) : []];
+    return [...messages.map(({ body }) => body.text), ...(next ? await listed(next) : [])];
   }
   const [first, second] = [await newGroup(["eva"]), await newGroup(["eva"])];
   await until("her list", async () => (await eva.ask("conv.list")).conversations.length === 2);

@@ -13,13 +13,18 @@ const later = Date.now() + 86_400_000;
 before(async () => {
   node = await Node.start();
   accounts = await node.accounts("ann", "bob", "eve");
-  [shop, ann, bob, eve] = await Promise.all([{ user: "shop", token: await addKey(node, "shop") }, ...accounts]
-    .map((account) => Client.open(node, account)));
+  [shop, ann, bob, eve] = await Promise.all(
+    [{ user: "shop", token: await addKey(node, "shop") }, ...accounts].map(account => Client.open(node, account)),
+  );
 });
 after(() => node?.remove());
 
 const createGroup = async () => (await ann.ask("conv.create", { kind: "group", open: true, members: ["bob"] })).conv;
-const outcomeOf = (asked) => asked.then(() => "ok", (error) => error.code);
+const outcomeOf = asked =>
+  asked.then(
+    () => "ok",
+    error => error.code,
+  );
 const mayWrite = async (client, conv) => (await client.ask("conv.info", { conv })).rights.includes("send");
 
 for (const [reason, op, begin, end] of [
@@ -35,9 +40,13 @@ for (const [reason, op, begin, end] of [
     await bob.ask("conv.leave", { conv });
     await ann.ask("conv.add", { conv, members: ["bob"] });
     for (const [write, fields] of Object.entries({
-      "msg.send": { cid: "late", body: { text: "x" } }, "msg.edit": { seq, body: { text: "x" } },
-      "msg.react": { seq, reaction: "x" }, "msg.pin": { seq }, "file.begin": { size: 1, name: "x" },
-      "msg.append": { seq: stream.seq, offset: 0, text: "x" }, "msg.close": { seq: foreign.seq },
+      "msg.send": { cid: "late", body: { text: "x" } },
+      "msg.edit": { seq, body: { text: "x" } },
+      "msg.react": { seq, reaction: "x" },
+      "msg.pin": { seq },
+      "file.begin": { size: 1, name: "x" },
+      "msg.append": { seq: stream.seq, offset: 0, text: "x" },
+      "msg.close": { seq: foreign.seq },
     }))
       await assert.rejects(bob.ask(write, { conv, ...fields }), new RegExp(`forbidden.*${reason}`), write);
     assert.deepEqual([await mayWrite(ann, conv), await mayWrite(bob, conv)], [true, false]);
@@ -45,7 +54,7 @@ for (const [reason, op, begin, end] of [
     await ann.ask("presence.watch", { conv });
     await bob.ask("typing", { conv, on: true });
     await bob.ask("msg.delete", { conv, seq });
-    await ann.event("the deletion", (event) => event.conv === conv && event.ev === "message.deleted");
+    await ann.event("the deletion", event => event.conv === conv && event.ev === "message.deleted");
     assert(!ann.events.some(({ ev }) => ev === "typing"));
     await ann.ask(op, { conv, ...end });
     await bob.send(conv, "again");
@@ -58,7 +67,10 @@ test("without `send`, only the retry of a stored message succeeds, and nobody se
   await ann.ask("presence.watch", { conv });
   await bob.ask("typing", { conv, on: true });
   assert.equal((await bob.send(conv, "early", { cid: "early" })).seq, seq);
-  assert.deepEqual(await Promise.all(["a", "b"].map((text) => outcomeOf(bob.send(conv, text)))), ["forbidden", "forbidden"]);
+  assert.deepEqual(await Promise.all(["a", "b"].map(text => outcomeOf(bob.send(conv, text)))), [
+    "forbidden",
+    "forbidden",
+  ]);
   assert.equal((await shop.send(conv, "closed")).seq, seq + 2);
   await ann.hears(conv, 2);
   assert(!ann.events.some(({ ev }) => ev === "typing"));
@@ -71,10 +83,18 @@ test("a user without `send` can put no text before others, but can react with an
   await shop.ask("user.put", { user: "troll", rights: { send: false } });
   await troll.event("the new rights", ({ ev }) => ev === "rights.changed");
   const text = "You fools";
-  for (const [op, fields] of [["conv.create", { kind: "group", title: text, members: ["ann"] }],
-    ...[{ title: text }, { topic: text }, { data: { text } }, { open: true }].map((one) => ["conv.update", { conv, ...one }]),
-    ["conv.add", { conv, members: ["ann"] }], ["msg.edit", { conv, seq, body: { text } }],
-    ["msg.react", { conv, seq, reaction: text }], ["profile.set", { name: text }], ["profile.set", { about: text }]])
+  for (const [op, fields] of [
+    ["conv.create", { kind: "group", title: text, members: ["ann"] }],
+    ...[{ title: text }, { topic: text }, { data: { text } }, { open: true }].map(one => [
+      "conv.update",
+      { conv, ...one },
+    ]),
+    ["conv.add", { conv, members: ["ann"] }],
+    ["msg.edit", { conv, seq, body: { text } }],
+    ["msg.react", { conv, seq, reaction: text }],
+    ["profile.set", { name: text }],
+    ["profile.set", { about: text }],
+  ])
     await assert.rejects(troll.ask(op, fields), /forbidden.*`send`/, op);
   await troll.ask("msg.react", { conv, seq, reaction: "👍" });
   await troll.ask("profile.set", { about: "" });
@@ -102,10 +122,16 @@ test("only an admin who can read the history, or a service, can share it", async
 test("admins and their hooks write unless it is read-only for all, and services always", async () => {
   const conv = await createGroup();
   const { path } = await ann.ask("hook.create", { conv, name: "Alerts" });
-  for (const [read_only, ...expected] of [["members", "ok", 200, "ok"], ["all", "forbidden", 403, "ok"]]) {
+  for (const [read_only, ...expected] of [
+    ["members", "ok", 200, "ok"],
+    ["all", "forbidden", 403, "ok"],
+  ]) {
     await ann.ask("conv.update", { conv, read_only });
     const posted = await fetch(node.http + path, { method: "POST", body: '{"text":"x"}' });
-    assert.deepEqual([await outcomeOf(ann.send(conv, "x")), posted.status, await outcomeOf(shop.send(conv, "x"))], expected);
+    assert.deepEqual(
+      [await outcomeOf(ann.send(conv, "x")), posted.status, await outcomeOf(shop.send(conv, "x"))],
+      expected,
+    );
   }
 });
 
@@ -113,19 +139,27 @@ test("a mute respects roles, is shown to the members, and ends by itself", async
   const conv = await createGroup();
   const mute = (client, user, time = later) => outcomeOf(client.ask("conv.mute", { conv, user, until: time }));
   await ann.ask("conv.update", { conv, members: ["bob"], role: "admin" });
-  assert.deepEqual([await mute(bob, "ann"), await mute(ann, "bob", 1_900_000_000),
-    await mute(shop, "ann"), await mute(ann, "ann", 0)], ["forbidden", "bad_request", "ok", "forbidden"]);
-  assert.deepEqual((await bob.ask("conv.members", { conv })).members.map((row) => row.muted_until), [later, undefined]);
+  assert.deepEqual(
+    [await mute(bob, "ann"), await mute(ann, "bob", 1_900_000_000), await mute(shop, "ann"), await mute(ann, "ann", 0)],
+    ["forbidden", "bad_request", "ok", "forbidden"],
+  );
+  assert.deepEqual(
+    (await bob.ask("conv.members", { conv })).members.map(row => row.muted_until),
+    [later, undefined],
+  );
   assert.equal((await ann.ask("conv.info", { conv })).muted_until, later);
   assert.equal(await ann.refusal("conv.update", { conv, title: "I can still talk" }), "forbidden");
   assert.equal(await mute(shop, "ann", Date.now() + 200), "ok");
-  await until("the end of the mute", async () => await outcomeOf(ann.send(conv, "x")) === "ok");
+  await until("the end of the mute", async () => (await outcomeOf(ann.send(conv, "x"))) === "ok");
   assert(await mayWrite(ann, conv));
 });
 
 test("somebody who has left can be muted and unmuted", async () => {
   const conv = await createGroup();
-  for (const [time, expected] of [[later, "forbidden"], [0, "ok"]]) {
+  for (const [time, expected] of [
+    [later, "forbidden"],
+    [0, "ok"],
+  ]) {
     await bob.ask("conv.leave", { conv });
     for (const changed of [true, false])
       assert.equal((await ann.ask("conv.mute", { conv, user: "bob", until: time })).changed, changed);
@@ -154,8 +188,11 @@ test("only a group's admins list who is kept out, and an ended sanction is no ba
 /// Eve joins a group with hidden history. Everything older has the word "secret", and changes afterwards.
 async function joinLate() {
   const conv = await createGroup();
-  const [id, avatar] = await Promise.all(["secret.png", "face.png"].map((filename) =>
-    upload(node, accounts[0].token, "x", { conv, filename, filetype: "image/png" })));
+  const [id, avatar] = await Promise.all(
+    ["secret.png", "face.png"].map(filename =>
+      upload(node, accounts[0].token, "x", { conv, filename, filetype: "image/png" }),
+    ),
+  );
   const { seq } = await ann.send(conv, "secret tea", { files: [{ id }], mentions: ["eve"] });
   await ann.ask("conv.update", { conv, history: "joined", avatar });
   const stream = await ann.send(conv, "secret", { reply_to: seq, stream: true });
@@ -168,27 +205,49 @@ async function joinLate() {
 
 test("no read and no event shows a new member what came before", async () => {
   const { conv, seq, id, avatar, stream, joined } = await joinLate();
-  const shows = (value) => JSON.stringify(value).includes("secret");
+  const shows = value => JSON.stringify(value).includes("secret");
   for (const [op, fields] of [
-    ["conv.list"], ["sync"], ["sync", { since: { [conv]: joined } }], ["conv.pins", { conv }],
-    ["msg.get", { conv, seqs: [seq, stream] }], ["msg.search", { text: "tea" }], ["msg.search", { conv, text: "tea" }],
-    ...[{}, { before: joined }, { after: 0 }, { after: joined, entries: true }, { thread: seq }, { linearizable: true }]
-      .map((range) => ["msg.history", { conv, ...range }]),
+    ["conv.list"],
+    ["sync"],
+    ["sync", { since: { [conv]: joined } }],
+    ["conv.pins", { conv }],
+    ["msg.get", { conv, seqs: [seq, stream] }],
+    ["msg.search", { text: "tea" }],
+    ["msg.search", { conv, text: "tea" }],
+    ...[
+      {},
+      { before: joined },
+      { after: 0 },
+      { after: joined, entries: true },
+      { thread: seq },
+      { linearizable: true },
+    ].map(range => ["msg.history", { conv, ...range }]),
   ]) {
     await until(`${op} for an old member`, async () => shows(await bob.ask(op, fields)));
     assert(!shows(await eve.ask(op, fields)), `${op} ${JSON.stringify(fields)}`);
   }
-  assert.deepEqual((await eve.ask("file.link", { ids: [id, avatar] })).links.map((link) => link.id), [avatar]);
+  assert.deepEqual(
+    (await eve.ask("file.link", { ids: [id, avatar] })).links.map(link => link.id),
+    [avatar],
+  );
   for (const [op, fields] of Object.entries({
-    "msg.send": { cid: "quote", body: { text: "x" }, reply_to: seq }, "msg.react": { seq, reaction: "x" },
-    "msg.pin": { seq }, "msg.report": { seq }, "mark.unread": { seq }, "msg.delete": { seq }, "msg.close": { seq: stream },
+    "msg.send": { cid: "quote", body: { text: "x" }, reply_to: seq },
+    "msg.react": { seq, reaction: "x" },
+    "msg.pin": { seq },
+    "msg.report": { seq },
+    "mark.unread": { seq },
+    "msg.delete": { seq },
+    "msg.close": { seq: stream },
   }))
     assert.equal(await eve.refusal(op, { conv, ...fields }), "message_not_found", op);
   await ann.ask("msg.close", { conv, seq: stream });
   await ann.send(conv, "welcome", { reply_to: seq });
   await Promise.all([eve.hears(conv, 1), bob.hears(conv, 3)]);
   assert(!shows(eve.events));
-  assert.deepEqual(eve.events.filter(({ ts }) => ts).map((event) => event.seq - joined), [0, 1, 2, 3, 4]);
+  assert.deepEqual(
+    eve.events.filter(({ ts }) => ts).map(event => event.seq - joined),
+    [0, 1, 2, 3, 4],
+  );
   assert(shows(bob.events.filter(({ ev }) => ev === "message.edited")));
   const { first_seq, unread } = await eve.ask("conv.info", { conv });
   assert.deepEqual([first_seq, unread], [joined, 1]);

@@ -30,23 +30,28 @@ test("an admin can delete only a reported message, which is audited", async () =
   for (const { seq } of [...sent, ...sent])
     assert.deepEqual(await root.ask("report.close", { conv, seq, delete_message: true }), {});
   const { messages } = await bob.ask("msg.history", { conv });
-  assert.deepEqual(messages.flatMap(({ body }) => body?.text ?? []), ["private"]);
+  assert.deepEqual(
+    messages.flatMap(({ body }) => body?.text ?? []),
+    ["private"],
+  );
   await until("the audit line", () => /by=root .*op=report.close .*delete_message=true/.test(node.said));
 });
 
 test("a report shows one message as it was, whatever its author does, until it ends", async () => {
   for (const end of [
-    (seq) => root.ask("report.close", { conv, seq }),
-    (seq) => root.ask("report.close", { conv, seq, delete_message: true }),
-    (seq) => shop.ask("msg.delete", { conv, seq }),
+    seq => root.ask("report.close", { conv, seq }),
+    seq => root.ask("report.close", { conv, seq, delete_message: true }),
+    seq => shop.ask("msg.delete", { conv, seq }),
     () => shop.ask("conv.delete", { conv }),
   ]) {
     const { seq } = await ann.send(conv, "rude");
     for (const reason of ["an insult", "again"]) await bob.ask("msg.report", { conv, seq, reason });
     await ann.ask("msg.delete", { conv, seq });
     const { reports } = await root.ask("report.list");
-    assert.deepEqual(reports.map((one) => [one.seq, one.reporter, one.reason, one.message.body]),
-      [[seq, "bob", "an insult", { text: "rude" }]]);
+    assert.deepEqual(
+      reports.map(one => [one.seq, one.reporter, one.reason, one.message.body]),
+      [[seq, "bob", "an insult", { text: "rude" }]],
+    );
     assert.equal(await root.refusal("msg.history", { conv }), "conv_not_found");
     await end(seq);
     assert.deepEqual(await root.ask("report.list"), { reports: [] });

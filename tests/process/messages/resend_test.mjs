@@ -10,7 +10,7 @@ let node, accounts, a, b, conv;
 before(async () => {
   node = await Node.start();
   accounts = await node.accounts("ann", "bob");
-  [a, b] = await Promise.all(accounts.map((x) => Client.open(node, x)));
+  [a, b] = await Promise.all(accounts.map(x => Client.open(node, x)));
   ({ conv } = await a.ask("conv.create", { kind: "direct", members: ["bob"] }));
 });
 after(() => node?.remove());
@@ -31,8 +31,7 @@ test("the same cid with another body is a conflict", async () => {
 });
 
 test("many retries at the same time store one message", async () => {
-  const acks = await Promise.all(
-    Array.from({ length: 50 }, () => a.ask("msg.send", message("y", "race"))));
+  const acks = await Promise.all(Array.from({ length: 50 }, () => a.ask("msg.send", message("y", "race"))));
   for (const ack of acks) assert.deepEqual(ack, acks[0]);
 });
 
@@ -42,20 +41,21 @@ test("two users can use the same cid", async () => {
   assert.deepEqual(again, ack);
 });
 
-test("a cid is remembered after a restart and after a kill",
-  async () => {
-    const first = await a.ask("msg.send", message("z", "kept"));
-    for (const end of ["stop", "kill"]) {
-      await node[end]();
-      await node.up();
-      a = await Client.open(node, accounts[0]);
-      assert.deepEqual(await a.ask("msg.send", message("z", "kept")), first);
-      assert.equal(await a.refusal("msg.send", message("z", "new")), "conflict");
-    }
-  });
+test("a cid is remembered after a restart and after a kill", async () => {
+  const first = await a.ask("msg.send", message("z", "kept"));
+  for (const end of ["stop", "kill"]) {
+    await node[end]();
+    await node.up();
+    a = await Client.open(node, accounts[0]);
+    assert.deepEqual(await a.ask("msg.send", message("z", "kept")), first);
+    assert.equal(await a.refusal("msg.send", message("z", "new")), "conflict");
+  }
+});
 
 test("each message is stored once", async () => {
   const all = (await readAll(a, conv)).check();
-  assert.deepEqual(all.map((m) => m.body.text),
-    ["once", "race", "mine", "kept"]);
+  assert.deepEqual(
+    all.map(m => m.body.text),
+    ["once", "race", "mine", "kept"],
+  );
 });

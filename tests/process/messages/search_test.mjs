@@ -10,13 +10,12 @@ import { wordsIn } from "../lib/files.mjs";
 import { Node, binary } from "../lib/node.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-const newGroup = async (client, members = []) =>
-  (await client.ask("conv.create", { kind: "group", members })).conv;
+const newGroup = async (client, members = []) => (await client.ask("conv.create", { kind: "group", members })).conv;
 
 /// The texts of all pages. Null if one is incomplete.
 async function find(client, fields) {
   const texts = [];
-  for (let before; ;) {
+  for (let before; ; ) {
     const page = await client.ask("msg.search", { ...fields, before });
     if (page.incomplete) return null;
     texts.push(...page.messages.map(({ body }) => body.text));
@@ -25,7 +24,7 @@ async function find(client, fields) {
   }
 }
 
-test("the index is purged, is built again after damage, and goes with --search off", async (t) => {
+test("the index is purged, is built again after damage, and goes with --search off", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const [account] = await node.accounts("ann");
@@ -35,9 +34,10 @@ test("the index is purged, is built again after damage, and goes with --search o
   const conv = await newGroup(ann);
   const words = ["donaudampfschifffahrt", "kraftfahrzeughaftpflicht"];
   const [{ seq }] = await ann.sendMany(conv, 2, () => words[0]);
-  assert.deepEqual((await ann.ask("msg.search", { conv, text: "\"DÖN\n" })).messages[0].matches,
-    [{ start: 0, end: 21 }]);
-  for (const text of ["\"DÖN*(\n", "NEAR(a b) OR ^c", "{terms}: -a + *", "a\"b"]) // FTS5's syntax
+  assert.deepEqual((await ann.ask("msg.search", { conv, text: '"DÖN\n' })).messages[0].matches, [
+    { start: 0, end: 21 },
+  ]);
+  for (const text of ['"DÖN*(\n', "NEAR(a b) OR ^c", "{terms}: -a + *", 'a"b']) // FTS5's syntax
     assert.deepEqual(await find(ann, { conv, text }), []);
   await ann.ask("msg.delete", { conv, seq });
   await ann.ask("msg.edit", { conv, seq: seq + 1, body: { text: words[1] } });
@@ -61,7 +61,7 @@ test("the index is purged, is built again after damage, and goes with --search o
   assert.equal(existsSync(folder), false);
 });
 
-test("text pays for its index, whichever way it comes", async (t) => {
+test("text pays for its index, whichever way it comes", async t => {
   const node = await Node.start({ args: ["--user-bytes-per-day", "100000"] });
   t.after(() => node.remove());
   const first = (client, conv, more) => client.ask("msg.send", { conv, cid: "c", body: { text: "a" }, ...more });
@@ -69,28 +69,38 @@ test("text pays for its index, whichever way it comes", async (t) => {
     send: (client, conv, text) => client.send(conv, text),
     edit: async (client, conv, text) =>
       client.ask("msg.edit", { conv, seq: (await first(client, conv)).seq, body: { text } }),
-    append: async (client, conv, text) => client.ask("msg.append",
-      { conv, seq: (await first(client, conv, { stream: true })).seq, offset: 1, text }),
-    hook: async (client, conv, text) => fetch(node.http + (await client.ask("hook.create", { conv, name: "CI" })).path,
-      { method: "POST", body: JSON.stringify({ text }) }),
+    append: async (client, conv, text) =>
+      client.ask("msg.append", { conv, seq: (await first(client, conv, { stream: true })).seq, offset: 1, text }),
+    hook: async (client, conv, text) =>
+      fetch(node.http + (await client.ask("hook.create", { conv, name: "CI" })).path, {
+        method: "POST",
+        body: JSON.stringify({ text }),
+      }),
   };
   for (const [name, write] of Object.entries(ways)) {
-    const client = await Client.open(node, ...await node.accounts(`by-${name}`));
+    const client = await Client.open(node, ...(await node.accounts(`by-${name}`)));
     const conv = await newGroup(client);
     await write(client, conv, "北".repeat(5400)); // 16 kB
     let tries = 0;
-    await until("the quota to end", () => client.send(conv, `${++tries}`)
-      .then(() => false, ({ code }) => code === "quota_exceeded"), { pause: 100 });
+    await until(
+      "the quota to end",
+      () =>
+        client.send(conv, `${++tries}`).then(
+          () => false,
+          ({ code }) => code === "quota_exceeded",
+        ),
+      { pause: 100 },
+    );
     assert(tries < 100, `${name}: the tries themselves have used it up`);
   }
 });
 
-test("names and messages of cluster version 2 are found by their parts after the upgrade", async (t) => {
+test("names and messages of cluster version 2 are found by their parts after the upgrade", async t => {
   const node = await Node.start({ program: `${binary}-older` });
   t.after(() => node.remove());
   const [account] = await node.accounts("taro");
   let taro = await Client.open(node, account);
-  const count = async (text) => (await taro.ask("user.search", { text })).profiles.length;
+  const count = async text => (await taro.ask("user.search", { text })).profiles.length;
   await taro.ask("profile.set", { name: "山田太郎" });
   const conv = await newGroup(taro);
   await taro.send(conv, "NullPointerException");
@@ -106,25 +116,25 @@ test("names and messages of cluster version 2 are found by their parts after the
   assert.deepEqual(await node.counters("search_index_failures"), [0]);
 });
 
-test("a search merges the pages of all nodes, also after one has died", async (t) => {
+test("a search merges the pages of all nodes, also after one has died", async t => {
   const cluster = await Cluster.start(3);
   t.after(() => cluster.remove());
   const [first, , last] = cluster.nodes;
-  const [ann, bob] = await parallel(await first.accounts("ann", "bob"), 2,
-    (account) => Client.open(last, account));
+  const [ann, bob] = await parallel(await first.accounts("ann", "bob"), 2, account => Client.open(last, account));
   const convs = await parallel(Array(12).fill(), 12, () => newGroup(ann, ["bob"]));
   const times = new Map();
-  for (const [i, conv] of [...convs, ...convs].entries())
-    times.set(`tea ${i}`, (await ann.send(conv, `tea ${i}`)).ts);
+  for (const [i, conv] of [...convs, ...convs].entries()) times.set(`tea ${i}`, (await ann.send(conv, `tea ${i}`)).ts);
   const secret = await newGroup(ann);
   await ann.send(secret, "tea for one");
   await until("Bob's list", async () => (await bob.ask("conv.list")).conversations.length === 12);
   const texts = await until("the index", () => find(bob, { text: "tea", limit: 5 }));
   assert.deepEqual(texts.toSorted(), [...times.keys()].sort());
-  assert.deepEqual(texts.map((text) => times.get(text)), [...times.values()].sort().reverse());
+  assert.deepEqual(
+    texts.map(text => times.get(text)),
+    [...times.values()].sort().reverse(),
+  );
   assert.deepEqual(await find(bob, { text: "tea", conv: secret }), []);
   assert.deepEqual(await find(bob, { text: "tea", from: "bob" }), []);
   await first.kill();
-  assert.deepEqual(await until("new leaders",
-    () => find(bob, { text: "tea" }).catch(() => null)), texts);
+  assert.deepEqual(await until("new leaders", () => find(bob, { text: "tea" }).catch(() => null)), texts);
 });

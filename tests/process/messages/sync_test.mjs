@@ -14,8 +14,7 @@ before(async () => {
   node = await Node.start();
   [ann, bob] = await node.accounts("ann", "bob");
   a = await Client.open(node, ann);
-  ({ conv: first } =
-    await a.ask("conv.create", { kind: "direct", members: ["bob"] }));
+  ({ conv: first } = await a.ask("conv.create", { kind: "direct", members: ["bob"] }));
 });
 after(() => node?.remove());
 
@@ -23,7 +22,7 @@ after(() => node?.remove());
 /// updates `since`.
 async function syncAll(client, since, addTo) {
   const rows = [];
-  for (let more = true; more;) {
+  for (let more = true; more; ) {
     const page = await client.ask("sync", { since });
     for (const row of page.conversations) {
       rows.push(row);
@@ -44,48 +43,49 @@ test("sync has no rows if nothing is new", async () => {
 });
 
 test("sync returns a whole gap, and conversations that were created meanwhile", async () => {
-  await a.sendMany(first, 120, (i) => `while away ${i}`);
-  ({ conv: second } = await a.ask("conv.create",
-    { kind: "group", members: ["bob"], title: "new" }));
+  await a.sendMany(first, 120, i => `while away ${i}`);
+  ({ conv: second } = await a.ask("conv.create", { kind: "group", members: ["bob"], title: "new" }));
   for (let i = 0; i < 3; ++i) await a.send(second, `new ${i}`);
   const b = await Client.open(node, bob);
   const page = await b.ask("sync", { since: { [first]: 1 } });
-  const [gap, fresh] = [first, second].map((conv) =>
-    page.conversations.find((row) => row.conv === conv));
+  const [gap, fresh] = [first, second].map(conv => page.conversations.find(row => row.conv === conv));
   assert.equal(page.conversations.length, 2);
-  assert.deepEqual(gap.messages.map((m) => m.seq),
-    Array.from({ length: 120 }, (_, i) => i + 2));
+  assert.deepEqual(
+    gap.messages.map(m => m.seq),
+    Array.from({ length: 120 }, (_, i) => i + 2),
+  );
   assert.equal(gap.complete, true);
   assert.equal(gap.head, 121);
   assert.equal(gap.read, 0);
   assert.equal(gap.unread, 121);
-  assert.deepEqual(fresh.messages.map((m) => m.seq), [1, 2, 3]);
+  assert.deepEqual(
+    fresh.messages.map(m => m.seq),
+    [1, 2, 3],
+  );
   assert.equal(fresh.complete, true);
   assert.equal(fresh.title, "new");
   await b.close();
 });
 
-test("sync returns only the newest messages of a long unknown conversation",
-  async () => {
-    const b = await Client.open(node, bob);
-    const page = await b.ask("sync", { since: {} });
-    const row = page.conversations.find((x) => x.conv === first);
-    assert.equal(row.complete, false);
-    assert(row.messages.length <= 50);
-    assert.equal(row.messages.at(-1).seq, row.head);
-    const log = new Log(first);
-    log.addAll(row.messages);
-    log.addAll((await readAll(b, first)).inOrder());
-    assert.equal(log.contiguous, row.head);
-    await b.close();
-  });
+test("sync returns only the newest messages of a long unknown conversation", async () => {
+  const b = await Client.open(node, bob);
+  const page = await b.ask("sync", { since: {} });
+  const row = page.conversations.find(x => x.conv === first);
+  assert.equal(row.complete, false);
+  assert(row.messages.length <= 50);
+  assert.equal(row.messages.at(-1).seq, row.head);
+  const log = new Log(first);
+  log.addAll(row.messages);
+  log.addAll((await readAll(b, first)).inOrder());
+  assert.equal(log.contiguous, row.head);
+  await b.close();
+});
 
 test("a gap larger than a page comes in several pages", async () => {
-  await a.sendMany(first, 700, (i) => `many ${i}`);
+  await a.sendMany(first, 700, i => `many ${i}`);
   const b = await Client.open(node, bob);
   const log = new Log(first);
-  const rows = await syncAll(b, { [first]: 0, [second]: 3 },
-    (row) => log.addAll(row.messages));
+  const rows = await syncAll(b, { [first]: 0, [second]: 3 }, row => log.addAll(row.messages));
   assert(rows.length > 1, "one page had it all");
   assert.equal(rows.at(-1).complete, true);
   assert.equal(log.contiguous, 821);
@@ -102,8 +102,7 @@ test("a reader that is cut off again and again misses nothing", async () => {
   const since = { [first]: base, [second]: 3 };
   let sending = true;
   const sender = (async () => {
-    for (; !isDone(); sent += 4)
-      await Promise.all([0, 1, 2, 3].map((k) => a.send(first, `fire ${sent + k}`)));
+    for (; !isDone(); sent += 4) await Promise.all([0, 1, 2, 3].map(k => a.send(first, `fire ${sent + k}`)));
     sending = false;
   })();
   const next = () => {
@@ -111,28 +110,33 @@ test("a reader that is cut off again and again misses nothing", async () => {
     while (log.at(seq + 1)) ++seq;
     return seq;
   };
-  const take = (messages) => { for (const m of messages) log.add(m); };
+  const take = messages => {
+    for (const m of messages) log.add(m);
+  };
   while (sending || next() < base + sent) {
     since[first] = next();
     const b = await Client.open(node, bob);
-    await syncAll(b, since, (row) => {
+    await syncAll(b, since, row => {
       assert.equal(row.conv, first);
       take(row.messages);
     });
     // Messages after hello come as events. Together, sync and events must have
     // no gap.
     const soon = next() + 20;
-    await until("some messages", () => {
-      take(b.messages(first));
-      return next() >= soon || (!sending && next() >= base + sent);
-    }, { pause: 1 });
+    await until(
+      "some messages",
+      () => {
+        take(b.messages(first));
+        return next() >= soon || (!sending && next() >= base + sent);
+      },
+      { pause: 1 },
+    );
     b.terminate();
     ++cuts;
   }
   await sender;
   head = base + sent;
-  for (let seq = base + 1; seq <= head; ++seq)
-    assert(log.at(seq), `seq ${seq} is missing`);
+  for (let seq = base + 1; seq <= head; ++seq) assert(log.at(seq), `seq ${seq} is missing`);
 });
 
 describe("with more conversations than `since` can name", () => {
@@ -144,16 +148,20 @@ describe("with more conversations than `since` can name", () => {
   /// as a command may have.
   async function run(known) {
     const rows = [];
-    for (let after = ""; after !== undefined;) {
-      const since = Object.fromEntries(Object.entries(known)
-        .filter(([conv]) => conv > after).sort().slice(0, 1000));
+    for (let after = ""; after !== undefined; ) {
+      const since = Object.fromEntries(
+        Object.entries(known)
+          .filter(([conv]) => conv > after)
+          .sort()
+          .slice(0, 1000),
+      );
       const page = await z.ask("sync", after ? { since, after } : { since });
       assert.equal(page.more, page.next !== undefined);
       assert(!page.next || page.next > after, "the pages do not go on");
       rows.push(...page.conversations);
       after = page.next;
     }
-    const ids = rows.map((row) => row.conv);
+    const ids = rows.map(row => row.conv);
     assert.deepEqual(ids, ids.toSorted(), "rows out of order");
     assert.equal(new Set(ids).size, ids.length, "a row came twice");
     return rows;
@@ -163,8 +171,7 @@ describe("with more conversations than `since` can name", () => {
     const [zoe] = await node.accounts("zoe");
     z = await Client.open(node, zoe);
     convs = await parallel(Array(count).fill(), 200, async () => {
-      const { conv } = await z.ask("conv.create",
-        { kind: "group", members: [] });
+      const { conv } = await z.ask("conv.create", { kind: "group", members: [] });
       await z.send(conv, "one");
       return conv;
     });
@@ -174,26 +181,33 @@ describe("with more conversations than `since` can name", () => {
 
   test("a client without any data gets each conversation once", async () => {
     const rows = await run({});
-    assert.deepEqual(rows.map((row) => row.conv), convs);
+    assert.deepEqual(
+      rows.map(row => row.conv),
+      convs,
+    );
     for (const row of rows) {
-      assert.deepEqual(row.messages.map((m) => m.seq), [1]);
+      assert.deepEqual(
+        row.messages.map(m => m.seq),
+        [1],
+      );
       assert.equal(row.complete, true);
     }
   });
 
   test("a client with all data gets only what is new", async () => {
     const lively = convs.filter((_, i) => i % 3 === 0);
-    await parallel(lively, 200, (conv) => z.send(conv, "two"));
-    const rows = await run(Object.fromEntries(convs.map((conv) => [conv, 1])));
-    const fresh = new Map(rows.map((row) => [row.conv, row]));
-    for (const conv of lively)
-      assert.equal(fresh.get(conv)?.messages.at(-1).seq, 2);
+    await parallel(lively, 200, conv => z.send(conv, "two"));
+    const rows = await run(Object.fromEntries(convs.map(conv => [conv, 1])));
+    const fresh = new Map(rows.map(row => [row.conv, row]));
+    for (const conv of lively) assert.equal(fresh.get(conv)?.messages.at(-1).seq, 2);
   });
 
   test("an old position in the list can be used again", async () => {
     const page = await z.ask("sync", { since: {}, after: convs.at(-3) });
-    assert.deepEqual(page.conversations.map((row) => row.conv),
-      convs.slice(-2));
+    assert.deepEqual(
+      page.conversations.map(row => row.conv),
+      convs.slice(-2),
+    );
     assert.equal(page.more, false);
     assert.equal(await z.refusal("sync", { after: 7 }), "bad_request");
   });
@@ -205,7 +219,13 @@ test("after a kill, sync returns what was acknowledged before it", async () => {
   await node.up();
   const b = await Client.open(node, bob);
   const page = await b.ask("sync", { since: { [first]: head, [second]: 3 } });
-  assert.deepEqual(page.conversations.map((row) => row.conv), [second]);
-  assert.deepEqual(page.conversations[0].messages.map((m) => m.seq), [seq]);
+  assert.deepEqual(
+    page.conversations.map(row => row.conv),
+    [second],
+  );
+  assert.deepEqual(
+    page.conversations[0].messages.map(m => m.seq),
+    [seq],
+  );
   await b.close();
 });

@@ -10,21 +10,22 @@ let node, ann, bob, cat;
 
 before(async () => {
   node = await Node.start();
-  [ann, bob, cat] = await Promise.all(["ann", "bob", "cat"].map(async (user) => {
-    await node.register(user);
-    return Client.open(node, mint(node, user));
-  }));
+  [ann, bob, cat] = await Promise.all(
+    ["ann", "bob", "cat"].map(async user => {
+      await node.register(user);
+      return Client.open(node, mint(node, user));
+    }),
+  );
 });
 after(() => node?.remove());
 
-const newGroup = async () =>
-  (await ann.ask("conv.create", { kind: "group", members: ["bob", "cat"] })).conv;
+const newGroup = async () => (await ann.ask("conv.create", { kind: "group", members: ["bob", "cat"] })).conv;
 const rowOf = (client, conv) => client.ask("conv.info", { conv });
 const reply = (client, conv, reply_to, fields) =>
   client.send(conv, "reply", { reply_to, thread_only: true, ...fields });
 /// "@3" is a reply with seq 3 that mentions the user.
-const repliesOf = async (client, conv) => ((await rowOf(client, conv)).unread_replies ?? [])
-  .map(({ seq, mention }) => `${mention ? "@" : ""}${seq}`).join(" ");
+const repliesOf = async (client, conv) =>
+  ((await rowOf(client, conv)).unread_replies ?? []).map(({ seq, mention }) => `${mention ? "@" : ""}${seq}`).join(" ");
 
 test("a send leaves unseen messages unread, and is never unread itself", async () => {
   const conv = await newGroup();
@@ -51,13 +52,15 @@ test("a reply is unread for those who take part, until they read its thread", as
   await reply(bob, conv, 4);
   assert.equal((await rowOf(cat, conv)).unread, 2);
   await ann.ask("mark.read", { conv, seq: 5 });
-  assert.deepEqual(await Promise.all([ann, bob, cat].map((client) => repliesOf(client, conv))),
-    ["@3 @4 5", "", "@4 5"]);
+  assert.deepEqual(await Promise.all([ann, bob, cat].map(client => repliesOf(client, conv))), ["@3 @4 5", "", "@4 5"]);
   assert.match((await adminAt(node, "explain", conv, "5")).text, /seq 5: stored.*\ncat +no +no +thread/s);
   const { cursor } = await ann.ask("sync");
   await ann.ask("mark.thread", { conv, thread: 2, seq: 4 });
   const [row] = (await ann.ask("sync", { cursor })).conversations;
-  assert.deepEqual(row.unread_replies.map(({ seq }) => seq), [3, 5]);
+  assert.deepEqual(
+    row.unread_replies.map(({ seq }) => seq),
+    [3, 5],
+  );
   await bob.ask("msg.edit", { conv, seq: 3, body: { text: "@cat" }, mentions: ["cat"] });
   await cat.ask("mark.read", { conv, seq: 6 });
   assert.equal(await repliesOf(cat, conv), "@4 5 @6");

@@ -16,10 +16,8 @@ let node;
 /// moment earlier.
 async function settled(where = node) {
   return until("a settled cluster", async () => {
-    const { status, body } = await ask("/api/v1/admin/cluster",
-      adminToken(where), "GET", where);
-    return status === 200 && body.unsettled === 0
-      && body.nodes[0]?.leaders === 65 && body;
+    const { status, body } = await ask("/api/v1/admin/cluster", adminToken(where), "GET", where);
+    return status === 200 && body.unsettled === 0 && body.nodes[0]?.leaders === 65 && body;
   });
 }
 
@@ -31,36 +29,34 @@ after(() => node?.remove());
 
 async function ask(path, token, method = "GET", where = node) {
   const reply = await fetch(where.http + path, {
-    method, headers: token ? { authorization: `Bearer ${token}` } : {},
+    method,
+    headers: token ? { authorization: `Bearer ${token}` } : {},
   });
-  return { status: reply.status, body: await reply.json(),
-    headers: reply.headers };
+  return { status: reply.status, body: await reply.json(), headers: reply.headers };
 }
 
 const admin = (...args) => adminAt(node, ...args);
 
 describe("an operator", () => {
   test("sees the node, which leads all groups and is settled", async () => {
-    const { status, body } = await ask("/api/v1/admin/cluster",
-      adminToken(node));
+    const { status, body } = await ask("/api/v1/admin/cluster", adminToken(node));
     assert.equal(status, 200, JSON.stringify(body));
     assert.match(body.cluster, /^[0-9a-f]{1,16}$/);
     assert.equal(body.controller, 0);
     assert.equal(body.nodes.length, 1);
     const { state, up, replicas, placed, client_url } = body.nodes[0];
-    assert.deepEqual({ state, up, replicas, placed, client_url },
-      { state: "active", up: true, replicas: 65, placed: 65,
-        client_url: node.http });
+    assert.deepEqual(
+      { state, up, replicas, placed, client_url },
+      { state: "active", up: true, replicas: 65, placed: 65, client_url: node.http },
+    );
   });
 
   test("is told why the last node cannot be drained", async () => {
-    const { status, body } = await ask("/api/v1/admin/nodes/0/drain",
-      adminToken(node), "POST");
+    const { status, body } = await ask("/api/v1/admin/nodes/0/drain", adminToken(node), "POST");
     assert.equal(status, 409);
     assert.equal(body.code, "conflict");
     assert.match(body.detail, /last active node/);
-    const unknown = await ask("/api/v1/admin/nodes/7/drain", adminToken(node),
-      "POST");
+    const unknown = await ask("/api/v1/admin/nodes/7/drain", adminToken(node), "POST");
     assert.equal(unknown.status, 404);
     assert.equal(unknown.body.code, "node_not_found");
   });
@@ -74,8 +70,7 @@ describe("an operator", () => {
     assert.equal(JSON.parse(json.text).nodes.length, 1);
     const refused = await admin("drain", "0");
     assert.equal(refused.code, 1);
-    assert.equal(refused.text,
-      "caucus: node 0 is the last active node (conflict)\n");
+    assert.equal(refused.text, "caucus: node 0 is the last active node (conflict)\n");
   });
 
   test("can use a token on a machine without the data folder", async () => {
@@ -83,8 +78,7 @@ describe("an operator", () => {
     assert.equal(made.code, 0, made.text);
     const token = made.text.trim();
     assert.equal((await ask("/api/v1/admin/cluster", token)).status, 200);
-    const { code, text } = await caucus("admin", "status", "--url", node.http,
-      "--token", token);
+    const { code, text } = await caucus("admin", "status", "--url", node.http, "--token", token);
     assert.equal(code, 0, text);
   });
 
@@ -99,29 +93,31 @@ describe("an operator", () => {
 });
 
 describe("anybody else", () => {
-  test("is refused", async (t) => {
+  test("is refused", async t => {
     const role = { ...claims("ann", 60), role: "admin" };
     const [user, admin] = await node.accounts("somebody", "admin");
     const rows = {
       "without a token": [undefined, 401, "bad_token"],
       "with rubbish": ["rubbish", 401, "bad_token"],
-      "with another key": [sign(role, "another secret, 32 bytes long!!!"),
-        401, "bad_token"],
+      "with another key": [sign(role, "another secret, 32 bytes long!!!"), 401, "bad_token"],
       "with an old token": [
-        sign({ ...claims("", -1), sub: undefined, role: "admin" },
-          keyOf(node)), 401, "token_expired"],
+        sign({ ...claims("", -1), sub: undefined, role: "admin" }, keyOf(node)),
+        401,
+        "token_expired",
+      ],
       "as a user": [user.token, 403, "forbidden"],
       "as a user called admin": [admin.token, 403, "forbidden"],
       "as a user who does not exist": [mint(node, "ghost").token, 401, "bad_token"],
     };
     for (const [what, [token, status, code]] of Object.entries(rows))
       await t.test(what, async () => {
-        for (const reply of [await ask("/api/v1/admin/cluster", token),
-          await ask("/api/v1/admin/nodes/0/drain", token, "POST")]) {
+        for (const reply of [
+          await ask("/api/v1/admin/cluster", token),
+          await ask("/api/v1/admin/nodes/0/drain", token, "POST"),
+        ]) {
           assert.equal(reply.status, status);
           assert.equal(reply.body.code, code);
-          assert.equal(reply.headers.get("www-authenticate"),
-            status === 401 ? "Bearer" : null);
+          assert.equal(reply.headers.get("www-authenticate"), status === 401 ? "Bearer" : null);
         }
       });
   });
@@ -138,10 +134,8 @@ describe("a backup", () => {
   test("restores users and messages into a new cluster", async () => {
     const [ann] = await node.accounts("ann", "ben");
     const talker = await Client.open(node, ann);
-    const { conv } = await talker.ask("conv.create",
-      { kind: "direct", members: ["ben"] });
-    for (let i = 0; i < 20; ++i)
-      await talker.ask("msg.send", { conv, cid: `c${i}`, body: { text: `${i}` } });
+    const { conv } = await talker.ask("conv.create", { kind: "direct", members: ["ben"] });
+    for (let i = 0; i < 20; ++i) await talker.ask("msg.send", { conv, cid: `c${i}`, body: { text: `${i}` } });
     const { cursor } = await talker.ask("sync");
     talker.terminate();
     const dir = join(node.data, "backup");
@@ -160,14 +154,14 @@ describe("a backup", () => {
       const again = await Client.open(other, await other.login("ann"));
       assert.equal(await again.refusal("sync", { cursor }), "cursor_expired");
       const { messages } = await again.ask("msg.history", { conv });
-      assert.deepEqual(messages.map((one) => one.cid),
-        Array.from({ length: 20 }, (_, i) => `c${i}`));
-      const ack = await again.ask("msg.send",
-        { conv, cid: "new", body: { text: "new" } });
+      assert.deepEqual(
+        messages.map(one => one.cid),
+        Array.from({ length: 20 }, (_, i) => `c${i}`),
+      );
+      const ack = await again.ask("msg.send", { conv, cid: "new", body: { text: "new" } });
       assert.equal(ack.seq, 21);
       assert(BigInt(ack.id) > BigInt(messages.at(-1).id));
-      const known = await again.ask("msg.send",
-        { conv, cid: "c3", body: { text: "3" } });
+      const known = await again.ask("msg.send", { conv, cid: "c3", body: { text: "3" } });
       assert.equal(known.seq, messages[3].seq);
       again.terminate();
       const now = await settled(other);

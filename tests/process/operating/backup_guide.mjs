@@ -14,9 +14,10 @@ import { until } from "../lib/wait.mjs";
 export async function followBackupGuide(t, target, more = []) {
   const place = tempDir();
   const nodes = [];
-  t.after(() => Promise.all(nodes.map((node) => node.remove())).finally(() => rmSync(place, { recursive: true })));
+  t.after(() => Promise.all(nodes.map(node => node.remove())).finally(() => rmSync(place, { recursive: true })));
   const guide = readFileSync(new URL("../../../docs/guides/backup.md", import.meta.url), "utf8")
-    .replace(/\/(etc|var\/lib)\/caucus/g, place).replace(/"?s3:\/\/chat-backups"?/g, () => target);
+    .replace(/\/(etc|var\/lib)\/caucus/g, place)
+    .replace(/"?s3:\/\/chat-backups"?/g, () => target);
   const run = (verb, ...args) =>
     caucus("admin", ...RegExp(`^sudo .*caucus admin (${verb} .*)$`, "m").exec(guide)[1].split(" "), ...args);
   const options = [...guide.matchAll(/^(backup-\S+) = (.*)$/gm)].flatMap(([, name, value]) => [`--${name}`, value]);
@@ -46,7 +47,7 @@ export async function followBackupGuide(t, target, more = []) {
   const listed = await succeeds(run("backup list"));
   await node.kill();
 
-  const empty = await start(options.map((value) => value === "12" ? "1" : value));
+  const empty = await start(options.map(value => (value === "12" ? "1" : value)));
   for (let i = 0; i < 2; ++i) await succeeds(adminAt(empty, "backup"));
   await empty.kill();
   assert((await succeeds(run("backup list"))).includes(listed));

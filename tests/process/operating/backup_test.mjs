@@ -22,24 +22,28 @@ import { followBackupGuide } from "./backup_guide.mjs";
 /// the id of its acknowledgement. All other messages must come from these
 /// writers.
 function checkRestored(conv, found, acked, sends) {
-  const byCid = new Map(found.map((message) => [message.cid, message]));
+  const byCid = new Map(found.map(message => [message.cid, message]));
   for (const { cid, acks } of acked) {
     const kept = byCid.get(cid);
     assert(kept, `lost: ${cid} of ${conv}, seq ${acks[0].seq}`);
     assert.deepEqual([kept.seq, kept.id], [acks[0].seq, acks[0].id]);
   }
-  const sent = new Set(sends.map((one) => one.cid));
+  const sent = new Set(sends.map(one => one.cid));
   for (const { cid } of found) assert(sent.has(cid), `nobody sent ${cid}`);
 }
 
 /// Checks that `node` of the restored cluster has all acknowledged messages.
 async function readRestored(node, traffic, before) {
   const client = await Client.open(node, traffic.accounts[0]);
-  const of = (list, conv) => list.filter((one) => one.conv === conv);
+  const of = (list, conv) => list.filter(one => one.conv === conv);
   for (const conv of traffic.convs) {
     const log = await readAll(client, conv);
-    checkRestored(conv, log.check().filter((one) => one.cid), of(before, conv),
-      of(traffic.history.sends, conv));
+    checkRestored(
+      conv,
+      log.check().filter(one => one.cid),
+      of(before, conv),
+      of(traffic.history.sends, conv),
+    );
   }
   client.terminate();
 }
@@ -63,11 +67,12 @@ async function backUpUnderLoad(cluster, dir) {
   try {
     await succeeds(adminAt(cluster.nodes[0], "backup", "--dir", dir)); // another node goes on from here
     await traffic.everyoneWrites();
-    const before = traffic.history.sends.filter((one) => one.acks.length > 0);
+    const before = traffic.history.sends.filter(one => one.acks.length > 0);
     const begin = Date.now();
     const made = await adminAt(cluster.nodes[1], "backup", "--dir", dir);
-    console.log(`${made.text.trim()}\nbacked up in ${Date.now() - begin} ms, ${
-      before.length} messages were acknowledged before`);
+    console.log(
+      `${made.text.trim()}\nbacked up in ${Date.now() - begin} ms, ${before.length} messages were acknowledged before`,
+    );
     assert.equal(made.code, 0, made.text);
     assert.match(made.text, /complete: contains everything that was acknowledged/);
     await traffic.everyoneWrites();
@@ -87,12 +92,10 @@ test("five nodes are backed up under load and restored into one", async () => {
   try {
     cluster = await Cluster.start(5);
     const key = await makeKey(cluster.nodes[0], "crm");
-    const hook = await askWebhooks(cluster.nodes[0], key, "PUT", "/crm",
-      { url: "https://crm.example/" });
+    const hook = await askWebhooks(cluster.nodes[0], key, "PUT", "/crm", { url: "https://crm.example/" });
     assert.equal(hook.status, 200, JSON.stringify(hook.body));
     const { traffic, before } = await backUpUnderLoad(cluster, dir);
-    copyFileSync(join(cluster.nodes[0].data, "token.key"),
-      join(place, "token.key"));
+    copyFileSync(join(cluster.nodes[0].data, "token.key"), join(place, "token.key"));
     await cluster.remove();
 
     const verified = await caucus("admin", "backup", "verify", "--from", dir);
@@ -103,12 +106,19 @@ test("five nodes are backed up under load and restored into one", async () => {
     const first = await restored.launch({ data });
     await first.ready();
     await readRestored(first, traffic, before);
-    const hooks = await until("the list of webhooks", async () => {
-      const { status, body } = await askWebhooks(first, key, "GET");
-      assert.notEqual(status, 401);
-      return status === 200 && body.webhooks;
-    }, { pause: 100 });
-    assert.deepEqual(hooks.map(({ name }) => name), ["crm"]);
+    const hooks = await until(
+      "the list of webhooks",
+      async () => {
+        const { status, body } = await askWebhooks(first, key, "GET");
+        assert.notEqual(status, 401);
+        return status === 200 && body.webhooks;
+      },
+      { pause: 100 },
+    );
+    assert.deepEqual(
+      hooks.map(({ name }) => name),
+      ["crm"],
+    );
     const second = await restored.launch();
     await second.ready();
     const begin = Date.now();
@@ -123,7 +133,7 @@ test("five nodes are backed up under load and restored into one", async () => {
   }
 });
 
-test("a backup is complete although leaders change", async (t) => {
+test("a backup is complete although leaders change", async t => {
   const dir = tempDir();
   const cluster = await Cluster.start(3);
   t.after(() => cluster.remove().finally(() => rmSync(dir, { recursive: true })));
@@ -155,23 +165,32 @@ test("a restored node shares the shards that nobody has written to", async () =>
   }
 });
 
-test("the guide brings a dead node back from a folder", async (t) => {
+test("the guide brings a dead node back from a folder", async t => {
   const folder = tempDir();
   await followBackupGuide(t, folder).finally(() => t.after(() => rmSync(folder, { recursive: true })));
 });
 
-test("backups go on after a failure, a dead writer and a lost majority", async (t) => {
+test("backups go on after a failure, a dead writer and a lost majority", async t => {
   const place = tempDir();
   const dir = join(place, "backups");
   writeFileSync(dir, "no folder");
-  const cluster = await Cluster.start(3, { args: ["--backup-to", dir, "--backup-interval", "1s", "--backup-keep", "2"] });
+  const cluster = await Cluster.start(3, {
+    args: ["--backup-to", dir, "--backup-interval", "1s", "--backup-keep", "2"],
+  });
   t.after(() => cluster.remove().finally(() => rmSync(place, { recursive: true })));
-  const untilStatus = (pattern) => until(`${pattern} in the status`, async () =>
-    pattern.test((await adminAt(cluster.alive[0], "status")).text), { pause: 200 });
-  const findWriter = () => until("a complete backup of a running node", async () => {
-    const { text } = await caucus("admin", "backup", "list", "--from", dir);
-    return cluster.alive.find(({ number }) => RegExp(`^cluster.*\\n.*Z-${number} .*files\\n`).test(text));
-  }, { pause: 200 });
+  const untilStatus = pattern =>
+    until(`${pattern} in the status`, async () => pattern.test((await adminAt(cluster.alive[0], "status")).text), {
+      pause: 200,
+    });
+  const findWriter = () =>
+    until(
+      "a complete backup of a running node",
+      async () => {
+        const { text } = await caucus("admin", "backup", "list", "--from", dir);
+        return cluster.alive.find(({ number }) => RegExp(`^cluster.*\\n.*Z-${number} .*files\\n`).test(text));
+      },
+      { pause: 200 },
+    );
   await untilStatus(/the backup has failed: .*Not a directory/);
   rmSync(dir);
   await untilStatus(/^(?![^]*has failed)/);

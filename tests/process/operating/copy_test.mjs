@@ -19,13 +19,11 @@ const bulkBytes = 64 * mib;
 // Each chunk has 1 MiB of rows, plus the rest of its last row.
 const leastChunks = Math.floor(bulkBytes / (1.02 * mib));
 
-const sent = async (node) =>
-  (await node.counters("snapshot_chunks_sent"))[0];
+const sent = async node => (await node.counters("snapshot_chunks_sent"))[0];
 
 /// The counters of `fresh` since its start.
 async function copied(fresh) {
-  const [begun, chunks] =
-    await fresh.counters("snapshots_begun", "snapshot_chunks_received");
+  const [begun, chunks] = await fresh.counters("snapshots_begun", "snapshot_chunks_received");
   return { begun, chunks };
 }
 
@@ -36,10 +34,14 @@ const someChunks = 15;
 /// Kills `fresh` while it copies, and restarts it. It must start the copy
 /// again, or the later checks see no chunks. Returns what had been copied.
 async function killReceiver(fresh) {
-  const part = await until("chunks to arrive", async () => {
-    const part = await copied(fresh);
-    return part.chunks >= someChunks ? part : null;
-  }, { ms: moveMs });
+  const part = await until(
+    "chunks to arrive",
+    async () => {
+      const part = await copied(fresh);
+      return part.chunks >= someChunks ? part : null;
+    },
+    { ms: moveMs },
+  );
   await fresh.kill();
   await fresh.up();
   return part;
@@ -49,10 +51,14 @@ async function killReceiver(fresh) {
 /// been copied.
 async function killSender(others, fresh) {
   const before = await Promise.all(others.map(sent));
-  const sender = await until("a node to send chunks", async () => {
-    const now = await Promise.all(others.map(sent));
-    return others.find((_, i) => now[i] - before[i] >= someChunks);
-  }, { ms: moveMs });
+  const sender = await until(
+    "a node to send chunks",
+    async () => {
+      const now = await Promise.all(others.map(sent));
+      return others.find((_, i) => now[i] - before[i] >= someChunks);
+    },
+    { ms: moveMs },
+  );
   await sender.kill();
   const part = await copied(fresh);
   assert(part.chunks < leastChunks, `too late, ${part.chunks} chunks were there`);
@@ -76,10 +82,11 @@ async function loseAndCopy(cluster) {
   await settled(cluster, "copy", 3);
   const last = await copied(fresh);
   assert(last.chunks >= leastChunks, `${last.chunks} chunks`);
-  console.log(`copy: ${Date.now() - begin} ms from the start of the node; ${
-    first.chunks} chunks were there when it was killed, ${
-    second.chunks} when the sender was, ${
-    last.chunks} in the end; begun ${first.begun + last.begun} times`);
+  console.log(
+    `copy: ${Date.now() - begin} ms from the start of the node; ${first.chunks} chunks were there when it was killed, ${
+      second.chunks
+    } when the sender was, ${last.chunks} in the end; begun ${first.begun + last.begun} times`,
+  );
 }
 
 test("a copy survives the death of the receiver and of the sender", async () => {
@@ -90,10 +97,8 @@ test("a copy survives the death of the receiver and of the sender", async () => 
     traffic = await Traffic.begin(cluster, { users: 3, pause: 400 });
     const begin = Date.now();
     // Fills a shard to which the traffic writes all the time.
-    const bulk = await Bulk.fill(cluster.nodes[0], shardOf(traffic.convs[0]),
-      bulkBytes);
-    console.log(`copy: ${bulk.history.ackCount} messages, ${
-      bulkBytes / mib} MiB, written in ${Date.now() - begin} ms`);
+    const bulk = await Bulk.fill(cluster.nodes[0], shardOf(traffic.convs[0]), bulkBytes);
+    console.log(`copy: ${bulk.history.ackCount} messages, ${bulkBytes / mib} MiB, written in ${Date.now() - begin} ms`);
     await add(cluster, 2);
     await settled(cluster, "1 -> 3", 3);
     await loseAndCopy(cluster);

@@ -26,10 +26,14 @@ async function command(user, op, fields) {
 /// Runs `caucus admin` until it ends with this code and text. Returns the text.
 async function untilSays(args, code, pattern) {
   let run;
-  await until(() => `${code} and ${pattern}: ${JSON.stringify(run)}`, async () => {
-    run = await adminAt(node, ...args);
-    return run.code === code && pattern.test(run.text);
-  }, { pause: 500 });
+  await until(
+    () => `${code} and ${pattern}: ${JSON.stringify(run)}`,
+    async () => {
+      run = await adminAt(node, ...args);
+      return run.code === code && pattern.test(run.text);
+    },
+    { pause: 500 },
+  );
   return run.text;
 }
 
@@ -37,12 +41,15 @@ before(async () => {
   cluster = await Cluster.start(3, { args: ["--push-private"] });
   [node] = cluster.nodes;
   receiver = await Receiver.start();
-  receiver.answer = (path) => path === "/refused" ? 403 : 503;
+  receiver.answer = path => (path === "/refused" ? 403 : 503);
   key = await addKey(node, "crm");
   for (const user of [...members, "late"]) await command(null, "user.put", { user });
   await command(null, "conv.put", { conv, members });
   // Two host names, because a push service that fails for two users is a status warning.
-  for (const [user, host] of [["refused", "localhost"], ["waiting", "127.0.0.1"]]) {
+  for (const [user, host] of [
+    ["refused", "localhost"],
+    ["waiting", "127.0.0.1"],
+  ]) {
     const device = receiver.webhook(user);
     await command(user, "push.register", { ...device, url: device.url.replace("127.0.0.1", host) });
   }
@@ -60,8 +67,11 @@ after(async () => {
 });
 
 test("explain says how far a message has come to each member, without its text", async () => {
-  const text = await untilSays(["explain", conv, seq], 0,
-    /^late +no +no .*joined later[^]*^refused +no +no +message +given up .*"403"\nwaiting +no +no +message +waits /m);
+  const text = await untilSays(
+    ["explain", conv, seq],
+    0,
+    /^late +no +no .*joined later[^]*^refused +no +no +message +given up .*"403"\nwaiting +no +no +message +waits /m,
+  );
   assert.match(text, RegExp(`stored, from ann at .*\nin shard ${shardOf(conv)}: .*node \\d leads`));
   assert.match(text, /^blocker +no +no +none +no device +offline; has blocked the author$/m);
   assert.match(text, /^phone\|\+1 +yes +no /m);
@@ -92,11 +102,14 @@ test("explain takes the names of a direct conversation in either order", async (
 
 test("explain lists more members than a page has", async () => {
   const crowd = Array.from({ length: 101 }, (_, i) => `u${100 + i}`);
-  await parallel(crowd, 8, (user) => command(null, "user.put", { user }));
+  await parallel(crowd, 8, user => command(null, "user.put", { user }));
   await command(null, "conv.put", { conv: "a:crowd", members: crowd });
   const sent = await command("u100", "msg.send", { conv: "a:crowd", cid: "c", body: {} });
   const { text } = await adminAt(node, "explain", "a:crowd", sent.seq, "--json");
-  assert.deepEqual(JSON.parse(text).members.map(({ user }) => user), crowd);
+  assert.deepEqual(
+    JSON.parse(text).members.map(({ user }) => user),
+    crowd,
+  );
 });
 
 test("only operators may explain, and the audit log has it", async () => {
@@ -107,8 +120,11 @@ test("only operators may explain, and the audit log has it", async () => {
 
 test("the next node may be stopped only when the last one is back", async () => {
   await untilSays(["status"], 0, /^OK: survives the failure of 1 node\n/);
-  await until("the same in the metrics", async () =>
-    /^caucus_health 0$[^]*^caucus_survivable_node_failures 1$/m.test(await node.metrics()), { pause: 500 });
+  await until(
+    "the same in the metrics",
+    async () => /^caucus_health 0$[^]*^caucus_survivable_node_failures 1$/m.test(await node.metrics()),
+    { pause: 500 },
+  );
   await untilSays(["upgrade", "check"], 0, /^yes: the next node may be stopped now/);
   assert.equal((await get("upgrade/check?node=9")).body.code, "node_not_found");
   const [, other, stopped] = cluster.nodes;
@@ -117,13 +133,18 @@ test("the next node may be stopped only when the last one is back", async () => 
   assert.equal((await get("upgrade/check")).body.may_stop, false);
   await untilSays(["upgrade", "check", other.number], 1, RegExp(`^no: node ${number} is down\n`));
   await untilSays(["upgrade", "check", number], 0, /^yes/);
-  await untilSays(["status"], 1, RegExp(
-    `^WARNING: node ${number} \\(127.0.0.1:\\d+\\) is down; only two copies .*survives no failure\nto do: start node ${number}`));
+  await untilSays(
+    ["status"],
+    1,
+    RegExp(
+      `^WARNING: node ${number} \\(127.0.0.1:\\d+\\) is down; only two copies .*survives no failure\nto do: start node ${number}`,
+    ),
+  );
   assert.match(await node.readiness(), /^ready/);
   await untilSays(["explain", conv, seq], 0, RegExp(`node ${number} is down[^]*given up`));
   const [check] = await Promise.all([adminAt(stopped, "upgrade", "check", "--wait", 100), stopped.up()]);
   assert.equal(check.code, 0, check.text);
-  await until("the node to have caught up", async () => await stopped.readiness() === "ready");
+  await until("the node to have caught up", async () => (await stopped.readiness()) === "ready");
 });
 
 /// Runs `caucus admin status`, or another command, against a server with this handler.
@@ -141,9 +162,23 @@ test("a moment without a leader is not critical", async () => {
 });
 
 test("a yes from a node of 1.0.0 does not count while another node lags", async () => {
-  const run = await askStatusOf(({ url }, response) => response.end(JSON.stringify(url.endsWith("/check")
-    ? { may_stop: true, obstacles: [] }
-    : { controller: 0, nodes: [{ node: 0, lag: 0 }, { node: 1, lag: 9 }] })), ["upgrade", "check"]);
+  const run = await askStatusOf(
+    ({ url }, response) =>
+      response.end(
+        JSON.stringify(
+          url.endsWith("/check")
+            ? { may_stop: true, obstacles: [] }
+            : {
+                controller: 0,
+                nodes: [
+                  { node: 0, lag: 0 },
+                  { node: 1, lag: 9 },
+                ],
+              },
+        ),
+      ),
+    ["upgrade", "check"],
+  );
   assert.deepEqual([run.code, JSON.parse(run.text).obstacles], [1, ["node 1 is catching up"]]);
 });
 
@@ -159,7 +194,7 @@ test("the status does not wait for a node that refuses and then hangs", async ()
 });
 
 test("without a majority, the status still shows the nodes and what to do", async () => {
-  await Promise.all(cluster.others(node).map((other) => other.kill()));
+  await Promise.all(cluster.others(node).map(other => other.kill()));
   await untilSays(["status"], 2, /^CRITICAL: no majority [^]*admin recover[^]* active +down /);
   assert.match(await node.readiness(), /^not ready; cut off/);
 });

@@ -17,15 +17,13 @@ import { until } from "../lib/wait.mjs";
 
 /// The value of one series, named without `caucus_`.
 async function read(node, series) {
-  const line = (await node.metrics()).split("\n")
-    .find((text) => text.startsWith(`caucus_${series} `));
+  const line = (await node.metrics()).split("\n").find(text => text.startsWith(`caucus_${series} `));
   assert(line, `no series ${series}`);
   return Number(line.split(" ").at(-1));
 }
 
-const expiryAt = (node, name) =>
-  read(node, `certificate_expiry_timestamp_seconds{certificate="${name}"}`);
-const expiryIn = (file) => Date.parse(new X509Certificate(readFileSync(file)).validTo) / 1000;
+const expiryAt = (node, name) => read(node, `certificate_expiry_timestamp_seconds{certificate="${name}"}`);
+const expiryIn = file => Date.parse(new X509Certificate(readFileSync(file)).validTo) / 1000;
 
 async function reload(node, event) {
   process.kill(node.pid, "SIGHUP");
@@ -48,15 +46,20 @@ describe("one node", () => {
   });
 
   async function statusWith(bearer) {
-    const reply = await fetch(`${node.http}/metrics`,
-      { headers: bearer ? { authorization: `Bearer ${bearer}` } : {} });
+    const reply = await fetch(`${node.http}/metrics`, { headers: bearer ? { authorization: `Bearer ${bearer}` } : {} });
     await reply.text();
     return reply.status;
   }
 
   test("strangers, members and services cannot read the metrics", async () => {
-    for (const [bearer, status] of [[null, 401], [`${token}0`, 401], [ann.token, 403],
-      [await addKey(node, "shop"), 403], [await addKey(node, "ops", "admin"), 200], [token, 200]])
+    for (const [bearer, status] of [
+      [null, 401],
+      [`${token}0`, 401],
+      [ann.token, 403],
+      [await addKey(node, "shop"), 403],
+      [await addKey(node, "ops", "admin"), 200],
+      [token, 200],
+    ])
       assert.equal(await statusWith(bearer), status, `${bearer}`);
   });
 
@@ -75,8 +78,14 @@ describe("one node", () => {
   });
 
   test("a node does not start without the token's file", async () => {
-    const { code, stderr } = await run(["--data", join(dir, "data"),
-      "--listen", `127.0.0.1:${await freePort()}`, "--metrics-token-file", token]);
+    const { code, stderr } = await run([
+      "--data",
+      join(dir, "data"),
+      "--listen",
+      `127.0.0.1:${await freePort()}`,
+      "--metrics-token-file",
+      token,
+    ]);
     assert.equal(code, 2);
     assert.match(stderr, /--metrics-token-file must name a file/);
     assert(!stderr.includes(token));
@@ -104,7 +113,8 @@ describe("one node", () => {
       'command_errors_total{command="invalid",code="unknown_op"}': 1,
       'hook_posts_total{result="stored"}': 1,
       'hook_posts_total{result="refused"}': 1,
-    })) assert.equal(await read(node, series), value, series);
+    }))
+      assert.equal(await read(node, series), value, series);
   });
 
   test("exactly the counters end with _total, and no series repeats", async () => {
@@ -126,7 +136,7 @@ describe("one node", () => {
   });
 
   test("only a complete backup sets the time, which survives a restart", async () => {
-    const backUp = (to) => call(node, adminToken(node), "POST", "admin/backup", { dir: to });
+    const backUp = to => call(node, adminToken(node), "POST", "admin/backup", { dir: to });
     await backUp(join(file, "below-a-file"));
     assert.equal(await read(node, "backup_failures_total"), 1);
     assert.equal(await read(node, "last_backup_timestamp_seconds"), 0);
@@ -140,14 +150,26 @@ describe("one node", () => {
   });
 });
 
-test("a certificate's end is the earliest of the chain that the node has loaded", async (t) => {
+test("a certificate's end is the earliest of the chain that the node has loaded", async t => {
   const { dir, args } = makeCerts();
-  const [cert, key, ca, brief] = ["node.pem", "node.key", "ca.pem", "brief.pem"]
-    .map((name) => join(dir, name));
-  const node = await TlsNode.start({ data: join(dir, "data"), port: await freePort(),
+  const [cert, key, ca, brief] = ["node.pem", "node.key", "ca.pem", "brief.pem"].map(name => join(dir, name));
+  const node = await TlsNode.start({
+    data: join(dir, "data"),
+    port: await freePort(),
     ca: readFileSync(ca),
-    args: [...args, "--client-tls-cert", cert, "--client-tls-key", key, "--bootstrap-expect=1",
-      "--cluster-listen", `127.0.0.1:${await freePort()}`, "--cluster-name", new Cluster().name] });
+    args: [
+      ...args,
+      "--client-tls-cert",
+      cert,
+      "--client-tls-key",
+      key,
+      "--bootstrap-expect=1",
+      "--cluster-listen",
+      `127.0.0.1:${await freePort()}`,
+      "--cluster-name",
+      new Cluster().name,
+    ],
+  });
   t.after(() => node.remove().finally(() => rmSync(dir, { recursive: true })));
   assert.equal(await expiryAt(node, "cluster_ca"), expiryIn(ca));
 
@@ -163,17 +185,19 @@ test("a certificate's end is the earliest of the chain that the node has loaded"
   assert.equal(await expiryAt(node, "cluster"), first);
 });
 
-test("the time of a delivery begins on the sender's node", async (t) => {
+test("the time of a delivery begins on the sender's node", async t => {
   const cluster = await Cluster.start(2);
   t.after(() => cluster.remove());
   await cluster.leadersPlaced();
   const { nodes } = cluster;
   const accounts = await nodes[0].accounts("ann", "bob");
   const clients = await Promise.all(nodes.map((node, i) => Client.open(node, accounts[i])));
-  const { conv } = await clients[0].ask("conv.create",
-    { kind: "group", title: "A", members: ["bob"] });
+  const { conv } = await clients[0].ask("conv.create", { kind: "group", title: "A", members: ["bob"] });
   // In one direction the command crosses the link, and in the other the event.
-  for (const [from, to] of [[0, 1], [1, 0]]) {
+  for (const [from, to] of [
+    [0, 1],
+    [1, 0],
+  ]) {
     const sumBefore = await read(nodes[to], "delivery_duration_seconds_sum");
     process.kill(nodes[to].pid, "SIGSTOP");
     const begin = Date.now();
@@ -182,11 +206,11 @@ test("the time of a delivery begins on the sender's node", async (t) => {
     const arrived = Date.now();
     await until("a delay to measure", () => Date.now() > arrived + 105);
     process.kill(nodes[to].pid, "SIGCONT");
-    await Promise.all([sent, ...clients.map((client) => client.hears(conv, from + 1))]);
-    const ms = 1000 * (await read(nodes[to], "delivery_duration_seconds_sum") - sumBefore);
+    await Promise.all([sent, ...clients.map(client => client.hears(conv, from + 1))]);
+    const ms = 1000 * ((await read(nodes[to], "delivery_duration_seconds_sum")) - sumBefore);
     assert(ms >= 100 && ms <= Date.now() - begin + 1, `${ms} ms`);
   }
-  const stored = await Promise.all(nodes.map((node) => read(node, "messages_stored_total")));
+  const stored = await Promise.all(nodes.map(node => read(node, "messages_stored_total")));
   assert.equal(stored[0] + stored[1], 2);
-  await Promise.all(clients.map((client) => client.close()));
+  await Promise.all(clients.map(client => client.close()));
 });

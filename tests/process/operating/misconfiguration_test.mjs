@@ -36,28 +36,34 @@ const accept = (_, response) => response.end('{"action":"allow"}');
 
 async function untilStatus(node, pattern) {
   let text;
-  await until(() => `${pattern} in ${text}`,
-    async () => pattern.test(text = (await adminAt(node, "status")).text), { pause: 200 });
+  await until(
+    () => `${pattern} in ${text}`,
+    async () => pattern.test((text = (await adminAt(node, "status")).text)),
+    { pause: 200 },
+  );
 }
 
 /// Stops the node, which flushes its log. A merged line would have `times=` before its reason.
 async function assertLoggedOnce(node, event, reason) {
   await node.stop();
-  const lines = node.said.split("\n").filter((line) => line.includes(`msg=${event} `));
+  const lines = node.said.split("\n").filter(line => line.includes(`msg=${event} `));
   assert.equal(lines.length, 1, node.said);
   assert.match(lines[0], RegExp(`msg=${event} reason=".*${reason}`));
 }
 
 async function startPushScene(t, ...args) {
-  const [node, service, keys] = await Promise.all(
-    [startNode(t, ["--push-private", ...args]), startService(t), Receiver.start()]);
+  const [node, service, keys] = await Promise.all([
+    startNode(t, ["--push-private", ...args]),
+    startService(t),
+    Receiver.start(),
+  ]);
   t.after(() => keys.stop());
-  const ann = await Client.open(node, ...await node.accounts("ann"));
+  const ann = await Client.open(node, ...(await node.accounts("ann")));
   await ann.ask("push.register", { ...keys.browser(), url: service.url });
   return { node, service, ann };
 }
 
-test("a push service that rejects requests", async (t) => {
+test("a push service that rejects requests", async t => {
   const { node, service, ann } = await startPushScene(t);
   for (let i = 0; i < FAILURES_UNTIL_WARNING; ++i)
     await assert.rejects(ann.ask("push.test", {}), { code: "refused", message: /HTTP 403(?!.*internal)/ });
@@ -68,13 +74,13 @@ test("a push service that rejects requests", async (t) => {
   await assertLoggedOnce(node, "push_failed service=127.0.0.1", "HTTP 403");
 });
 
-test("a push service that never responds", async (t) => {
+test("a push service that never responds", async t => {
   const { service, ann } = await startPushScene(t);
   service.serve = () => {};
   await assert.rejects(ann.ask("push.test", {}), { code: "refused", message: /no response/ });
 });
 
-test("without push-contact, the VAPID subject is the server's address", async (t) => {
+test("without push-contact, the VAPID subject is the server's address", async t => {
   const { service, ann } = await startPushScene(t, "--client-url", "https://chat.example/team/");
   service.serve = accept;
   await ann.ask("push.test", {});
@@ -82,7 +88,7 @@ test("without push-contact, the VAPID subject is the server's address", async (t
   assert.equal(JSON.parse(Buffer.from(claims, "base64url")).sub, "https://chat.example");
 });
 
-test("an OIDC issuer whose discovery fails", async (t) => {
+test("an OIDC issuer whose discovery fails", async t => {
   const [node, service] = await Promise.all([startNode(t), startService(t)]);
   const { text } = await adminAt(node, "settings", "oidc", `issuer=${service.url},client_id=chat`);
   assert.match(text, /discovery failed: .*openid-configuration: status 403/);
@@ -91,7 +97,7 @@ test("an OIDC issuer whose discovery fails", async (t) => {
   await untilStatus(node, /^OK/);
   await assertLoggedOnce(node, "oidc_unavailable", "status 403");
 
-  service.serve = (request) => request.destroy();
+  service.serve = request => request.destroy();
   await node.up();
   await untilStatus(node, /^WARNING[^]*SSO/);
   await adminAt(node, "settings", "oidc", "none");
@@ -100,12 +106,12 @@ test("an OIDC issuer whose discovery fails", async (t) => {
 
 for (const [kind, check] of [["webhook"], ["check", { on_failure: "allow", timeout_ms: 5000 }]])
   for (const ending of ["recovers", "is deleted"])
-    test(`a ${kind} that fails, and then ${ending}`, async (t) => {
+    test(`a ${kind} that fails, and then ${ending}`, async t => {
       const [node, service] = await Promise.all([startNode(t, ["--webhook-private"]), startService(t)]);
       const token = await addKey(node, "shop");
       const api = backEnd(node, token);
       await api("PUT", "webhooks/crm", { url: service.url, check });
-      const ann = await Client.open(node, ...await node.accounts("ann"));
+      const ann = await Client.open(node, ...(await node.accounts("ann")));
       const shop = await Client.open(node, { user: "shop", token });
       await shop.ask("conv.put", { conv: "a:1", members: ["ann"], check: check && "crm" });
       for (let i = 0; i < FAILURES_UNTIL_WARNING; ++i) await ann.send("a:1", "hello");
@@ -120,10 +126,12 @@ for (const [kind, check] of [["webhook"], ["check", { on_failure: "allow", timeo
       await assertLoggedOnce(node, `${kind}_failed webhook=crm`, "403");
     });
 
-test("backups to a bucket without a key, through a dead outbound proxy", async (t) => {
-  const node = await startNode(t,
+test("backups to a bucket without a key, through a dead outbound proxy", async t => {
+  const node = await startNode(
+    t,
     ["--backup-to", "s3://backups?endpoint=https://127.0.0.1:1", "--outbound-proxy", "http://127.0.0.1:1"],
-    { wrap: ["env", "AWS_ACCESS_KEY_ID=a", "AWS_SECRET_ACCESS_KEY=b"] });
+    { wrap: ["env", "AWS_ACCESS_KEY_ID=a", "AWS_SECRET_ACCESS_KEY=b"] },
+  );
   await untilStatus(node, /backups are not encrypted.*--backup-key-file/);
   await untilStatus(node, /^WARNING[^]*through --outbound-proxy/);
   await assertLoggedOnce(node, "backup_unencrypted", "--backup-key-file");
@@ -135,13 +143,13 @@ async function connectWith(node, headers) {
   socket.terminate();
 }
 
-test("X-Forwarded-For from a proxy that is not trusted", async (t) => {
+test("X-Forwarded-For from a proxy that is not trusted", async t => {
   const node = await startNode(t);
   for (const client of ["192.0.2.1", "192.0.2.2"]) await connectWith(node, { "x-forwarded-for": client });
   await assertLoggedOnce(node, "proxy_not_trusted", "X-Forwarded-For from 127.0.0.1.*--trusted-proxy");
 });
 
-test("a trusted proxy that sends no X-Forwarded-For", async (t) => {
+test("a trusted proxy that sends no X-Forwarded-For", async t => {
   const node = await startNode(t, ["--trusted-proxy", "127.0.0.1"]);
   await connectWith(node, {}); // a local client
   await connectWith(node, { host: "chat.example", "x-forwarded-for": "192.0.2.1" });

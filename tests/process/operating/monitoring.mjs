@@ -19,11 +19,10 @@ import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
-const read = (path) => readFileSync(join(root, path), "utf8");
-const rules = parse(read("deploy/prometheus/caucus_alerts.yml")).groups
-  .flatMap((group) => group.rules);
+const read = path => readFileSync(join(root, path), "utf8");
+const rules = parse(read("deploy/prometheus/caucus_alerts.yml")).groups.flatMap(group => group.rules);
 const dashboard = JSON.parse(read("deploy/grafana/caucus.json"));
-const addressOf = (node) => new URL(node.http).host;
+const addressOf = node => new URL(node.http).host;
 
 function assertPromtool(args, input) {
   const { status, stdout, stderr } = spawnSync("promtool", args, { input, encoding: "utf8" });
@@ -31,8 +30,8 @@ function assertPromtool(args, input) {
 }
 
 /// Fills in the variables, as Grafana does.
-const expand = (query) => query.replaceAll("$job", "caucus")
-  .replaceAll("$instance", ".*").replaceAll("$__rate_interval", "5m");
+const expand = query =>
+  query.replaceAll("$job", "caucus").replaceAll("$instance", ".*").replaceAll("$__rate_interval", "5m");
 
 /// Runs with the configuration in `dir`, but with these nodes, and faster.
 class Prometheus {
@@ -46,21 +45,26 @@ class Prometheus {
     delete config.alerting; // this machine may have a real Alertmanager
     writeFileSync(file, stringify(config));
     this.address = `127.0.0.1:${port}`;
-    this.child = spawn("prometheus", [`--config.file=${file}`,
-      `--storage.tsdb.path=${dir}/tsdb`, `--web.listen-address=${this.address}`]);
-    this.child.stderr.on("data", (bytes) => (this.#said += bytes));
+    this.child = spawn("prometheus", [
+      `--config.file=${file}`,
+      `--storage.tsdb.path=${dir}/tsdb`,
+      `--web.listen-address=${this.address}`,
+    ]);
+    this.child.stderr.on("data", bytes => (this.#said += bytes));
     this.gone = once(this.child, "close");
   }
 
   /// Waits until it has scraped this many nodes.
   scraped(count) {
-    return until(() => `all nodes to be scraped:\n${this.#said}`, async () =>
-      (await this.values("sum(up)").catch(() => []))[0] === count, { pause: 200 });
+    return until(
+      () => `all nodes to be scraped:\n${this.#said}`,
+      async () => (await this.values("sum(up)").catch(() => []))[0] === count,
+      { pause: 200 },
+    );
   }
 
   async get(path, parameters = {}) {
-    const reply = await fetch(
-      `http://${this.address}/api/v1/${path}?${new URLSearchParams(parameters)}`);
+    const reply = await fetch(`http://${this.address}/api/v1/${path}?${new URLSearchParams(parameters)}`);
     const { error, data } = await reply.json();
     assert.equal(error, undefined, `${JSON.stringify(parameters)}: ${error}`);
     return data;
@@ -73,8 +77,7 @@ class Prometheus {
   }
 
   async assertData(query) {
-    await until(`data for ${query}`, async () => (await this.values(query)).length > 0,
-      { pause: 200 });
+    await until(`data for ${query}`, async () => (await this.values(query)).length > 0, { pause: 200 });
   }
 
   async stop() {
@@ -86,8 +89,7 @@ class Prometheus {
 describe("the alert rules", () => {
   it("have a test and a paragraph each", () => {
     const names = rules.map(({ alert }) => alert);
-    const find = (path, pattern) =>
-      [...new Set([...read(path).matchAll(pattern)].map(([, name]) => name))];
+    const find = (path, pattern) => [...new Set([...read(path).matchAll(pattern)].map(([, name]) => name))];
     assert.deepEqual(find("deploy/prometheus/caucus_alerts_test.yml", /alertname="(\w+)"/g), names);
     assert.deepEqual(find("docs/guides/monitor.md", /^### (\w+)\n\n[^#]/gm), names);
     for (const { alert, annotations } of rules)
@@ -105,8 +107,7 @@ describe("a monitored cluster", () => {
 
   /// Sends messages from one node to another, and a command that is refused.
   async function talk(accounts) {
-    const [ann, bob] = await Promise.all(
-      accounts.map((account, i) => Client.open(cluster.nodes[i], account)));
+    const [ann, bob] = await Promise.all(accounts.map((account, i) => Client.open(cluster.nodes[i], account)));
     const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["bob"] });
     for (let i = 0; i < messages / 2; ++i) await ann.send(conv, "Hello");
     await bob.hears(conv, messages / 2);
@@ -147,8 +148,9 @@ describe("a monitored cluster", () => {
   });
 
   it("has data for every query of the dashboard", async () => {
-    const targets = dashboard.panels.flatMap((panel) => [panel, ...panel.panels ?? []])
-      .flatMap((panel) => panel.targets ?? []);
+    const targets = dashboard.panels
+      .flatMap(panel => [panel, ...(panel.panels ?? [])])
+      .flatMap(panel => panel.targets ?? []);
     assert(targets.length > 20);
     for (const { expr } of targets) await prometheus.assertData(expand(expr));
     for (const { query } of dashboard.templating.list.filter(({ type }) => type === "query")) {
@@ -172,22 +174,30 @@ describe("a monitored cluster", () => {
     for (const node of cluster.nodes)
       for (const period of ["hour", "day"]) {
         let points;
-        await until(() => `all messages in ${JSON.stringify(points)}`, async () => {
-          points = await readActivity(node, period);
-          return points.reduce((sum, point) => sum + point.messages, 0) === messages
-            && points.some((point) => point.delivery_ms?.p99 > 0 && point.free_bytes > 0);
-        }, { pause: 500 });
+        await until(
+          () => `all messages in ${JSON.stringify(points)}`,
+          async () => {
+            points = await readActivity(node, period);
+            return (
+              points.reduce((sum, point) => sum + point.messages, 0) === messages &&
+              points.some(point => point.delivery_ms?.p99 > 0 && point.free_bytes > 0)
+            );
+          },
+          { pause: 500 },
+        );
       }
   });
 
   it("shows dead nodes in alerts and curves, also without a majority", async () => {
     const [first, second, last] = cluster.nodes;
-    const nodesUp = (count) => until(`${count} nodes in the curve`, async () =>
-      (await readActivity(last, "hour")).at(-1).nodes === count, { pause: 500 });
-    const alertAt = (name, node) =>
-      prometheus.assertData(`ALERTS{alertname="${name}", instance="${addressOf(node)}"}`);
+    const nodesUp = count =>
+      until(`${count} nodes in the curve`, async () => (await readActivity(last, "hour")).at(-1).nodes === count, {
+        pause: 500,
+      });
+    const alertAt = (name, node) => prometheus.assertData(`ALERTS{alertname="${name}", instance="${addressOf(node)}"}`);
     await prometheus.assertData(
-      'absent(ALERTS{alertname=~".*(Down|Critical|Scraped|Missing|Expiring|Failing|Unfinished)"})');
+      'absent(ALERTS{alertname=~".*(Down|Critical|Scraped|Missing|Expiring|Failing|Unfinished)"})',
+    );
     await nodesUp(3);
     await Promise.all([first.kill(), second.kill()]);
     await alertAt("CaucusNodeDown", first);

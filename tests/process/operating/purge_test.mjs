@@ -27,8 +27,12 @@ class Story {
   replaced = newWord();
   dropped = newWord();
   kept = [newWord(), newWord()];
-  get gone() { return [this.deleted, this.replaced, this.dropped]; }
-  get all() { return [...this.gone, ...this.kept]; }
+  get gone() {
+    return [this.deleted, this.replaced, this.dropped];
+  }
+  get all() {
+    return [...this.gone, ...this.kept];
+  }
 
   async write(client) {
     for (const conv of ["a:stays", "a:goes"]) await client.ask("conv.put", { conv });
@@ -43,17 +47,20 @@ class Story {
   async remove(client) {
     const conv = "a:stays";
     await client.ask("msg.delete", { conv, seq: this.first.seq });
-    await client.ask("msg.edit",
-      { conv, seq: this.second.seq, body: { text: this.kept[1] } });
+    await client.ask("msg.edit", { conv, seq: this.second.seq, body: { text: this.kept[1] } });
     await client.ask("conv.delete", { conv: "a:goes" });
   }
 
-  async isGoneFrom(dir) { assert.deepEqual(await wordsIn(dir, this.all), this.kept); }
+  async isGoneFrom(dir) {
+    assert.deepEqual(await wordsIn(dir, this.all), this.kept);
+  }
 
   async canBeRead(client) {
     const { messages } = await client.ask("msg.history", { conv: "a:stays" });
-    assert.deepEqual(messages.slice(0, 3).map((one) => one.body?.text),
-      [undefined, this.kept[1], this.kept[0]]);
+    assert.deepEqual(
+      messages.slice(0, 3).map(one => one.body?.text),
+      [undefined, this.kept[1], this.kept[0]],
+    );
   }
 }
 
@@ -63,8 +70,7 @@ async function purge(node, code = 0) {
   return done.text;
 }
 
-const tableFiles = (node) =>
-  readdirSync(join(node.data, "db")).filter((name) => name.endsWith(".sst"));
+const tableFiles = node => readdirSync(join(node.data, "db")).filter(name => name.endsWith(".sst"));
 
 /// Calls `body` with a new node and a service's session there.
 async function withNode(args, body) {
@@ -77,7 +83,7 @@ async function withNode(args, body) {
   }
 }
 
-test("a purge takes removed text out of a node and of its next backups", (t) =>
+test("a purge takes removed text out of a node and of its next backups", t =>
   withNode(["--backup-keep", "1", "--backup-keep-daily", "0"], async (node, client, key) => {
     const place = tempDir();
     t.after(() => rmSync(place, { recursive: true, force: true }));
@@ -99,8 +105,7 @@ test("a purge takes removed text out of a node and of its next backups", (t) =>
     await backUp();
     await backUp(); // an expired backup stays for one more
     await node.kill();
-    for (const dir of [node.data, place])
-      for (const story of [old, fresh]) await story.isGoneFrom(dir);
+    for (const dir of [node.data, place]) for (const story of [old, fresh]) await story.isGoneFrom(dir);
     await node.up();
     await old.canBeRead(await openService(node, key));
   }));
@@ -131,10 +136,11 @@ test("a purge rewrites nothing if nothing was removed", () =>
     await purge(node);
     const before = [tableFiles(node), await node.counters("purges")];
     await client.send("a:stays", "more");
-    const reply = await fetch(`${node.http}/api/v1/admin/purge`,
-      { method: "POST", headers: { authorization: `Bearer ${adminToken(node)}` } });
-    assert.deepEqual(await reply.json(),
-      { nodes: [{ node: 0, state: "done" }], missing: [] });
+    const reply = await fetch(`${node.http}/api/v1/admin/purge`, {
+      method: "POST",
+      headers: { authorization: `Bearer ${adminToken(node)}` },
+    });
+    assert.deepEqual(await reply.json(), { nodes: [{ node: 0, state: "done" }], missing: [] });
     assert.deepEqual([tableFiles(node), await node.counters("purges")], before);
   }));
 
@@ -146,8 +152,7 @@ test("a node purges by itself, also what was removed before a crash", () =>
     await node.kill();
     node.args = ["--purge-interval", "10s"];
     await node.up();
-    await until("a purge", async () =>
-      (await wordsIn(node.data, story.gone)).length === 0, { pause: 1000 });
+    await until("a purge", async () => (await wordsIn(node.data, story.gone)).length === 0, { pause: 1000 });
     await story.isGoneFrom(node.data);
   }));
 
@@ -158,7 +163,7 @@ test("a purge works below --min-free", () =>
     await story.remove(client);
     await node.stop();
     const { bavail, bsize } = statfsSync(node.data);
-    node.args = ["--min-free", `${Math.ceil(bavail * bsize * 1.3 / 2 ** 20)}M`];
+    node.args = ["--min-free", `${Math.ceil((bavail * bsize * 1.3) / 2 ** 20)}M`];
     await node.up();
     assert.match(await (await fetch(`${node.http}/readyz`)).text(), /writes are refused/);
     await purge(node);
@@ -176,20 +181,29 @@ test("--purge-interval needs a unit, and a time that can be kept", async () => {
 /// Fills a conversation with 64 messages for each batch.
 async function fill(client, conv, batches, text) {
   await client.ask("conv.put", { conv });
-  await parallel(Array.from({ length: batches }, (_, i) => i), 8, (batch) =>
-    client.ask("msg.import", { conv, messages: Array.from({ length: 64 }, (_, i) =>
-      ({ from: "ann", ts: 1500000000000, cid: `${batch}-${i}`, body: { text } })) }));
+  await parallel(
+    Array.from({ length: batches }, (_, i) => i),
+    8,
+    batch =>
+      client.ask("msg.import", {
+        conv,
+        messages: Array.from({ length: 64 }, (_, i) => ({
+          from: "ann",
+          ts: 1500000000000,
+          cid: `${batch}-${i}`,
+          body: { text },
+        })),
+      }),
+  );
 }
 
-const purging = async (node) => Number(/^caucus_purge_pending_shards (\d+)$/m
-  .exec(await node.metrics())[1]);
+const purging = async node => Number(/^caucus_purge_pending_shards (\d+)$/m.exec(await node.metrics())[1]);
 
-test("three nodes", async (t) => {
+test("three nodes", async t => {
   const cluster = await Cluster.start(3);
   t.after(() => cluster.remove());
   const key = await makeKey(cluster.nodes[0], "shop");
-  const connect = (node) => until("the key to work", () =>
-    openService(node, key).catch(() => null), { pause: 100 });
+  const connect = node => until("the key to work", () => openService(node, key).catch(() => null), { pause: 100 });
 
   await t.test("purge under load, and lose no message", async () => {
     const traffic = await Traffic.begin(cluster, { users: 3 });
@@ -215,27 +229,33 @@ test("three nodes", async (t) => {
     // The job takes 32 steps of 50 ms. The gauge, which changes once a second, could miss fewer.
     await fill(client, conv, 500, word);
     const { text } = await adminAt(cluster.nodes[0], "explain", conv, "1");
-    const leader = cluster.nodes.find((node) => text.includes(`node ${node.number} leads`));
+    const leader = cluster.nodes.find(node => text.includes(`node ${node.number} leads`));
     const [asked] = cluster.others(leader);
     await client.ask("conv.delete", { conv });
     await leader.kill();
-    const jobsOf = async (node) => /^caucus_jobs (\d+)$/m
-      .exec(await node.metrics())[1];
-    await until("the unfinished job", async () => await jobsOf(asked) === "1");
+    const jobsOf = async node => /^caucus_jobs (\d+)$/m.exec(await node.metrics())[1];
+    await until("the unfinished job", async () => (await jobsOf(asked)) === "1");
 
-    assert.match(await purge(asked, 3), new RegExp(
-      `node ${leader.number}: cannot be reached; it purges when it returns`));
+    assert.match(
+      await purge(asked, 3),
+      new RegExp(`node ${leader.number}: cannot be reached; it purges when it returns`),
+    );
     for (const node of cluster.alive) assert.deepEqual(await wordsIn(node.data, [word]), []);
     assert.deepEqual(await wordsIn(leader.data, [word]), [word]);
 
     await leader.up();
-    await until("its purge", async () => (await leader.counters("purges"))[0] > 0
-      && await purging(leader) === 0, { pause: 200 });
+    await until("its purge", async () => (await leader.counters("purges"))[0] > 0 && (await purging(leader)) === 0, {
+      pause: 200,
+    });
     assert.deepEqual(await wordsIn(leader.data, [word]), []);
-    await until("the status to show no work", async () => {
-      const { jobs, nodes } = await cluster.status();
-      return jobs.length === 0 && nodes.every((node) => node.purging === 0);
-    }, { pause: 200 });
+    await until(
+      "the status to show no work",
+      async () => {
+        const { jobs, nodes } = await cluster.status();
+        return jobs.length === 0 && nodes.every(node => node.purging === 0);
+      },
+      { pause: 200 },
+    );
   });
 });
 

@@ -19,10 +19,16 @@ const count = 500;
 /// The path of RocksDB's newest write-ahead log.
 function walOf(node) {
   const db = join(node.data, "db");
-  return join(db, readdirSync(db).filter((name) => name.endsWith(".log")).toSorted().at(-1));
+  return join(
+    db,
+    readdirSync(db)
+      .filter(name => name.endsWith(".log"))
+      .toSorted()
+      .at(-1),
+  );
 }
 
-const walSize = (node) => statSync(walOf(node)).size;
+const walSize = node => statSync(walOf(node)).size;
 
 function damage(node, bytes, offset = Math.floor(walSize(node) / 2)) {
   const file = openSync(walOf(node), "r+");
@@ -35,12 +41,10 @@ async function withMessages(work) {
   try {
     const [ann] = await node.accounts("ann");
     const client = await Client.open(node, ann);
-    const { conv } = await client.ask("conv.create",
-      { kind: "group", title: "t", members: [] });
+    const { conv } = await client.ask("conv.create", { kind: "group", title: "t", members: [] });
     const file = await upload(node, ann.token, "a file", { conv });
     const sent = [];
-    for (let i = 0; i < count; ++i)
-      sent.push(await client.send(conv, `message ${i} ${"x".repeat(100)}`));
+    for (let i = 0; i < count; ++i) sent.push(await client.send(conv, `message ${i} ${"x".repeat(100)}`));
     const { cursor } = await client.ask("sync");
     client.terminate();
     await node.kill();
@@ -93,8 +97,10 @@ test("a few damaged bytes lose no message", () =>
     damage(node, 4, readFileSync(walOf(node)).indexOf("x".repeat(50), walSize(node) >> 1));
     assert.match(await repair(node), /No loss was found|log cannot be read/);
     const found = await history(node, ann, conv);
-    assert.deepEqual(found.map(({ seq, id, ts }) => [seq, id, ts]),
-      sent.map(({ seq, id, ts }) => [seq, id, ts]));
+    assert.deepEqual(
+      found.map(({ seq, id, ts }) => [seq, id, ts]),
+      sent.map(({ seq, id, ts }) => [seq, id, ts]),
+    );
     assert(found.every((one, i) => one.body.text.startsWith(`message ${i} `)));
   }));
 
@@ -108,7 +114,7 @@ test("a large gap loses the messages in it and keeps the others", () =>
     assert.equal(found.length, count);
     const kept = found.filter((one, i) => one.body && one.id === sent[i].id);
     assert(kept.length > count * 0.7, `${kept.length} of ${count}`);
-    assert(found.every((one) => one.body || one.deleted));
+    assert(found.every(one => one.body || one.deleted));
     const client = await Client.open(node, ann); // the conversation can continue
     assert.equal((await client.send(conv, "after")).seq, count + 1);
     // The log is beyond the cursor again, but the client may have what was lost.
@@ -118,7 +124,7 @@ test("a large gap loses the messages in it and keeps the others", () =>
     client.terminate();
   }));
 
-test("after a loss, a member's name stays taken, and a shared folder can be taken over", async (t) => {
+test("after a loss, a member's name stays taken, and a shared folder can be taken over", async t => {
   const folder = tempDir();
   const node = await Node.start({ args: ["--files", folder] });
   t.after(() => node.remove().finally(() => rmSync(folder, { recursive: true })));
@@ -143,7 +149,7 @@ test("after a loss, a member's name stays taken, and a shared folder can be take
   await album.check(node);
 });
 
-test("a loss that leaves no trace ends old cursors, and the used setup link stays used", async (t) => {
+test("a loss that leaves no trace ends old cursors, and the used setup link stays used", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const album = await Album.begin(node);
@@ -161,7 +167,7 @@ test("a loss that leaves no trace ends old cursors, and the used setup link stay
   assert.equal((await node.post("/api/v1/register", { user: "eve", password, setup })).status, 403);
 });
 
-test("a setup link ends if only its reservation has survived", async (t) => {
+test("a setup link ends if only its reservation has survived", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const request = { user: "root", password, setup: await setupCode(node) };
@@ -179,7 +185,7 @@ test("a node that has lost its identity still knows that it was alone", () =>
   withMessages(async (node, ann, conv) => {
     damage(node, 16384, 0);
     await repair(node);
-    assert.equal((await history(node, ann, conv)).filter((one) => one.body).length, count);
+    assert.equal((await history(node, ann, conv)).filter(one => one.body).length, count);
   }));
 
 test("a repaired node shares the shards that nobody has written to", async () => {

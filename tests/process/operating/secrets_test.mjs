@@ -31,14 +31,19 @@ async function follow(line) {
 async function whileTalking(act) {
   let hasEnded = false;
   const talk = async () => {
-    for (let isLast = false; !isLast;) {
+    for (let isLast = false; !isLast; ) {
       isLast = hasEnded;
       const { seq } = await ann.send(conv, "Hello");
-      await bob.when("the message", () => bob.messages(conv).some((message) => message.seq === seq));
-      await until("the webhook", () => crm.events.some((event) => event.seq === seq));
+      await bob.when("the message", () => bob.messages(conv).some(message => message.seq === seq));
+      await until("the webhook", () => crm.events.some(event => event.seq === seq));
     }
   };
-  const [result] = await Promise.all([act().finally(() => { hasEnded = true; }), talk()]);
+  const [result] = await Promise.all([
+    act().finally(() => {
+      hasEnded = true;
+    }),
+    talk(),
+  ]);
   assert.deepEqual(crm.faults, []);
   return result;
 }
@@ -53,8 +58,13 @@ async function connect() {
 before(async () => {
   [crm, phone] = await Promise.all([WebhookReceiver.start(), Receiver.start()]);
   writeFileSync(join(folder, "issuer"), "s".repeat(32), { mode: 0o600 });
-  const args = ["--push-private", "--registration", "open",
-    "--jwt-issuer", `issuer=shop,secret=${join(folder, "issuer")}`];
+  const args = [
+    "--push-private",
+    "--registration",
+    "open",
+    "--jwt-issuer",
+    `issuer=shop,secret=${join(folder, "issuer")}`,
+  ];
   for (let i = 0; i < 3; ++i) await cluster.launch({ begins: i === 0, args });
   await cluster.ready();
   await cluster.leadersPlaced();
@@ -75,18 +85,19 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test("both keys of a service work until the old one is retired", () => whileTalking(async () => {
-  const old = await Client.open(first, { user: "billing", token: key });
-  const [token] = (await follow("key rotate billing")).split("\n");
-  await until("the key to arrive", async () => await statusOf(second, token) === 200);
-  const renewed = await Client.open(second, { user: "billing", token });
-  assert.equal(await statusOf(second, key), 200);
-  await old.ask("conv.list");
-  await follow("key retire billing");
-  await old.end();
-  assert.equal(await statusOf(first, key), 401);
-  await renewed.ask("conv.list");
-}));
+test("both keys of a service work until the old one is retired", () =>
+  whileTalking(async () => {
+    const old = await Client.open(first, { user: "billing", token: key });
+    const [token] = (await follow("key rotate billing")).split("\n");
+    await until("the key to arrive", async () => (await statusOf(second, token)) === 200);
+    const renewed = await Client.open(second, { user: "billing", token });
+    assert.equal(await statusOf(second, key), 200);
+    await old.ask("conv.list");
+    await follow("key retire billing");
+    await old.end();
+    assert.equal(await statusOf(first, key), 401);
+    await renewed.ask("conv.list");
+  }));
 
 test("a webhook's receiver can use either secret until the old one is retired", async () => {
   [crm.secret] = (await whileTalking(() => follow("webhook rotate crm"))).split("\n");

@@ -14,18 +14,24 @@ import { parallel, until } from "../lib/wait.mjs";
 
 /// A new option belongs here only if nodes may differ in it, and no client gains or
 /// loses anything by choosing its node. The cluster stores `files` in a way of its own.
-const machineOptions = RegExp(`^(${[
-  "help|version|config|repair|trust-clock|log-level|data|files|min-free|block-cache-mib|.*-threads|backup-.*",
-  "listen|client-url|(client-)?tls-.*|.*-proxy|outbound-deny|unlimited-address|metrics-token-file",
-  "initial-registration|node|zone|bootstrap-expect|cluster-.*|discovery-.*"].join("|")})$`);
+const machineOptions = RegExp(
+  `^(${[
+    "help|version|config|repair|trust-clock|log-level|data|files|min-free|block-cache-mib|.*-threads|backup-.*",
+    "listen|client-url|(client-)?tls-.*|.*-proxy|outbound-deny|unlimited-address|metrics-token-file",
+    "initial-registration|node|zone|bootstrap-expect|cluster-.*|discovery-.*",
+  ].join("|")})$`,
+);
 
 const work = tempDir();
 after(() => rmSync(work, { recursive: true }));
 
 async function request(node, method, path, body, token = adminToken(node)) {
   const reply = await fetch(`${node.http}/api/v1/${path}`, {
-    method, body: body && JSON.stringify(body), headers: { authorization: `Bearer ${token}` } });
-  return { ...await reply.json(), status: reply.status };
+    method,
+    body: body && JSON.stringify(body),
+    headers: { authorization: `Bearer ${token}` },
+  });
+  return { ...(await reply.json()), status: reply.status };
 }
 
 async function admin(node, ...words) {
@@ -35,28 +41,34 @@ async function admin(node, ...words) {
 }
 
 const set = (node, ...words) => admin(node, "settings", ...words);
-const listed = async (node) => JSON.parse(await set(node, "--json")).settings;
-const hasProblem = (node, pattern) => until(`status to say ${pattern}`,
-  async () => pattern.test((await adminAt(node, "status")).text), { pause: 200 });
+const listed = async node => JSON.parse(await set(node, "--json")).settings;
+const hasProblem = (node, pattern) =>
+  until(`status to say ${pattern}`, async () => pattern.test((await adminAt(node, "status")).text), { pause: 200 });
 
 /// Waits until the node's log says that it obeys this value.
-const obeys = (node, name, value) => until(`${name} to be ${value}`, () =>
-  node.said.match(RegExp(`msg=setting name=${name} .*`, "g"))?.at(-1).endsWith(`"${value}"`));
+const obeys = (node, name, value) =>
+  until(`${name} to be ${value}`, () =>
+    node.said
+      .match(RegExp(`msg=setting name=${name} .*`, "g"))
+      ?.at(-1)
+      .endsWith(`"${value}"`),
+  );
 
-const newGroups = (client, count, more) => parallel(Array(count).fill(), 6, async () => {
-  const { conv } = await client.ask("conv.create", { kind: "group", title: "Tea", members: [] });
-  if (more) await client.ask("conv.update", { conv, ...more });
-  await client.send(conv, "hello");
-  return conv;
-});
+const newGroups = (client, count, more) =>
+  parallel(Array(count).fill(), 6, async () => {
+    const { conv } = await client.ask("conv.create", { kind: "group", title: "Tea", members: [] });
+    if (more) await client.ask("conv.update", { conv, ...more });
+    await client.send(conv, "hello");
+    return conv;
+  });
 
 async function countMessages(client, convs) {
-  const pages = await parallel(convs, 2, (conv) => client.ask("msg.history", { conv }));
+  const pages = await parallel(convs, 2, conv => client.ask("msg.history", { conv }));
   return JSON.stringify(pages).split('"hello"').length - 1;
 }
 
-const emptied = (client, convs) => until("retention",
-  async () => await countMessages(client, convs) === 0, { pause: 500 });
+const emptied = (client, convs) =>
+  until("retention", async () => (await countMessages(client, convs)) === 0, { pause: 500 });
 
 /// Younger groups with 10 s of their own show that retention has had its chance.
 async function keepsMessages(client, convs) {
@@ -86,7 +98,7 @@ describe("a cluster whose third node has other options", () => {
   });
 
   test("changes the rights of an open session on another node", async () => {
-    const edit = (cid) => ({ conv: convs[0], seq: 1, cid, body: { text: "hello" } });
+    const edit = cid => ({ conv: convs[0], seq: 1, cid, body: { text: "hello" } });
     assert.equal(await ann.refusal("msg.edit", edit("a")), "forbidden");
     await set(first, "deny", "none");
     await obeys(third, "deny", "none");
@@ -112,8 +124,11 @@ describe("a cluster whose third node has other options", () => {
     assert.equal(await ann.refusal("msg.search", { text: "kettle" }), "forbidden");
     await ann.send(convs[0], "kettle");
     await set(third, "search", "on");
-    await until("the index", async () =>
-      JSON.stringify(await ann.ask("msg.search", { text: "kettle" })).includes("kettle"), { pause: 200 });
+    await until(
+      "the index",
+      async () => JSON.stringify(await ann.ask("msg.search", { text: "kettle" })).includes("kettle"),
+      { pause: 200 },
+    );
   });
 
   test("gives a provider's secret to all nodes, and shows it nowhere", async () => {
@@ -131,7 +146,7 @@ describe("a cluster whose third node has other options", () => {
       await set(third, "oidc", `issuer=https://127.0.0.1:1,client_id=c,secret=${file},label=${label}`);
       assert.deepEqual((await request(third, "GET", "register")).oidc, { label });
     }
-    assert(!(first.said + third.said + await set(first, "--json")).includes(secret));
+    assert(!(first.said + third.said + (await set(first, "--json"))).includes(secret));
     assert.deepEqual(await wordsIn(third.data, [secret, "secret=FILE"]), ["secret=FILE"]);
   });
 
@@ -140,8 +155,12 @@ describe("a cluster whose third node has other options", () => {
     await third.kill();
     await until("the change", async () => (await adminAt(first, "settings", "registration", "closed")).code === 0);
     third.launch();
-    const status = await until("an answer", () => third.post("/api/v1/register", { user: "eve", password })
-      .then((reply) => reply.status !== 503 && reply.status, () => false));
+    const status = await until("an answer", () =>
+      third.post("/api/v1/register", { user: "eve", password }).then(
+        reply => reply.status !== 503 && reply.status,
+        () => false,
+      ),
+    );
     assert.equal(status, 403);
     await cluster.leadersPlaced();
   });
@@ -149,13 +168,21 @@ describe("a cluster whose third node has other options", () => {
   test("has each option that is not about a machine, and brings it to every node", async () => {
     const settings = await listed(first);
     const options = (await run(["--help"])).stdout.match(/(?<=^ {2}(-h,)?--)[a-z-]+/gm);
-    assert.deepEqual(settings.map(({ name }) => name), options.filter((name) => !machineOptions.test(name)));
-    const samples = { deny: "pin", "allow-origin": "https://a.example",
-      "server-name": "Chess club", "default-groups": "a:hall,a:news",
-      "keep-messages": "9d", "push-contact": "mailto:a@b.example" };
-    for (const { name, value: old, choices } of settings.filter((one) => !one.takes_files)) {
-      const value = samples[name] ?? choices.find((choice) => choice !== old)
-        ?? old.replace(/\d+/, (count) => Number(count) + 1);
+    assert.deepEqual(
+      settings.map(({ name }) => name),
+      options.filter(name => !machineOptions.test(name)),
+    );
+    const samples = {
+      deny: "pin",
+      "allow-origin": "https://a.example",
+      "server-name": "Chess club",
+      "default-groups": "a:hall,a:news",
+      "keep-messages": "9d",
+      "push-contact": "mailto:a@b.example",
+    };
+    for (const { name, value: old, choices } of settings.filter(one => !one.takes_files)) {
+      const value =
+        samples[name] ?? choices.find(choice => choice !== old) ?? old.replace(/\d+/, count => Number(count) + 1);
       await set(first, name, value, "--yes");
       for (const node of cluster.nodes) await obeys(node, name, value);
     }
@@ -166,7 +193,7 @@ describe("a cluster whose third node has other options", () => {
   });
 });
 
-test("a single node obeys its options, and no default replaces a stored value", async (t) => {
+test("a single node obeys its options, and no default replaces a stored value", async t => {
   const node = await Node.start({ args: ["--max-file", "1K"] });
   t.after(() => node.remove());
   const [ann] = await node.accounts("ann");
@@ -175,8 +202,13 @@ test("a single node obeys its options, and no default replaces a stored value", 
   assert.match((await put("max-file", { value: "2K" })).detail, /--max-file fixes this value/);
   assert.equal((await put("search", { value: "off" }, ann.token)).status, 403);
   assert.equal((await put("listen", { value: "a:1" })).status, 400);
-  assert.match((await request(node, "GET", "admin/settings")).settings
-    .filter(({ source }) => source === "option").map(({ name }) => name).join(), /^max-file$/);
+  assert.match(
+    (await request(node, "GET", "admin/settings")).settings
+      .filter(({ source }) => source === "option")
+      .map(({ name }) => name)
+      .join(),
+    /^max-file$/,
+  );
 
   const [backup, data] = [join(work, "backup"), join(work, "restored")];
   await admin(node, "backup", "--dir", backup);
@@ -193,7 +225,7 @@ test("a single node obeys its options, and no default replaces a stored value", 
   assert.match(restored.said, /name=registration value="closed"[^]*msg=listening/);
 });
 
-test("the limits of users and addresses change while they are connected", async (t) => {
+test("the limits of users and addresses change while they are connected", async t => {
   const node = await Node.start({ args: ["--unlimited-address", "192.0.2.1"] });
   t.after(() => node.remove());
   const [account] = await node.accounts("ann");
@@ -205,12 +237,17 @@ test("the limits of users and addresses change while they are connected", async 
   await node.post("/api/v1/login", { user: "ann", password });
   assert.equal((await node.post("/api/v1/login", { user: "ann", password })).status, 429);
   await set(node, "user-bytes-per-day", "1K");
-  await until("the quota to end", () => ann.send(conv, "x").then(() => false, ({ code }) => code === "quota_exceeded"));
+  await until("the quota to end", () =>
+    ann.send(conv, "x").then(
+      () => false,
+      ({ code }) => code === "quota_exceeded",
+    ),
+  );
   await set(node, "user-bytes-per-day", "1G");
   await ann.send(conv, "again");
 });
 
-test("an rc.1 cluster whose nodes disagree removes nothing until an operator chooses", async (t) => {
+test("an rc.1 cluster whose nodes disagree removes nothing until an operator chooses", async t => {
   const cluster = new Cluster();
   t.after(() => cluster.remove());
   const rc1 = { program: `${binary}-older`, args: ["--max-file", "1K"] };
@@ -220,9 +257,9 @@ test("an rc.1 cluster whose nodes disagree removes nothing until an operator cho
   await cluster.settled();
   const [account] = await first.accounts("ann");
   const convs = await newGroups(await Client.open(first, account), 8);
-  await parallel(cluster.nodes, 2, (node) => node.kill());
+  await parallel(cluster.nodes, 2, node => node.kill());
   first.args.push("--keep-messages", "10s");
-  await parallel(cluster.nodes, 2, (node) => Object.assign(node, { program: binary }).up());
+  await parallel(cluster.nodes, 2, node => Object.assign(node, { program: binary }).up());
   await hasProblem(first, /the nodes disagree about --keep-messages/);
   assert.match(await set(first), /keep-messages +undecided +forever[^]*max-file +stored +1K/);
   const ann = await Client.open(first, account);

@@ -2,10 +2,7 @@
 // stops without errors, whatever it is doing.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import {
-  chmodSync, existsSync, mkdirSync, readdirSync, rmSync, statSync,
-  writeFileSync,
-} from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
@@ -35,7 +32,7 @@ async function flags(t, data) {
 }
 
 describe("a node refuses to start, with exit code 2 and one line,", () => {
-  test("on a port in use", async (t) => {
+  test("on a port in use", async t => {
     const other = createServer();
     other.listen(0, "127.0.0.1");
     await once(other, "listening");
@@ -46,27 +43,33 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
     assert.match(refusal(await run(args)), new RegExp(`${port}`));
   });
 
-  test("on a cluster port in use", async (t) => {
+  test("on a cluster port in use", async t => {
     const other = createServer();
     other.listen(0, "127.0.0.1");
     await once(other, "listening");
     t.after(() => other.close());
     const { port } = other.address();
-    const { code, stderr } = await run([...await flags(t), "--bootstrap-expect=1",
-      "--discovery-multicast", "off", "--cluster-listen", `127.0.0.1:${port}`,
-      "--log-level", "warn"]);
+    const { code, stderr } = await run([
+      ...(await flags(t)),
+      "--bootstrap-expect=1",
+      "--discovery-multicast",
+      "off",
+      "--cluster-listen",
+      `127.0.0.1:${port}`,
+      "--log-level",
+      "warn",
+    ]);
     assert.equal(code, 2, stderr);
-    assert.match(stderr, new RegExp(
-      `^caucusd: cannot listen on 127.0.0.1:${port}: .*\n$`));
+    assert.match(stderr, new RegExp(`^caucusd: cannot listen on 127.0.0.1:${port}: .*\n$`));
   });
 
-  test("on an address that this machine does not have", async (t) => {
+  test("on an address that this machine does not have", async t => {
     const args = await flags(t);
     args[3] = "192.0.2.1:8080";
     refusal(await run(args));
   });
 
-  test("in a folder that it may not write to", async (t) => {
+  test("in a folder that it may not write to", async t => {
     // Root may write everywhere, except where the kernel allows no new files.
     const args = await flags(t);
     const own = args[1];
@@ -77,7 +80,7 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
     assert.deepEqual(readdirSync(own), []);
   });
 
-  test("if the data folder is a file", async (t) => {
+  test("if the data folder is a file", async t => {
     const dir = tempDir();
     const file = join(dir, "file");
     writeFileSync(file, "mine");
@@ -89,8 +92,7 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
   test("in the folder of a running node", async () => {
     const node = await Node.start();
     try {
-      const line = refusal(await run(
-        ["--data", node.data, "--listen", `127.0.0.1:${await freePort()}`]));
+      const line = refusal(await run(["--data", node.data, "--listen", `127.0.0.1:${await freePort()}`]));
       assert(line.includes(node.data), line);
       const reply = await fetch(`${node.http}/readyz`);
       assert.equal(reply.status, 200, "the first node is disturbed");
@@ -104,40 +106,40 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
     const node = await Node.start();
     try {
       await node.stop();
-      const [rocks] = [node.data, ...readdirSync(node.data)
-        .map((name) => join(node.data, name))]
-        .filter((dir) => existsSync(join(dir, "CURRENT")));
+      const [rocks] = [node.data, ...readdirSync(node.data).map(name => join(node.data, name))].filter(dir =>
+        existsSync(join(dir, "CURRENT")),
+      );
       addColumnFamily(rocks, "future");
-      const line = refusal(await run(
-        ["--data", node.data, "--listen", `127.0.0.1:${node.port}`]));
+      const line = refusal(await run(["--data", node.data, "--listen", `127.0.0.1:${node.port}`]));
       assert.match(line, /newer/);
     } finally {
       await node.remove();
     }
   });
 
-  test("with an unknown option or an invalid value", async (t) => {
+  test("with an unknown option or an invalid value", async t => {
     const rows = [
-      ["--no-such-flag"], ["--listen", "nowhere"],
-      ["--listen", "127.0.0.1:99999"], ["--io-threads", "-1"],
-      ["--io-threads", "many"], ["--log-level", "loud"], ["stray"],
+      ["--no-such-flag"],
+      ["--listen", "nowhere"],
+      ["--listen", "127.0.0.1:99999"],
+      ["--io-threads", "-1"],
+      ["--io-threads", "many"],
+      ["--log-level", "loud"],
+      ["stray"],
     ];
-    for (const row of rows)
-      await t.test(row.join(" "), async (t2) =>
-        refusal(await run([...await flags(t2), ...row])));
+    for (const row of rows) await t.test(row.join(" "), async t2 => refusal(await run([...(await flags(t2)), ...row])));
   });
 
-  test("with an account for push services that it cannot read", async (t) => {
-    const line = refusal(await run([...await flags(t), "--push-fcm",
-      "key=/no/such/file.json"]));
+  test("with an account for push services that it cannot read", async t => {
+    const line = refusal(await run([...(await flags(t)), "--push-fcm", "key=/no/such/file.json"]));
     assert.match(line, /file\.json/);
   });
 
-  test("with a configuration file that has an unknown key", async (t) => {
+  test("with a configuration file that has an unknown key", async t => {
     const args = await flags(t);
     mkdirSync(args[1], { recursive: true });
     const file = join(args[1], "caucus.conf");
-    writeFileSync(file, "log-level = \"info\"\nno-such-key = 1\n");
+    writeFileSync(file, 'log-level = "info"\nno-such-key = 1\n');
     const line = refusal(await run([...args, "--config", file]));
     assert(line.includes(`${file}: unknown option no-such-key`), line);
     refusal(await run([...args, "--config", join(args[1], "missing.conf")]));
@@ -147,14 +149,13 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
 test("--help lists the options and exits with 0", async () => {
   const { code, stdout } = await run(["--help"]);
   assert.equal(code, 0);
-  for (const flag of ["--data", "--listen", "--io-threads", "--log-level"])
-    assert.match(stdout, new RegExp(flag));
+  for (const flag of ["--data", "--listen", "--io-threads", "--log-level"]) assert.match(stdout, new RegExp(flag));
 });
 
-test("a node reads a configuration file", async (t) => {
+test("a node reads a configuration file", async t => {
   const dir = tempDir();
   const file = join(dir, "caucus.conf");
-  writeFileSync(file, "log-level = \"error\"\n");
+  writeFileSync(file, 'log-level = "error"\n');
   const node = await Node.start({ args: ["--config", file] });
   t.after(() => rmSync(dir, { recursive: true, force: true }));
   await node.remove();
@@ -178,8 +179,7 @@ test("the secret can be read only by its owner, and survives a restart", async (
 test("a node stops without errors while accounts are created", async () => {
   const node = await Node.start();
   try {
-    const lost = Array.from({ length: 40 }, (_, i) =>
-      node.register(`user-${i}`).catch(() => null));
+    const lost = Array.from({ length: 40 }, (_, i) => node.register(`user-${i}`).catch(() => null));
     await Promise.race(lost); // one has been created, so others are being created
     await node.stop();
     await Promise.all(lost);
@@ -193,23 +193,26 @@ test("a node stops without errors while lists and pages are read", async () => {
   try {
     const [ann] = await node.accounts("ann");
     const first = await Client.open(node, ann);
-    const convs = (await Promise.all(Array.from({ length: 100 }, (_, i) =>
-      first.ask("conv.create", { kind: "group", members: [], title: `g${i}` }))))
-      .map((c) => c.conv);
-    const since = Object.fromEntries(convs.map((conv) => [conv, 0]));
-    const reads = Array.from({ length: 60 }, (_, i) => [
-      { op: "conv.list", rid: 1000 + i },
-      { op: "sync", rid: 2000 + i, since },
-      { op: "conv.members", rid: 3000 + i, conv: convs[i] }][i % 3]);
+    const convs = (
+      await Promise.all(
+        Array.from({ length: 100 }, (_, i) => first.ask("conv.create", { kind: "group", members: [], title: `g${i}` })),
+      )
+    ).map(c => c.conv);
+    const since = Object.fromEntries(convs.map(conv => [conv, 0]));
+    const reads = Array.from(
+      { length: 60 },
+      (_, i) =>
+        [
+          { op: "conv.list", rid: 1000 + i },
+          { op: "sync", rid: 2000 + i, since },
+          { op: "conv.members", rid: 3000 + i, conv: convs[i] },
+        ][i % 3],
+    );
     for (let round = 0; round < 4; round++) {
-      const clients = await Promise.all(Array.from({ length: 12 }, () =>
-        Client.open(node, ann)));
-      for (const client of clients)
-        for (const read of reads)
-          client.raw(JSON.stringify(read));
+      const clients = await Promise.all(Array.from({ length: 12 }, () => Client.open(node, ann)));
+      for (const client of clients) for (const read of reads) client.raw(JSON.stringify(read));
       // One read has its answer, so others are still being worked on.
-      await clients[0].when("an answer", () =>
-        clients[0].events.some((e) => e.re >= 1000));
+      await clients[0].when("an answer", () => clients[0].events.some(e => e.re >= 1000));
       await node.stop(); // checks the exit code
       await node.up();
     }
@@ -225,40 +228,43 @@ for (const signal of ["SIGTERM", "SIGINT"])
     before(async () => {
       node = await Node.start();
       accounts = await node.accounts("ann", "bob");
-      clients = await Promise.all(accounts.map((x) => Client.open(node, x)));
+      clients = await Promise.all(accounts.map(x => Client.open(node, x)));
     });
     after(() => node?.remove());
 
-    test("says goodbye to clients, keeps their messages and exits with 0 in time",
-      async () => {
-        const [a] = clients;
-        const { conv } = await a.ask("conv.create",
-          { kind: "direct", members: ["bob"] });
-        await a.send(conv, "before the end");
-        const silent = await Client.connect(node); // has not said hello
-        const took = await node.stop(signal);
-        assert(took < promptMs, `it took ${took} ms`);
-        for (const client of clients) {
-          assert.equal((await client.end()).code, 4000);
-          const bye = client.events.find((e) => e.ev === "goaway");
-          assert(bye.delay_ms >= 0);
-        }
-        await silent.end();
-        await node.up();
-        const again = await Client.open(node, accounts[1]);
-        const page = await again.ask("msg.history", { conv });
-        assert.deepEqual(page.messages.map((m) => m.body.text),
-          ["before the end"]);
-        await again.close();
-      });
+    test("says goodbye to clients, keeps their messages and exits with 0 in time", async () => {
+      const [a] = clients;
+      const { conv } = await a.ask("conv.create", { kind: "direct", members: ["bob"] });
+      await a.send(conv, "before the end");
+      const silent = await Client.connect(node); // has not said hello
+      const took = await node.stop(signal);
+      assert(took < promptMs, `it took ${took} ms`);
+      for (const client of clients) {
+        assert.equal((await client.end()).code, 4000);
+        const bye = client.events.find(e => e.ev === "goaway");
+        assert(bye.delay_ms >= 0);
+      }
+      await silent.end();
+      await node.up();
+      const again = await Client.open(node, accounts[1]);
+      const page = await again.ask("msg.history", { conv });
+      assert.deepEqual(
+        page.messages.map(m => m.body.text),
+        ["before the end"],
+      );
+      await again.close();
+    });
 
     test("loses no acknowledged message while others are in flight", async () => {
       const a = await Client.open(node, accounts[0]);
-      const { conv } = await a.ask("conv.create",
-        { kind: "direct", members: ["bob"] });
+      const { conv } = await a.ask("conv.create", { kind: "direct", members: ["bob"] });
       const acks = [];
       const sends = Array.from({ length: 200 }, (_, i) =>
-        a.send(conv, `${i}`).then((ack) => acks.push(ack), () => {}));
+        a.send(conv, `${i}`).then(
+          ack => acks.push(ack),
+          () => {},
+        ),
+      );
       await a.when("some acks", () => acks.length > 20);
       await node.stop(signal);
       await Promise.all(sends);
@@ -270,7 +276,7 @@ for (const signal of ["SIGTERM", "SIGINT"])
     });
   });
 
-test("`admin health` succeeds only while the node runs", async (t) => {
+test("`admin health` succeeds only while the node runs", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const health = () => caucus("admin", "health", "--data", node.data);

@@ -7,8 +7,8 @@ import { until } from "../lib/wait.mjs";
 
 /// The names of all threads except the main one.
 function threadNames(pid) {
-  const others = readdirSync(`/proc/${pid}/task`).filter((id) => id !== `${pid}`);
-  return others.flatMap((id) => {
+  const others = readdirSync(`/proc/${pid}/task`).filter(id => id !== `${pid}`);
+  return others.flatMap(id => {
     try {
       return readFileSync(`/proc/${pid}/task/${id}/comm`, "utf8").trim();
     } catch {
@@ -17,17 +17,26 @@ function threadNames(pid) {
   });
 }
 
-test("each thread is named after its work", async (t) => {
+test("each thread is named after its work", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
-  const wanted = ["io-0", "log-writer", "applier", "reader", "hasher",
-    "controller", "maintenance", "metrics", "http-sender"];
+  const wanted = [
+    "io-0",
+    "log-writer",
+    "applier",
+    "reader",
+    "hasher",
+    "controller",
+    "maintenance",
+    "metrics",
+    "http-sender",
+  ];
   // A new thread needs a moment to name itself.
   await until("all threads have their names", () => {
     const names = threadNames(node.pid);
     // One is CAF's own, for an actor that prints and that we never use.
-    const unnamed = names.filter((name) => name === "caf.thread");
-    return wanted.every((name) => names.includes(name)) && unnamed.length <= 1;
+    const unnamed = names.filter(name => name === "caf.thread");
+    return wanted.every(name => names.includes(name)) && unnamed.length <= 1;
   });
   assert.equal(readFileSync(`/proc/${node.pid}/comm`, "utf8"), "caucusd\n");
 });

@@ -2,7 +2,17 @@
 import assert from "node:assert/strict";
 import { execFile, execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, readFileSync, readdirSync, renameSync, rmSync, statSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { Album, succeeds } from "../files/album.mjs";
@@ -17,8 +27,8 @@ const copy = join(old, "node-0");
 const checksums = join(copy, "SHA256SUMS");
 const verifyArgs = ["admin", "backup", "verify", "--from"];
 
-const filesIn = (path) => statSync(path).isDirectory()
-  ? readdirSync(path).flatMap((name) => filesIn(join(path, name))) : [path];
+const filesIn = path =>
+  statSync(path).isDirectory() ? readdirSync(path).flatMap(name => filesIn(join(path, name))) : [path];
 
 async function verify(from = old, ...args) {
   const run = await caucus(...verifyArgs, from, ...args);
@@ -42,30 +52,35 @@ before(async () => {
     await succeeds(adminAt(node, "backup", "--dir", backup));
     await album.add(node);
     await succeeds(adminAt(node, "backup", "--dir", backup));
-    rmSync(filesIn(join(node.data, "files")).find((file) => /[0-9a-f]{64}/.test(file)));
+    rmSync(filesIn(join(node.data, "files")).find(file => /[0-9a-f]{64}/.test(file)));
     assert.equal((await adminAt(node, "backup", "--dir", lacking)).code, 3);
   } finally {
     await node.remove();
   }
   mkdirSync(dirname(old));
-  execFileSync("tar", ["-C", dirname(old), "-xf", new URL("../../releases/1.0.0-rc.1/data.tar.xz", import.meta.url).pathname]);
+  execFileSync("tar", [
+    "-C",
+    dirname(old),
+    "-xf",
+    new URL("../../releases/1.0.0-rc.1/data.tar.xz", import.meta.url).pathname,
+  ]);
   mkdirSync(scratch);
   process.env.TMPDIR = scratch;
 });
 after(() => rmSync(place, { recursive: true }));
 
 test("an intact backup passes, and none of its files changes", async () => {
-  const contents = () => filesIn(backup).map((file) => [file, readFileSync(file)]);
+  const contents = () => filesIn(backup).map(file => [file, readFileSync(file)]);
   const original = contents();
   assert.match(await succeeds(verify(backup)), /Users: 1, conversations: 1, messages and notices: 1, files: 1,/);
   assert.deepEqual(contents(), original);
 });
 
 test("an object that is missing or has a flipped bit is found", async () => {
-  const objects = filesIn(backup).filter((name) => /\/0+2-|erasures/.test(name));
+  const objects = filesIn(backup).filter(name => /\/0+2-|erasures/.test(name));
   for (const kind of ["/backups/", "/shard-", "/erasures/"]) assert(objects.join().includes(kind), kind);
   for (const file of objects) {
-    const flipped = readFileSync(file).map((byte, i) => i === 5 ? byte ^ 1 : byte);
+    const flipped = readFileSync(file).map((byte, i) => (i === 5 ? byte ^ 1 : byte));
     // Without its manifest, a backup was never made.
     for (const damaged of file.includes("/backups/") ? [flipped] : [null, flipped]) {
       const { code, text } = await withDamage(file, damaged, () => verify(backup));
@@ -76,15 +91,25 @@ test("an object that is missing or has a flipped bit is found", async () => {
 });
 
 test("a damaged upload does not stop a restore", async () => {
-  const piece = filesIn(backup).find((file) => readFileSync(file).includes(album.files[0].bytes));
-  assert.match(await succeeds(withDamage(piece, "other",
-    () => caucus("admin", "restore", "--from", backup, "--data", join(place, "without")))), /file is lost/);
+  const piece = filesIn(backup).find(file => readFileSync(file).includes(album.files[0].bytes));
+  assert.match(
+    await succeeds(
+      withDamage(piece, "other", () => caucus("admin", "restore", "--from", backup, "--data", join(place, "without"))),
+    ),
+    /file is lost/,
+  );
 });
 
 test("a restore can give up a damaged shard", async () => {
-  const rows = filesIn(backup).find((file) => readFileSync(file).includes("Album"));
-  assert.match(await succeeds(withDamage(rows, "other", () =>
-    caucus("admin", "restore", "--from", backup, "--data", join(place, "less"), "--give-up-shards"))), /shard of the backup is lost/);
+  const rows = filesIn(backup).find(file => readFileSync(file).includes("Album"));
+  assert.match(
+    await succeeds(
+      withDamage(rows, "other", () =>
+        caucus("admin", "restore", "--from", backup, "--data", join(place, "less"), "--give-up-shards"),
+      ),
+    ),
+    /shard of the backup is lost/,
+  );
 });
 
 test("a backup that never had an attached file fails", async () => {
@@ -105,17 +130,21 @@ test("a list of erasures that a restore would refuse is found", async () => {
 
 test("a damaged table or upload is found", async () => {
   for (const kind of [/sst$/, /[0-9a-f]{64}/]) {
-    const file = filesIn(old).find((name) => kind.test(name));
-    const { code, text } = await withDamage(file, readFileSync(file).map((byte, i) => i === 1 ? byte ^ 1 : byte));
+    const file = filesIn(old).find(name => kind.test(name));
+    const { code, text } = await withDamage(
+      file,
+      readFileSync(file).map((byte, i) => (i === 1 ? byte ^ 1 : byte)),
+    );
     assert.equal(code, 1, text);
     assert.match(text, /damaged/);
   }
 });
 
 test("a restore refuses a MANIFEST that was cut short", async () => {
-  const manifest = filesIn(old).find((file) => file.includes("MANIFEST"));
-  const { code, text } = await withDamage(manifest, readFileSync(manifest).subarray(0, -1),
-    () => caucus("admin", "restore", "--from", old, "--data", join(place, "data")));
+  const manifest = filesIn(old).find(file => file.includes("MANIFEST"));
+  const { code, text } = await withDamage(manifest, readFileSync(manifest).subarray(0, -1), () =>
+    caucus("admin", "restore", "--from", old, "--data", join(place, "data")),
+  );
   assert.equal(code, 1);
   assert.match(text, /MANIFEST-\d+ is damaged/);
 });
@@ -123,7 +152,7 @@ test("a restore refuses a MANIFEST that was cut short", async () => {
 test("a symbolic link in a backup is neither restored nor written to", async () => {
   const [outside, lock] = [join(place, "outside"), join(copy, "caucus.lock")];
   writeFileSync(outside, "secret");
-  const upload = filesIn(old).find((file) => /[0-9a-f]{64}/.test(file));
+  const upload = filesIn(old).find(file => /[0-9a-f]{64}/.test(file));
   const { code, text } = await withDamage(upload, null, () => {
     symlinkSync(outside, upload);
     return caucus("admin", "restore", "--from", old, "--data", join(place, "data"));
@@ -148,12 +177,13 @@ test("no list or folder of a backup may be a symbolic link or a pipe", async () 
 });
 
 const current = join(copy, "db", "CURRENT");
-test("an interrupted run removes its temporary folder", () => withDamage(current, null, async () => {
-  execFileSync("truncate", ["--size=1T", current]); // takes no room, but long to read
-  const run = execFile(join(dirname(binary), "caucus"), [...verifyArgs, old]);
-  await once(run.stderr, "data");
-  const during = readdirSync(scratch);
-  run.kill();
-  assert.deepEqual(await once(run, "close"), [1, null]);
-  assert.deepEqual([during.length, readdirSync(scratch)], [1, []]);
-}));
+test("an interrupted run removes its temporary folder", () =>
+  withDamage(current, null, async () => {
+    execFileSync("truncate", ["--size=1T", current]); // takes no room, but long to read
+    const run = execFile(join(dirname(binary), "caucus"), [...verifyArgs, old]);
+    await once(run.stderr, "data");
+    const during = readdirSync(scratch);
+    run.kill();
+    assert.deepEqual(await once(run, "close"), [1, null]);
+    assert.deepEqual([during.length, readdirSync(scratch)], [1, []]);
+  }));

@@ -12,8 +12,8 @@ export class Model {
     this.blocks = blocks;
   }
 
-  find = (conv, seq) => this.messages.find((one) => one.conv === conv && one.seq === seq);
-  within = (conv) => this.messages.filter((one) => one.conv === conv);
+  find = (conv, seq) => this.messages.find(one => one.conv === conv && one.seq === seq);
+  within = conv => this.messages.filter(one => one.conv === conv);
   levelOf = (user, conv) => this.#levels.get(user + conv) ?? "all";
 
   add(message) {
@@ -45,14 +45,16 @@ export class Model {
   #names = (message, user) => message.mentions.includes(user) || message.replyTo?.from === user;
 
   #isWorthPush(message, user) {
-    return this.blocks.get(user) !== message.from && this.reasonOf(message, user) !== null
-      && (message.all !== "here" || this.#names(message, user) || this.levelOf(user, message.conv) === "all");
+    return (
+      this.blocks.get(user) !== message.from &&
+      this.reasonOf(message, user) !== null &&
+      (message.all !== "here" || this.#names(message, user) || this.levelOf(user, message.conv) === "all")
+    );
   }
 
   setLevel(user, conv, level) {
     this.#levels.set(user + conv, level);
-    for (const message of this.within(conv))
-      message.news.get(user).isDue &&= this.#isWorthPush(message, user);
+    for (const message of this.within(conv)) message.news.get(user).isDue &&= this.#isWorthPush(message, user);
   }
 
   /// Without `root`, reads the room.
@@ -64,8 +66,12 @@ export class Model {
 
   /// The unread messages that neither a push of their own nor a later one has told.
   untold(user, pushes) {
-    const causeOf = (message) => message.news.get(user).cause;
-    return this.messages.filter((message) => message.news.get(user)?.isDue && !message.isDeleted
-      && !pushes.some(({ conv, seq, cause = seq }) => conv === message.conv && cause >= causeOf(message)));
+    const causeOf = message => message.news.get(user).cause;
+    return this.messages.filter(
+      message =>
+        message.news.get(user)?.isDue &&
+        !message.isDeleted &&
+        !pushes.some(({ conv, seq, cause = seq }) => conv === message.conv && cause >= causeOf(message)),
+    );
   }
 }

@@ -21,14 +21,15 @@ const model = new Model(new Map(), new Map([["bob", "fay"]]));
 const people = new Map();
 let cluster, node, receiver;
 
-const pushesTo = (device) => receiver.taken(device).filter(({ type }) => type === "message");
-const devicesOf = (user) => [`${user}-phone`, `${user}-hook`];
+const pushesTo = device => receiver.taken(device).filter(({ type }) => type === "message");
+const devicesOf = user => [`${user}-phone`, `${user}-hook`];
 
-const ask = (user, op, fields) => until(`${op} to succeed`, async () => {
-  const { body } = await call(node, mint(node, user).token, "POST", "commands", { op, ...fields });
-  assert(body.ok || body.err.retry, `${op}: ${JSON.stringify(body)}`);
-  return body.ok;
-});
+const ask = (user, op, fields) =>
+  until(`${op} to succeed`, async () => {
+    const { body } = await call(node, mint(node, user).token, "POST", "commands", { op, ...fields });
+    assert(body.ok || body.err.retry, `${op}: ${JSON.stringify(body)}`);
+    return body.ok;
+  });
 
 before(async () => {
   receiver = await Receiver.start();
@@ -38,13 +39,16 @@ before(async () => {
     await node.register(user);
     await ask(user, "push.register", { ...receiver.browser(`${user}-phone`), clears: true });
     await ask(user, "push.register", receiver.webhook(`${user}-hook`));
-    const sessions = await Promise.all(cluster.nodes.slice(0, 2)
-      .map((one) => Client.open(one, mint(one, user), { active: false })));
+    const sessions = await Promise.all(
+      cluster.nodes.slice(0, 2).map(one => Client.open(one, mint(one, user), { active: false })),
+    );
     people.set(user, { sessions, active: new Set(), isBusy: false, heldFrom: Infinity });
   }
   for (const members of [users, users, users.slice(1), users.slice(0, 4), ["ann", "bob"], ["cat", "eve"]]) {
-    const { conv } = await ask(members[0], "conv.create",
-      { kind: members.length > 2 ? "group" : "direct", members: members.slice(1) });
+    const { conv } = await ask(members[0], "conv.create", {
+      kind: members.length > 2 ? "group" : "direct",
+      members: members.slice(1),
+    });
     model.members.set(conv, members);
     await actions.send(members[0], conv);
   }
@@ -56,7 +60,12 @@ after(async () => {
 });
 
 const recent = (conv, fits = () => true) =>
-  random.pick(model.within(conv).filter((one) => !one.isDeleted && fits(one)).slice(-4));
+  random.pick(
+    model
+      .within(conv)
+      .filter(one => !one.isDeleted && fits(one))
+      .slice(-4),
+  );
 const headOf = async (user, conv) => (await ask(user, "conv.info", { conv })).head;
 
 const actions = {
@@ -64,27 +73,42 @@ const actions = {
     const text = `text ${model.messages.length}`;
     const mentions = random.chance(0.3) ? [random.pick(model.members.get(conv))] : [];
     const threadOnly = replyTo !== undefined && random.chance(0.7);
-    const all = !threadOnly && conv.startsWith("g:") && random.chance(0.15) ? random.pick(["here", "everyone"]) : undefined;
-    const isOpen = random.chance(0.1) && !recent(conv, (one) => one.isOpen);
-    const { seq } = await ask(from, "msg.send", { conv, cid: `c${model.messages.length}`, body: { text }, mentions,
-      mentions_all: all, reply_to: replyTo?.seq, thread_only: threadOnly, stream: isOpen });
+    const all =
+      !threadOnly && conv.startsWith("g:") && random.chance(0.15) ? random.pick(["here", "everyone"]) : undefined;
+    const isOpen = random.chance(0.1) && !recent(conv, one => one.isOpen);
+    const { seq } = await ask(from, "msg.send", {
+      conv,
+      cid: `c${model.messages.length}`,
+      body: { text },
+      mentions,
+      mentions_all: all,
+      reply_to: replyTo?.seq,
+      thread_only: threadOnly,
+      stream: isOpen,
+    });
     model.add({ conv, seq, from, text, mentions, all, replyTo, threadOnly, isOpen });
   },
   reply: (user, conv) => actions.send(user, conv, recent(conv)),
   async close(_, conv) {
-    const message = recent(conv, (one) => one.isOpen);
+    const message = recent(conv, one => one.isOpen);
     if (!message) return;
     await ask(message.from, "msg.close", { conv, seq: message.seq });
     message.isOpen = false;
     model.renew(message, await headOf(message.from, conv));
   },
   async addMention(user, conv) {
-    const message = recent(conv, (one) => one.replyTo && !one.threadOnly && !one.isOpen
-      && model.reasonOf(one, user, "all") === "message");
+    const message = recent(
+      conv,
+      one => one.replyTo && !one.threadOnly && !one.isOpen && model.reasonOf(one, user, "all") === "message",
+    );
     if (!message) return;
     message.mentions = [...message.mentions, user];
-    await ask(message.from, "msg.edit",
-      { conv, seq: message.seq, body: { text: message.text, user }, mentions: message.mentions });
+    await ask(message.from, "msg.edit", {
+      conv,
+      seq: message.seq,
+      body: { text: message.text, user },
+      mentions: message.mentions,
+    });
     model.renew(message, await headOf(user, conv), [user]);
   },
   async remove(_, conv) {
@@ -96,8 +120,8 @@ const actions = {
       news.mayBePushed &&= model.messages.indexOf(message) < people.get(user).heldFrom;
   },
   async read(user, conv) {
-    const seq = Math.max(await headOf(user, conv) - random.below(3), 1);
-    const root = random.chance(0.4) ? recent(conv, (one) => one.threadOnly)?.root : undefined;
+    const seq = Math.max((await headOf(user, conv)) - random.below(3), 1);
+    const root = random.chance(0.4) ? recent(conv, one => one.threadOnly)?.root : undefined;
     await ask(user, root ? "mark.thread" : "mark.read", { conv, seq, thread: root?.seq });
     model.read(user, conv, seq, root);
   },
@@ -113,7 +137,7 @@ const actions = {
 async function changePresence(user, { active, isBusy }) {
   checkNothingWrongIsTold(user);
   const person = people.get(user);
-  const staysHeld = (isBusy && person.isBusy) || [...active].some((one) => person.active.has(one));
+  const staysHeld = (isBusy && person.isBusy) || [...active].some(one => person.active.has(one));
   for (const session of person.sessions) await session.ask("session.set", { active: active.has(session) });
   await ask(user, "presence.set", { status: isBusy ? "busy" : "online" });
   Object.assign(person, { active, isBusy });
@@ -132,19 +156,30 @@ function checkNothingWrongIsTold(user) {
 }
 
 async function checkAllIsTold() {
-  const untold = () => users.filter((user) => people.get(user).heldFrom === Infinity)
-    .flatMap((user) => devicesOf(user).flatMap((device) => model.untold(user, pushesTo(device))
-      .map(({ conv, seq }) => `${device} ${conv} ${seq}`)));
-  await until(() => `pushes for ${untold()}`, () => untold().length === 0);
+  const untold = () =>
+    users
+      .filter(user => people.get(user).heldFrom === Infinity)
+      .flatMap(user =>
+        devicesOf(user).flatMap(device =>
+          model.untold(user, pushesTo(device)).map(({ conv, seq }) => `${device} ${conv} ${seq}`),
+        ),
+      );
+  await until(
+    () => `pushes for ${untold()}`,
+    () => untold().length === 0,
+  );
   users.forEach(checkNothingWrongIsTold);
 }
 
-test("what is meant for somebody is read or told, and nothing else is told", async (t) => {
+test("what is meant for somebody is read or told, and nothing else is told", async t => {
   t.diagnostic(`CAUCUS_TEST_SEED=${random.seed}`);
   const choices = [...Object.keys(actions), "send", "send", "reply", "reply", "read"];
   for (let hour = 0; hour < hours; ++hour) {
     for (const [user, { sessions }] of people)
-      await changePresence(user, { active: new Set(sessions.filter(() => random.chance(0.25))), isBusy: random.chance(0.2) });
+      await changePresence(user, {
+        active: new Set(sessions.filter(() => random.chance(0.25))),
+        isBusy: random.chance(0.2),
+      });
     for (let step = 0; step < 50; ++step) {
       const [conv, members] = random.pick([...model.members]);
       await actions[random.pick(choices)](random.pick(members), conv);
@@ -165,8 +200,11 @@ test("the JavaScript client finds the same reasons", async () => {
     for (const message of messages.filter(({ seq }) => model.find(conv, seq)))
       for (const user of members)
         for (const level of ["all", "mentions", "nothing"])
-          assert.equal(attentionOf(message, user, level), model.reasonOf(model.find(conv, message.seq), user, level),
-            `${user} at ${level}: ${JSON.stringify(message)}`);
+          assert.equal(
+            attentionOf(message, user, level),
+            model.reasonOf(model.find(conv, message.seq), user, level),
+            `${user} at ${level}: ${JSON.stringify(message)}`,
+          );
   }
 });
 
@@ -174,9 +212,13 @@ test("reading everything clears each notification, on the devices that have aske
   for (const [conv, members] of model.members)
     for (const user of members)
       for (const op of ["mark.read", "mark.thread"]) await ask(user, op, { conv, seq: await headOf(user, conv) });
-  const shown = () => users.flatMap((user) =>
-    [...new Map(receiver.taken(`${user}-phone`).map((push) => [push.conv, push])).values()])
-    .filter(({ type }) => type !== "clear");
-  await until(() => `the end of ${JSON.stringify(shown())}`, () => shown().length === 0);
+  const shown = () =>
+    users
+      .flatMap(user => [...new Map(receiver.taken(`${user}-phone`).map(push => [push.conv, push])).values()])
+      .filter(({ type }) => type !== "clear");
+  await until(
+    () => `the end of ${JSON.stringify(shown())}`,
+    () => shown().length === 0,
+  );
   for (const user of users) assert.deepEqual(receiver.taken(`${user}-hook`), pushesTo(`${user}-hook`));
 });

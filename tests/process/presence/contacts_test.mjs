@@ -11,12 +11,14 @@ import { longMs, parallel, until } from "../lib/wait.mjs";
 
 /// The statuses of `user` in the events of `client`, oldest first, without the
 /// first `since` events.
-const told = (client, user, since = 0) => client.events.slice(since)
-  .filter((e) => e.ev === "presence" && e.user === user).map((e) => e.status);
+const told = (client, user, since = 0) =>
+  client.events
+    .slice(since)
+    .filter(e => e.ev === "presence" && e.user === user)
+    .map(e => e.status);
 
 const hears = (client, user, status, since = 0) =>
-  client.when(`${client.user} to hear that ${user} is ${status}`,
-    () => told(client, user, since).includes(status));
+  client.when(`${client.user} to hear that ${user} is ${status}`, () => told(client, user, since).includes(status));
 
 /// Changes the status of `one`, and waits until `one` gets the event itself. By
 /// then, every session on this node has got it.
@@ -32,16 +34,15 @@ async function toldSoFar(client, user, since) {
   return told(client, user, since);
 }
 
-const users = (page) => page.contacts.map((row) => row.user);
+const users = page => page.contacts.map(row => row.user);
 
 describe("on one node", () => {
   let node, ann, eve;
-  const open = (name) => Client.open(node, mint(node, name));
+  const open = name => Client.open(node, mint(node, name));
 
   before(async () => {
     node = await Node.start();
-    await parallel(["ann", "bob", "cat", "eve"], 2, (name) =>
-      node.register(name));
+    await parallel(["ann", "bob", "cat", "eve"], 2, name => node.register(name));
     [ann, eve] = await Promise.all(["ann", "eve"].map(open));
   });
   after(() => node?.remove());
@@ -72,16 +73,14 @@ describe("on one node", () => {
 
   test("contacts are listed in pages and can be removed", async () => {
     const bob = await open("bob");
-    assert.equal((await ann.ask("contact.add", { user: "bob" })).status,
-      "online"); // a second time
+    assert.equal((await ann.ask("contact.add", { user: "bob" })).status, "online"); // a second time
     await ann.ask("contact.add", { user: "cat" });
     const page = await ann.ask("contact.list", { limit: 1 });
     assert.deepEqual(users(page), ["bob"]);
     const rest = await ann.ask("contact.list", { after: page.next });
     assert.deepEqual(users(rest), ["cat"]);
     assert.equal(rest.next, undefined);
-    for (let i = 0; i < 2; ++i)
-      assert.deepEqual(await ann.ask("contact.remove", { user: "bob" }), {});
+    for (let i = 0; i < 2; ++i) assert.deepEqual(await ann.ask("contact.remove", { user: "bob" }), {});
     assert.deepEqual(users(await ann.ask("contact.list")), ["cat"]);
     // The contact's shard learns of the removal a moment later.
     await until("nobody to tell ann of bob any more", async () => {
@@ -96,8 +95,13 @@ describe("on one node", () => {
     const bob = await open("bob");
     const watch = (...names) => eve.ask("presence.watch", { users: names });
     const { presence } = await watch("bob", "cat", "nobody");
-    assert.deepEqual(presence.map(({ user, status }) => [user, status]),
-      [["bob", "online"], ["cat", "offline"]]);
+    assert.deepEqual(
+      presence.map(({ user, status }) => [user, status]),
+      [
+        ["bob", "online"],
+        ["cat", "offline"],
+      ],
+    );
     const since = eve.events.length;
     await choose(bob, "away");
     const cat = await open("cat");
@@ -115,7 +119,7 @@ describe("on one node", () => {
     await eve.ask("presence.unwatch");
     await choose(cat, "away");
     assert.deepEqual(await toldSoFar(eve, "cat", since), ["online", "busy"]);
-    await Promise.all([bob, cat].map((client) => client.close()));
+    await Promise.all([bob, cat].map(client => client.close()));
   });
 
   test("invalid users and too many watched users are refused", async () => {
@@ -126,11 +130,9 @@ describe("on one node", () => {
       assert.equal(await ann.refusal(op), "bad_request");
     }
     assert.equal(await ann.refusal("presence.watch"), "bad_request");
-    const many = Array.from({ length: ann.session.limits.watches },
-      (_, i) => `user${i}`);
+    const many = Array.from({ length: ann.session.limits.watches }, (_, i) => `user${i}`);
     await ann.ask("presence.watch", { users: many });
-    assert.equal(await ann.refusal("presence.watch", { users: ["bob"] }),
-      "too_large");
+    assert.equal(await ann.refusal("presence.watch", { users: ["bob"] }), "too_large");
     // They are watched already and do not count twice.
     await ann.ask("presence.watch", { users: many.slice(0, 3) });
     await ann.ask("presence.unwatch");
@@ -138,40 +140,45 @@ describe("on one node", () => {
     await ann.ask("presence.unwatch");
   });
 
-  test("after kill -9, the status of every acknowledged contact is reported",
-    async () => {
-      const names = Array.from({ length: 40 }, (_, i) => `friend${i}`);
-      await parallel(names, 2, (name) => node.register(name));
-      const acked = [];
-      const asked = names.map((user) => ann.ask("contact.add", { user })
-        .then(() => acked.push(user)));
-      const ended = Promise.allSettled(asked);
-      // The kill comes while the outbox worker still reports the new contacts to
-      // their shards.
-      await until("some contacts", () => acked.length >= 10, { pause: 1 });
-      await node.kill();
-      await ended;
-      await node.up();
-      ann = await open("ann");
-      const listed = users(await ann.ask("contact.list"));
-      for (const user of [...acked, "cat"]) assert(listed.includes(user), user);
-      let status;
-      await until("the watchers that the crash left", async () => {
+  test("after kill -9, the status of every acknowledged contact is reported", async () => {
+    const names = Array.from({ length: 40 }, (_, i) => `friend${i}`);
+    await parallel(names, 2, name => node.register(name));
+    const acked = [];
+    const asked = names.map(user => ann.ask("contact.add", { user }).then(() => acked.push(user)));
+    const ended = Promise.allSettled(asked);
+    // The kill comes while the outbox worker still reports the new contacts to
+    // their shards.
+    await until("some contacts", () => acked.length >= 10, { pause: 1 });
+    await node.kill();
+    await ended;
+    await node.up();
+    ann = await open("ann");
+    const listed = users(await ann.ask("contact.list"));
+    for (const user of [...acked, "cat"]) assert(listed.includes(user), user);
+    let status;
+    await until(
+      "the watchers that the crash left",
+      async () => {
         // A different status each time, because a status outlives its session
         // for a moment.
         status = status === "busy" ? "away" : "busy";
         const since = ann.events.length;
         const clients = await parallel(acked, 8, open);
-        await parallel(clients, 8, (client) => choose(client, status));
-        await parallel(clients, 8, (client) => client.close());
-        const missing = await parallel(acked, 1, (user) =>
-          toldSoFar(ann, user, since).then((list) => !list.includes(status)));
+        await parallel(clients, 8, client => choose(client, status));
+        await parallel(clients, 8, client => client.close());
+        const missing = await parallel(acked, 1, user =>
+          toldSoFar(ann, user, since).then(list => !list.includes(status)),
+        );
         return !missing.includes(true);
-      }, { ms: 3 * longMs });
-      console.log(`kill -9 with ${acked.length} of ${names.length} contacts `
-        + `acknowledged: ${listed.length - 1} are there, all acknowledged ones `
-        + "are told of");
-    });
+      },
+      { ms: 3 * longMs },
+    );
+    console.log(
+      `kill -9 with ${acked.length} of ${names.length} contacts ` +
+        `acknowledged: ${listed.length - 1} are there, all acknowledged ones ` +
+        "are told of",
+    );
+  });
 });
 
 describe("on three nodes", () => {
@@ -183,31 +190,31 @@ describe("on three nodes", () => {
   const open = (at, name) => Client.open(at, mint(first, name));
 
   /// Repeats a command while its shard has no leader.
-  const settle = (what, ask) => until(what, async () => {
-    try {
-      return await ask();
-    } catch (error) {
-      if (!error.retry) throw error;
-      return null;
-    }
-  });
+  const settle = (what, ask) =>
+    until(what, async () => {
+      try {
+        return await ask();
+      } catch (error) {
+        if (!error.retry) throw error;
+        return null;
+      }
+    });
 
   /// All friends change their status, and ann must get each event.
   async function everyoneIsHeard(status) {
     const since = ann.events.length;
-    await parallel(clients, 8, (client) => settle(`${client.user} ${status}`,
-      () => client.ask("presence.set", { status })));
-    for (const { user } of clients)
-      await ann.when(`${user} ${status}`, () =>
-        told(ann, user, since).includes(status));
+    await parallel(clients, 8, client =>
+      settle(`${client.user} ${status}`, () => client.ask("presence.set", { status })),
+    );
+    for (const { user } of clients) await ann.when(`${user} ${status}`, () => told(ann, user, since).includes(status));
   }
 
   before(async () => {
     cluster = await Cluster.start(3);
     [first, home, victim] = cluster.nodes;
-    await parallel(["ann", ...everyone], 2, (name) => first.register(name));
+    await parallel(["ann", ...everyone], 2, name => first.register(name));
     ann = await open(home, "ann");
-    clients = await parallel(everyone, 8, (name) => open(first, name));
+    clients = await parallel(everyone, 8, name => open(first, name));
   });
   after(async () => {
     for (const client of [ann, ...(clients ?? [])]) client?.terminate();
@@ -215,51 +222,52 @@ describe("on three nodes", () => {
   });
 
   test("the status of contacts and watched users on all nodes is reported", async () => {
-    const rows = await parallel(friends, 4, (user) =>
-      ann.ask("contact.add", { user }));
-    assert.deepEqual(rows.map(({ user, status }) => [user, status]),
-      friends.map((user) => [user, "online"]));
-    const { presence } = await ann.ask("presence.watch",
-      { users: everyone.slice(friends.length) });
-    assert.deepEqual(presence.map((row) => row.user),
-      everyone.slice(friends.length).toSorted());
-    assert(presence.every((row) => row.status === "online"));
+    const rows = await parallel(friends, 4, user => ann.ask("contact.add", { user }));
+    assert.deepEqual(
+      rows.map(({ user, status }) => [user, status]),
+      friends.map(user => [user, "online"]),
+    );
+    const { presence } = await ann.ask("presence.watch", { users: everyone.slice(friends.length) });
+    assert.deepEqual(
+      presence.map(row => row.user),
+      everyone.slice(friends.length).toSorted(),
+    );
+    assert(presence.every(row => row.status === "online"));
     // Each answer has the current status. The outbox worker reports it again once the
     // contact's shard knows of the new contact, and events follow from then on.
-    await parallel(friends, 4, (user) => hears(ann, user, "online"));
+    await parallel(friends, 4, user => hears(ann, user, "online"));
     await everyoneIsHeard("busy");
   });
 
-  test("after kill -9 of a node that leads some of them, events continue",
-    async () => {
-      const begin = performance.now();
-      await victim.kill();
-      const since = ann.events.length;
-      await everyoneIsHeard("away");
-      console.log("kill -9 of a leader: all contacts and watched users are told "
-        + `of again after ${Math.round(performance.now() - begin)} ms`);
-      assert(!ann.events.slice(since).some((e) =>
-        e.ev === "presence" && e.status === "offline"));
-      await victim.up();
-      const { contacts } = await settle("the contacts",
-        () => ann.ask("contact.list"));
-      assert.deepEqual(contacts.map(({ user, status }) => [user, status]),
-        friends.toSorted().map((user) => [user, "away"]));
-      await everyoneIsHeard("online");
-    });
+  test("after kill -9 of a node that leads some of them, events continue", async () => {
+    const begin = performance.now();
+    await victim.kill();
+    const since = ann.events.length;
+    await everyoneIsHeard("away");
+    console.log(
+      "kill -9 of a leader: all contacts and watched users are told " +
+        `of again after ${Math.round(performance.now() - begin)} ms`,
+    );
+    assert(!ann.events.slice(since).some(e => e.ev === "presence" && e.status === "offline"));
+    await victim.up();
+    const { contacts } = await settle("the contacts", () => ann.ask("contact.list"));
+    assert.deepEqual(
+      contacts.map(({ user, status }) => [user, status]),
+      friends.toSorted().map(user => [user, "away"]),
+    );
+    await everyoneIsHeard("online");
+  });
 
   test("users whose node dies are reported as offline", async () => {
     const there = [friends[0], everyone.at(-1)];
     const gone = clients.filter(({ user }) => there.includes(user));
-    clients = clients.filter((client) => !gone.includes(client));
-    const moved = await parallel(there, 2, (name) => open(victim, name));
-    await Promise.all(gone.map((client) => client.close()));
+    clients = clients.filter(client => !gone.includes(client));
+    const moved = await parallel(there, 2, name => open(victim, name));
+    await Promise.all(gone.map(client => client.close()));
     await cluster.settled();
     const since = ann.events.length;
     await victim.kill();
-    for (const user of there)
-      await ann.when(`${user} offline`, () =>
-        told(ann, user, since).includes("offline"));
+    for (const user of there) await ann.when(`${user} offline`, () => told(ann, user, since).includes("offline"));
     for (const client of moved) client.terminate();
   });
 });

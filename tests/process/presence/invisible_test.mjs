@@ -10,21 +10,24 @@ import { mint } from "../lib/token.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
 /// The events from which a client could conclude that a user is online.
-const signs = (client, user) => client.events.filter((e) =>
-  (e.ev === "presence" && e.user === user && e.status !== "offline")
-  || (["typing", "mark"].includes(e.ev) && e.user === user)
-  || (e.ev === "presence.batch" && e.presence.some((row) =>
-    row.user === user && row.status !== "offline")));
+const signs = (client, user) =>
+  client.events.filter(
+    e =>
+      (e.ev === "presence" && e.user === user && e.status !== "offline") ||
+      (["typing", "mark"].includes(e.ev) && e.user === user) ||
+      (e.ev === "presence.batch" && e.presence.some(row => row.user === user && row.status !== "offline")),
+  );
 
 /// Repeats a command while its shard has no leader.
-const ask = (client, op, fields) => until(`an answer to ${op}`, async () => {
-  try {
-    return await client.ask(op, fields);
-  } catch (error) {
-    if (!error.retry) throw error;
-    return null;
-  }
-});
+const ask = (client, op, fields) =>
+  until(`an answer to ${op}`, async () => {
+    try {
+      return await client.ask(op, fields);
+    } catch (error) {
+      if (!error.retry) throw error;
+      return null;
+    }
+  });
 
 describe("on one node", () => {
   let node, bob, group;
@@ -37,7 +40,7 @@ describe("on one node", () => {
       ...(await bob.ask("contact.list")).contacts,
       ...(await bob.ask("presence.watch", { users: ["ann"] })).presence,
       ...(await bob.ask("conv.members", { conv: group })).members,
-    ].filter((row) => row.user === "ann");
+    ].filter(row => row.user === "ann");
     assert.equal(rows.length, 3);
     for (const row of rows) {
       assert.equal(row.status, "offline");
@@ -48,7 +51,7 @@ describe("on one node", () => {
 
   before(async () => {
     node = await Node.start();
-    await parallel(["ann", "bob"], 2, (name) => node.register(name));
+    await parallel(["ann", "bob"], 2, name => node.register(name));
   });
   after(() => node?.remove());
 
@@ -57,8 +60,7 @@ describe("on one node", () => {
     bob = await open("bob");
     assert.equal(ann.session.status, "online");
     await bob.ask("contact.add", { user: "ann" });
-    group = (await bob.ask("conv.create",
-      { kind: "group", title: "Tea", members: ["ann"] })).conv;
+    group = (await bob.ask("conv.create", { kind: "group", title: "Tea", members: ["ann"] })).conv;
     await ann.ask("presence.set", { status: "invisible" });
     const [{ last_seen }] = (await bob.ask("contact.list")).contacts;
     await bob.close();
@@ -79,20 +81,21 @@ describe("on one node", () => {
       await ann.close();
     }
     const { members } = await bob.ask("conv.members", { conv: group });
-    assert(members.find((row) => row.user === "ann").read < seq);
+    assert(members.find(row => row.user === "ann").read < seq);
 
     ann = await open("ann");
     const { conversations } = await ann.ask("conv.list");
-    assert.equal(conversations.find((row) => row.conv === group).unread, 0);
+    assert.equal(conversations.find(row => row.conv === group).unread, 0);
     await ann.ask("presence.set", { status: "away" });
     await bob.when("ann to be away", () => signs(bob, "ann").length > 0);
     await ann.close();
   });
 
   test("a user who connects as invisible is never seen online", async () => {
-    await bob.when("ann to be gone", () =>
-      bob.events.findLast((e) => e.ev === "presence" && e.user === "ann")
-        ?.status === "offline");
+    await bob.when(
+      "ann to be gone",
+      () => bob.events.findLast(e => e.ev === "presence" && e.user === "ann")?.status === "offline",
+    );
     bob.events.length = 0;
     const [{ last_seen }] = (await bob.ask("contact.list")).contacts;
     const ann = await open("ann", { status: "invisible" });
@@ -101,32 +104,25 @@ describe("on one node", () => {
   });
 });
 
-test("a change of leaders makes no user visible", async (t) => {
+test("a change of leaders makes no user visible", async t => {
   const cluster = new Cluster();
   t.after(() => cluster.remove());
   for (const begins of [true, false, false]) await cluster.launch({ begins });
   await cluster.ready();
   const [first, home, victim] = cluster.nodes;
   const names = oneOfEachShard("user").slice(0, 32);
-  await Promise.all([
-    cluster.balanced(),
-    parallel(["watcher", ...names], 2, (name) => first.register(name)),
-  ]);
+  await Promise.all([cluster.balanced(), parallel(["watcher", ...names], 2, name => first.register(name))]);
   const watcher = await Client.open(home, mint(first, "watcher"));
-  await parallel(names, 8, (user) => ask(watcher, "contact.add", { user }));
-  const users = await parallel(names, 8, (name) =>
-    Client.open(home, mint(first, name), { status: "invisible" }));
+  await parallel(names, 8, user => ask(watcher, "contact.add", { user }));
+  const users = await parallel(names, 8, name => Client.open(home, mint(first, name), { status: "invisible" }));
 
   await victim.kill();
   // An answer from each user's shard shows that its new leader has taken over.
-  await parallel(users, 8, (client) =>
-    ask(client, "presence.set", { status: "invisible" }));
+  await parallel(users, 8, client => ask(client, "presence.set", { status: "invisible" }));
   await victim.up();
   await cluster.settled();
-  await parallel(users, 8, (client) =>
-    ask(client, "presence.set", { status: "invisible" }));
-  for (const { status } of (await ask(watcher, "contact.list")).contacts)
-    assert.equal(status, "offline");
+  await parallel(users, 8, client => ask(client, "presence.set", { status: "invisible" }));
+  for (const { status } of (await ask(watcher, "contact.list")).contacts) assert.equal(status, "offline");
   for (const name of names) assert.deepEqual(signs(watcher, name), []);
   for (const client of [watcher, ...users]) client.terminate();
 });

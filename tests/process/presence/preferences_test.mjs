@@ -25,23 +25,23 @@ after(async () => {
   await receiver?.stop();
 });
 
-const newGroup = async (members = ["bob"]) =>
-  (await ann.ask("conv.create", { kind: "group", members })).conv;
+const newGroup = async (members = ["bob"]) => (await ann.ask("conv.create", { kind: "group", members })).conv;
 
 /// Runs a command of Ann, and checks her event and her row afterwards.
 async function changes(op, fields, expected) {
   ann.events = [];
   await ann.ask(op, fields);
-  for (const row of [await ann.event("the event", ({ ev }) => ev === "conv.preferences"),
-    await ann.ask("conv.info", { conv: fields.conv })])
+  for (const row of [
+    await ann.event("the event", ({ ev }) => ev === "conv.preferences"),
+    await ann.ask("conv.info", { conv: fields.conv }),
+  ])
     for (const name of ["notify", "unread_from", "unread", "folder", "draft"])
       assert.deepEqual(row[name], expected[name], `${name} after ${op}`);
 }
 
 test("a folder and a draft are private, make a conversation important, and end with a leave", async () => {
   const { conv } = await bob.ask("conv.create", { kind: "group", members: ["ann"] });
-  const find = async (op, fields) =>
-    (await ann.ask(op, fields)).conversations.find((row) => row.conv === conv);
+  const find = async (op, fields) => (await ann.ask(op, fields)).conversations.find(row => row.conv === conv);
   const findImportant = () => find("conv.list", { order: "recent", important: true });
   await waitUntil("Ann's list", () => find("conv.list", {}));
   const [folder, draft] = ["archive", { text: "On Sunday" }];
@@ -49,8 +49,7 @@ test("a folder and a draft are private, make a conversation important, and end w
   assert.equal(await findImportant(), undefined);
   const { cursor } = await ann.ask("sync");
   await changes("conv.draft", { conv, draft }, { folder, draft, unread: 0 });
-  for (const row of [await find("sync", { cursor }), await findImportant()])
-    assert.deepEqual(row.draft, draft);
+  for (const row of [await find("sync", { cursor }), await findImportant()]) assert.deepEqual(row.draft, draft);
   await assert.rejects(ann.ask("conv.draft", { conv, draft: { text: "x".repeat(8192) } }), /too_large/);
   await ann.ask("conv.leave", { conv });
   await bob.ask("conv.add", { conv, members: ["ann"] });
@@ -62,10 +61,18 @@ test("a folder and a draft are private, make a conversation important, and end w
 test("a level with an end returns to the last one without", async () => {
   const conv = await newGroup();
   const until = Date.now() + 60_000;
-  for (const [fields, notify] of [[{ level: "mentions" }, { level: "mentions" }],
-    [{ level: "nothing", until }, { level: "nothing", until, then: "mentions" }],
-    [{ level: "all", until }, { level: "all", until, then: "mentions" }],
-    [{ level: "all" }, undefined]])
+  for (const [fields, notify] of [
+    [{ level: "mentions" }, { level: "mentions" }],
+    [
+      { level: "nothing", until },
+      { level: "nothing", until, then: "mentions" },
+    ],
+    [
+      { level: "all", until },
+      { level: "all", until, then: "mentions" },
+    ],
+    [{ level: "all" }, undefined],
+  ])
     await changes("conv.notify", { conv, ...fields }, { notify, unread: 0 });
 });
 
@@ -76,7 +83,7 @@ test("an unread mark is private, and lasts until the user reads or writes", asyn
   await changes("mark.unread", { conv, seq: 2 }, { unread_from: 2, unread: 3 });
   await ann.ask("mark.delivered", { conv, seq: 4 });
   const { conversations } = await ann.ask("sync");
-  assert.equal(conversations.find((row) => row.conv === conv).unread_from, 2);
+  assert.equal(conversations.find(row => row.conv === conv).unread_from, 2);
   assert.equal((await bob.ask("conv.members", { conv })).members[0].read, 3);
   await changes("mark.read", { conv, seq: 3 }, { unread: 1 });
   await changes("mark.unread", { conv, seq: 1 }, { unread_from: 1, unread: 4 });
@@ -90,7 +97,10 @@ test("a row names a mention until it is read or deleted", async () => {
   const mentioned = async () => (await ann.ask("conv.info", { conv })).mentioned;
   for (const author of [bob, troll]) await author.send(conv, "@ann", { mentions: ["ann"] });
   await bob.send(conv, "more");
-  assert.deepEqual(await mentioned(), [{ seq: 1, from: "bob" }, { seq: 2, from: "troll" }]);
+  assert.deepEqual(await mentioned(), [
+    { seq: 1, from: "bob" },
+    { seq: 2, from: "troll" },
+  ]);
   await troll.ask("msg.delete", { conv, seq: 2 });
   assert.deepEqual(await mentioned(), [{ seq: 1, from: "bob" }]);
   await ann.ask("mark.read", { conv, seq: 1 });
@@ -98,9 +108,12 @@ test("a row names a mention until it is read or deleted", async () => {
 });
 
 test("pushes follow levels and blocks", async () => {
-  const levels = { muted: { level: "nothing", until: Date.now() + 3_600_000 },
-    woken: { level: "nothing", until: Date.now() }, picky: { level: "mentions" },
-    blocker: { level: "all" } };
+  const levels = {
+    muted: { level: "nothing", until: Date.now() + 3_600_000 },
+    woken: { level: "nothing", until: Date.now() },
+    picky: { level: "mentions" },
+    blocker: { level: "all" },
+  };
   const mentions = Object.keys(levels);
   const people = await Promise.all(mentions.map(arrive));
   const conv = await newGroup([...mentions, "bob", "troll"]);
@@ -115,8 +128,7 @@ test("pushes follow levels and blocks", async () => {
     return presence.every(({ status }) => status === "offline");
   });
   await ann.ask("profile.set", { name: "Ann Lee" });
-  const pushed = (user, { seq }) =>
-    receiver.hears(`a push to ${user}`, (push) => push.seq >= seq, user);
+  const pushed = (user, { seq }) => receiver.hears(`a push to ${user}`, push => push.seq >= seq, user);
 
   await ann.ask("conv.update", { conv, members: ["troll"], role: "admin" });
   const { path } = await troll.ask("hook.create", { conv, name: "News" });
@@ -126,12 +138,14 @@ test("pushes follow levels and blocks", async () => {
   const mention = await ann.send(conv, "look", { mentions });
   await bob.send(conv, "chatter");
   await troll.send(conv, "me too", { mentions });
-  await Promise.all(["picky", "blocker"].map((user) => pushed(user, mention)));
+  await Promise.all(["picky", "blocker"].map(user => pushed(user, mention)));
   await pushed("woken", await bob.send(conv, "more chatter"));
 
   assert.deepEqual(receiver.taken("muted"), []);
-  assert.deepEqual(receiver.taken("picky").map((push) => [push.from, push.from_name]),
-    [["ann", "Ann Lee"]]);
+  assert.deepEqual(
+    receiver.taken("picky").map(push => [push.from, push.from_name]),
+    [["ann", "Ann Lee"]],
+  );
   for (const { seq, from } of receiver.taken("blocker"))
     assert(seq >= mention.seq && from !== "troll", `${seq} from ${from}`);
 });

@@ -32,19 +32,20 @@ before(async () => {
   const names = ["watcher", ...everyone];
   await Promise.all([
     cluster.settled(), // takes a while, and so do the registrations
-    parallel(names, 2, (name) => first.register(name)),
+    parallel(names, 2, name => first.register(name)),
   ]);
-  [watcher, ...users] = await parallel(names, 8, (name) =>
-    Client.open(name === "watcher" ? first : home, mint(first, name)));
-  await parallel(everyone, 8, async (name) => {
-    const { conv } = await watcher.ask("conv.create",
-      { kind: "direct", members: [name] });
+  [watcher, ...users] = await parallel(names, 8, name =>
+    Client.open(name === "watcher" ? first : home, mint(first, name)),
+  );
+  await parallel(everyone, 8, async name => {
+    const { conv } = await watcher.ask("conv.create", { kind: "direct", members: [name] });
     await watcher.send(conv, "hello"); // from now on both users see the conversation
   });
   // Presence goes to the users in one's list of conversations, which is updated
   // a little later.
-  await parallel(users, 8, (client) => until("the conversation in a list",
-    async () => (await client.ask("conv.list")).conversations.length > 0));
+  await parallel(users, 8, client =>
+    until("the conversation in a list", async () => (await client.ask("conv.list")).conversations.length > 0),
+  );
   await everyoneIsHeard("busy");
 });
 after(async () => {
@@ -52,18 +53,19 @@ after(async () => {
   await cluster?.remove();
 });
 
-const isOf = (user, status) => (e) =>
-  e.ev === "presence" && e.user === user && e.status === status;
+const isOf = (user, status) => e => e.ev === "presence" && e.user === user && e.status === status;
 
 /// The users who were reported as offline, without the first `since` events.
 /// It does not count if a new leader repeats that.
 function offline(since) {
   const known = new Map();
-  return watcher.events.filter(({ ev, user, status }, i) => {
-    if (ev !== "presence" || known.get(user) === status) return false;
-    known.set(user, status);
-    return i >= since && status === "offline";
-  }).map(({ user }) => user);
+  return watcher.events
+    .filter(({ ev, user, status }, i) => {
+      if (ev !== "presence" || known.get(user) === status) return false;
+      known.set(user, status);
+      return i >= since && status === "offline";
+    })
+    .map(({ user }) => user);
 }
 
 /// Sets a status. Repeats the command while the shard has no leader.
@@ -81,10 +83,9 @@ const choose = (client, status) =>
 /// events have then arrived too.
 async function everyoneIsHeard(status, clients = users) {
   const since = watcher.events.length;
-  await parallel(clients, 8, (client) => choose(client, status));
+  await parallel(clients, 8, client => choose(client, status));
   for (const { user } of clients)
-    await watcher.when(`${user} ${status}`, () =>
-      watcher.events.slice(since).some(isOf(user, status)));
+    await watcher.when(`${user} ${status}`, () => watcher.events.slice(since).some(isOf(user, status)));
 }
 
 /// Waits until the victim leads some groups. Returns how many.
@@ -92,64 +93,66 @@ async function everyoneIsHeard(status, clients = users) {
 /// leader waits for the nodes to report their sessions.
 async function leads() {
   const { nodes } = await cluster.balanced();
-  return nodes.find((one) => one.node === victim.number).leaders;
+  return nodes.find(one => one.node === victim.number).leaders;
 }
 
-const openAtVictim = (who) => parallel(who, 8, (name) =>
-  Client.open(victim, mint(victim, name)));
+const openAtVictim = who => parallel(who, 8, name => Client.open(victim, mint(victim, name)));
 
 test("new leaders repeat the latest statuses, and report nobody as offline", async () => {
   const since = watcher.events.length;
-  await until("a user's shard at the victim", async () => await leads() > 1);
+  await until("a user's shard at the victim", async () => (await leads()) > 1);
   const leaders = await leads();
   await everyoneIsHeard("away");
   const heard = watcher.events.length;
   const begin = performance.now();
   await victim.stop();
-  await watcher.when("a repeated status", () =>
-    watcher.events.slice(heard).some(({ status }) => status === "away"));
+  await watcher.when("a repeated status", () => watcher.events.slice(heard).some(({ status }) => status === "away"));
   await everyoneIsHeard("online");
   const took = Math.round(performance.now() - begin);
   await victim.up();
-  console.log(`stop of a leader of ${leaders} groups: everyone's presence is `
-    + `told again after ${took} ms; back, it leads ${await leads()}`);
+  console.log(
+    `stop of a leader of ${leaders} groups: everyone's presence is ` +
+      `told again after ${took} ms; back, it leads ${await leads()}`,
+  );
   await everyoneIsHeard("busy");
   assert.deepEqual(offline(since), []);
 });
 
-test("after kill -9 of a node, only users without another session are offline",
-  async () => {
-    const since = watcher.events.length;
-    const leaders = await leads();
-    const there = await openAtVictim([...onlyThere, ...thereToo]);
-    const gone = users.splice(0, onlyThere.length);
-    await Promise.all(gone.map((client) => client.close()));
-    await everyoneIsHeard("away", [...there, ...users]);
-    assert.deepEqual(offline(since), []);
+test("after kill -9 of a node, only users without another session are offline", async () => {
+  const since = watcher.events.length;
+  const leaders = await leads();
+  const there = await openAtVictim([...onlyThere, ...thereToo]);
+  const gone = users.splice(0, onlyThere.length);
+  await Promise.all(gone.map(client => client.close()));
+  await everyoneIsHeard("away", [...there, ...users]);
+  assert.deepEqual(offline(since), []);
 
-    const begin = performance.now();
-    await victim.kill();
-    const times = await Promise.all(onlyThere.map(async (name) => {
-      await watcher.when(`${name} offline`, () =>
-        watcher.events.slice(since).some(isOf(name, "offline")));
+  const begin = performance.now();
+  await victim.kill();
+  const times = await Promise.all(
+    onlyThere.map(async name => {
+      await watcher.when(`${name} offline`, () => watcher.events.slice(since).some(isOf(name, "offline")));
       return Math.round(performance.now() - begin);
-    }));
-    console.log(`kill -9 of a leader of ${leaders} groups: the ${times.length} `
-      + `who were only there are offline after ${Math.min(...times)} to ${
-        Math.max(...times)} ms`);
-    // New leaders may still report somebody by mistake.
-    await rest(Math.max(0, offlineMs - (performance.now() - begin)));
-    await everyoneIsHeard("online");
-    assert.deepEqual(offline(since).toSorted(), onlyThere.toSorted());
-  });
+    }),
+  );
+  console.log(
+    `kill -9 of a leader of ${leaders} groups: the ${times.length} ` +
+      `who were only there are offline after ${Math.min(...times)} to ${Math.max(...times)} ms`,
+  );
+  // New leaders may still report somebody by mistake.
+  await rest(Math.max(0, offlineMs - (performance.now() - begin)));
+  await everyoneIsHeard("online");
+  assert.deepEqual(offline(since).toSorted(), onlyThere.toSorted());
+});
 
 test("users who were reported as offline can come back", async () => {
   const since = watcher.events.length;
   await victim.up();
-  users.push(...await openAtVictim(onlyThere));
+  users.push(...(await openAtVictim(onlyThere)));
   for (const name of onlyThere)
-    await watcher.when(`${name} to be back`, () => watcher.events.slice(since)
-      .some((e) => e.ev === "presence" && e.user === name && e.status !== "offline"));
+    await watcher.when(`${name} to be back`, () =>
+      watcher.events.slice(since).some(e => e.ev === "presence" && e.user === name && e.status !== "offline"),
+    );
   await everyoneIsHeard("busy");
   assert.deepEqual(offline(since), []);
 });

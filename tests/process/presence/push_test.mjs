@@ -31,10 +31,11 @@ after(async () => {
 });
 
 /// Waits until `who` sees that the other user of a conversation is offline.
-const gone = (who, conv, user) => until(`${user} to be offline`, async () => {
-  const { members } = await who.ask("conv.members", { conv });
-  return members.find((one) => one.user === user).status === "offline";
-});
+const gone = (who, conv, user) =>
+  until(`${user} to be offline`, async () => {
+    const { members } = await who.ask("conv.members", { conv });
+    return members.find(one => one.user === user).status === "offline";
+  });
 
 /// Creates a user who registers a device, has a conversation with ann, and
 /// leaves.
@@ -42,42 +43,56 @@ async function away(device) {
   const user = `u${++people}`;
   await node.register(user);
   const client = await open(user);
-  const { conv } = await ann.ask("conv.create",
-    { kind: "direct", members: [user] });
+  const { conv } = await ann.ask("conv.create", { kind: "direct", members: [user] });
   await client.ask("push.register", device);
   await client.close();
   await gone(ann, conv, user);
   return { user, conv };
 }
 
-test("many messages are one notification, and later ones are another",
-  async () => {
-    const { user, conv } = await away(receiver.webhook("many"));
-    const begin = performance.now();
-    await ann.sendMany(conv, 20, (i) => `text ${i}`);
-    const notification = await receiver.hears("20 unread", (one) => one.unread === 20,
-      "many");
-    assert.deepEqual(notification, { type: "message", reason: "message", user, conv, kind: "direct", seq: 20, from: "ann",
-      unread: 20 });
-    // There is at most one in a second (limits::push_delay).
-    const seconds = (performance.now() - begin) / 1000;
-    assert(receiver.taken("many").length <= Math.max(2, seconds),
-      JSON.stringify(receiver.got));
-    await ann.send(conv, "one more");
-    await receiver.hears("21 unread", (one) => one.unread === 21, "many");
+test("many messages are one notification, and later ones are another", async () => {
+  const { user, conv } = await away(receiver.webhook("many"));
+  const begin = performance.now();
+  await ann.sendMany(conv, 20, i => `text ${i}`);
+  const notification = await receiver.hears("20 unread", one => one.unread === 20, "many");
+  assert.deepEqual(notification, {
+    type: "message",
+    reason: "message",
+    user,
+    conv,
+    kind: "direct",
+    seq: 20,
+    from: "ann",
+    unread: 20,
   });
+  // There is at most one in a second (limits::push_delay).
+  const seconds = (performance.now() - begin) / 1000;
+  assert(receiver.taken("many").length <= Math.max(2, seconds), JSON.stringify(receiver.got));
+  await ann.send(conv, "one more");
+  await receiver.hears("21 unread", one => one.unread === 21, "many");
+});
 
 test("the close of a streamed message is pushed", async () => {
   const { user, conv } = await away(receiver.webhook("stream"));
   const { seq } = await ann.send(conv, "Tea", { stream: true });
   await ann.ask("msg.close", { conv, seq });
-  assert.deepEqual(await receiver.hears("the message", () => true, "stream"),
-    { type: "message", reason: "message", user, conv, kind: "direct", seq, cause: seq + 1, from: "ann", unread: 1 });
+  assert.deepEqual(await receiver.hears("the message", () => true, "stream"), {
+    type: "message",
+    reason: "message",
+    user,
+    conv,
+    kind: "direct",
+    seq,
+    cause: seq + 1,
+    from: "ann",
+    unread: 1,
+  });
 });
 
 test("the close is pushed to a reader of the beginning, but not to its author", async () => {
-  const [reader, author] = await Promise.all(["half-reader", "author"]
-    .map(async (name) => (await away(receiver.webhook(name))).user));
+  const [reader, author] = await Promise.all(
+    ["half-reader", "author"].map(async name => (await away(receiver.webhook(name))).user),
+  );
   const { conv } = await ann.ask("conv.create", { kind: "group", members: [reader, author] });
   const askOffline = async (user, op, fields) =>
     (await call(node, mint(node, user).token, "POST", "commands", { op, conv, ...fields })).body.ok;
@@ -86,63 +101,59 @@ test("the close is pushed to a reader of the beginning, but not to its author", 
   const { seq } = await askOffline(author, "msg.send", { cid: "c", body: { text: "Tea" }, stream: true });
   assert(await askOffline(reader, "mark.read", { seq }));
   await askOffline(author, "msg.close", { seq });
-  const { from, unread } = await receiver.hears("the close", (push) => push.seq === seq, "half-reader");
+  const { from, unread } = await receiver.hears("the close", push => push.seq === seq, "half-reader");
   assert.deepEqual([from, unread], [author, 1]);
   await ann.send(conv, "Thanks");
-  await receiver.hears("the answer", (push) => push.seq > seq, "author");
-  assert.deepEqual(receiver.taken("author").filter((push) => push.seq === seq), []);
+  await receiver.hears("the answer", push => push.seq > seq, "author");
+  assert.deepEqual(
+    receiver.taken("author").filter(push => push.seq === seq),
+    [],
+  );
 });
 
-test("a browser can decrypt its notification, which is signed with the published key",
-  async () => {
-    const { conv } = await away(receiver.browser("browser"));
-    await ann.send(conv, "hi");
-    const notification = await receiver.hears("a sealed message", () => true, "browser");
-    assert.equal(notification.conv, conv);
-    const reply = await fetch(`${node.http}/api/v1/push/key`);
-    assert.equal((await reply.json()).key, receiver.vapid);
-  });
+test("a browser can decrypt its notification, which is signed with the published key", async () => {
+  const { conv } = await away(receiver.browser("browser"));
+  await ann.send(conv, "hi");
+  const notification = await receiver.hears("a sealed message", () => true, "browser");
+  assert.equal(notification.conv, conv);
+  const reply = await fetch(`${node.http}/api/v1/push/key`);
+  assert.equal((await reply.json()).key, receiver.vapid);
+});
 
-test("the first message of a new group is pushed",
-  async () => {
-    const { user } = await away(receiver.webhook("group"));
-    const { conv } = await ann.ask("conv.create",
-      { kind: "group", members: [user], title: "Tea" });
-    await ann.send(conv, "hi");
-    await receiver.hears("the group's message", (one) => one.title === "Tea"
-      && one.conv === conv, "group");
-  });
+test("the first message of a new group is pushed", async () => {
+  const { user } = await away(receiver.webhook("group"));
+  const { conv } = await ann.ask("conv.create", { kind: "group", members: [user], title: "Tea" });
+  await ann.send(conv, "hi");
+  await receiver.hears("the group's message", one => one.title === "Tea" && one.conv === conv, "group");
+});
 
-test("a failed notification is repeated, and a slow service delays nobody",
-  async () => {
-    let down = true;
-    let release;
-    const slow = new Promise((resume) => { release = resume; });
-    receiver.answer = (path) => (path === "/failing" && down ? 503
-      : path === "/slow" ? slow : 201);
-    const first = await away(receiver.webhook("slow"));
-    const second = await away(receiver.webhook("failing"));
-    await ann.send(first.conv, "hi");
-    await until("the slow one to be asked",
-      () => receiver.got.some((one) => one.path === "/slow"));
-    await ann.send(second.conv, "hi");
-    await until("the failing one to be asked",
-      () => receiver.got.some((one) => one.path === "/failing"));
-    await ann.send(second.conv, "and more");
-    down = false;
-    await receiver.hears("both messages", (one) => one.unread === 2, "failing");
-    release(200);
-    await receiver.hears("the slow one's", () => true, "slow");
-    receiver.answer = () => 201;
+test("a failed notification is repeated, and a slow service delays nobody", async () => {
+  let down = true;
+  let release;
+  const slow = new Promise(resume => {
+    release = resume;
   });
+  receiver.answer = path => (path === "/failing" && down ? 503 : path === "/slow" ? slow : 201);
+  const first = await away(receiver.webhook("slow"));
+  const second = await away(receiver.webhook("failing"));
+  await ann.send(first.conv, "hi");
+  await until("the slow one to be asked", () => receiver.got.some(one => one.path === "/slow"));
+  await ann.send(second.conv, "hi");
+  await until("the failing one to be asked", () => receiver.got.some(one => one.path === "/failing"));
+  await ann.send(second.conv, "and more");
+  down = false;
+  await receiver.hears("both messages", one => one.unread === 2, "failing");
+  release(200);
+  await receiver.hears("the slow one's", () => true, "slow");
+  receiver.answer = () => 201;
+});
 
 test("a device that its service no longer knows is removed", async () => {
-  receiver.answer = (path) => (path === "/gone" ? 410 : 201);
+  receiver.answer = path => (path === "/gone" ? 410 : 201);
   const { conv } = await away(receiver.webhook("gone"));
-  const asked = () => receiver.got.filter((one) => one.path === "/gone").length;
+  const asked = () => receiver.got.filter(one => one.path === "/gone").length;
   await ann.send(conv, "hi");
-  await until("it to be unregistered", async () =>
-    (await node.counters("push_devices_gone"))[0] === 1);
+  await until("it to be unregistered", async () => (await node.counters("push_devices_gone"))[0] === 1);
   receiver.answer = () => 201;
   await ann.send(conv, "again");
   const other = await away(receiver.webhook("other"));
@@ -175,32 +186,33 @@ test("a test reaches the device of a user who is active and busy", async () => {
   assert.deepEqual(await receiver.hears("the test", () => true, "test"), { type: "test", user: "tester" });
 });
 
-test("a notification is sent after a restart if the node is killed first",
-  async () => {
-    const { conv } = await away(receiver.webhook("crash"));
-    // The node sends a notification a second after the message at the earliest.
-    // If the machine stalled for so long, there is another message and a kill.
-    let unread = 0;
-    let wasSent;
-    do {
-      await ann.send(conv, "hi");
-      await node.kill();
-      ++unread;
-      wasSent = receiver.taken("crash").some((one) => one.unread === unread);
-      await node.up();
-      ann = await open("ann");
-    } while (wasSent && unread < 5);
-    assert(!wasSent, "each notification came before the kill");
-    await receiver.hears("the push", (one) => one.unread === unread, "crash");
-  });
+test("a notification is sent after a restart if the node is killed first", async () => {
+  const { conv } = await away(receiver.webhook("crash"));
+  // The node sends a notification a second after the message at the earliest.
+  // If the machine stalled for so long, there is another message and a kill.
+  let unread = 0;
+  let wasSent;
+  do {
+    await ann.send(conv, "hi");
+    await node.kill();
+    ++unread;
+    wasSent = receiver.taken("crash").some(one => one.unread === unread);
+    await node.up();
+    ann = await open("ann");
+  } while (wasSent && unread < 5);
+  assert(!wasSent, "each notification came before the kill");
+  await receiver.hears("the push", one => one.unread === unread, "crash");
+});
 
-test("pushes work before an upgrade from rc.1 is finished", async (t) => {
+test("pushes work before an upgrade from rc.1 is finished", async t => {
   const older = await Node.start({ args, program: `${binary}-older` });
   t.after(() => older.remove());
-  const [bob, cat] = await Promise.all(["bob", "cat"].map(async (user) => {
-    await older.register(user);
-    return Client.open(older, mint(older, user), { active: true });
-  }));
+  const [bob, cat] = await Promise.all(
+    ["bob", "cat"].map(async user => {
+      await older.register(user);
+      return Client.open(older, mint(older, user), { active: true });
+    }),
+  );
   const device = receiver.browser("older");
   await assert.rejects(cat.ask("push.register", { ...device, clears: true }), { code: "upgrade_pending" });
   await cat.ask("push.register", device);
@@ -211,15 +223,14 @@ test("pushes work before an upgrade from rc.1 is finished", async (t) => {
   assert.deepEqual(receiver.taken("older"), []);
   await cat.close();
   await receiver.hears("the push", ({ from, text }) => from === "bob" && text === "hi", "older");
-  await until("its end", async () => await waiting() === 0);
+  await until("its end", async () => (await waiting()) === 0);
 });
 
 test("phones are refused if the operator has not configured their service", async () => {
   for (const kind of ["fcm", "apns"])
-    await assert.rejects(
-      ann.ask("push.register", { device: "phone", kind,
-        token: "ab".repeat(32) }),
-      { code: "forbidden" });
+    await assert.rejects(ann.ask("push.register", { device: "phone", kind, token: "ab".repeat(32) }), {
+      code: "forbidden",
+    });
 });
 
 test("without --push-private, no push goes to this machine", async () => {
@@ -229,54 +240,53 @@ test("without --push-private, no push goes to this machine", async () => {
     await strict.register("cat");
     const bob = await Client.open(strict, mint(strict, "bob"));
     const cat = await Client.open(strict, mint(strict, "cat"));
-    const { conv } = await bob.ask("conv.create",
-      { kind: "direct", members: ["cat"] });
+    const { conv } = await bob.ask("conv.create", { kind: "direct", members: ["cat"] });
     for (const device of [receiver.webhook("plain"), receiver.browser("plain")])
       for (const url of [receiver.url, "https://127.0.0.1/x"])
-        await assert.rejects(cat.ask("push.register", { ...device, url }),
-          { code: "bad_request" });
+        await assert.rejects(cat.ask("push.register", { ...device, url }), { code: "bad_request" });
     const port = new URL(receiver.url).port;
-    await cat.ask("push.register", { ...receiver.webhook("closed"),
-      url: `https://localhost:${port}/closed` });
+    await cat.ask("push.register", { ...receiver.webhook("closed"), url: `https://localhost:${port}/closed` });
     await cat.close();
     await gone(bob, conv, "cat");
-    await until("it to be given up", async () => {
-      await bob.send(conv, "hi");
-      return (await strict.counters("pushes_given_up"))[0] > 0;
-    }, { pause: 500 });
-    assert(!receiver.got.some((one) => one.path === "/closed"));
+    await until(
+      "it to be given up",
+      async () => {
+        await bob.send(conv, "hi");
+        return (await strict.counters("pushes_given_up"))[0] > 0;
+      },
+      { pause: 500 },
+    );
+    assert(!receiver.got.some(one => one.path === "/closed"));
   } finally {
     await strict.remove();
   }
 });
 
-test("all nodes of a cluster have the same key, and notifications arrive",
-  async () => {
-    const cluster = new Cluster();
-    try {
-      for (const begins of [true, false, false])
-        await cluster.launch({ begins, args });
-      await cluster.ready();
-      await cluster.balanced();
-      const [one, two] = cluster.nodes;
-      const keys = await Promise.all(cluster.nodes.map(async ({ http }) =>
-        (await (await fetch(`${http}/api/v1/push/key`)).json()).key));
-      assert.equal(new Set(keys).size, 1, keys.join());
-      await one.register("dan");
-      await one.register("eve");
-      const dan = await Client.open(one, await one.login("dan"));
-      const eve = await Client.open(two, await two.login("eve"));
-      const { conv } = await dan.ask("conv.create",
-        { kind: "direct", members: ["eve"] });
-      await eve.ask("push.register", receiver.webhook("cluster"));
-      await eve.close();
-      await until("a push to eve", async () => {
-        await dan.send(conv, "hi");
-        await rest(500);
-        return receiver.taken("cluster").length > 0;
-      });
-      await dan.close();
-    } finally {
-      await cluster.remove();
-    }
-  });
+test("all nodes of a cluster have the same key, and notifications arrive", async () => {
+  const cluster = new Cluster();
+  try {
+    for (const begins of [true, false, false]) await cluster.launch({ begins, args });
+    await cluster.ready();
+    await cluster.balanced();
+    const [one, two] = cluster.nodes;
+    const keys = await Promise.all(
+      cluster.nodes.map(async ({ http }) => (await (await fetch(`${http}/api/v1/push/key`)).json()).key),
+    );
+    assert.equal(new Set(keys).size, 1, keys.join());
+    await one.register("dan");
+    await one.register("eve");
+    const dan = await Client.open(one, await one.login("dan"));
+    const eve = await Client.open(two, await two.login("eve"));
+    const { conv } = await dan.ask("conv.create", { kind: "direct", members: ["eve"] });
+    await eve.ask("push.register", receiver.webhook("cluster"));
+    await eve.close();
+    await until("a push to eve", async () => {
+      await dan.send(conv, "hi");
+      await rest(500);
+      return receiver.taken("cluster").length > 0;
+    });
+    await dan.close();
+  } finally {
+    await cluster.remove();
+  }
+});

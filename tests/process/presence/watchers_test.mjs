@@ -11,13 +11,13 @@ let node;
 const names = ["ann", "bob", "cat"];
 before(async () => {
   node = await Node.start();
-  await parallel(names, 2, (name) => node.register(name));
+  await parallel(names, 2, name => node.register(name));
 });
 after(() => node?.remove());
 
 /// Returns a new group and a session of each member. Ann and Bob watch it.
 async function openGroup() {
-  const [ann, bob, cat] = await parallel(names, 3, (name) => Client.open(node, mint(node, name)));
+  const [ann, bob, cat] = await parallel(names, 3, name => Client.open(node, mint(node, name)));
   const { conv } = await ann.ask("conv.create", { kind: "group", members: names });
   for (const client of [ann, bob]) await client.ask("presence.watch", { conv });
   return { conv, ann, bob, cat };
@@ -29,18 +29,24 @@ test("typing goes to the other watchers, and ends with its session", async () =>
   const { conv, ann, bob, cat } = await openGroup();
   await ann.ask("typing", { conv, on: true });
   await bob.send(conv, "later");
-  await Promise.all([ann, bob, cat].map((client) => client.hears(conv, 1)));
-  assert.deepEqual([ann, bob, cat].map(({ events }) => events.some(isTyping)), [false, true, false]);
+  await Promise.all([ann, bob, cat].map(client => client.hears(conv, 1)));
+  assert.deepEqual(
+    [ann, bob, cat].map(({ events }) => events.some(isTyping)),
+    [false, true, false],
+  );
   ann.terminate();
-  assert.deepEqual(await bob.event("the end", ({ on }) => on === false),
-    { ev: "typing", conv, user: "ann", on: false });
+  assert.deepEqual(await bob.event("the end", ({ on }) => on === false), {
+    ev: "typing",
+    conv,
+    user: "ann",
+    on: false,
+  });
 });
 
 test("a removed member gets no typing from the next command on", async () => {
   const { conv, ann, bob, cat } = await openGroup();
   await cat.ask("presence.watch", { conv });
-  await Promise.all([ann.ask("conv.remove", { conv, members: ["bob"] }),
-    ann.ask("typing", { conv, on: true })]);
+  await Promise.all([ann.ask("conv.remove", { conv, members: ["bob"] }), ann.ask("typing", { conv, on: true })]);
   await cat.event("typing", isTyping);
   await bob.event("the removal", ({ ev }) => ev === "conv.removed");
   assert(!bob.events.some(isTyping));
@@ -49,8 +55,10 @@ test("a removed member gets no typing from the next command on", async () => {
 test("`presence.get` leaves out unknown users, and the status in `unless`", async () => {
   const { ann, bob } = await openGroup();
   await bob.ask("presence.set", { status: "busy" });
-  const ask = async (unless) => (await ann.ask("presence.get",
-    { users: ["nobody", "cat", "bob", "bob"], unless })).presence.map(({ user }) => user);
+  const ask = async unless =>
+    (await ann.ask("presence.get", { users: ["nobody", "cat", "bob", "bob"], unless })).presence.map(
+      ({ user }) => user,
+    );
   assert.deepEqual([await ask(), await ask("busy")], [["bob", "cat"], ["cat"]]);
 });
 

@@ -13,8 +13,7 @@ const library = new URL("../lib/client.mjs", import.meta.url);
 async function told(answer, op, fields = {}) {
   const server = new WebSocketServer({ host: "127.0.0.1", port: 0 });
   await once(server, "listening");
-  server.on("connection", (socket) =>
-    socket.on("message", () => socket.send(JSON.stringify(answer))));
+  server.on("connection", socket => socket.on("message", () => socket.send(JSON.stringify(answer))));
   const script = `
     import { Client } from ${JSON.stringify(library)};
     const client = await Client.connect(
@@ -25,13 +24,14 @@ async function told(answer, op, fields = {}) {
     await client.when("nothing", () => true).catch(say);
     client.terminate();`;
   try {
-    return await new Promise((resolve) =>
-      execFile(process.execPath, ["--input-type=module", "-e", script],
-        { timeout: 120000 }, (error, stdout, stderr) =>
-          resolve({ code: error?.signal ?? error?.code ?? 0, stdout, stderr })));
+    return await new Promise(resolve =>
+      execFile(process.execPath, ["--input-type=module", "-e", script], { timeout: 120000 }, (error, stdout, stderr) =>
+        resolve({ code: error?.signal ?? error?.code ?? 0, stdout, stderr }),
+      ),
+    );
   } finally {
     server.close();
-    server.clients.forEach((socket) => socket.terminate());
+    server.clients.forEach(socket => socket.terminate());
   }
 }
 
@@ -47,35 +47,40 @@ function isBroken({ code, stdout, stderr }, pattern) {
 }
 
 test("a valid answer is accepted", async () => {
-  const { code, stdout, stderr } =
-    await told({ re: 1, ok: { conversations: [] } }, "conv.list");
+  const { code, stdout, stderr } = await told({ re: 1, ok: { conversations: [] } }, "conv.list");
   assert.equal(code, 0, stderr);
   assert.equal(stdout, "well\n");
 });
 
 test("an event with a field of the wrong type is reported", async () => {
-  isBroken(await told({ ev: "typing", conv: "g:1", user: "ann", on: "yes" },
-    "conv.list"), /event\.typing: \/on must be boolean/);
+  isBroken(
+    await told({ ev: "typing", conv: "g:1", user: "ann", on: "yes" }, "conv.list"),
+    /event\.typing: \/on must be boolean/,
+  );
 });
 
 test("an answer with an unknown field is reported", async () => {
-  isBroken(await told({ re: 1, ok: { conversations: [], total: 0 } },
-    "conv.list"), /reply\.conv\.list: \/ok .*"total"/);
+  isBroken(
+    await told({ re: 1, ok: { conversations: [], total: 0 } }, "conv.list"),
+    /reply\.conv\.list: \/ok .*"total"/,
+  );
 });
 
 test("an answer without a required field is reported", async () => {
-  isBroken(await told({ re: 1, ok: { conv: "g:1", seq: 1, id: "7" } },
-    "msg.send", { conv: "g:1", cid: "c", body: {} }),
-  /reply\.msg\.send: \/ok .*'ts'/);
+  isBroken(
+    await told({ re: 1, ok: { conv: "g:1", seq: 1, id: "7" } }, "msg.send", { conv: "g:1", cid: "c", body: {} }),
+    /reply\.msg\.send: \/ok .*'ts'/,
+  );
 });
 
 test("an answer to a command that the schema forbids is reported", async () => {
-  isBroken(await told({ re: 1, ok: {} }, "typing", { conv: "g:1", on: 1 }),
-    /taken, but wrong: command\.typing: \/on must be boolean/);
+  isBroken(
+    await told({ re: 1, ok: {} }, "typing", { conv: "g:1", on: 1 }),
+    /taken, but wrong: command\.typing: \/on must be boolean/,
+  );
 });
 
 test("a documented op that the node does not know is reported", async () => {
-  const err = { code: "unknown_op", text: "x", retry: false,
-    retry_after_ms: 0 };
+  const err = { code: "unknown_op", text: "x", retry: false, retry_after_ms: 0 };
   isBroken(await told({ re: 1, err }, "conv.list"), /conv\.list is written/);
 });

@@ -22,21 +22,32 @@ after(() => node?.remove());
 
 /// Sends the command with `json` in place of "@", and returns the whole answer.
 async function askRaw(command, json) {
-  const reply = await fetch(`${node.http}/api/v1/commands`, { method: "POST",
-    headers: { authorization: `Bearer ${token}` }, body: JSON.stringify(command).replace('"@"', json) });
+  const reply = await fetch(`${node.http}/api/v1/commands`, {
+    method: "POST",
+    headers: { authorization: `Bearer ${token}` },
+    body: JSON.stringify(command).replace('"@"', json),
+  });
   return reply.text();
 }
 
 test("no body and no data may have a key twice", async () => {
   for (const command of [
-    { op: "msg.send", conv, cid: "a", body: "@" }, { op: "msg.send", conv, cid: "b", body: "@", stream: true },
+    { op: "msg.send", conv, cid: "a", body: "@" },
+    { op: "msg.send", conv, cid: "b", body: "@", stream: true },
     { op: "msg.edit", conv, seq, body: "@" },
     { op: "msg.import", conv, messages: [{ from: "ann", ts: 1, cid: "c", body: "@" }] },
-    { op: "conv.create", kind: "group", data: "@" }, { op: "conv.update", conv, data: "@" },
-    { op: "conv.put", conv, data: "@" }, { op: "user.put", user: "ann", data: "@" },
+    { op: "conv.create", kind: "group", data: "@" },
+    { op: "conv.update", conv, data: "@" },
+    { op: "conv.put", conv, data: "@" },
+    { op: "user.put", user: "ann", data: "@" },
   ]) {
-    for (const json of ['{"text":"a","n":1,"text":"b"}', '{"text":"a","\\u0074ext":"b"}',
-      '{"a":[{"b":{"c":1,"c":1}}]}', '{"\\ud800":1,"\\udc00":2}', ...command.body ? ['{"text":"a","TEXT":"b"}'] : []])
+    for (const json of [
+      '{"text":"a","n":1,"text":"b"}',
+      '{"text":"a","\\u0074ext":"b"}',
+      '{"a":[{"b":{"c":1,"c":1}}]}',
+      '{"\\ud800":1,"\\udc00":2}',
+      ...(command.body ? ['{"text":"a","TEXT":"b"}'] : []),
+    ])
       assert.match(await askRaw(command, json), /bad_request.*twice/, `${command.op} ${json}`);
     assert.match(await askRaw(command, '{"a":{"a":1},"A":[{"a":1},{"a":1}]}'), /"ok"/);
   }
@@ -47,29 +58,33 @@ test("a stream gets no `text` beside a `TEXT`", () =>
 
 test("a direct conversation takes no settings", async () => {
   for (const setting of [{ title: "Your bank" }, { data: { paid: true } }, { open: true }])
-    assert.equal(await shop.refusal("conv.create", { as: "ann", kind: "direct", members: ["bob"], ...setting }), "bad_request");
+    assert.equal(
+      await shop.refusal("conv.create", { as: "ann", kind: "direct", members: ["bob"], ...setting }),
+      "bad_request",
+    );
 });
 
 const newest = async () => (await shop.ask("msg.history", { conv, limit: 1 })).messages[0];
-const titleAfter = async (op, fields) => (await shop.ask("conv.info", { conv: (await shop.ask(op, fields)).conv })).title;
+const titleAfter = async (op, fields) =>
+  (await shop.ask("conv.info", { conv: (await shop.ask(op, fields)).conv })).title;
 
 /// Each stores a label, and returns it as others get it.
 const labels = {
-  "conv.create": (title) => titleAfter("conv.create", { kind: "group", members: [], title }),
-  "conv.update": (title) => titleAfter("conv.update", { conv, title }),
-  "conv.put": (title) => titleAfter("conv.put", { conv, title }),
-  "user.put": async (name) => (await shop.ask("user.put", { user: "ann", name })).name,
-  "profile.set": async (about) => (await shop.ask("profile.set", { as: "ann", about })).about,
-  "hook.create": async (name) => (await shop.ask("hook.create", { conv, name })).name,
-  "an upload": async (filename) => {
+  "conv.create": title => titleAfter("conv.create", { kind: "group", members: [], title }),
+  "conv.update": title => titleAfter("conv.update", { conv, title }),
+  "conv.put": title => titleAfter("conv.put", { conv, title }),
+  "user.put": async name => (await shop.ask("user.put", { user: "ann", name })).name,
+  "profile.set": async about => (await shop.ask("profile.set", { as: "ann", about })).about,
+  "hook.create": async name => (await shop.ask("hook.create", { conv, name })).name,
+  "an upload": async filename => {
     await shop.send(conv, "", { files: [{ id: await upload(node, token, "x", { conv, filename }) }] });
     return (await newest()).files[0].name;
   },
-  "msg.react": async (reaction) => {
+  "msg.react": async reaction => {
     await shop.ask("msg.react", { conv, seq: (await shop.send(conv, "x")).seq, reaction });
     return Object.keys((await newest()).reactions)[0];
   },
-  "msg.report": async (reason) => {
+  "msg.report": async reason => {
     await shop.ask("report.close", { conv, seq });
     await shop.ask("msg.report", { conv, seq, reason });
     return (await shop.ask("report.list")).reports[0].reason;
@@ -82,7 +97,12 @@ test("labels lose invisible characters or are refused, but keep the joiners that
       const stored = await outcome(store(`${sign}👍${sign}`));
       assert.match(stored.error ?? stored, /^(👍|bad_request)$/, `${op} ${escape(sign)}`);
     }
-    for (const text of ["نمی\u200cدانم", "👩🏿\u200d❤\ufe0f\u200d👨🏻", "1\ufe0f\u20e3", "🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}"])
+    for (const text of [
+      "نمی\u200cدانم",
+      "👩🏿\u200d❤\ufe0f\u200d👨🏻",
+      "1\ufe0f\u20e3",
+      "🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}",
+    ])
       assert.equal(await store(text), text, op);
   }
   assert.equal(await labels["conv.put"]("an\u202e old\u2028export"), "an old export");

@@ -9,43 +9,53 @@ import { fileURLToPath } from "node:url";
 import { binary, Node, run, tempDir } from "../lib/node.mjs";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
-const read = (path) => readFileSync(join(root, path), "utf8");
+const read = path => readFileSync(join(root, path), "utf8");
 
 /// All files of the repository.
-const files = execFileSync("git", ["-c", `safe.directory=${root.slice(0, -1)}`,
-  "-C", root, "ls-files", "--cached", "--others", "--exclude-standard"],
-  { encoding: "utf8" });
-const pages = files.split("\n").filter((path) =>
-  path.endsWith(".md") && existsSync(join(root, path)));
+const files = execFileSync(
+  "git",
+  ["-c", `safe.directory=${root.slice(0, -1)}`, "-C", root, "ls-files", "--cached", "--others", "--exclude-standard"],
+  { encoding: "utf8" },
+);
+const pages = files.split("\n").filter(path => path.endsWith(".md") && existsSync(join(root, path)));
 
 /// The anchor that GitHub makes from a heading: the part of a link after `#`.
-const anchor = (heading) => heading.toLowerCase().replace(/[^\w\- ]/g, "")
-  .replaceAll(" ", "-");
+const anchor = heading =>
+  heading
+    .toLowerCase()
+    .replace(/[^\w\- ]/g, "")
+    .replaceAll(" ", "-");
 
-const anchors = (text) => [
+const anchors = text => [
   ...[...text.matchAll(/^#+ (.*)$/gm)].map(([, heading]) => anchor(heading)),
-  ...[...text.matchAll(/<a id="([^"]+)">/g)].map(([, id]) => id)];
+  ...[...text.matchAll(/<a id="([^"]+)">/g)].map(([, id]) => id),
+];
 
 test("every link between documents leads to a file and a heading", () => {
-  const broken = pages.flatMap((page) =>
-    [...read(page).replace(/```.*?```/gs, "").matchAll(/\]\((?!https?:)([^)\s]+)\)/g)]
+  const broken = pages.flatMap(page =>
+    [
+      ...read(page)
+        .replace(/```.*?```/gs, "")
+        .matchAll(/\]\((?!https?:)([^)\s]+)\)/g),
+    ]
       .filter(([, link]) => {
         const [path, part] = link.split("#");
         const file = path ? join(dirname(page), path) : page;
-        return !existsSync(join(root, file))
-          || (part && !anchors(read(file)).includes(part));
+        return !existsSync(join(root, file)) || (part && !anchors(read(file)).includes(part));
       })
-      .map(([, link]) => `${page}: ${link}`));
+      .map(([, link]) => `${page}: ${link}`),
+  );
   assert(pages.length > 40);
   assert.deepEqual(broken, []);
 });
 
 test("every source file that a document names exists", () => {
-  const exists = (path) => new RegExp(
-    `(^|/)${path.replaceAll(".", "\\.").replaceAll("*", "[^/]*")}$`, "m").test(files);
-  const missing = pages.flatMap((page) =>
+  const exists = path => new RegExp(`(^|/)${path.replaceAll(".", "\\.").replaceAll("*", "[^/]*")}$`, "m").test(files);
+  const missing = pages.flatMap(page =>
     [...read(page).matchAll(/`([\w/*-]*[\w*]\.[chi]pp|(?:web|clients|tests|scripts|docs)\/[\w/*-]+\.\w+)`/g)]
-      .filter(([, path]) => !exists(path)).map(([, path]) => `${page}: ${path}`));
+      .filter(([, path]) => !exists(path))
+      .map(([, path]) => `${page}: ${path}`),
+  );
   assert.deepEqual(missing, []);
 });
 
@@ -53,14 +63,21 @@ test("the architecture names every top-level folder", () => {
   const folders = [...new Set(files.match(/^\w+\//gm))];
   assert(folders.length > 15);
   const page = read("docs/internals/architecture.md");
-  assert.deepEqual(folders.filter((folder) => !page.includes(`\`${folder}\``)), []);
+  assert.deepEqual(
+    folders.filter(folder => !page.includes(`\`${folder}\``)),
+    [],
+  );
 });
 
 test("CONTRIBUTING.md and ./dev help name every slow check", () => {
   const checks = read("scripts/check/all.sh").match(/(?<=^step )check \w+/gm);
   assert(checks.length > 5);
   for (const page of ["CONTRIBUTING.md", "dev"])
-    assert.deepEqual(checks.filter((check) => !read(page).includes(check)), [], page);
+    assert.deepEqual(
+      checks.filter(check => !read(page).includes(check)),
+      [],
+      page,
+    );
 });
 
 test("the actors and tests that the case study names exist", () => {
@@ -70,17 +87,23 @@ test("the actors and tests that the case study names exist", () => {
   assert(actors.length > 30 && tests.length > 30);
   const missing = [
     ...actors.filter(([, name, file]) => !read(file).includes(`name = "${name}"`)),
-    ...tests.filter(([, name, file]) => !read(file).includes(`"${name}`))];
-  assert.deepEqual(missing.map(([link]) => link), []);
+    ...tests.filter(([, name, file]) => !read(file).includes(`"${name}`)),
+  ];
+  assert.deepEqual(
+    missing.map(([link]) => link),
+    [],
+  );
 });
 
 test("the reference has every option", async () => {
   const { stdout } = await run(["--help"]);
-  const options = [...stdout.matchAll(/^ {2}(?:-h,)?(--[a-z-]+)/gm)]
-    .map(([, option]) => option);
+  const options = [...stdout.matchAll(/^ {2}(?:-h,)?(--[a-z-]+)/gm)].map(([, option]) => option);
   assert(options.length > 30);
   const page = read("docs/reference/options.md");
-  assert.deepEqual(options.filter((option) => !page.includes(`\`${option}\``)), []);
+  assert.deepEqual(
+    options.filter(option => !page.includes(`\`${option}\``)),
+    [],
+  );
 });
 
 test("the reference has every metric", async () => {
@@ -91,16 +114,22 @@ test("the reference has every metric", async () => {
   const metrics = [...text.matchAll(/^# TYPE (\w+)/gm)].map(([, name]) => name);
   assert(metrics.length > 30);
   const page = read("docs/reference/metrics.md");
-  assert.deepEqual(metrics.filter((name) => !page.includes(`\`${name}\``)), []);
+  assert.deepEqual(
+    metrics.filter(name => !page.includes(`\`${name}\``)),
+    [],
+  );
 });
 
 test("the README's client sends a message, and prints what the README shows", async () => {
   const [, command, shown] = /^\$ ([^\n]*dev caucus chat[^\n]*)\n(.*?)```/ms.exec(read("README.md"));
-  const withoutIdAndTime = (text) => text.replace(/g:\S+|\d\d:\d\d/g, "");
+  const withoutIdAndTime = text => text.replace(/g:\S+|\d\d:\d\d/g, "");
   const node = await Node.start();
   try {
-    const printed = execFileSync("sh", ["-c", `${command.replace("./dev caucus", '"$0"')} --url "$1"`,
-      join(dirname(binary), "caucus"), node.http], { encoding: "utf8" });
+    const printed = execFileSync(
+      "sh",
+      ["-c", `${command.replace("./dev caucus", '"$0"')} --url "$1"`, join(dirname(binary), "caucus"), node.http],
+      { encoding: "utf8" },
+    );
     assert.equal(withoutIdAndTime(printed), withoutIdAndTime(shown));
   } finally {
     await node.stop();
@@ -114,15 +143,15 @@ test("Caucus accepts the tokens that docs/guides/accounts.md signs", async () =>
   const secret = /^head .* > shop\.secret$/m.exec(guide)[0];
   execFileSync("sh", ["-c", `${secret}; chmod 600 shop.secret`], { cwd: folder });
   const [, issuer] = /jwt-issuer = "(\S+secret64\S+)"/.exec(guide);
-  const node = await Node.start({ args:
-    ["--jwt-issuer", issuer.replace("/etc/caucus", folder)] });
+  const node = await Node.start({ args: ["--jwt-issuer", issuer.replace("/etc/caucus", folder)] });
   const [, code] = /```js\n(\/\/ token\.mjs\n.*?)```/s.exec(guide);
   writeFileSync(join(folder, "token.mjs"), code);
-  const token = execFileSync(process.execPath, ["--input-type=module", "-e",
-    'console.log((await import("./token.mjs")).chat_token("ann"))'],
-    { cwd: folder, encoding: "utf8" }).trim();
-  const { status } = await fetch(`${node.http}/api/v1/sync`,
-    { headers: { authorization: `Bearer ${token}` } });
+  const token = execFileSync(
+    process.execPath,
+    ["--input-type=module", "-e", 'console.log((await import("./token.mjs")).chat_token("ann"))'],
+    { cwd: folder, encoding: "utf8" },
+  ).trim();
+  const { status } = await fetch(`${node.http}/api/v1/sync`, { headers: { authorization: `Bearer ${token}` } });
   assert.equal(status, 200);
   await node.stop();
   await node.remove();

@@ -11,11 +11,13 @@ import { until } from "../lib/wait.mjs";
 
 let node;
 
-before(async () => { node = await Node.start(); });
+before(async () => {
+  node = await Node.start();
+});
 after(() => node?.remove());
 
-const register = (body) => node.post("/api/v1/register", body);
-const login = (body) => node.post("/api/v1/login", body);
+const register = body => node.post("/api/v1/register", body);
+const login = body => node.post("/api/v1/login", body);
 
 function refused(reply, status, code) {
   assert.equal(reply.status, status, JSON.stringify(reply.body));
@@ -41,10 +43,8 @@ describe("accounts", () => {
   });
 
   test("registered several times at once are created once", async () => {
-    const replies = await Promise.all(
-      Array.from({ length: 4 }, () => register({ user: "twin", password })));
-    assert.deepEqual(replies.map((r) => r.status).toSorted(),
-      [201, 409, 409, 409]);
+    const replies = await Promise.all(Array.from({ length: 4 }, () => register({ user: "twin", password })));
+    assert.deepEqual(replies.map(r => r.status).toSorted(), [201, 409, 409, 409]);
   });
 
   test("give the same error for an unknown user and a wrong password", async () => {
@@ -62,7 +62,7 @@ describe("accounts", () => {
     assert.equal((await login({ user: "kept", password })).status, 200);
   });
 
-  test("with invalid names, passwords or bodies are refused", async (t) => {
+  test("with invalid names, passwords or bodies are refused", async t => {
     const rows = {
       "a capital": { user: "Ann", password },
       "a space": { user: "a b", password },
@@ -78,13 +78,11 @@ describe("accounts", () => {
       "an empty body": "",
     };
     for (const [what, body] of Object.entries(rows))
-      await t.test(what, async () =>
-        refused(await register(body), 400, "bad_request"));
+      await t.test(what, async () => refused(await register(body), 400, "bad_request"));
   });
 
   test("with too large a body are refused", async () => {
-    const { status } = await register(
-      JSON.stringify({ user: "big", password, x: "y".repeat(140000) }));
+    const { status } = await register(JSON.stringify({ user: "big", password, x: "y".repeat(140000) }));
     assert.equal(status, 413);
   });
 });
@@ -92,8 +90,7 @@ describe("accounts", () => {
 describe("probes", () => {
   const get = async (path, options) => {
     const reply = await fetch(node.http + path, options);
-    return { status: reply.status, text: await reply.text(),
-      headers: reply.headers };
+    return { status: reply.status, text: await reply.text(), headers: reply.headers };
   };
 
   test("report that the node is alive and ready", async () => {
@@ -104,12 +101,12 @@ describe("probes", () => {
   test("metrics are Prometheus text and count connections", async () => {
     const { body } = await login({ user: "ann", password });
     const a = await Client.open(node, body);
-    const { status, text, headers } = await get("/metrics",
-      { headers: { authorization: `Bearer ${adminToken(node)}` } });
+    const { status, text, headers } = await get("/metrics", {
+      headers: { authorization: `Bearer ${adminToken(node)}` },
+    });
     assert.equal(status, 200);
     assert.match(headers.get("content-type"), /^text\/plain; version=0\.0\.4/);
-    for (const line of text.trim().split("\n"))
-      assert.match(line, /^(#|[a-zA-Z_:][\w:]*(\{.*\})? [-+\w.]+$)/);
+    for (const line of text.trim().split("\n")) assert.match(line, /^(#|[a-zA-Z_:][\w:]*(\{.*\})? [-+\w.]+$)/);
     assert(Number(/^caucus_connections (\d+)/m.exec(text)[1]) >= 1);
     assert.match(text, /^caf_/m);
     await a.close();
@@ -122,8 +119,7 @@ describe("probes", () => {
     assert.equal(method.status, 405);
     assert.equal(method.headers.get("allow"), "POST");
     assert.equal(method.headers.get("content-type"), "application/problem+json");
-    assert.equal((await get("/api/v1/nothing")).headers.get("content-type"),
-      "application/problem+json");
+    assert.equal((await get("/api/v1/nothing")).headers.get("content-type"), "application/problem+json");
     assert.equal((await get("/healthz", { method: "DELETE" })).status, 405);
     assert.equal((await get("/ws")).status, 426);
   });
@@ -131,9 +127,7 @@ describe("probes", () => {
 
 describe("an upgrade", () => {
   test("from the page of another site is refused", async () => {
-    await assert.rejects(
-      Client.connect(node, { headers: { origin: "http://evil.example" } }),
-      /403/);
+    await assert.rejects(Client.connect(node, { headers: { origin: "http://evil.example" } }), /403/);
   });
 
   test("from the node's own page is accepted", async () => {
@@ -142,14 +136,17 @@ describe("an upgrade", () => {
   });
 });
 
-test("a refused origin leaves a line in the log, also for a frame", async (t) => {
-  for (const [path, headers] of [["/healthz", { origin: "https://shop.example" }],
-    ["/embed.html", { referer: "https://shop.example/orders/1" }]]) {
+test("a refused origin leaves a line in the log, also for a frame", async t => {
+  for (const [path, headers] of [
+    ["/healthz", { origin: "https://shop.example" }],
+    ["/embed.html", { referer: "https://shop.example/orders/1" }],
+  ]) {
     // A node that has logged a refusal holds the next line back.
     const own = await Node.start();
     t.after(() => own.remove());
-    get(own.http + path, { headers }, (answer) => answer.resume());
-    await until("the line", () => own.said.includes(
-      'msg=origin_refused reason="https://shop.example is not in --allow-origin'));
+    get(own.http + path, { headers }, answer => answer.resume());
+    await until("the line", () =>
+      own.said.includes('msg=origin_refused reason="https://shop.example is not in --allow-origin'),
+    );
   }
 });

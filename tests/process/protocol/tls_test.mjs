@@ -31,14 +31,16 @@ describe("a client port with TLS", () => {
     const page = await node.get("/");
     assert.equal(page.status, 200);
     assert.match(page.body, /<html/);
-    const [a, b] = await Promise.all([ann, bob].map((who) => Client.open(node, who)));
+    const [a, b] = await Promise.all([ann, bob].map(who => Client.open(node, who)));
     const { conv } = await a.ask("conv.create", { kind: "direct", members: ["bob"] });
     // Messages of several sizes, so that TLS records differ too.
-    for (const size of [1, 100, 5000, 16000])
-      await a.send(conv, "x".repeat(size));
+    for (const size of [1, 100, 5000, 16000]) await a.send(conv, "x".repeat(size));
     const heard = await b.hears(conv, 4);
-    assert.deepEqual(heard.map((m) => m.body.text.length), [1, 100, 5000, 16000]);
-    await a.sendMany(conv, 300, (i) => `text ${i}`);
+    assert.deepEqual(
+      heard.map(m => m.body.text.length),
+      [1, 100, 5000, 16000],
+    );
+    await a.sendMany(conv, 300, i => `text ${i}`);
     await b.hears(conv, 304);
     await a.close();
     await b.close();
@@ -56,14 +58,13 @@ describe("a client port with TLS", () => {
   test("accepts TLS 1.2 and 1.3, but nothing older", async () => {
     assert.equal((await node.handshake()).protocol, "TLSv1.3");
     assert.equal((await node.handshake({ maxVersion: "TLSv1.2" })).protocol, "TLSv1.2");
-    await assert.rejects(node.handshake(
-      { minVersion: "TLSv1", maxVersion: "TLSv1.1", ciphers: "ALL:@SECLEVEL=0" }));
+    await assert.rejects(node.handshake({ minVersion: "TLSv1", maxVersion: "TLSv1.1", ciphers: "ALL:@SECLEVEL=0" }));
   });
 
   test("closes a connection that speaks plain HTTP, and serves the next one", async () => {
     const socket = connect(node.port, node.host);
     socket.on("error", () => {}); // the node may reset the connection
-    const closed = new Promise((resolve) => socket.on("close", resolve));
+    const closed = new Promise(resolve => socket.on("close", resolve));
     socket.write("GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n");
     await closed;
     assert.equal((await node.get("/healthz")).status, 200);
@@ -95,8 +96,13 @@ describe("a node refuses to start with TLS for clients", () => {
   const dir = tempDir();
   after(() => rmSync(dir, { recursive: true, force: true }));
   const refused = async (...args) => {
-    const { code, stderr } = await run(
-      ["--data", join(dir, "data"), "--listen", `127.0.0.1:${await freePort()}`, ...args]);
+    const { code, stderr } = await run([
+      "--data",
+      join(dir, "data"),
+      "--listen",
+      `127.0.0.1:${await freePort()}`,
+      ...args,
+    ]);
     assert.equal(code, 2, stderr);
     assert.equal(stderr.trim().split("\n").length, 1, stderr);
     return stderr;
@@ -110,10 +116,8 @@ describe("a node refuses to start with TLS for clients", () => {
     const { args } = makeCertificate(join(dir, "certs"), "n");
     const file = join(dir, "none.pem");
     writeFileSync(file, "none");
-    assert(( await refused("--client-tls-cert", file, "--client-tls-key", args[3]))
-      .includes(file));
+    assert((await refused("--client-tls-cert", file, "--client-tls-key", args[3])).includes(file));
     writeFileSync(file, readFileSync(args[1]));
-    assert((await refused("--client-tls-cert", args[1], "--client-tls-key", file))
-      .includes(file));
+    assert((await refused("--client-tls-cert", args[1], "--client-tls-key", file)).includes(file));
   });
 });

@@ -9,7 +9,7 @@ import { nodes, readText } from "../lib/contract/contract_files.mjs";
 const ops = named("command");
 
 describe("the examples in tests/vectors", () => {
-  const vectors = (name) => JSON.parse(readText(`tests/vectors/${name}.json`));
+  const vectors = name => JSON.parse(readText(`tests/vectors/${name}.json`));
   const commands = vectors("commands");
   const events = vectors("events");
   const replies = vectors("replies");
@@ -17,8 +17,7 @@ describe("the examples in tests/vectors", () => {
   test("have each op, event and reply", () => {
     const meant = commands.flatMap(({ means }) => means.map(({ op }) => op));
     assert.deepEqual([...new Set(meant.filter(Boolean))].toSorted(), ops);
-    assert.deepEqual([...new Set(events.map(({ value }) => value.ev))].toSorted(),
-      named("event"));
+    assert.deepEqual([...new Set(events.map(({ value }) => value.ev))].toSorted(), named("event"));
     const answered = replies.map(({ op }) => op).filter(Boolean);
     assert.deepEqual([...new Set(answered)].toSorted(), ops);
   });
@@ -29,15 +28,17 @@ describe("the examples in tests/vectors", () => {
       try {
         sent = [JSON.parse(json)].flat();
       } catch {
-        assert.deepEqual(means.map(({ error }) => error), ["bad_request"], name);
+        assert.deepEqual(
+          means.map(({ error }) => error),
+          ["bad_request"],
+          name,
+        );
         continue;
       }
       const good = means.map(({ error }) => error === undefined);
       const right = good.length === sent.length ? good : sent.map(() => good[0]);
-      const says = sent.map((one) => commandFault(one) === null);
-      if (sent.length > 0)
-        assert.deepEqual(says,
-          schema ? right.map(() => schema === "narrower") : right, name);
+      const says = sent.map(one => commandFault(one) === null);
+      if (sent.length > 0) assert.deepEqual(says, schema ? right.map(() => schema === "narrower") : right, name);
     }
   });
 
@@ -61,56 +62,98 @@ describe("the examples in tests/vectors", () => {
   test("mean the same in CBOR", () => {
     // A JavaScript number cannot hold the largest rid.
     const exact = ({ json }) => !json.includes("18446744073709551615");
-    const both = [...commands, ...events, ...replies]
-      .filter((one) => one.cbor && exact(one));
+    const both = [...commands, ...events, ...replies].filter(one => one.cbor && exact(one));
     assert(both.length > 150, `only ${both.length} vectors`);
     for (const { name, json, cbor } of both)
-      assert.deepEqual(decode(Buffer.from(cbor, "hex"), { strict: true }),
-        JSON.parse(json), name);
+      assert.deepEqual(decode(Buffer.from(cbor, "hex"), { strict: true }), JSON.parse(json), name);
   });
 
   test("are rejected with a field too many, too few or of the wrong type", () => {
     const free = new Set(["body", "data", "heads", "reactions"]); // objects with any keys
-    const optional = new Set(["mentions", "hook", "edited", "reactions", "last",
-      "next", "gone", "url", "members", "body", "presence", "data", "is_new",
-      "cursor", "imported", "origin", "changed", "pinned", "notify", "until", "then",
-      "unread_from", "mentioned", "reply_to", "thread", "reply_number", "replies", "removal",
-      "actions", "once", "for", "counts", "decided", "chosen",
-      "remaining"]);
+    const optional = new Set([
+      "mentions",
+      "hook",
+      "edited",
+      "reactions",
+      "last",
+      "next",
+      "gone",
+      "url",
+      "members",
+      "body",
+      "presence",
+      "data",
+      "is_new",
+      "cursor",
+      "imported",
+      "origin",
+      "changed",
+      "pinned",
+      "notify",
+      "until",
+      "then",
+      "unread_from",
+      "mentioned",
+      "reply_to",
+      "thread",
+      "reply_number",
+      "replies",
+      "removal",
+      "actions",
+      "once",
+      "for",
+      "counts",
+      "decided",
+      "chosen",
+      "remaining",
+    ]);
     const ofInvites = ["code", "conv", "title", "expires", "max_uses"];
     const optionalIn = {
-      "hello": ["role", "may_invite", "operator", "password_reset", "by"],
-      "invite.create": ofInvites, "invite.list": ofInvites, "invite.accept": ["conv"],
-      "user.remove": ["removal"], "account.remove": ["removal"],
+      hello: ["role", "may_invite", "operator", "password_reset", "by"],
+      "invite.create": ofInvites,
+      "invite.list": ofInvites,
+      "invite.accept": ["conv"],
+      "user.remove": ["removal"],
+      "account.remove": ["removal"],
       "hook.create": ["path"],
       "conv.bans": ["removed", "muted_until"],
       "link.preview": ["card", "code", "description", "picture"],
-      "sync": ["partial"],
+      sync: ["partial"],
       "notifications.get": ["quiet_hours", "hide_text", "paused"],
       "msg.search": ["incomplete"],
-      "file.begin": ["expires"], "file.info": ["expires"], "file.list": ["conv", "seq", "name"],
+      "file.begin": ["expires"],
+      "file.info": ["expires"],
+      "file.list": ["conv", "seq", "name"],
       "msg.get": ["files", "width", "height", "preview"],
-      "report.list": ["title", "reason"] };
+      "report.list": ["title", "reason"],
+    };
     let lacking = 0;
     for (const { name, value, op } of [...events, ...replies])
       for (const [node, path] of nodes(value)) {
-        if (Array.isArray(node) || path.split("/").some((x) => free.has(x)))
-          continue;
+        if (Array.isArray(node) || path.split("/").some(x => free.has(x))) continue;
         const had = { ...node };
         const fault = (key, change) => {
           change();
           const found = serverFault(value, op ?? "error");
-          Object.keys(node).forEach((one) => delete node[one]);
+          Object.keys(node).forEach(one => delete node[one]);
           Object.assign(node, had);
           return { found, where: `${name}: ${path}/${key}` };
         };
         const refused = ({ found, where }) => assert(found, where);
-        refused(fault("more", () => { node.of_a_later_version = 1; }));
+        refused(
+          fault("more", () => {
+            node.of_a_later_version = 1;
+          }),
+        );
         for (const key of Object.keys(had)) {
-          refused(fault(key, () => {
-            node[key] = typeof had[key] === "boolean" ? 1 : true;
-          }));
-          const less = fault(key, () => { delete node[key]; });
+          refused(
+            fault(key, () => {
+              node[key] = typeof had[key] === "boolean" ? 1 : true;
+            }),
+          );
+          const less = fault(key, () => {
+            delete node[key];
+          });
           // A join into a large group is a change without an entry.
           const isOfEntry = had.changed === true && ["seq", "id", "ts"].includes(key);
           if (!optional.has(key) && !optionalIn[op]?.includes(key) && !isOfEntry) refused(less);

@@ -17,8 +17,7 @@ import { parallel } from "../lib/wait.mjs";
 const answerBytesMax = 512 * 1024;
 const unitsPerSecond = 200;
 /// The longest names.
-const [eve, ...crowd] = Array.from({ length: 5000 }, (_, i) =>
-  `${i}`.padStart(64, "u"));
+const [eve, ...crowd] = Array.from({ length: 5000 }, (_, i) => `${i}`.padStart(64, "u"));
 const body = { text: "x".repeat(16000), more: 1 }; // Redis stores its text twice
 
 let redis;
@@ -26,12 +25,11 @@ let free; // a process without limits of work
 let account, client; // Eve, who is in 900 rooms
 let conv; // has 5000 members and 100 long messages
 
-const group = (members = []) =>
-  ({ kind: "group", title: "\"".repeat(256), members, cid: randomUUID() });
+const group = (members = []) => ({ kind: "group", title: '"'.repeat(256), members, cid: randomUUID() });
 
 /// The worst request for each command. A new command needs an entry.
 const worst = {
-  "hello": () => ({ token: account.token }),
+  hello: () => ({ token: account.token }),
   "conv.create": () => group(crowd.slice(0, 900)), // a full frame
   "conv.list": () => ({ limit: 100 }),
   "conv.info": () => ({ conv }),
@@ -39,8 +37,8 @@ const worst = {
   "msg.send": () => ({ conv, cid: randomUUID(), body }),
   "msg.history": () => ({ conv, limit: 100 }),
   "mark.read": () => ({ conv, seq: 1 }),
-  "sync": () => ({}),
-  "typing": () => ({ conv, on: true }),
+  sync: () => ({}),
+  typing: () => ({ conv, on: true }),
   "presence.set": () => ({ status: "away" }),
 };
 
@@ -50,14 +48,18 @@ before(async () => {
   free = await startSimple(redis, { args: ["--user-commands-per-second", "0"] });
   [account] = await free.accounts(eve);
   client = await Client.open(free, account);
-  const rooms = await parallel(Array(900).fill(), 50, async () =>
-    (await client.ask("conv.create", group())).conv);
+  const rooms = await parallel(Array(900).fill(), 50, async () => (await client.ask("conv.create", group())).conv);
   [conv] = rooms.sort();
-  await redis.cli("EVAL", `for i = 1, 4999 do
+  await redis.cli(
+    "EVAL",
+    `for i = 1, 4999 do
       local user = string.rep('u', 64 - #tostring(i)) .. i
       redis.call('HSET', 'user:' .. user, 'password', 'none')
       redis.call('SADD', ARGV[1], user)
-    end`, "0", `chat:room:${conv.slice(2)}:members`);
+    end`,
+    "0",
+    `chat:room:${conv.slice(2)}:members`,
+  );
   for (const room of [...Array(100).fill(conv), ...rooms.slice(0, 100)])
     await client.ask("msg.send", { ...worst["msg.send"](), conv: room });
 });
@@ -79,8 +81,7 @@ async function withProcess(options, check) {
 /// Sends the commands in one frame. Returns the answers in the same order.
 async function sendFrame(node, commands) {
   const socket = await RawSocket.open(node);
-  socket.write(wsFrame(Buffer.from(JSON.stringify(
-    commands.map(([op, fields], rid) => ({ op, rid, ...fields }))))));
+  socket.write(wsFrame(Buffer.from(JSON.stringify(commands.map(([op, fields], rid) => ({ op, rid, ...fields }))))));
   const answers = () => socket.items.flat().filter(({ re }) => re !== undefined);
   await socket.when("the answers", () => answers().length === commands.length);
   socket.destroy();
@@ -97,7 +98,7 @@ test("an answer is bounded, and pages lose nothing", async () => {
     assert(JSON.stringify(answer).length <= answerBytesMax, op);
   }
   const rooms = new Set();
-  for (let page = { next: "" }; page.next !== undefined;) {
+  for (let page = { next: "" }; page.next !== undefined; ) {
     page = await client.ask("conv.list", page.next ? { after: page.next } : {});
     for (const row of page.conversations) rooms.add(row.conv);
   }
@@ -113,71 +114,73 @@ test("an answer is bounded, and pages lose nothing", async () => {
 /// and sent.
 async function workOfRedis() {
   const info = await redis.cli("INFO", "stats");
-  const count = (name) => Number(new RegExp(`total_${name}:(\\d+)`).exec(info)[1]);
-  return { calls: count("commands_processed"),
-    bytes: count("net_input_bytes") + count("net_output_bytes") };
+  const count = name => Number(new RegExp(`total_${name}:(\\d+)`).exec(info)[1]);
+  return { calls: count("commands_processed"), bytes: count("net_input_bytes") + count("net_output_bytes") };
 }
 
 /// Repeats a command as Eve until she has to wait. Returns the units that she has
 /// paid, which the wait shows.
 async function exhaust(node, own, op) {
   const began = Date.now();
-  const ask = () =>
-    (op === "hello" ? Client.open(node, account) : own.ask(op, worst[op]()));
+  const ask = () => (op === "hello" ? Client.open(node, account) : own.ask(op, worst[op]()));
   // One at a time, these would not reach the limit on a slow machine.
   const together = ["conv.info", "mark.read"].includes(op) ? 200 : 1;
   let paidUntil = 0;
   while (paidUntil === 0)
-    await Promise.all(Array.from({ length: together }, () => ask().catch((error) => {
-      if (error.code === "too_many_in_flight") return;
-      assert.equal(error.code, "rate_limited", op);
-      paidUntil = Math.max(paidUntil, Date.now() + error.retryAfterMs);
-    })));
+    await Promise.all(
+      Array.from({ length: together }, () =>
+        ask().catch(error => {
+          if (error.code === "too_many_in_flight") return;
+          assert.equal(error.code, "rate_limited", op);
+          paidUntil = Math.max(paidUntil, Date.now() + error.retryAfterMs);
+        }),
+      ),
+    );
   const bucketMs = 2000;
-  return unitsPerSecond * (bucketMs + paidUntil - began) / 1000;
+  return (unitsPerSecond * (bucketMs + paidUntil - began)) / 1000;
 }
 
 test("a command costs what it causes", async () => {
   for (const op of Object.keys(worst))
-    await withProcess({ args: ["--user-commands-per-second", `${unitsPerSecond}`] },
-      async (node) => {
-        const own = await Client.open(node, account);
-        const before = await workOfRedis();
-        const paid = await exhaust(node, own, op);
-        const { calls, bytes } = await workOfRedis();
-        // A price is rounded down, and Redis also counts scripts and events.
-        assert(calls - before.calls <= 20 * paid, `${op}: calls`);
-        assert(bytes - before.bytes <= 12 * 1024 * paid, `${op}: bytes`);
-      });
+    await withProcess({ args: ["--user-commands-per-second", `${unitsPerSecond}`] }, async node => {
+      const own = await Client.open(node, account);
+      const before = await workOfRedis();
+      const paid = await exhaust(node, own, op);
+      const { calls, bytes } = await workOfRedis();
+      // A price is rounded down, and Redis also counts scripts and events.
+      assert(calls - before.calls <= 20 * paid, `${op}: calls`);
+      assert(bytes - before.bytes <= 12 * 1024 * paid, `${op}: bytes`);
+    });
 });
 
 test("a connection has four pages under way", async () => {
   const pages = ["conv.list", "conv.members", "msg.history", "sync"];
-  const [, ...answers] = await sendFrame(free, ["hello", ...pages, ...pages]
-    .map((op) => [op, worst[op]()]));
-  assert.deepEqual(answers.map(({ err }) => err?.code),
-    [...Array(4).fill(undefined), ...Array(4).fill("too_many_in_flight")]);
+  const [, ...answers] = await sendFrame(
+    free,
+    ["hello", ...pages, ...pages].map(op => [op, worst[op]()]),
+  );
+  assert.deepEqual(
+    answers.map(({ err }) => err?.code),
+    [...Array(4).fill(undefined), ...Array(4).fill("too_many_in_flight")],
+  );
 });
 
-test("a user has limits of bytes and of connections", () => withProcess(
-  { args: ["--user-bytes-per-day", "40K", "--connections-per-user", "1"] },
-  async (node) => {
+test("a user has limits of bytes and of connections", () =>
+  withProcess({ args: ["--user-bytes-per-day", "40K", "--connections-per-user", "1"] }, async node => {
     const [dora] = await node.accounts("dora");
     const own = await Client.open(node, dora);
     await assert.rejects(Client.open(node, dora), { code: "rate_limited" });
     const { conv: notes } = await own.ask("conv.create", group());
     await own.ask("msg.send", { conv: notes, cid: "1", body });
-    assert.equal(await own.refusal("msg.send", { conv: notes, cid: "2", body }),
-      "quota_exceeded");
-    assert.equal(await own.refusal("conv.create", group(crowd.slice(0, 50))),
-      "quota_exceeded");
+    assert.equal(await own.refusal("msg.send", { conv: notes, cid: "2", body }), "quota_exceeded");
+    assert.equal(await own.refusal("conv.create", group(crowd.slice(0, 50))), "quota_exceeded");
   }));
 
 test("strangers cannot use up the rooms of a user", async () => {
-  const [victim, ...strangers] = await parallel(
-    await free.accounts("victim", "s1", "s2", "s3", "s4", "s5"), 6,
-    (one) => Client.open(free, one));
-  const add = (stranger) => stranger.ask("conv.create", group(["victim"]));
+  const [victim, ...strangers] = await parallel(await free.accounts("victim", "s1", "s2", "s3", "s4", "s5"), 6, one =>
+    Client.open(free, one),
+  );
+  const add = stranger => stranger.ask("conv.create", group(["victim"]));
   for (const stranger of strangers.slice(0, 4)) {
     await parallel(Array(250).fill(), 50, () => add(stranger));
     await assert.rejects(add(stranger), { code: "too_large" });
@@ -187,18 +190,21 @@ test("strangers cannot use up the rooms of a user", async () => {
 });
 
 test("abandoned logins are not hashed", () =>
-  withProcess({ realHashes: true }, async (node) => {
-    const lookUps = async () => Number(/cmdstat_hget:calls=(\d+)/
-      .exec(await redis.cli("INFO", "commandstats"))[1]);
+  withProcess({ realHashes: true }, async node => {
+    const lookUps = async () => Number(/cmdstat_hget:calls=(\d+)/.exec(await redis.cli("INFO", "commandstats"))[1]);
     await node.register("lena");
     const before = await lookUps(); // one comes before each hash
     const text = JSON.stringify({ user: "lena", password });
-    await parallel(Array(200).fill(), 200, () => once(
-      connect(node.port, node.host).resume().end(
-        "POST /api/v1/login HTTP/1.1\r\nHost: h\r\n"
-        + `Content-Length: ${text.length}\r\n\r\n${text}`), "close"));
+    await parallel(Array(200).fill(), 200, () =>
+      once(
+        connect(node.port, node.host)
+          .resume()
+          .end("POST /api/v1/login HTTP/1.1\r\nHost: h\r\n" + `Content-Length: ${text.length}\r\n\r\n${text}`),
+        "close",
+      ),
+    );
     await node.login("lena");
-    const hashed = await lookUps() - before;
+    const hashed = (await lookUps()) - before;
     assert(hashed < 50, `${hashed} passwords were hashed`);
   }));
 
@@ -218,11 +224,15 @@ test("commands of one frame take effect in their order", async () => {
     ["conv.list", {}],
     ["msg.send", { ...ours, cid: "3", body: {} }],
     ["sync", {}],
-    ["conv.members", ours]];
+    ["conv.members", ours],
+  ];
   assert.deepEqual(new Set(commands.map(([op]) => op)), new Set(Object.keys(worst)));
   const answers = await sendFrame(free, commands);
-  assert.deepEqual(answers.filter(({ err }) => err).map(({ re }) => re), [2]);
-  const ok = (op) => answers[commands.findIndex(([name]) => name === op)].ok;
+  assert.deepEqual(
+    answers.filter(({ err }) => err).map(({ re }) => re),
+    [2],
+  );
+  const ok = op => answers[commands.findIndex(([name]) => name === op)].ok;
   assert.equal(ok("msg.history").messages.length, 1);
   assert.equal(ok("conv.list").conversations[0].head, 2);
   assert.equal(ok("sync").conversations[0].head, 3);

@@ -30,68 +30,79 @@ after(async () => {
   await redis?.remove();
 });
 
-const create = (client, ...members) =>
-  client.ask("conv.create", { kind: "direct", members });
+const create = (client, ...members) => client.ask("conv.create", { kind: "direct", members });
 
 describe("two people on two processes", () => {
   test("hear which commands exist, and get unknown_op for others", async () => {
     assert(a.session.commands.includes("msg.send"));
     assert(!a.session.commands.includes("msg.edit"));
-    assert.equal(await a.refusal("msg.edit", { conv, seq: 1, body: {} }),
-      "unknown_op");
+    assert.equal(await a.refusal("msg.edit", { conv, seq: 1, body: {} }), "unknown_op");
   });
 
   test("talk", async () => {
     assert.deepEqual(await create(a, "bob"), { conv, created: true });
     assert.deepEqual(await create(b, "ann"), { conv, created: false });
-    const added = await b.event("the new conversation",
-      (one) => one.ev === "conv.added" && one.conv === conv);
+    const added = await b.event("the new conversation", one => one.ev === "conv.added" && one.conv === conv);
     assert.deepEqual(added.members, ["ann", "bob"]);
-    const bodies = [{ text: "Hello Bob! \u00e9\u{1F600}\n" },
-      { text: "more", n: [1, { deep: null }] }, { other: 1.5 }, {}];
+    const bodies = [
+      { text: "Hello Bob! \u00e9\u{1F600}\n" },
+      { text: "more", n: [1, { deep: null }] },
+      { other: 1.5 },
+      {},
+    ];
     for (const [i, body] of bodies.entries()) {
       const ack = await a.ask("msg.send", { conv, cid: `c${i}`, body });
       assert.equal(ack.seq, i + 1);
       assert(Math.abs(ack.ts - Date.now()) < 60000);
     }
     const heard = await b.hears(conv, bodies.length);
-    assert.deepEqual(heard.map(({ body }) => body), bodies);
-    assert.deepEqual(heard.map(({ seq }) => seq), [1, 2, 3, 4]);
+    assert.deepEqual(
+      heard.map(({ body }) => body),
+      bodies,
+    );
+    assert.deepEqual(
+      heard.map(({ seq }) => seq),
+      [1, 2, 3, 4],
+    );
     const { messages, more } = await b.ask("msg.history", { conv });
-    assert.deepEqual(messages, heard.map(({ ev, ...message }) => message));
+    assert.deepEqual(
+      messages,
+      heard.map(({ ev, ...message }) => message),
+    );
     assert.equal(more, false);
   });
 
   test("get the first answer for a retry", async () => {
-    const again = await a.ask("msg.send",
-      { conv, cid: "c1", body: { text: "more", n: [1, { deep: null }] } });
+    const again = await a.ask("msg.send", { conv, cid: "c1", body: { text: "more", n: [1, { deep: null }] } });
     assert.equal(again.seq, 2);
     assert.equal((await a.ask("conv.info", { conv })).head, 4);
   });
 
   test("find the keys of the case study in Redis", async () => {
-    const [first] = (await redis.cli("ZRANGE", `chat:room:${conv}`, "0", "0"))
-      .split("\n");
-    assert.deepEqual(JSON.parse(first),
-      { user: "ann", msg: "Hello Bob! \u00e9\u{1F600}\n", cid: "c0" });
+    const [first] = (await redis.cli("ZRANGE", `chat:room:${conv}`, "0", "0")).split("\n");
+    assert.deepEqual(JSON.parse(first), { user: "ann", msg: "Hello Bob! \u00e9\u{1F600}\n", cid: "c0" });
     const members = await redis.cli("SMEMBERS", `chat:room:${conv}:members`);
     assert.deepEqual(members.split("\n").toSorted(), ["ann", "bob"]);
-    assert.equal(await redis.cli("HGET", "user:ann:presence", "status"),
-      "online");
+    assert.equal(await redis.cli("HGET", "user:ann:presence", "status"), "online");
     const left = Number(await redis.cli("TTL", "user:ann:presence"));
     assert(left > 0 && left <= 300, `${left}`);
   });
 
   test("see each other come, change and go", async () => {
-    const sees = (status) => a.event(`Bob is ${status}`, (one) =>
-      one.ev === "presence" && one.user === "bob" && one.status === status);
+    const sees = status =>
+      a.event(`Bob is ${status}`, one => one.ev === "presence" && one.user === "bob" && one.status === status);
     await b.ask("presence.set", { status: "away" });
     await sees("away");
     await b.ask("presence.set", { status: "invisible" });
     await sees("offline");
     const { members } = await a.ask("conv.members", { conv });
-    assert.deepEqual(members.map(({ user, status }) => [user, status]),
-      [["ann", "online"], ["bob", "offline"]]);
+    assert.deepEqual(
+      members.map(({ user, status }) => [user, status]),
+      [
+        ["ann", "online"],
+        ["bob", "offline"],
+      ],
+    );
     a.events.length = 0;
     await b.ask("presence.set", { status: "online" });
     await sees("online");
@@ -104,9 +115,8 @@ describe("two people on two processes", () => {
 
   test("see each other type, and how much is unread", async () => {
     await a.ask("typing", { conv, on: true });
-    await b.event("typing", (one) => one.ev === "typing" && one.user === "ann");
-    const unread = async (client) =>
-      (await client.ask("conv.list")).conversations[0].unread;
+    await b.event("typing", one => one.ev === "typing" && one.user === "ann");
+    const unread = async client => (await client.ask("conv.list")).conversations[0].unread;
     assert.equal(await unread(b), 4);
     assert.equal(await unread(a), 0);
     await b.ask("mark.read", { conv, seq: 3 });
@@ -122,28 +132,23 @@ describe("a group", () => {
     const wanted = { kind: "group", title: "Desk", cid: "g1", members: ["bob"] };
     ({ conv: group } = await a.ask("conv.create", wanted));
     assert.match(group, /^a:/);
-    assert.deepEqual(await a.ask("conv.create", wanted),
-      { conv: group, created: false });
-    await a.sendMany(group, 120, (i) => `${i}`);
-    const page = async (fields) => {
-      const { messages, more } = await b.ask("msg.history",
-        { conv: group, ...fields });
+    assert.deepEqual(await a.ask("conv.create", wanted), { conv: group, created: false });
+    await a.sendMany(group, 120, i => `${i}`);
+    const page = async fields => {
+      const { messages, more } = await b.ask("msg.history", { conv: group, ...fields });
       return [messages[0]?.seq, messages.at(-1)?.seq, more];
     };
     assert.deepEqual(await page({}), [71, 120, true]);
     assert.deepEqual(await page({ before: 71, limit: 100 }), [1, 70, false]);
-    assert.deepEqual(await page({ before: 2 ** 53 - 1, limit: 1 }),
-      [120, 120, true]);
+    assert.deepEqual(await page({ before: 2 ** 53 - 1, limit: 1 }), [120, 120, true]);
     assert.deepEqual(await page({ after: 100 }), [101, 120, false]);
-    assert.deepEqual(await page({ after: 2 ** 53 - 1 }),
-      [undefined, undefined, false]);
+    assert.deepEqual(await page({ after: 2 ** 53 - 1 }), [undefined, undefined, false]);
     const first = await b.ask("conv.list", { limit: 1 });
     const second = await b.ask("conv.list", { limit: 1, after: first.next });
     assert.equal(second.next, undefined);
     const rows = [...first.conversations, ...second.conversations];
-    assert.deepEqual(rows.map((row) => row.conv).toSorted(),
-      [group, conv].toSorted());
-    const row = rows.find((one) => one.conv === group);
+    assert.deepEqual(rows.map(row => row.conv).toSorted(), [group, conv].toSorted());
+    const row = rows.find(one => one.conv === group);
     assert.equal(row.title, "Desk");
     assert.equal(row.last.seq, 120);
   });
@@ -151,28 +156,28 @@ describe("a group", () => {
   test("ends a page before it has too many bytes", async () => {
     const text = "x".repeat(16000);
     for (let i = 0; i < 20; ++i) await a.send(group, `${i}${text}`);
-    const { messages, more } = await b.ask("msg.history",
-      { conv: group, after: 120 });
+    const { messages, more } = await b.ask("msg.history", { conv: group, after: 120 });
     assert(messages.length >= 10 && messages.length < 20);
     assert.equal(more, true);
   });
 
   test("needs people who exist", async () => {
-    assert.equal(await a.refusal("conv.create",
-      { kind: "direct", members: ["nobody"] }), "user_not_found");
+    assert.equal(await a.refusal("conv.create", { kind: "direct", members: ["nobody"] }), "user_not_found");
   });
 });
 
 describe("strangers and garbage", () => {
   test("Eve learns and changes nothing", async () => {
     for (const [op, fields] of [
-      ["msg.send", { cid: "x", body: {} }], ["msg.history", {}],
-      ["conv.info", {}], ["conv.members", {}], ["typing", { on: true }],
-      ["mark.read", { seq: 1 }]])
-      for (const target of [conv, `a:${conv}`, `a:${conv}:members`, "a:no",
-        "d:ann:members"])
-        assert.equal(await e.refusal(op, { conv: target, ...fields }),
-          "conv_not_found", `${op} ${target}`);
+      ["msg.send", { cid: "x", body: {} }],
+      ["msg.history", {}],
+      ["conv.info", {}],
+      ["conv.members", {}],
+      ["typing", { on: true }],
+      ["mark.read", { seq: 1 }],
+    ])
+      for (const target of [conv, `a:${conv}`, `a:${conv}:members`, "a:no", "d:ann:members"])
+        assert.equal(await e.refusal(op, { conv: target, ...fields }), "conv_not_found", `${op} ${target}`);
     assert.deepEqual((await e.ask("conv.list")).conversations, []);
     assert.equal((await a.ask("conv.info", { conv })).head, 4);
   });
@@ -181,35 +186,43 @@ describe("strangers and garbage", () => {
     for (const [what, text, expected] of badFrames(conv)) {
       const c = await Client.open(here, ann);
       c.raw(text);
-      const { code } = await c.when(what, () => c.events
-        .map((one) => one.err ?? one).find((one) => one.code !== undefined));
+      const { code } = await c.when(what, () =>
+        c.events.map(one => one.err ?? one).find(one => one.code !== undefined),
+      );
       assert([expected, "unknown_op"].includes(code), `${what}: ${code}`);
       c.terminate();
     }
   });
 
   test("whatever other programs write is shown or ignored", async () => {
-    await redis.cli("ZADD", "chat:room:123", "1678901234",
-      '{"user":"Bob","msg":"Hello Alice!"}');
+    await redis.cli("ZADD", "chat:room:123", "1678901234", '{"user":"Bob","msg":"Hello Alice!"}');
     await redis.cli("ZADD", "chat:room:123", "1678901235", "no JSON");
     await redis.cli("SADD", "chat:room:123:members", "Bob", "ann");
     await redis.cli("SADD", "user:ann:rooms", "123");
     const { messages } = await a.ask("msg.history", { conv: "a:123" });
-    assert.deepEqual(messages.map(({ from, body, ts }) => [from, body, ts]), [
-      ["Bob", { text: "Hello Alice!" }, 1678901234000],
-      ["unknown", { text: "" }, 1678901235000]]);
-    for (const topic of ["messages", "room_add", "member_add", "presence",
-      "typing"])
-      for (const text of ["", "{", "[]", '{"room":7}', '{"room":"123"}',
+    assert.deepEqual(
+      messages.map(({ from, body, ts }) => [from, body, ts]),
+      [
+        ["Bob", { text: "Hello Alice!" }, 1678901234000],
+        ["unknown", { text: "" }, 1678901235000],
+      ],
+    );
+    for (const topic of ["messages", "room_add", "member_add", "presence", "typing"])
+      for (const text of [
+        "",
+        "{",
+        "[]",
+        '{"room":7}',
+        '{"room":"123"}',
         `{"room":"${conv}","seq":0,"score":"x","user":{}}`,
-        '{"user":"ann","status":"","last_seen":"1","rooms":[1]}'])
+        '{"user":"ann","status":"","last_seen":"1","rooms":[1]}',
+      ])
         await redis.cli("PUBLISH", topic, text);
     await a.send("a:123", "still here");
   });
 
   test("a wrong password or token opens nothing", async () => {
-    const { status } = await here.post("/api/v1/login",
-      { user: "ann", password: "wrong horse" });
+    const { status } = await here.post("/api/v1/login", { user: "ann", password: "wrong horse" });
     assert.equal(status, 401);
     const c = await Client.connect(here);
     assert.equal(await c.refusal("conv.list"), "hello_required");
@@ -226,10 +239,9 @@ async function page(node, user) {
   const client = new CaucusClient({ url: node.ws, token, WebSocket });
   const texts = [];
   client.on("messages", ({ conversation, messages }) => {
-    if (conversation.conv === conv)
-      texts.push(...messages.map(({ body }) => body.text));
+    if (conversation.conv === conv) texts.push(...messages.map(({ body }) => body.text));
   });
-  const ready = new Promise((resolve) => client.on("ready", resolve));
+  const ready = new Promise(resolve => client.on("ready", resolve));
   client.connect();
   await within(longMs, `${user} to be ready`, ready);
   return { client, texts };
@@ -242,17 +254,21 @@ test("Redis is killed, and clients lose nothing that was confirmed", async () =>
   const sent = Array.from({ length: 30 }, (_, i) => `m${i}`);
   for (const text of sent.slice(0, 10)) await sender.client.send(conv, { text });
   await redis.kill();
-  await until("unavailable", async () =>
-    await a.refusal("msg.history", { conv }) === "unavailable");
+  await until("unavailable", async () => (await a.refusal("msg.history", { conv })) === "unavailable");
   assert.equal(await here.isReady(), false);
-  const later = sent.slice(10).map((text) => sender.client.send(conv, { text }));
+  const later = sent.slice(10).map(text => sender.client.send(conv, { text }));
   await redis.up();
   await within(longMs, "the messages to be sent", Promise.all(later));
-  await until(() => `all messages; now ${reader.texts}`,
-    () => reader.texts.length >= sent.length);
+  await until(
+    () => `all messages; now ${reader.texts}`,
+    () => reader.texts.length >= sent.length,
+  );
   assert.deepEqual(reader.texts, sent);
   const { messages } = await a.ask("msg.history", { conv, after: 4 });
-  assert.deepEqual(messages.map(({ body }) => body.text), sent);
+  assert.deepEqual(
+    messages.map(({ body }) => body.text),
+    sent,
+  );
   sender.client.close();
   reader.client.close();
 });
@@ -261,7 +277,7 @@ test("a process follows a failover of Redis", async () => {
   const [old, next] = await Promise.all([Redis.start(), Redis.start()]);
   let primary = old;
   // Like a name in DNS: only new connections lead to the new primary.
-  const name = createServer((near) => {
+  const name = createServer(near => {
     const far = connect(primary.port, "127.0.0.1");
     near.on("error", () => far.destroy()).pipe(far);
     far.on("error", () => near.destroy()).pipe(near);
@@ -271,13 +287,12 @@ test("a process follows a failover of Redis", async () => {
   try {
     await old.cli("CONFIG", "SET", "repl-diskless-sync-delay", "0");
     await next.cli("REPLICAOF", "127.0.0.1", old.port);
-    const client = await Client.open(node, ...await node.accounts("ann"));
+    const client = await Client.open(node, ...(await node.accounts("ann")));
     const { conv: notes } = await create(client);
-    await until("the copy", async () =>
-      await next.cli("EXISTS", `chat:room:${notes}:members`) === "1");
+    await until("the copy", async () => (await next.cli("EXISTS", `chat:room:${notes}:members`)) === "1");
     await next.cli("REPLICAOF", "NO", "ONE");
     await old.cli("REPLICAOF", "127.0.0.1", "1"); // it hears nothing any more
-    await until("/readyz to fail", async () => !await node.isReady());
+    await until("/readyz to fail", async () => !(await node.isReady()));
     client.events.length = 0;
     primary = next;
     await node.ready();
@@ -295,31 +310,37 @@ test("a process follows a failover of Redis", async () => {
   }
 });
 
-test("a subscription whose connection goes silent is replaced", async (t) => {
+test("a subscription whose connection goes silent is replaced", async t => {
   const subscriptions = [];
-  const proxy = createServer((near) => {
+  const proxy = createServer(near => {
     const far = connect(redis.port, "127.0.0.1");
     near.on("error", () => far.destroy()).pipe(far);
     far.on("error", () => near.destroy()).pipe(near);
-    near.on("data", (bytes) => bytes.includes("SUBSCRIBE") && subscriptions.push(far));
-  }).listen(0, "127.0.0.1").unref();
+    near.on("data", bytes => bytes.includes("SUBSCRIBE") && subscriptions.push(far));
+  })
+    .listen(0, "127.0.0.1")
+    .unref();
   await once(proxy, "listening");
   const node = await startSimple(proxy.address());
   t.after(() => node.remove());
-  const client = await Client.open(node, ...await node.accounts("silent"));
+  const client = await Client.open(node, ...(await node.accounts("silent")));
   const { conv: notes } = await create(client);
-  const roundTrip = (text) => until(`the message "${text}"`, async () => {
-    await client.send(notes, text);
-    return client.events.some(({ body }) => body?.text === text);
-  }, { pause: 200 });
+  const roundTrip = text =>
+    until(
+      `the message "${text}"`,
+      async () => {
+        await client.send(notes, text);
+        return client.events.some(({ body }) => body?.text === text);
+      },
+      { pause: 200 },
+    );
   await roundTrip("before");
   for (const far of subscriptions) far.unpipe().resume();
   await roundTrip("after");
 });
 
 test("SIGHUP does not end a process", async () => {
-  for (const signal of ["SIGHUP", "SIGUSR1", "SIGUSR2"])
-    process.kill(here.pid, signal);
+  for (const signal of ["SIGHUP", "SIGUSR1", "SIGUSR2"]) process.kill(here.pid, signal);
   assert.equal((await a.ask("conv.info", { conv })).conv, conv);
 });
 
@@ -327,6 +348,5 @@ test("a stop sends clients away, and others see them leave", async () => {
   a.events.length = 0;
   await there.stop();
   assert.equal((await b.end()).code, 4000);
-  await a.event("Bob is offline", (one) =>
-    one.ev === "presence" && one.user === "bob" && one.status === "offline");
+  await a.event("Bob is offline", one => one.ev === "presence" && one.user === "bob" && one.status === "offline");
 });

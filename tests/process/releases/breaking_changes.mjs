@@ -4,14 +4,26 @@
 import { isDeepStrictEqual } from "node:util";
 
 /// Only our own tests read `x-caucus`, so a release does not promise a route's price.
-const prose = new Set(["description", "summary", "title", "example", "examples", "tags",
-  "deprecated", "means", "x-enum-descriptions", "x-caucus"]);
+const prose = new Set([
+  "description",
+  "summary",
+  "title",
+  "example",
+  "examples",
+  "tags",
+  "deprecated",
+  "means",
+  "x-enum-descriptions",
+  "x-caucus",
+]);
 /// Lists that may grow and change their order.
 const openLists = new Set(["enum", "oneOf", "anyOf", "parameters", "security", "x-close-codes"]);
 /// Keywords that restrict a value.
-const restricts = new RegExp("^(type|const|enum|pattern|format|items|uniqueItems|multipleOf"
-  + "|(min|max|exclusive|dependent).*|(all|any|one)Of|not|if|then|else|propertyNames"
-  + "|additionalProperties|security)$");
+const restricts = new RegExp(
+  "^(type|const|enum|pattern|format|items|uniqueItems|multipleOf" +
+    "|(min|max|exclusive|dependent).*|(all|any|one)Of|not|if|then|else|propertyNames" +
+    "|additionalProperties|security)$",
+);
 /// The keys of these objects are names, not keywords.
 const maps = new Set(["properties", "paths", "channels", "messages", "mapping"]);
 /// The messages that clients and back ends send to a node.
@@ -20,7 +32,7 @@ const inputs = /^command\.|^check\.answer$/;
 /// Replaces each $ref by its target.
 function resolve(files, file, node) {
   if (Object(node) !== node) return node;
-  if (Array.isArray(node)) return node.map((item) => resolve(files, file, item));
+  if (Array.isArray(node)) return node.map(item => resolve(files, file, item));
   const { $ref, ...own } = node;
   for (const key in own) own[key] = resolve(files, file, own[key]);
   if (!$ref) return own;
@@ -31,23 +43,27 @@ function resolve(files, file, node) {
 
 /// The parts of a contract that clients and back ends rely on.
 function surface(files) {
-  return { channels: resolve(files, "asyncapi.yaml", files["asyncapi.yaml"].channels),
+  return {
+    channels: resolve(files, "asyncapi.yaml", files["asyncapi.yaml"].channels),
     securitySchemes: files["openapi.yaml"].components.securitySchemes,
     security: files["openapi.yaml"].security,
-    paths: resolve(files, "openapi.yaml", files["openapi.yaml"].paths) };
+    paths: resolve(files, "openapi.yaml", files["openapi.yaml"].paths),
+  };
 }
 
 const agrees = (...args) => compare(...args).next().done;
-const requiredNames = (value) => [value || []].flat(); // a list, or a flag
+const requiredNames = value => [value || []].flat(); // a list, or a flag
 
 /// `isInput`: the client sends this value, so rules for it may only get looser.
 function* compareKeyword(key, was, is, path, isInput) {
   if (key === "required") {
     const [all, part] = (isInput ? [was, is] : [is, was]).map(requiredNames);
-    for (const name of part.filter((each) => !all.includes(each)))
+    for (const name of part.filter(each => !all.includes(each)))
       yield `${path} has ${isInput ? "gained" : "lost"} ${name}`;
-  } else if (key === "parameters" && is?.some(({ name, required }) =>
-    required && !was?.some((old) => old.name === name))) {
+  } else if (
+    key === "parameters" &&
+    is?.some(({ name, required }) => required && !was?.some(old => old.name === name))
+  ) {
     yield `${path} has a new required one`;
   } else if (was === undefined) {
     if (isInput && (restricts.test(key) || is.required === true)) yield `${path} is new`;
@@ -59,14 +75,13 @@ function* compareKeyword(key, was, is, path, isInput) {
     // Clients ignore an unknown event, but not a null in place of a string.
     if (!isInput && key.endsWith("Of"))
       for (const { type } of is)
-        if (type && type !== "object" && !was.some((old) => isDeepStrictEqual(old.type, type)))
+        if (type && type !== "object" && !was.some(old => isDeepStrictEqual(old.type, type)))
           yield `${path} may now be ${type}`;
     for (const [i, item] of was.entries())
-      if (!is.some((other) => agrees(item, other, path, isInput)))
+      if (!is.some(other => agrees(item, other, path, isInput)))
         yield `${path}/${Object(item) === item ? i : item} is gone or has changed`;
   } else if (maps.has(key)) {
-    for (const name in was)
-      yield* compare(was[name], is[name], `${path}/${name}`, isInput || inputs.test(name));
+    for (const name in was) yield* compare(was[name], is[name], `${path}/${name}`, isInput || inputs.test(name));
   } else {
     yield* compare(was, is, path, isInput);
     // A looser condition can make the whole schema stricter.
@@ -80,11 +95,15 @@ function* compare(was, is, path, isInput) {
     return yield `${path} ${is === undefined ? "is gone" : "has changed"}`;
   for (const key of Object.keys({ ...was, ...is }))
     if (!prose.has(key) && was[key] !== is[key])
-      yield* compareKeyword(key, was[key], is[key], `${path}/${key}`,
-        isInput || ["requestBody", "parameters", "security"].includes(key));
+      yield* compareKeyword(
+        key,
+        was[key],
+        is[key],
+        `${path}/${key}`,
+        isInput || ["requestBody", "parameters", "security"].includes(key),
+      );
 }
 
 /// Returns one sentence for each change. Both arguments map "asyncapi.yaml" and
 /// "openapi.yaml" to the parsed files.
-export const breakingChanges = (released, current) =>
-  [...compare(surface(released), surface(current), "", false)];
+export const breakingChanges = (released, current) => [...compare(surface(released), surface(current), "", false)];

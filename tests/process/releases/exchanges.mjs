@@ -5,14 +5,20 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { Late, until } from "../lib/wait.mjs";
 
-export const command = (token, op, fields) =>
-  ({ token, method: "POST", path: "/api/v1/commands", body: { op, ...fields } });
+export const command = (token, op, fields) => ({
+  token,
+  method: "POST",
+  path: "/api/v1/commands",
+  body: { op, ...fields },
+});
 
 /// Returns { status, answer }.
 export async function send(node, { token, method, path, body }) {
-  const reply = await fetch(node.http + path, { method, body: JSON.stringify(body),
-    headers: { "content-type": "application/json",
-      ...(token && { authorization: `Bearer ${token}` }) } });
+  const reply = await fetch(node.http + path, {
+    method,
+    body: JSON.stringify(body),
+    headers: { "content-type": "application/json", ...(token && { authorization: `Bearer ${token}` }) },
+  });
   const isJson = reply.headers.get("content-type")?.includes("json");
   return { status: reply.status, answer: await (isJson ? reply.json() : reply.text()) };
 }
@@ -22,8 +28,7 @@ export async function send(node, { token, method, path, body }) {
 export function knownPart(value, known) {
   if (Object(value) !== value || Object(known) !== known) return value;
   if (Array.isArray(value)) return value.map((item, i) => knownPart(item, known[i]));
-  return Object.fromEntries(
-    Object.keys(known).map((name) => [name, knownPart(value[name], known[name])]));
+  return Object.fromEntries(Object.keys(known).map(name => [name, knownPart(value[name], known[name])]));
 }
 
 /// Waits until the node answers as the release did. A node that has just started
@@ -31,10 +36,14 @@ export function knownPart(value, known) {
 export async function replay(node, exchange) {
   const expected = { status: exchange.status, answer: exchange.answer };
   let found;
-  await until("the answer", async () => {
-    found = knownPart(await send(node, exchange), expected);
-    return isDeepStrictEqual(found, expected);
-  }, { pause: 100 }).catch((error) => {
+  await until(
+    "the answer",
+    async () => {
+      found = knownPart(await send(node, exchange), expected);
+      return isDeepStrictEqual(found, expected);
+    },
+    { pause: 100 },
+  ).catch(error => {
     if (!(error instanceof Late)) throw error;
     console.error(exchange.method, exchange.path, exchange.body);
     assert.deepEqual(found, expected);

@@ -11,34 +11,48 @@ export const exportKinds = { export: ["--all"], export_of_ann: ["--user", "ann"]
 
 export async function writeExports(node, key, folder) {
   for (const [name, options] of Object.entries(exportKinds)) {
-    const { code, text } = await caucus("export", join(folder, name), ...options,
-      "--url", node.http, "--key", key);
+    const { code, text } = await caucus("export", join(folder, name), ...options, "--url", node.http, "--key", key);
     assert.equal(code, 0, text);
   }
 }
 
 /// Maps the path of each file to its rows, or for an upload to its bytes in hex.
 export function readExport(folder) {
-  const read = (path) => path.startsWith("files/") ? readFileSync(join(folder, path), "hex")
-    : readFileSync(join(folder, path), "utf8").split("\n").filter(Boolean).map((line) => JSON.parse(line));
-  return Object.fromEntries(readdirSync(folder, { recursive: true })
-    .filter((path) => statSync(join(folder, path)).isFile()).map((path) => [path, read(path)]));
+  const read = path =>
+    path.startsWith("files/")
+      ? readFileSync(join(folder, path), "hex")
+      : readFileSync(join(folder, path), "utf8")
+          .split("\n")
+          .filter(Boolean)
+          .map(line => JSON.parse(line));
+  return Object.fromEntries(
+    readdirSync(folder, { recursive: true })
+      .filter(path => statSync(join(folder, path)).isFile())
+      .map(path => [path, read(path)]),
+  );
 }
 
 /// The export in `folder` may have more fields and files than the `released` one.
-export const expectExport = (folder, released) =>
-  assert.deepEqual(knownPart(readExport(folder), released), released);
+export const expectExport = (folder, released) => assert.deepEqual(knownPart(readExport(folder), released), released);
 
 /// Fails unless the export uses each field that the reference names for a server's export.
 export function checkFields(files) {
   const reference = readText("docs/reference/export_format.md");
-  const lines = { "users.jsonl": "| `users", "conversations.jsonl": "| `conv",
-    "messages/": "| `messages", "": "- A `file` is" };
+  const lines = {
+    "users.jsonl": "| `users",
+    "conversations.jsonl": "| `conv",
+    "messages/": "| `messages",
+    "": "- A `file` is",
+  };
   const missing = Object.entries(lines).flatMap(([prefix, start]) => {
-    const used = Object.entries(files).filter(([path]) => path.startsWith(prefix))
+    const used = Object.entries(files)
+      .filter(([path]) => path.startsWith(prefix))
       .flatMap(([, rows]) => [...nodes(rows)].flatMap(([node]) => Object.keys(node)));
-    return reference.split("\n").find((line) => line.startsWith(start))
-      .match(/(?<=\{|, )[a-z_]+(?=[?,:}])/g).filter((name) => !used.includes(name));
+    return reference
+      .split("\n")
+      .find(line => line.startsWith(start))
+      .match(/(?<=\{|, )[a-z_]+(?=[?,:}])/g)
+      .filter(name => !used.includes(name));
   });
   assert.deepEqual(missing, [], `story.mjs must set these fields of the export: ${missing}`);
 }

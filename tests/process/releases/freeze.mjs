@@ -22,17 +22,21 @@ const formats = readText("tests/formats.txt");
 /// Stops the node again and again, until `isDone` accepts the kinds of rows that it lacks.
 /// The node runs for much less than a slow sync in between, so no row passes unseen.
 function watchRows(node, what, isDone) {
-  return until(what, () => {
-    process.kill(node.pid, "SIGSTOP");
-    const done = isDone(missingRows(node.data, formats));
-    process.kill(node.pid, "SIGCONT");
-    return done;
-  }, { pause: 300 });
+  return until(
+    what,
+    () => {
+      process.kill(node.pid, "SIGSTOP");
+      const done = isDone(missingRows(node.data, formats));
+      process.kill(node.pid, "SIGCONT");
+      return done;
+    },
+    { pause: 300 },
+  );
 }
 
 /// The feed stores its bounds only after days, or if it was switched off.
 async function switchFeedOn(node) {
-  await watchRows(node, "the feed's bounds", (missing) => !missing.includes("data_table feed_bounds"));
+  await watchRows(node, "the feed's bounds", missing => !missing.includes("data_table feed_bounds"));
   await node.kill();
   node.args = [...args, "--feed-days", "7"]; // without the option, the stored 0 would stay
   await node.up();
@@ -41,23 +45,29 @@ async function switchFeedOn(node) {
 /// Copies the data folder, as a crash would leave it, whenever it has a kind of row that no
 /// copy has yet. Maps the name of each copy to the exchanges that show its work done.
 async function catchWork(node, story) {
-  await watchRows(node, "an empty outbox", (missing) => missing.includes("data_table outbox"));
-  let wanted = kindsOfRows(formats).map(({ kind }) => kind).filter(isTransient);
+  await watchRows(node, "an empty outbox", missing => missing.includes("data_table outbox"));
+  let wanted = kindsOfRows(formats)
+    .map(({ kind }) => kind)
+    .filter(isTransient);
   // The commands get their ids from the horizon of this message, without a slow sync.
   await story.sendMessage();
   disks.slow("disk", 2000);
   const afterWork = story.startWork();
   await rest(1000);
   const crashes = {};
-  await watchRows(node, () => `story.mjs to write these rows: ${wanted}`, (missing) => {
-    if (wanted.some((kind) => !missing.includes(kind))) {
-      const name = `crash-${Object.keys(crashes).length + 1}`;
-      execFileSync("cp", ["-a", node.data, join(node.data, "..", name)]);
-      crashes[name] = [...afterWork];
-      wanted = wanted.filter((kind) => missing.includes(kind));
-    }
-    return wanted.length === 0;
-  });
+  await watchRows(
+    node,
+    () => `story.mjs to write these rows: ${wanted}`,
+    missing => {
+      if (wanted.some(kind => !missing.includes(kind))) {
+        const name = `crash-${Object.keys(crashes).length + 1}`;
+        execFileSync("cp", ["-a", node.data, join(node.data, "..", name)]);
+        crashes[name] = [...afterWork];
+        wanted = wanted.filter(kind => missing.includes(kind));
+      }
+      return wanted.length === 0;
+    },
+  );
   return crashes;
 }
 
@@ -65,10 +75,22 @@ async function catchWork(node, story) {
 async function writeArchive(name, node, folders, session) {
   await node.kill();
   const parent = dirname(node.data);
-  writeFileSync(join(parent, "session.json"), JSON.stringify(
-    { nowMs: Date.now(), args, operator: adminToken(node), ...session }, null, 1));
-  execFileSync("tar", ["-C", parent, "--owner=0", "--group=0", "--sort=name", "--hard-dereference",
-    "-cJf", join(release, name), "session.json", ...folders]);
+  writeFileSync(
+    join(parent, "session.json"),
+    JSON.stringify({ nowMs: Date.now(), args, operator: adminToken(node), ...session }, null, 1),
+  );
+  execFileSync("tar", [
+    "-C",
+    parent,
+    "--owner=0",
+    "--group=0",
+    "--sort=name",
+    "--hard-dereference",
+    "-cJf",
+    join(release, name),
+    "session.json",
+    ...folders,
+  ]);
 }
 
 async function freezeRows(node) {
@@ -76,8 +98,11 @@ async function freezeRows(node) {
   const story = new Story(node);
   const exchanges = await story.tell({ purges: true });
   let lacking;
-  await watchRows(node, () => `story.mjs to write these rows: ${lacking}`,
-    (missing) => (lacking = missing.filter((kind) => !isTransient(kind))).length === 0);
+  await watchRows(
+    node,
+    () => `story.mjs to write these rows: ${lacking}`,
+    missing => (lacking = missing.filter(kind => !isTransient(kind))).length === 0,
+  );
   const backup = await adminAt(node, "backup", "--dir", join(node.data, "../backup"));
   assert.equal(backup.code, 0, backup.text);
   await story.prepareWork();
@@ -92,8 +117,7 @@ async function freezeLogs(node) {
   const folder = dirname(node.data);
   await writeExports(node, story.key, folder);
   checkFields(readExport(join(folder, "export")));
-  await writeArchive("logs.tar.xz", node, ["data", ...Object.keys(exportKinds)],
-    { exchanges, key: story.key });
+  await writeArchive("logs.tar.xz", node, ["data", ...Object.keys(exportKinds)], { exchanges, key: story.key });
 }
 
 async function withNode(options, freeze) {
@@ -110,12 +134,11 @@ async function withNode(options, freeze) {
 assert.equal((await run(["--version"])).stdout, `caucusd ${basename(release)}\n`);
 const sites = await WebSites.start();
 sites.pages["/"] = article({ title: "News", description: "Of today" });
-const withServers = [...await startProvider(), ...sites.wrap];
+const withServers = [...(await startProvider()), ...sites.wrap];
 const disks = new SlowDisks();
 try {
   await withNode({ wrap: withServers, args }, freezeLogs);
-  await withNode({ wrap: [...disks.wrap("disk"), ...withServers], args: ["--feed-days", "0"] },
-    freezeRows);
+  await withNode({ wrap: [...disks.wrap("disk"), ...withServers], args: ["--feed-days", "0"] }, freezeRows);
 } finally {
   disks.remove();
 }

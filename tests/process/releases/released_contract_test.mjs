@@ -6,13 +6,13 @@ import { parsed } from "../lib/contract/contract_files.mjs";
 import { breakingChanges } from "./breaking_changes.mjs";
 import { isCandidate, releases } from "./releases.mjs";
 
-const contractIn = async (folder) => ({
+const contractIn = async folder => ({
   "asyncapi.yaml": await parsed(`${folder}/asyncapi.yaml`),
   "openapi.yaml": await parsed(`${folder}/openapi.yaml`),
 });
 const current = await contractIn("docs/reference");
 
-for (const { version } of releases.filter((one) => !isCandidate(one.version)))
+for (const { version } of releases.filter(one => !isCandidate(one.version)))
   test(`clients and back ends of ${version} go on working`, async () => {
     assert.deepEqual(breakingChanges(await contractIn(`tests/releases/${version}`), current), []);
   });
@@ -20,26 +20,32 @@ for (const { version } of releases.filter((one) => !isCandidate(one.version)))
 /// The report after `change` has edited a copy of today's contract.
 function reportAfter(change) {
   const files = structuredClone(current);
-  const { components: { schemas }, channels: { client } } = files["asyncapi.yaml"];
+  const {
+    components: { schemas },
+    channels: { client },
+  } = files["asyncapi.yaml"];
   change({ ...schemas, client, api: files["openapi.yaml"], paths: files["openapi.yaml"].paths });
   return breakingChanges(current, files).join("\n");
 }
 
 test("the comparison allows additions and higher limits", () => {
-  assert.equal(reportAfter(({ MsgSendCommand, MsgSendReply, User, paths, ...more }) => {
-    MsgSendCommand.properties.language = MsgSendReply.properties.language = { type: "string" };
-    MsgSendCommand.required.pop();
-    MsgSendReply.required.push("language");
-    MsgSendCommand.properties.mentions.maxItems += 1;
-    User.description = "Other words";
-    paths["/api/v1/new"] = { get: {} };
-    paths["/api/v1/login"].post["x-caucus"].price = "another";
-    more.ErrorCode.enum.push("busy");
-    more.Failure.allOf.at(-1).if.properties.code.enum.push("busy"); // it has `retry`
-    more.MessageCheck.properties.language = { type: "string" };
-    more.CheckAnswer.properties.action.enum.push("hold");
-    more.PushNotification.oneOf.push({ type: "object" });
-  }), "");
+  assert.equal(
+    reportAfter(({ MsgSendCommand, MsgSendReply, User, paths, ...more }) => {
+      MsgSendCommand.properties.language = MsgSendReply.properties.language = { type: "string" };
+      MsgSendCommand.required.pop();
+      MsgSendReply.required.push("language");
+      MsgSendCommand.properties.mentions.maxItems += 1;
+      User.description = "Other words";
+      paths["/api/v1/new"] = { get: {} };
+      paths["/api/v1/login"].post["x-caucus"].price = "another";
+      more.ErrorCode.enum.push("busy");
+      more.Failure.allOf.at(-1).if.properties.code.enum.push("busy"); // it has `retry`
+      more.MessageCheck.properties.language = { type: "string" };
+      more.CheckAnswer.properties.action.enum.push("hold");
+      more.PushNotification.oneOf.push({ type: "object" });
+    }),
+    "",
+  );
 });
 
 test("the comparison finds each kind of break", () => {
@@ -55,14 +61,23 @@ test("the comparison finds each kind of break", () => {
     MsgSendReply.properties.re.type = "boolean";
     paths["/api/v1/nodes"].get.parameters = [{ name: "zone", in: "query", required: true }];
   });
-  for (const line of ["event.typing is gone", "title is gone", "login/post is gone",
-    "enum/direct is gone", "has gained language", "maxItems is stricter", "uniqueItems is new",
-    "has lost ok", "re/type has changed", "has a new required one"])
+  for (const line of [
+    "event.typing is gone",
+    "title is gone",
+    "login/post is gone",
+    "enum/direct is gone",
+    "has gained language",
+    "maxItems is stricter",
+    "uniqueItems is new",
+    "has lost ok",
+    "re/type has changed",
+    "has a new required one",
+  ])
     assert(report.includes(line), `${line}:\n${report}`);
 });
 
 test("the comparison finds a break in the requests to webhooks, checks and devices", () => {
-  const report = reportAfter((schemas) => {
+  const report = reportAfter(schemas => {
     delete schemas.ConvJoinedEvent.properties.members;
     schemas.WebhookHeaders.properties["webhook-signature"].pattern = "^v2,";
     schemas.MessageCheck.required.pop();
@@ -70,10 +85,14 @@ test("the comparison finds a break in the requests to webhooks, checks and devic
     schemas.PushHeaders.required = [];
     delete schemas.PushNotification.oneOf[0].properties.unread;
   });
-  for (const line of [/webhook.events\/payload.* is gone or has changed/,
+  for (const line of [
+    /webhook.events\/payload.* is gone or has changed/,
     /webhook.events\/headers.*webhook-signature\/pattern has changed/,
-    /check.request.* has lost body/, /check.answer.* has gained reason/,
-    /push.notification.* has lost caucus-signature/, /push.notification.*oneOf\/0 is gone/])
+    /check.request.* has lost body/,
+    /check.answer.* has gained reason/,
+    /push.notification.* has lost caucus-signature/,
+    /push.notification.*oneOf\/0 is gone/,
+  ])
     assert.match(report, line);
 });
 

@@ -28,7 +28,7 @@ after(() => {
 function unpack({ version, dir }, archive) {
   const folder = mkdtempSync(join(work, "release-"));
   execFileSync("tar", ["-C", folder, "-xf", join(dir, archive)]);
-  const path = (name) => join(folder, name);
+  const path = name => join(folder, name);
   const parse = version === rc1.version ? rc1.parseSession : JSON.parse;
   return { ...parse(readFileSync(path("session.json"))), version, path };
 }
@@ -43,8 +43,13 @@ async function start(t, session, folder) {
 }
 
 async function expectAnswers(node, { version, nowMs, operator, exchanges }, more = []) {
-  const operate = (method, route, answer) =>
-    ({ token: operator, method, path: `/api/v1/admin/${route}`, status: 200, answer });
+  const operate = (method, route, answer) => ({
+    token: operator,
+    method,
+    path: `/api/v1/admin/${route}`,
+    status: 200,
+    answer,
+  });
   for (const exchange of [...exchanges, ...more]) await replay(node, exchange);
   assert.equal((await signOn(node, nowMs)).user, "sam");
   await replay(node, operate("POST", "upgrade/finish", {}));
@@ -60,30 +65,49 @@ for (const release of releases) {
   const formats = readFileSync(join(dir, "formats.txt"), "utf8");
 
   test(`the data of ${version} has every kind of row`, () => {
-    const missing = crashes.map((name) => missingRows(path(name), formats));
-    assert.deepEqual(missing[0].filter((kind) => missing.every((kinds) => kinds.includes(kind))), []);
+    const missing = crashes.map(name => missingRows(path(name), formats));
+    assert.deepEqual(
+      missing[0].filter(kind => missing.every(kinds => kinds.includes(kind))),
+      [],
+    );
   });
 
-  test(`the backup of ${version} is restored, with every kind of row that lasts`, async (t) => {
-    for (const words of [["backup", "verify"], ["restore", "--data", path("restored")]]) {
+  test(`the backup of ${version} is restored, with every kind of row that lasts`, async t => {
+    for (const words of [
+      ["backup", "verify"],
+      ["restore", "--data", path("restored")],
+    ]) {
       const { code, text } = await caucus("admin", ...words, "--from", path("backup"));
       assert.equal(code, 0, text);
     }
-    assert.deepEqual(missingRows(path("restored"), formats).filter((kind) => !isTransient(kind)
-      && !/^node_table|^data_table (control|node|placement)$/.test(kind)), []); // it is a new cluster
+    assert.deepEqual(
+      missingRows(path("restored"), formats).filter(
+        kind => !isTransient(kind) && !/^node_table|^data_table (control|node|placement)$/.test(kind),
+      ),
+      [],
+    ); // it is a new cluster
     copyFileSync(path(`${crashes[0]}/token.key`), path("restored/token.key"));
     const startNode = () => start(t, session, "restored");
     await expectAnswers(
       await (version === rc1.version ? rc1.hideSecrets(path("restored"), session, startNode) : startNode()),
-      session, [{ token: session.operator, method: "GET", path: "/api/v1/admin/cluster", status: 200,
-        answer: { cluster_version: 3 } }]); // a restore does not finish the upgrade
+      session,
+      [
+        {
+          token: session.operator,
+          method: "GET",
+          path: "/api/v1/admin/cluster",
+          status: 200,
+          answer: { cluster_version: 3 },
+        },
+      ],
+    ); // a restore does not finish the upgrade
   });
 
   for (const name of crashes)
-    test(`the folder ${name} of ${version} opens, and its interrupted work is finished`, async (t) =>
+    test(`the folder ${name} of ${version} opens, and its interrupted work is finished`, async t =>
       expectAnswers(await start(t, session, name), session, session.crashes[name]));
 
-  test(`the log entries of ${version} are applied with the same result`, async (t) => {
+  test(`the log entries of ${version} are applied with the same result`, async t => {
     const logs = unpack(release, "logs.tar.xz");
     dropTables(logs.path("data"));
     await expectAnswers(await start(t, logs, "data"), logs);
@@ -91,14 +115,14 @@ for (const release of releases) {
 
   if (version === rc1.version) continue; // it has kept no export
 
-  test(`exports of the data of ${version} have all that its own had`, async (t) => {
+  test(`exports of the data of ${version} have all that its own had`, async t => {
     const logs = unpack(release, "logs.tar.xz");
     const folder = mkdtempSync(join(work, "exports-"));
     await writeExports(await start(t, logs, "data"), logs.key, folder);
     for (const name in exportKinds) expectExport(join(folder, name), readExport(logs.path(name)));
   });
 
-  test(`an import of the export of ${version} brings all of it`, async (t) => {
+  test(`an import of the export of ${version} brings all of it`, async t => {
     const logs = unpack(release, "logs.tar.xz");
     const target = await Importer.start({ wrap: wrapOf(logs) });
     t.after(() => target.remove());
@@ -107,8 +131,7 @@ for (const release of releases) {
     const folder = mkdtempSync(join(work, "exports-"));
     await writeExports(target.node, target.key, folder);
     const released = readExport(logs.path("export"));
-    for (const row of Object.values(released).flat())
-      if (row.stream === "open") row.stream = "failed"; // its writer does not come along
+    for (const row of Object.values(released).flat()) if (row.stream === "open") row.stream = "failed"; // its writer does not come along
     expectExport(join(folder, "export"), released);
   });
 }

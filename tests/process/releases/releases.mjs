@@ -6,9 +6,10 @@ import { fileURLToPath } from "node:url";
 const folder = fileURLToPath(new URL("../../releases/", import.meta.url));
 
 /// [{ version, dir }]
-export const releases = readdirSync(folder).filter((name) => /^\d/.test(name))
-  .map((version) => ({ version, dir: folder + version }));
+export const releases = readdirSync(folder)
+  .filter(name => /^\d/.test(name))
+  .map(version => ({ version, dir: folder + version }));
 assert(releases.length > 0);
 
 /// A release candidate binds later versions only to what it has stored.
-export const isCandidate = (version) => version.includes("-rc.");
+export const isCandidate = version => version.includes("-rc.");

@@ -5,28 +5,31 @@ import { execFileSync } from "node:child_process";
 /// Only a cluster that began with rc.1 has this job.
 const unreachable = ["job_row directory_job"];
 
-const ldb = (data, family, ...words) => execFileSync("ldb", [`--db=${data}/db`,
-  `--column_family=${family}`, "--try_load_options=false", "--hex", ...words],
-{ encoding: "utf8", maxBuffer: 1 << 28 });
+const ldb = (data, family, ...words) =>
+  execFileSync("ldb", [`--db=${data}/db`, `--column_family=${family}`, "--try_load_options=false", "--hex", ...words], {
+    encoding: "utf8",
+    maxBuffer: 1 << 28,
+  });
 
 /// Leaves a folder whose node has applied no entry of its logs.
-export const dropTables = (data) => ldb(data, "data", "deleterange", "0x00", "0xFF");
+export const dropTables = data => ldb(data, "data", "deleterange", "0x00", "0xFF");
 
 /// Returns [key, value] for each row of a column family.
 export function scan(data, family) {
-  return [...ldb(data, family, "scan").matchAll(/^0x(\w+) \S+ 0x(\w*)$/gm)]
-    .map((row) => row.slice(1).map((hex) => Buffer.from(hex, "hex")));
+  return [...ldb(data, family, "scan").matchAll(/^0x(\w+) \S+ 0x(\w*)$/gm)].map(row =>
+    row.slice(1).map(hex => Buffer.from(hex, "hex")),
+  );
 }
 
 const afterNumber = (value, at) => (value[at] < 128 ? at + 1 : afterNumber(value, at + 1));
 const afterName = (value, at) => at + 1 + value[at];
-const entryKind = (value) => `entry_content ${value[afterName(value, afterNumber(value, 1))]}`;
+const entryKind = value => `entry_content ${value[afterName(value, afterNumber(value, 1))]}`;
 
 /// The tables that hold a variant, and where its `wire_id` is.
 const variants = {
   4: entryKind,
-  6: (value) => `outbox_row ${value[afterName(value, 1)]}`,
-  27: (value) => `job_row ${value[1]}`,
+  6: value => `outbox_row ${value[afterName(value, 1)]}`,
+  27: value => `job_row ${value[1]}`,
   32: entryKind,
 };
 
@@ -43,12 +46,13 @@ export function missingRows(data, formats) {
   const found = new Set([
     ...scan(data, "node").map(([key]) => `node_table ${key[0]}`),
     ...scan(data, "raft").map(([key]) => `raft_table ${key[2]}`),
-    ...scan(data, "data").flatMap(([key, value]) =>
-      [`data_table ${key[6]}`, variants[key[6]]?.(value)]),
+    ...scan(data, "data").flatMap(([key, value]) => [`data_table ${key[6]}`, variants[key[6]]?.(value)]),
   ]);
-  return kindsOfRows(formats).filter(({ id }) => !found.has(id)).map(({ kind }) => kind);
+  return kindsOfRows(formats)
+    .filter(({ id }) => !found.has(id))
+    .map(({ kind }) => kind);
 }
 
 /// Rows of work in progress live for milliseconds. Only a crash catches them.
-export const isTransient = (kind) =>
+export const isTransient = kind =>
   /^(outbox_row .*|job_row .*|data_table (outbox|unpushed|job|released_file|sweep))$/.test(kind);

@@ -17,8 +17,12 @@ export const checkUrl = `${issuer}/check`;
 
 const { publicKey, privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
 const pages = {
-  "/.well-known/openid-configuration": { issuer, authorization_endpoint: `${issuer}/auth`,
-    token_endpoint: `${issuer}/token`, jwks_uri: `${issuer}/keys` },
+  "/.well-known/openid-configuration": {
+    issuer,
+    authorization_endpoint: `${issuer}/auth`,
+    token_endpoint: `${issuer}/token`,
+    jwks_uri: `${issuer}/keys`,
+  },
   "/keys": { keys: [{ ...publicKey.export({ format: "jwk" }), kid: "k", alg: "RS256" }] },
   "/check": { action: "replace", body: { text: "Checked" } },
 };
@@ -27,22 +31,39 @@ const pages = {
 /// `wrap`, which sends the node's requests for the issuer to that port.
 export async function startProvider() {
   const server = createServer(({ url }, response) =>
-    response.setHeader("connection", "close").end(JSON.stringify(pages[url])));
+    response.setHeader("connection", "close").end(JSON.stringify(pages[url])),
+  );
   await once(server.listen(0, "127.0.0.1").unref(), "listening");
-  return ["env", `MOVED_FROM=${port}`, `MOVED_TO=${server.address().port}`,
-    "sh", "-c", 'LD_PRELOAD="$LD_PRELOAD $0" exec "$@"', preload("moved_port")];
+  return [
+    "env",
+    `MOVED_FROM=${port}`,
+    `MOVED_TO=${server.address().port}`,
+    "sh",
+    "-c",
+    'LD_PRELOAD="$LD_PRELOAD $0" exec "$@"',
+    preload("moved_port"),
+  ];
 }
 
 /// Logs the provider's only person in. Returns { user, token }. `nowMs` is the
 /// time of the node's clock.
 export async function signOn(node, nowMs) {
   const attempt = { redirect_uri: `${node.http}/`, verifier: "v".repeat(43) };
-  const url = await until("the node to reach the provider", async () =>
-    (await node.post("/api/v1/oidc/start", { ...attempt, state: "s" })).body.url);
+  const url = await until(
+    "the node to reach the provider",
+    async () => (await node.post("/api/v1/oidc/start", { ...attempt, state: "s" })).body.url,
+  );
   const iat = Math.floor(nowMs / 1000);
-  const signed = `${part({ alg: "RS256", kid: "k" })}.${part({ iss: issuer, aud: "chat",
-    sub: "7", preferred_username: "sam", name: "Sam", iat, exp: iat + 3600,
-    nonce: new URL(url).searchParams.get("nonce") })}`;
+  const signed = `${part({ alg: "RS256", kid: "k" })}.${part({
+    iss: issuer,
+    aud: "chat",
+    sub: "7",
+    preferred_username: "sam",
+    name: "Sam",
+    iat,
+    exp: iat + 3600,
+    nonce: new URL(url).searchParams.get("nonce"),
+  })}`;
   const signature = sign("sha256", Buffer.from(signed), privateKey).toString("base64url");
   pages["/token"] = { id_token: `${signed}.${signature}`, access_token: "a", token_type: "Bearer" };
   const { status, body } = await node.post("/api/v1/oidc/finish", { ...attempt, code: "c" });

@@ -18,12 +18,24 @@ import { checkUrl, deviceUrl, signOn, signOnArgs } from "./sign_on.mjs";
 const nowhere = "http://127.0.0.1:9/";
 const device = { device: "phone", kind: "webhook", url: nowhere, secret: "s".repeat(32) };
 const conv = "a:team";
-const actions = [{ id: "y", label: "Yes" }, { id: "n", label: "No" }];
-const range = (count) => [...Array(count).keys()];
+const actions = [
+  { id: "y", label: "Yes" },
+  { id: "n", label: "No" },
+];
+const range = count => [...Array(count).keys()];
 
 /// The options that the node needs. A small daily quota is stored after a few messages.
-export const storyArgs = [...signOnArgs, "--push-private", "--webhook-private", "--stream-silence", "1h",
-  "--registration", "open", "--user-bytes-per-day", "100000"];
+export const storyArgs = [
+  ...signOnArgs,
+  "--push-private",
+  "--webhook-private",
+  "--stream-silence",
+  "1h",
+  "--registration",
+  "open",
+  "--user-bytes-per-day",
+  "100000",
+];
 
 export class Story {
   #node;
@@ -34,10 +46,14 @@ export class Story {
   #writes = [];
   #pushedSeq;
 
-  constructor(node) { this.#node = node; }
+  constructor(node) {
+    this.#node = node;
+  }
 
   /// The key of the back end.
-  get key() { return this.#tokens.shop; }
+  get key() {
+    return this.#tokens.shop;
+  }
 
   async #ask(user, op, fields) {
     const { answer } = await send(this.#node, command(this.#tokens[user], op, fields));
@@ -45,7 +61,9 @@ export class Story {
     return answer.ok;
   }
 
-  #read(user, op, fields) { this.#reads.push(command(this.#tokens[user], op, fields)); }
+  #read(user, op, fields) {
+    this.#reads.push(command(this.#tokens[user], op, fields));
+  }
 
   #exchange(user, op, fields, ok = {}) {
     return { ...command(this.#tokens[user], op, fields), status: 200, answer: { ok } };
@@ -61,10 +79,9 @@ export class Story {
 
   /// Creates `count` accounts, and adds them to a group.
   async #addCrowd(group, prefix, count) {
-    const users = range(count).map((i) => prefix + i);
-    await parallel(users, 16, (user) => this.#ask("shop", "user.put", { user }));
-    while (users.length > 0)
-      await this.#ask("shop", "conv.add", { conv: group, members: users.splice(0, 100) });
+    const users = range(count).map(i => prefix + i);
+    await parallel(users, 16, user => this.#ask("shop", "user.put", { user }));
+    while (users.length > 0) await this.#ask("shop", "conv.add", { conv: group, members: users.splice(0, 100) });
   }
 
   /// Returns the seq of a message that the user's device has taken.
@@ -72,8 +89,12 @@ export class Story {
     await this.#ask(user, "push.register", { ...device, url: deviceUrl, clears: true });
     await this.#ask("shop", "conv.put", { conv: group, members: [user] });
     const { seq } = await this.#ask("shop", "msg.send", { conv: group, cid: "ring", body: {} });
-    await until("the push", async () => (await this.#operate(`deliveries/${group}/${seq}`, "GET"))
-      .members.some(({ push }) => push === "sent"), { pause: 200 });
+    await until(
+      "the push",
+      async () =>
+        (await this.#operate(`deliveries/${group}/${seq}`, "GET")).members.some(({ push }) => push === "sent"),
+      { pause: 200 },
+    );
     return seq;
   }
 
@@ -91,7 +112,7 @@ export class Story {
     await this.#openDoors();
     await this.#gatherCrowd();
     await this.#setPreferences();
-    const recorded = await parallel(this.#reads, 1, async (request) => {
+    const recorded = await parallel(this.#reads, 1, async request => {
       const { status, answer } = await send(this.#node, request);
       assert(status === 200 && !answer.err, JSON.stringify([request, answer]));
       delete answer.ok?.next; // a cursor belongs to one cluster
@@ -107,24 +128,37 @@ export class Story {
       this.#tokens[user] = token;
     this.#tokens.shop = await addKey(node, "shop");
     await Client.open(node, await signOn(node, Date.now())); // stays online
-    await this.#ask("shop", "user.put", { user: "buyer", name: "A Buyer", data: { plan: 2 },
-      restricted: true, rights: { profile: true } });
-    await this.#ask("ann", "profile.set",
-      { name: "Ann Åberg", about: "Tea", avatar: await this.#uploadPicture() });
+    await this.#ask("shop", "user.put", {
+      user: "buyer",
+      name: "A Buyer",
+      data: { plan: 2 },
+      restricted: true,
+      rights: { profile: true },
+    });
+    await this.#ask("ann", "profile.set", { name: "Ann Åberg", about: "Tea", avatar: await this.#uploadPicture() });
     for (const user of ["ann", "buyer", "eve"]) this.#read("shop", "user.info", { user });
     this.#read("bob", "user.search", { text: "aberg" });
-    this.#writes.push({ method: "POST", path: "/api/v1/login",
-      body: { user: "ann", password }, status: 200, answer: { user: "ann" } });
+    this.#writes.push({
+      method: "POST",
+      path: "/api/v1/login",
+      body: { user: "ann", password },
+      status: 200,
+      answer: { user: "ann" },
+    });
     await this.#ask("shop", "user.put", { user: "gone", disabled: true });
     const kim = { user: "kim", password };
-    const { token, recovery_codes: [otp] } = await enroll(node, kim);
+    const {
+      token,
+      recovery_codes: [otp],
+    } = await enroll(node, kim);
     this.#tokens.kim = token;
     const logIn = { method: "POST", path: "/api/v1/login" };
-    this.#writes.push({ ...logIn, body: kim, status: 401, answer: { code: "otp_required" } },
-      { ...logIn, body: { ...kim, otp }, status: 200, answer: { user: "kim" } });
+    this.#writes.push(
+      { ...logIn, body: kim, status: 401, answer: { code: "otp_required" } },
+      { ...logIn, body: { ...kim, otp }, status: 200, answer: { user: "kim" } },
+    );
     await this.#operate("settings/server-name", "PUT", { value: "Story" });
-    this.#writes.push({ method: "GET", path: "/api/v1/register", status: 200,
-      answer: { server_name: "Story" } });
+    this.#writes.push({ method: "GET", path: "/api/v1/register", status: 200, answer: { server_name: "Story" } });
   }
 
   /// Comes early, because a purge empties the Raft logs.
@@ -144,33 +178,47 @@ export class Story {
 
   async #meet() {
     await this.#ask("bob", "push.register", device);
-    await this.#ask("shop", "conv.put", { conv, title: "Team", open: true, public: true,
-      members: ["ann", "bob", "cat", "dan"], data: { floor: 3 } });
+    await this.#ask("shop", "conv.put", {
+      conv,
+      title: "Team",
+      open: true,
+      public: true,
+      members: ["ann", "bob", "cat", "dan"],
+      data: { floor: 3 },
+    });
     await this.#ask("shop", "conv.update", { conv, members: ["ann"], role: "admin" });
-    const club = await this.#ask("ann", "conv.create",
-      { kind: "group", title: "Club", members: ["bob"] });
+    const club = await this.#ask("ann", "conv.create", { kind: "group", title: "Club", members: ["bob"] });
     await this.#ask("ann", "conv.add", { conv: club.conv, members: ["cat"] });
-    await this.#ask("ann", "conv.update", { conv: club.conv, keep_messages_s: 30 * 86400,
-      topic: "Chess", avatar: await this.#uploadPicture({ conv: club.conv }) });
+    await this.#ask("ann", "conv.update", {
+      conv: club.conv,
+      keep_messages_s: 30 * 86400,
+      topic: "Chess",
+      avatar: await this.#uploadPicture({ conv: club.conv }),
+    });
     const direct = await this.#ask("ann", "conv.create", { kind: "direct", members: ["bob"] });
     await this.#ask("ann", "msg.send", { conv: direct.conv, cid: "hi", body: { text: "Hi 👋" } });
     await this.#ask("ann", "contact.add", { user: "bob" });
     await this.#ask("bob", "block.add", { user: "dan" });
     for (const id of [conv, club.conv, direct.conv])
-      for (const op of ["conv.info", "conv.members", "msg.history"])
-        this.#read("ann", op, { conv: id });
+      for (const op of ["conv.info", "conv.members", "msg.history"]) this.#read("ann", op, { conv: id });
     this.#read("ann", "contact.list");
     this.#read("bob", "block.list");
     this.#read("dan", "group.list", { text: "team" });
   }
 
   async #talk() {
-    const say = (user, cid, text, more) =>
-      this.#ask(user, "msg.send", { conv, cid, body: { text }, ...more });
-    await this.#ask("shop", "msg.import",
-      { conv, messages: [{ from: "ceo", cid: "old", ts: 1e12, body: { text: "From 2001" } }] });
-    this.#writes.push({ method: "POST", path: "/api/v1/register", // the name is reserved
-      body: { user: "ceo", password }, status: 409, answer: {} });
+    const say = (user, cid, text, more) => this.#ask(user, "msg.send", { conv, cid, body: { text }, ...more });
+    await this.#ask("shop", "msg.import", {
+      conv,
+      messages: [{ from: "ceo", cid: "old", ts: 1e12, body: { text: "From 2001" } }],
+    });
+    this.#writes.push({
+      method: "POST",
+      path: "/api/v1/register", // the name is reserved
+      body: { user: "ceo", password },
+      status: 409,
+      answer: {},
+    });
     const first = { conv, cid: "first", body: { text: "Lunch?" }, mentions: ["bob"] };
     const { seq } = await this.#ask("ann", "msg.send", first);
     this.#read("ann", "msg.send", first); // a retry gets the first answer
@@ -195,8 +243,7 @@ export class Story {
     this.#read("ann", "conv.pins", { conv });
     this.#read("ann", "msg.search", { text: "noon" });
     this.#read("bob", "mention.list");
-    this.#writes.push(this.#exchange("ann", "msg.append",
-      { conv, seq: open.seq, offset: text.length, text: "more" }));
+    this.#writes.push(this.#exchange("ann", "msg.append", { conv, seq: open.seq, offset: text.length, text: "more" }));
   }
 
   async #askQuestions() {
@@ -211,8 +258,13 @@ export class Story {
   async #shareFiles() {
     const [node, token] = [this.#node, this.#tokens.ann];
     const id = await upload(node, token, "Soup and bread", { conv, filename: "menu.txt" });
-    const photo = { id: await this.#uploadPicture({ conv, filename: "soup.png" }), width: 4, height: 3,
-      preview: "AAAA", thumbnail: await this.#uploadPicture({ conv }) };
+    const photo = {
+      id: await this.#uploadPicture({ conv, filename: "soup.png" }),
+      width: 4,
+      height: 3,
+      preview: "AAAA",
+      thumbnail: await this.#uploadPicture({ conv }),
+    };
     await this.#ask("ann", "msg.send", { conv, cid: "menu", body: {}, files: [{ id }, photo] });
     const unsent = { conv, cid: "unsent", size: 9, name: "later.txt" };
     const begun = await this.#ask("ann", "file.begin", unsent);
@@ -229,9 +281,11 @@ export class Story {
     await this.#ask("ann", "conv.remove", { conv, members: ["dan"] });
     this.#read("ann", "conv.bans", { conv });
     this.#read("shop", "report.list");
-    this.#writes.push(this.#exchange("ann", "conv.add", { conv, members: ["dan"] }),
-      { ...this.#exchange("dan", "msg.send", { conv, cid: "again", body: {} }),
-        status: 403, answer: {} });
+    this.#writes.push(this.#exchange("ann", "conv.add", { conv, members: ["dan"] }), {
+      ...this.#exchange("dan", "msg.send", { conv, cid: "again", body: {} }),
+      status: 403,
+      answer: {},
+    });
   }
 
   async #setRules() {
@@ -243,8 +297,7 @@ export class Story {
     await this.#ask("shop", "conv.add", { ...ruled, members: ["fay"] });
     await this.#ask("shop", "conv.mute", { ...ruled, user: "fay", until: 4e12 });
     await this.#ask("shop", "conv.put", { ...ruled, read_only: "members", rights: { pin: false } });
-    for (const user of ["ann", "fay"])
-      for (const op of ["conv.info", "msg.history"]) this.#read(user, op, ruled);
+    for (const user of ["ann", "fay"]) for (const op of ["conv.info", "msg.history"]) this.#read(user, op, ruled);
   }
 
   async #gatherCrowd() {
@@ -262,18 +315,27 @@ export class Story {
     await askWebhooks(this.#node, this.#tokens.shop, "PUT", "/orders", { url: nowhere });
     this.#read("ann", "invite.list", { conv });
     this.#read("ann", "hook.list", { conv });
-    this.#writes.push(this.#exchange("fay", "invite.accept", { code }),
+    this.#writes.push(
+      this.#exchange("fay", "invite.accept", { code }),
       { method: "POST", path: hook.path, body: { text: "Green" }, status: 200, answer: "ok" },
-      { token: this.#tokens.shop, method: "GET", path: "/api/v1/webhooks", status: 200,
-        answer: { webhooks: [{ name: "rules" }, { name: "orders", url: nowhere }] } });
+      {
+        token: this.#tokens.shop,
+        method: "GET",
+        path: "/api/v1/webhooks",
+        status: 200,
+        answer: { webhooks: [{ name: "rules" }, { name: "orders", url: nowhere }] },
+      },
+    );
   }
 
   async #setPreferences() {
     await this.#ask("cat", "conv.notify", { conv, level: "mentions" });
     await this.#ask("cat", "conv.move", { conv, folder: "favourites" });
     await this.#ask("cat", "conv.draft", { conv, draft: { text: "I think" } });
-    await this.#ask("cat", "notifications.set",
-      { quiet_hours: { from: 1320, to: 420, time_zone: "Europe/Oslo" }, hide_text: true });
+    await this.#ask("cat", "notifications.set", {
+      quiet_hours: { from: 1320, to: 420, time_zone: "Europe/Oslo" },
+      hide_text: true,
+    });
     this.#read("cat", "notifications.get");
     await this.#pushTo("lou", "a:pushed");
     await replay(this.#node, this.#exchange("dan", "conv.list", {}, { conversations: [] }));
@@ -296,8 +358,10 @@ export class Story {
     const large = { conv: "a:large" };
     await this.#ask("shop", "conv.put", { ...large, members: ["gus"] });
     for (const page of range(20))
-      await this.#ask("shop", "msg.import", { ...large, messages: range(50).map((i) =>
-        ({ from: "gus", ts: 1, cid: `${page}-${i}`, body: {} })) });
+      await this.#ask("shop", "msg.import", {
+        ...large,
+        messages: range(50).map(i => ({ from: "gus", ts: 1, cid: `${page}-${i}`, body: {} })),
+      });
     for (const i of range(65)) {
       const id = await upload(this.#node, this.#tokens.gus, "x", large);
       await this.#ask("gus", "msg.send", { ...large, cid: `${i}`, body: {}, files: [{ id }] });
@@ -305,22 +369,29 @@ export class Story {
     await this.#addCrowd(large.conv, "extra", 1000); // more than one step of a job
   }
 
-  sendMessage() { return this.#ask("shop", "msg.send", { conv: "a:liked", cid: "2", body: {} }); }
+  sendMessage() {
+    return this.#ask("shop", "msg.send", { conv: "a:liked", cid: "2", body: {} });
+  }
 
   /// Starts each kind of work that goes on after its command. It does not wait,
   /// because the node is about to be killed. Returns a list of exchanges that show
   /// the work done. It grows as the node confirms the commands.
   startWork() {
     const afterWork = [];
-    const expect = (...exchange) => () => afterWork.push(this.#exchange(...exchange));
+    const expect =
+      (...exchange) =>
+      () =>
+        afterWork.push(this.#exchange(...exchange));
     const onlyBusy = { conversations: [{ conv: "a:busy" }] };
     Promise.allSettled([
-      this.#ask("shop", "user.remove", { user: "jon", messages: "erase" })
-        .then(expect("shop", "user.info", { user: "jon" }, { removal: { done: 64, total: 64 } })),
+      this.#ask("shop", "user.remove", { user: "jon", messages: "erase" }).then(
+        expect("shop", "user.info", { user: "jon" }, { removal: { done: 64, total: 64 } }),
+      ),
       this.#ask("shop", "conv.delete", { conv: "a:large" }).then(expect("gus", "conv.list", {}, onlyBusy)),
       this.#ask("shop", "msg.delete", { conv: "a:liked", seq: 1 }),
-      this.#ask("shop", "conv.add", { conv: "a:busy", members: ["ivy"] })
-        .then(expect("ivy", "conv.list", {}, onlyBusy)),
+      this.#ask("shop", "conv.add", { conv: "a:busy", members: ["ivy"] }).then(
+        expect("ivy", "conv.list", {}, onlyBusy),
+      ),
       this.#ask("gus", "msg.send", { conv: "a:busy", cid: "last", body: { text: "Last" } }),
       this.#ask("gus", "push.register", device),
       this.#ask("hal", "contact.add", { user: "gus" }),

@@ -14,7 +14,7 @@ import { Wiretap } from "../lib/traffic/wiretap.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
 const NODES = 4;
-const FOREIGN = 64 - 64 * 3 / NODES; // shards without a replica on one node
+const FOREIGN = 64 - (64 * 3) / NODES; // shards without a replica on one node
 const LARGE = 101; // limits::small_group_members_max + 1
 const TEXT = "nothing for bystanders";
 
@@ -25,7 +25,7 @@ let guest; // a member of both groups, who is offline unless a test connects it
 let direct, small, large;
 let names = 0;
 
-const isForeign = (id) => probes.some((conv) => shardOf(conv) === shardOf(id));
+const isForeign = id => probes.some(conv => shardOf(conv) === shardOf(id));
 
 /// Returns a new id in a shard that the bystander lacks.
 function foreignId(prefix, fits = () => true) {
@@ -48,10 +48,8 @@ async function createGroup(members) {
 }
 
 const open = (node, user) => Client.open(node, mint(node, user));
-const readAtBystander = (conv) =>
-  backEnd(bystander, key)("GET", `conversations/${conv}/messages`);
-const framesReceived = async () =>
-  (await bystander.counters("link_frames_received"))[0];
+const readAtBystander = conv => backEnd(bystander, key)("GET", `conversations/${conv}/messages`);
+const framesReceived = async () => (await bystander.counters("link_frames_received"))[0];
 
 /// The node with the higher number dials. So all links of the first node pass
 /// through a proxy in front of it.
@@ -59,23 +57,21 @@ async function startCluster() {
   tap = await Wiretap.start();
   cluster = new Cluster();
   const args = ["--discovery-seed", tap.address];
-  bystander = await cluster.launch({ begins: true, links: tap.target,
-    args: ["--cluster-advertise", tap.address] });
+  bystander = await cluster.launch({ begins: true, links: tap.target, args: ["--cluster-advertise", tap.address] });
   for (let i = 1; i < NODES; ++i) await cluster.launch({ args });
   await cluster.ready();
   others = cluster.others(bystander);
-  assert(others.every((node) => node.number > bystander.number));
+  assert(others.every(node => node.number > bystander.number));
   await cluster.leadersPlaced();
 }
 
 /// A node that has read a history in its own tables has a replica of the shard.
 async function findProbes() {
   const convs = new Set(oneOfEachShard("a:probe"));
-  await parallel([...convs], 8, (conv) =>
-    service("PUT", `conversations/${conv}`, {}));
-  const readHere = async () =>
-    (await bystander.counters("histories_read_here"))[0];
-  await until(() => `${FOREIGN} shards without a replica, not ${convs.size}`,
+  await parallel([...convs], 8, conv => service("PUT", `conversations/${conv}`, {}));
+  const readHere = async () => (await bystander.counters("histories_read_here"))[0];
+  await until(
+    () => `${FOREIGN} shards without a replica, not ${convs.size}`,
     async () => {
       let count = await readHere();
       for (const conv of convs) {
@@ -85,7 +81,8 @@ async function findProbes() {
         if (count > earlier) convs.delete(conv);
       }
       return convs.size === FOREIGN;
-    });
+    },
+  );
   return [...convs];
 }
 
@@ -95,20 +92,16 @@ before(async () => {
   service = backEnd(others[0], key);
   probes = await findProbes();
   ann = await open(others[1], await createUser("ann"));
-  bob = await open(others[2],
-    await createUser("bob", (user) => isForeign(`d:${ann.user}:${user}`)));
+  bob = await open(others[2], await createUser("bob", user => isForeign(`d:${ann.user}:${user}`)));
   guest = await createUser("guest");
   const members = [ann.user, bob.user, guest];
-  const offline = await parallel(Array(LARGE - members.length).fill(), 8,
-    () => createUser("member"));
+  const offline = await parallel(Array(LARGE - members.length).fill(), 8, () => createUser("member"));
   small = await createGroup(members);
   large = await createGroup([...members, ...offline]);
-  ({ conv: direct } = await ann.ask("conv.create",
-    { kind: "direct", members: [bob.user] }));
+  ({ conv: direct } = await ann.ask("conv.create", { kind: "direct", members: [bob.user] }));
   await ann.send(direct, TEXT);
   // Presence goes to the people in a user's list, which is written a little later.
-  await until("all conversations in Ann's list", async () =>
-    (await ann.ask("conv.list")).conversations.length === 3);
+  await until("all conversations in Ann's list", async () => (await ann.ask("conv.list")).conversations.length === 3);
 });
 after(async () => {
   for (const client of [ann, bob]) client?.terminate();
@@ -119,8 +112,9 @@ after(async () => {
 async function hear(listener, fields, action) {
   listener.events.length = 0;
   await action();
-  await listener.event(JSON.stringify(fields), (event) =>
-    Object.entries(fields).every(([name, value]) => event[name] === value));
+  await listener.event(JSON.stringify(fields), event =>
+    Object.entries(fields).every(([name, value]) => event[name] === value),
+  );
 }
 
 let status = "online";
@@ -130,9 +124,10 @@ async function changeStatus(listener, ev = "presence") {
   status = status === "busy" ? "away" : "busy";
   listener.events.length = 0;
   await ann.ask("presence.set", { status });
-  await listener.event(`${ev}: ${status}`, (event) => event.ev === ev
-    && (event.presence ?? [event]).some((row) =>
-      row.user === ann.user && row.status === status));
+  await listener.event(
+    `${ev}: ${status}`,
+    event => event.ev === ev && (event.presence ?? [event]).some(row => row.user === ann.user && row.status === status),
+  );
 }
 
 /// A user whom Bob watches comes online, logs out, and goes offline.
@@ -141,10 +136,10 @@ async function revokeSession() {
   const presence = { ev: "presence", user: account.user };
   await bob.ask("presence.watch", { users: [account.user] });
   let visitor;
-  await hear(bob, { ...presence, status: "online" },
-    async () => (visitor = await Client.open(others[1], account)));
+  await hear(bob, { ...presence, status: "online" }, async () => (visitor = await Client.open(others[1], account)));
   await hear(bob, { ...presence, status: "offline" }, () =>
-    backEnd(others[0], account.token)("POST", "logout", { everywhere: true }));
+    backEnd(others[0], account.token)("POST", "logout", { everywhere: true }),
+  );
   assert.equal((await visitor.end()).code, 4101);
   await bob.ask("presence.unwatch");
 }
@@ -153,14 +148,11 @@ async function revokeSession() {
 async function chat() {
   for (const conv of [direct, small, large]) {
     let seq;
-    await hear(bob, { ev: "message", conv },
-      async () => ({ seq } = await ann.send(conv, TEXT)));
+    await hear(bob, { ev: "message", conv }, async () => ({ seq } = await ann.send(conv, TEXT)));
     if (conv === large) continue; // has no events for marks, and few for typing
-    await hear(ann, { ev: "mark", conv, read: seq },
-      () => bob.ask("mark.read", { conv, seq }));
+    await hear(ann, { ev: "mark", conv, read: seq }, () => bob.ask("mark.read", { conv, seq }));
     if (conv === small) await bob.ask("presence.watch", { conv });
-    await hear(bob, { ev: "typing", conv },
-      () => ann.ask("typing", { conv, on: true }));
+    await hear(bob, { ev: "typing", conv }, () => ann.ask("typing", { conv, on: true }));
   }
   await changeStatus(bob);
   await revokeSession();
@@ -172,47 +164,52 @@ async function chat() {
 /// several, because frames go to all nodes for a moment after an election.
 async function expectSilence() {
   let seen;
-  await until(() => `a bystander that receives nothing, but it got ${seen}`,
+  await until(
+    () => `a bystander that receives nothing, but it got ${seen}`,
     async () => {
       tap.take();
       await chat();
       const found = tap.take().match(new RegExp(`"ev":"[a-z._]+"|${TEXT}`, "g"));
       seen = [...new Set(found)].join(", ");
       return !found;
-    }, { ms: 30000 });
+    },
+    { ms: 30000 },
+  );
   // Only the counter shows revocations, which have no text.
-  await until(() => `a bystander that counts no frame, but it counted ${seen}`,
+  await until(
+    () => `a bystander that counts no frame, but it counted ${seen}`,
     async () => {
       const earlier = await framesReceived();
       await chat();
-      seen = await framesReceived() - earlier;
+      seen = (await framesReceived()) - earlier;
       return seen === 0;
-    }, { ms: 30000 });
+    },
+    { ms: 30000 },
+  );
 }
 
-test("a bystander receives no message, mark, typing, presence or revocation",
-  expectSilence);
+test("a bystander receives no message, mark, typing, presence or revocation", expectSilence);
 
-test("a message that is sent right after the answer to hello arrives as a frame",
-  async () => {
-    // New users, because a node may go on listening for one who has just left.
-    for (let i = 0; i < 10; ++i) {
-      const user = await createUser("newcomer");
-      const conv = i % 2 ? await createGroup([ann.user, user]) : large;
-      if (conv === large) await service("PUT", `conversations/${conv}/members/${user}`);
-      // A session finds its large groups in the user's list.
-      await until("the group in the user's list", async () => (await backEnd(others[0],
-        mint(bystander, user).token)("GET", "sync")).conversations.length === 1);
-      await ann.send(conv, "before the session");
-      tap.take();
-      const newcomer = await open(bystander, user);
-      const { seq } = await ann.send(conv, TEXT);
-      await newcomer.event(`message ${seq} of ${conv}`,
-        (event) => event.conv === conv && event.seq === seq);
-      assert(tap.take().includes(TEXT), "the wiretap sees no frames");
-      await newcomer.close();
-    }
-  });
+test("a message that is sent right after the answer to hello arrives as a frame", async () => {
+  // New users, because a node may go on listening for one who has just left.
+  for (let i = 0; i < 10; ++i) {
+    const user = await createUser("newcomer");
+    const conv = i % 2 ? await createGroup([ann.user, user]) : large;
+    if (conv === large) await service("PUT", `conversations/${conv}/members/${user}`);
+    // A session finds its large groups in the user's list.
+    await until(
+      "the group in the user's list",
+      async () => (await backEnd(others[0], mint(bystander, user).token)("GET", "sync")).conversations.length === 1,
+    );
+    await ann.send(conv, "before the session");
+    tap.take();
+    const newcomer = await open(bystander, user);
+    const { seq } = await ann.send(conv, TEXT);
+    await newcomer.event(`message ${seq} of ${conv}`, event => event.conv === conv && event.seq === seq);
+    assert(tap.take().includes(TEXT), "the wiretap sees no frames");
+    await newcomer.close();
+  }
+});
 
 test("a session on the node hears of a user whom it watches", async () => {
   const stranger = await open(bystander, await createUser("stranger"));
@@ -238,37 +235,41 @@ test("a revocation ends a session on the node", async () => {
   assert.equal((await visitor.end()).code, 4101);
 });
 
-test("after its last session has left, the node receives nothing again",
-  async () => {
-    const client = await open(bystander, guest);
-    await hear(client, { ev: "message", conv: small }, () => ann.send(small, TEXT));
-    await client.close();
-    await expectSilence();
-    assert(await framesReceived() > 0, "the counter misses frames");
-  });
+test("after its last session has left, the node receives nothing again", async () => {
+  const client = await open(bystander, guest);
+  await hear(client, { ev: "message", conv: small }, () => ann.send(small, TEXT));
+  await client.close();
+  await expectSilence();
+  assert((await framesReceived()) > 0, "the counter misses frames");
+});
 
 /// Waits at the bystander for an event of this type. Repeats `action` until the
 /// answer comes, because nothing shows when the request has begun to wait.
 async function awaitInFeed(type, action) {
-  const { body: { next } } = await readEvents(bystander, key);
+  const {
+    body: { next },
+  } = await readEvents(bystander, key);
   let reply;
-  const reading = readEvents(bystander, key,
-    { after: next, types: type, wait_s: 30 }).then((page) => (reply = page));
+  const reading = readEvents(bystander, key, { after: next, types: type, wait_s: 30 }).then(page => (reply = page));
   // The wait would also end with the event after 30 s, so the limit is lower.
-  await until(`${type} in the feed`, async () => {
-    if (!reply) await action();
-    return reply;
-  }, { ms: 20000, pause: 200 }).finally(() => reading);
+  await until(
+    `${type} in the feed`,
+    async () => {
+      if (!reply) await action();
+      return reply;
+    },
+    { ms: 20000, pause: 200 },
+  ).finally(() => reading);
   assert.equal(reply.body.events?.[0]?.ev, type, JSON.stringify(reply));
 }
 
-test("a feed reader that waits on the node hears of stored and live events",
-  async () => {
-    // The first try does nothing, so that the request finds no stored event.
-    let tries = 0;
-    await awaitInFeed("message", () => tries++ > 0 && ann.send(direct, TEXT));
-    await awaitInFeed("typing", () => ann.ask("typing", { conv: direct, on: true }));
-    await awaitInFeed("mark", async () => bob.ask("mark.read",
-      { conv: direct, seq: (await ann.send(direct, TEXT)).seq }));
-    await awaitInFeed("presence", () => changeStatus(bob));
-  });
+test("a feed reader that waits on the node hears of stored and live events", async () => {
+  // The first try does nothing, so that the request finds no stored event.
+  let tries = 0;
+  await awaitInFeed("message", () => tries++ > 0 && ann.send(direct, TEXT));
+  await awaitInFeed("typing", () => ann.ask("typing", { conv: direct, on: true }));
+  await awaitInFeed("mark", async () =>
+    bob.ask("mark.read", { conv: direct, seq: (await ann.send(direct, TEXT)).seq }),
+  );
+  await awaitInFeed("presence", () => changeStatus(bob));
+});

@@ -25,13 +25,13 @@ const QUIET_MS = 1000; // for a message of the quiet pair
 const GROWTH = 64 << 20; // of memory in the second half of the load
 
 // Without these limits, only overload can cause `rate_limited`.
-const args = ["--connections-per-user", "0", "--commands-per-second", "0",
-  "--user-commands-per-second", "0"];
+const args = ["--connections-per-user", "0", "--commands-per-second", "0", "--user-commands-per-second", "0"];
 
-const pairs = { users: 32, senders: ["--scenario", "send", "--connections", "32",
-  "--window", "2048"] };
-const room = { users: 120, senders: ["--scenario", "fanout", "--connections", "120",
-  "--members", "120", "--window", "512"] };
+const pairs = { users: 32, senders: ["--scenario", "send", "--connections", "32", "--window", "2048"] };
+const room = {
+  users: 120,
+  senders: ["--scenario", "fanout", "--connections", "120", "--members", "120", "--window", "512"],
+};
 
 let single, startingCluster;
 let runs = 0;
@@ -42,21 +42,29 @@ before(async () => {
   startingCluster.catch(() => {}); // its test reports the error
   single = await Node.start({ args });
 });
-after(() => Promise.all([single?.remove(),
-  startingCluster.then((cluster) => cluster.remove(), () => {})]));
+after(() =>
+  Promise.all([
+    single?.remove(),
+    startingCluster.then(
+      cluster => cluster.remove(),
+      () => {},
+    ),
+  ]),
+);
 
 /// Sanitizers make every step several times slower.
-const slowness = (node) =>
-  (/lib[at]san/.test(readFileSync(`/proc/${node.pid}/maps`, "utf8")) ? 5 : 1);
+const slowness = node => (/lib[at]san/.test(readFileSync(`/proc/${node.pid}/maps`, "utf8")) ? 5 : 1);
 
 /// Runs `caucus load` until the test stops it.
 function startLoad(node, ...options) {
-  const child = spawn(join(dirname(binary), "caucus"), ["load", "--url",
-    node.http.replace("http", "ws"), "--seconds", "600", ...options],
-  { stdio: ["ignore", "ignore", "pipe"] });
+  const child = spawn(
+    join(dirname(binary), "caucus"),
+    ["load", "--url", node.http.replace("http", "ws"), "--seconds", "600", ...options],
+    { stdio: ["ignore", "ignore", "pipe"] },
+  );
   const ended = once(child, "close");
   const load = { said: "", stop: () => (child.kill("SIGKILL"), ended) };
-  child.stderr.on("data", (bytes) => (load.said += bytes));
+  child.stderr.on("data", bytes => (load.said += bytes));
   return load;
 }
 
@@ -70,7 +78,7 @@ class HeavySender {
   /// `sessions` write to `conv`, and `listener` reads. All belong to one user.
   constructor(sessions, listener, conv) {
     Object.assign(this, { sessions, listener, conv });
-    this.running = Promise.all([this.#listen(), ...sessions.map((one) => this.#send(one))]);
+    this.running = Promise.all([this.#listen(), ...sessions.map(one => this.#send(one))]);
     this.running.catch(() => {}); // `stop` reports the error
   }
 
@@ -84,9 +92,13 @@ class HeavySender {
   async #send(session) {
     for (;;) {
       session.events.length = 0;
-      const frame = Array.from({ length: FRAME_COMMANDS }, () =>
-        ({ op: "msg.send", conv: this.conv, cid: randomUUID(), body: { text: "more" } }));
-      await Promise.all(session.askTogether(frame).map((answer) => this.#record(answer)));
+      const frame = Array.from({ length: FRAME_COMMANDS }, () => ({
+        op: "msg.send",
+        conv: this.conv,
+        cid: randomUUID(),
+        body: { text: "more" },
+      }));
+      await Promise.all(session.askTogether(frame).map(answer => this.#record(answer)));
     }
   }
 
@@ -103,17 +115,21 @@ class HeavySender {
 
   async #listen() {
     let head = 0;
-    return this.listener.when("the end of the session", () => {
-      for (const event of this.listener.events.splice(0))
-        head = Math.max(head, event.heads?.[this.conv] ?? event.seq ?? 0);
-      this.#longest = this.backlogMs;
-      while (this.#waiting[0]?.seq <= head) this.#waiting.shift();
-    }, 600000);
+    return this.listener.when(
+      "the end of the session",
+      () => {
+        for (const event of this.listener.events.splice(0))
+          head = Math.max(head, event.heads?.[this.conv] ?? event.seq ?? 0);
+        this.#longest = this.backlogMs;
+        while (this.#waiting[0]?.seq <= head) this.#waiting.shift();
+      },
+      600000,
+    );
   }
 
   async stop() {
     for (const session of [...this.sessions, this.listener]) session.terminate();
-    await this.running.catch((error) => {
+    await this.running.catch(error => {
       if (!(error instanceof Gone)) throw error;
     });
   }
@@ -125,29 +141,31 @@ async function overload(from, to, { users, senders }) {
   const prefix = `run${++runs}`;
   const accounts = ["--users", `${users}`, "--user-prefix", prefix];
   const quiet = await to.accounts(`${prefix}-ann`, `${prefix}-bob`);
-  const parts = [startLoad(to, ...accounts, "--scenario", "idle",
-    "--connections", `${LISTENERS}`)];
+  const parts = [startLoad(to, ...accounts, "--scenario", "idle", "--connections", `${LISTENERS}`)];
   try {
-    await until(() => `the listeners: ${parts[0].said}`,
-      () => parts[0].said.includes(`${LISTENERS} sessions, `), { ms: 120000 });
-    const [listener, ...sessions] = await Promise.all([to, ...Array(HEAVY_SESSIONS).fill(from)]
-      .map((node) => Client.open(node, mint(node, `${prefix}-0`))));
+    await until(
+      () => `the listeners: ${parts[0].said}`,
+      () => parts[0].said.includes(`${LISTENERS} sessions, `),
+      { ms: 120000 },
+    );
+    const [listener, ...sessions] = await Promise.all(
+      [to, ...Array(HEAVY_SESSIONS).fill(from)].map(node => Client.open(node, mint(node, `${prefix}-0`))),
+    );
     const pair = await Chatters.begin(to, ...quiet);
     parts.push(startLoad(from, ...accounts, ...senders));
-    const { conv } = await sessions[0].event("the first message of the load",
-      (event) => event.ev === "message");
+    const { conv } = await sessions[0].event("the first message of the load", event => event.ev === "message");
     const heavy = new HeavySender(sessions, listener, conv);
     parts.push(heavy);
-    const halfMs = slowness(to) * LOAD_MS / 2;
+    const halfMs = (slowness(to) * LOAD_MS) / 2;
     await rest(halfMs);
-    const memory = [from, to].map((node) => node.rss());
+    const memory = [from, to].map(node => node.rss());
     await rest(halfMs);
     const growth = Math.max(...[from, to].map((node, i) => node.rss() - memory[i]));
     const { backlogMs, refusals } = heavy;
-    await Promise.all(parts.splice(0).map((part) => part.stop()));
+    await Promise.all(parts.splice(0).map(part => part.stop()));
     return { quiet: await pair.end(), backlogMs, growth, refusals };
   } finally {
-    await Promise.all(parts.map((part) => part.stop()));
+    await Promise.all(parts.map(part => part.stop()));
   }
 }
 
@@ -163,25 +181,28 @@ async function sumOf(name, nodes) {
 
 async function expectFairness(t, from, to, shape) {
   const { quiet, backlogMs, growth, refusals } = await overload(from, to, shape);
-  t.diagnostic(`quiet pair, ms: ${JSON.stringify(quiet)}; backlog: ${backlogMs
-  } ms; memory: ${growth >> 20} MiB more; ${refusals.length} refusals`);
+  t.diagnostic(
+    `quiet pair, ms: ${JSON.stringify(quiet)}; backlog: ${
+      backlogMs
+    } ms; memory: ${growth >> 20} MiB more; ${refusals.length} refusals`,
+  );
   assert(quiet.max < slowness(to) * QUIET_MS, `the quiet pair waited ${quiet.max} ms`);
   assert(growth < GROWTH, `memory grew by ${growth >> 20} MiB`);
   assert(refusals.length > 0, "the heavy sender was never refused");
   for (const { code, retry, retryAfterMs } of refusals)
     assert.deepEqual([code, retry, retryAfterMs > 0], ["rate_limited", true, true]);
-  for (const name of ["sends_delayed_total", "sends_refused_total",
-    "fan_out_delay_seconds_count"])
-    assert(await sumOf(name, [from, to]) > 0, `caucus_${name} shows nothing`);
+  for (const name of ["sends_delayed_total", "sends_refused_total", "fan_out_delay_seconds_count"])
+    assert((await sumOf(name, [from, to])) > 0, `caucus_${name} shows nothing`);
 }
 
-test("many small conversations overload a node, and only their senders suffer",
-  (t) => expectFairness(t, single, single, pairs));
+test("many small conversations overload a node, and only their senders suffer", t =>
+  expectFairness(t, single, single, pairs));
 
-test("one large room overloads a node, and only its senders suffer",
-  (t) => expectFairness(t, single, single, room));
+test("one large room overloads a node, and only its senders suffer", t => expectFairness(t, single, single, room));
 
-test("back-pressure reaches senders on another node", async (t) => {
-  const { nodes: [from, to] } = await startingCluster;
+test("back-pressure reaches senders on another node", async t => {
+  const {
+    nodes: [from, to],
+  } = await startingCluster;
   await expectFairness(t, from, to, room);
 });

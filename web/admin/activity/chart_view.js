@@ -13,44 +13,74 @@ const FONT = "11px system-ui, sans-serif";
 const SPAN_MIN_MS = 5 * 60_000;
 const TIME_STEPS_MS = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720].map(n => n * 60_000);
 /** How many points each key moves the cursor. */
-const MOVES = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1,
-                PageDown: -30, PageUp: 30, Home: -Infinity, End: Infinity };
+const MOVES = {
+  ArrowLeft: -1,
+  ArrowDown: -1,
+  ArrowRight: 1,
+  ArrowUp: 1,
+  PageDown: -30,
+  PageUp: 30,
+  Home: -Infinity,
+  End: Infinity,
+};
 
 const timeText = (ts, timeStyle) => formatTime(ts, { timeStyle });
 
 /** A canvas knows neither CSS variables nor `light-dark()`. */
-const paint = (name, percent = 100) => ({ root }) => {
-  root.style.color = `color-mix(in srgb, var(--${name}) ${percent}%, transparent)`;
-  return getComputedStyle(root).color;
-};
+const paint =
+  (name, percent = 100) =>
+  ({ root }) => {
+    root.style.color = `color-mix(in srgb, var(--${name}) ${percent}%, transparent)`;
+    return getComputedStyle(root).color;
+  };
 
 /** A value between two gaps is on no line, so it needs a dot. */
-const findLonePoints = ({ data }, line) => [...data[line].keys()].filter(at =>
-  data[line][at] !== null && (data[line][at - 1] ?? data[line][at + 1] ?? null) === null);
+const findLonePoints = ({ data }, line) =>
+  [...data[line].keys()].filter(
+    at => data[line][at] !== null && (data[line][at - 1] ?? data[line][at + 1] ?? null) === null,
+  );
 
 function plotOptions({ lines, format, steps }, onCursor) {
   const axis = { font: FONT, stroke: paint("faint"), ticks: { show: false } };
   return {
-    width: 300, height: HEIGHT, ms: 1, padding: [8, 24, 0, 0],
+    width: 300,
+    height: HEIGHT,
+    ms: 1,
+    padding: [8, 24, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false }, sync: { key: "activity" } },
     hooks: { setCursor: [plot => onCursor(plot.cursor.idx)] },
     scales: {
-      x: { range: ({ data: [times] }) =>
-        [Math.min(times[0], times.at(-1) - SPAN_MIN_MS), times.at(-1)] },
+      x: { range: ({ data: [times] }) => [Math.min(times[0], times.at(-1) - SPAN_MIN_MS), times.at(-1)] },
       y: { range: (_plot, _min, max) => [0, (max || 1) * 1.1] },
     },
     axes: [
-      { ...axis, size: 24, space: 64, incrs: TIME_STEPS_MS, grid: { show: false },
-        values: (_plot, times) => times.map(ts => timeText(ts, "short")) },
-      { ...axis, size: 52, space: 22, ...(steps && { incrs: steps }),
+      {
+        ...axis,
+        size: 24,
+        space: 64,
+        incrs: TIME_STEPS_MS,
+        grid: { show: false },
+        values: (_plot, times) => times.map(ts => timeText(ts, "short")),
+      },
+      {
+        ...axis,
+        size: 52,
+        space: 22,
+        ...(steps && { incrs: steps }),
         grid: { stroke: paint("line"), width: 1 },
-        values: (_plot, values) => values.map(value => (value ? format(value) : "0")) },
+        values: (_plot, values) => values.map(value => (value ? format(value) : "0")),
+      },
     ],
-    series: [{}, ...lines.map(({ colour }) => ({
-      width: 1.5, stroke: paint(colour), fill: paint(colour, 10),
-      points: { show: false, size: 4, fill: paint(colour), filter: findLonePoints },
-    }))],
+    series: [
+      {},
+      ...lines.map(({ colour }) => ({
+        width: 1.5,
+        stroke: paint(colour),
+        fill: paint(colour, 10),
+        points: { show: false, size: 4, fill: paint(colour), filter: findLonePoints },
+      })),
+    ],
   };
 }
 
@@ -61,27 +91,38 @@ export class ChartView {
   #values = h("p", { class: "chart-values" });
   #time = h("span", { class: "chart-time" });
   #slider;
-  #observer = new ResizeObserver(([{ contentRect: { width } }]) =>
-    width > 0 && this.#plot.setSize({ width, height: HEIGHT }));
+  #observer = new ResizeObserver(
+    ([
+      {
+        contentRect: { width },
+      },
+    ]) => width > 0 && this.#plot.setSize({ width, height: HEIGHT }),
+  );
 
   /** `chart` is one of CHARTS. */
   constructor(chart) {
     this.#chart = chart;
     this.#slider = h("div", {
-      class: "chart-plot", dir: "ltr", role: "slider", tabindex: 0, "aria-label": chart.title,
+      class: "chart-plot",
+      dir: "ltr",
+      role: "slider",
+      tabindex: 0,
+      "aria-label": chart.title,
       onKeydown: event => this.#moveCursor(event),
       onBlur: () => this.#placeCursor(-10),
     });
-    this.element = h("li", { class: "chart" },
-                     h("h3", {}, chart.title), this.#time, this.#values, this.#slider);
+    this.element = h("li", { class: "chart" }, h("h3", {}, chart.title), this.#time, this.#values, this.#slider);
   }
 
   /** `activity` is the node's answer, with at least one point. */
   draw(activity) {
     const columns = columnsOf(this.#chart, activity);
     this.#plot?.setData(columns);
-    this.#plot ??= new uPlot(plotOptions(this.#chart, at => this.#showValues(at)),
-                             columns, this.#slider);
+    this.#plot ??= new uPlot(
+      plotOptions(this.#chart, at => this.#showValues(at)),
+      columns,
+      this.#slider,
+    );
     this.#observer.observe(this.#slider);
     this.#showValues(this.#plot.cursor.idx);
   }
@@ -103,18 +144,25 @@ export class ChartView {
     const at = Math.min(cursor ?? Infinity, times.length - 1);
     const time = timeText(times[at], "medium");
     this.#time.textContent = at === cursor ? time : "";
-    this.#values.replaceChildren(...lines.map(({ label, colour }, line) => h("span", {},
-      h("strong", {}, columns[line][at] === null ? "–" : format(columns[line][at])),
-      label && h("span", { class: `chart-key ${colour}` }, ` ${label} `))));
+    this.#values.replaceChildren(
+      ...lines.map(({ label, colour }, line) =>
+        h(
+          "span",
+          {},
+          h("strong", {}, columns[line][at] === null ? "–" : format(columns[line][at])),
+          label && h("span", { class: `chart-key ${colour}` }, ` ${label} `),
+        ),
+      ),
+    );
     Object.assign(this.#slider, {
-      ariaValueMax: times.length - 1, ariaValueNow: at,
+      ariaValueMax: times.length - 1,
+      ariaValueNow: at,
       ariaValueText: t("{values} at {time}", { values: this.#values.textContent.trim(), time }),
     });
   }
 
   #moveCursor(event) {
-    if (!(event.key in MOVES))
-      return;
+    if (!(event.key in MOVES)) return;
     event.preventDefault();
     const [times] = this.#plot.data;
     const at = Math.max(Number(this.#slider.ariaValueNow) + MOVES[event.key], 0);
@@ -123,7 +171,6 @@ export class ChartView {
 
   /** Places the cursors of all charts. `left` is in pixels; a negative one hides them. */
   #placeCursor(left) {
-    for (const plot of uPlot.sync("activity").plots)
-      plot.setCursor({ left, top: 0 });
+    for (const plot of uPlot.sync("activity").plots) plot.setCursor({ left, top: 0 });
   }
 }

@@ -18,29 +18,34 @@ function noteOf({ node, points }) {
 /** Polls until `signal` aborts. */
 export function activityTab({ operate, signal }) {
   const views = listCharts().map(chart => new ChartView(chart));
-  const charts = h("ul", { class: "charts", hidden: true }, views.map(view => view.element));
+  const charts = h(
+    "ul",
+    { class: "charts", hidden: true },
+    views.map(view => view.element),
+  );
   const note = h("p", {}, t("Loading…"));
   const problem = h("p", { class: "problem", role: "alert" });
-  const period = h("select", { "aria-label": t("Period"), onChange: refresh },
-    Object.entries(periods()).map(([value, label]) => h("option", { value }, label)));
+  const period = h(
+    "select",
+    { "aria-label": t("Period"), onChange: refresh },
+    Object.entries(periods()).map(([value, label]) => h("option", { value }, label)),
+  );
   let timer, newest;
   async function refresh() {
     clearTimeout(timer);
-    const request = newest = operate("GET", `admin/activity/${period.value}`);
+    const request = (newest = operate("GET", `admin/activity/${period.value}`));
     const [{ value: activity, reason }] = await Promise.allSettled([request]);
-    if (request !== newest || signal.aborted)
-      return;
+    if (request !== newest || signal.aborted) return;
     timer = setTimeout(refresh, POLL_MS);
     problem.textContent = reason ? errorText(reason) : "";
     note.textContent = activity ? noteOf(activity) : t("Trying again…");
     charts.classList.toggle("stale", !activity);
-    if (activity)
-      charts.hidden = activity.points.length === 0;
-    if (activity?.points.length)
-      views.forEach(view => view.draw(activity));
+    if (activity) charts.hidden = activity.points.length === 0;
+    if (activity?.points.length) views.forEach(view => view.draw(activity));
   }
-  matchMedia("(prefers-color-scheme: dark)").addEventListener(
-    "change", () => views.forEach(view => view.repaint()), { signal });
+  matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => views.forEach(view => view.repaint()), {
+    signal,
+  });
   signal.addEventListener("abort", () => {
     clearTimeout(timer);
     views.forEach(view => view.destroy());

@@ -5,12 +5,14 @@
 export const BLOCK_MARK = "\ufdd0";
 
 /** Any other first line is code. So "make", which is also a command, is missing. */
-const LANGUAGES = new Set(`bash c c# c++ clojure cmake console cpp cs csharp css csv
+const LANGUAGES = new Set(
+  `bash c c# c++ clojure cmake console cpp cs csharp css csv
   dart diff dockerfile elixir erlang go golang graphql groovy haskell hcl html http
   ini java javascript js json jsonc jsx julia kotlin latex lua makefile markdown
   matlab md nginx objc perl php plaintext powershell protobuf py python r rb rs ruby
   rust scala scss sh shell sql swift text toml ts tsx txt typescript xml yaml yml
-  zsh`.split(/\s+/));
+  zsh`.split(/\s+/),
+);
 
 /** A fence, or inline code, which may contain one. */
 const OPENING = /(?<!`)(?:(`{3,})|(``?)(?!`).*?(?<!`)\2(?!`))/g;
@@ -22,9 +24,7 @@ const MARGIN = /^(?:[ >]|[-+*] |\d{1,9}[.)] )*/;
 /** The next fence from `start` on with at least `length` backticks, or null. */
 function findClosing(text, start, length) {
   CLOSING.lastIndex = start;
-  for (let match; (match = CLOSING.exec(text));)
-    if (match[2]?.length >= length)
-      return match;
+  for (let match; (match = CLOSING.exec(text)); ) if (match[2]?.length >= length) return match;
   return null;
 }
 
@@ -35,13 +35,11 @@ function isHeader(line) {
 /** `typed`: all between the fences. `before`: the text in front of them. */
 function readCode(typed, before) {
   const [first, ...lines] = typed.split("\n");
-  const margin = MARGIN.exec(before.slice(before.lastIndexOf("\n") + 1))[0]
-    .replace(/[^>]/g, " ");
+  const margin = MARGIN.exec(before.slice(before.lastIndexOf("\n") + 1))[0].replace(/[^>]/g, " ");
   const emptyLine = margin.trimEnd();
   const hasMargin = lines.every(line => line.startsWith(margin) || line === emptyLine);
   const rest = hasMargin ? lines.map(line => line.slice(margin.length)) : lines;
-  if (rest.at(-1)?.trim() === "")
-    rest.pop();
+  if (rest.at(-1)?.trim() === "") rest.pop();
   return (isHeader(first) && rest.length > 0 ? rest : [first, ...rest]).join("\n");
 }
 
@@ -51,22 +49,19 @@ export function takeCodeBlocks(text) {
   let prose = "";
   let end = 0;
   OPENING.lastIndex = 0;
-  for (let match; (match = OPENING.exec(text));) {
+  for (let match; (match = OPENING.exec(text)); ) {
     const { 1: fence, index } = match;
-    if (!fence)
-      continue;
+    if (!fence) continue;
     const start = index + fence.length;
     const closing = findClosing(text, start, fence.length);
     const typed = text.slice(start, closing?.index);
     // A message that is still being written lacks its last fence.
-    if (!closing && !(typed.includes("\n") && isHeader(typed.split("\n", 1)[0])))
-      break;
+    if (!closing && !(typed.includes("\n") && isHeader(typed.split("\n", 1)[0]))) break;
     const before = text.slice(end, index);
     const code = readCode(typed, before);
     end = OPENING.lastIndex = closing ? closing.index + closing[0].length : text.length;
     prose += before + (code.trim() ? BLOCK_MARK : text.slice(index, end));
-    if (code.trim())
-      blocks.push(code);
+    if (code.trim()) blocks.push(code);
   }
   return { prose: prose + text.slice(end), blocks };
 }

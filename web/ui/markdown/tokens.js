@@ -14,8 +14,7 @@ const ELEMENTS_MAX = 1000;
 
 /** Splits a text at its bare addresses and mentions. */
 export function findMarks(text, isUser) {
-  return linkParts(text).flatMap(
-    part => part.href ? part : mentionParts(part.text, isUser));
+  return linkParts(text).flatMap(part => (part.href ? part : mentionParts(part.text, isUser)));
 }
 
 /** Returns a flag for each position: it is inside an address or a mention. */
@@ -24,10 +23,10 @@ function maskMarks(source, isUser) {
   let start = 0;
   for (const { text, href, user } of findMarks(source, isUser)) {
     let { length } = text;
-    while (href && "_~".includes(text[length - 1])) // may close _italics_
+    while (href && "_~".includes(text[length - 1]))
+      // may close _italics_
       --length;
-    if (href || user)
-      mask.fill(1, start, start + length);
+    if (href || user) mask.fill(1, start, start + length);
     start += text.length;
   }
   return mask;
@@ -36,22 +35,19 @@ function maskMarks(source, isUser) {
 /** A rule for the parser: example.org/__init__.py has no bold part. */
 function keepMarksWhole(state, isSilent) {
   const character = state.src[state.pos];
-  if (!"_*~".includes(character))
-    return false;
+  if (!"_*~".includes(character)) return false;
   state.markMask ??= maskMarks(state.src, state.env.isUser);
-  if (!state.markMask[state.pos])
-    return false;
-  if (!isSilent)
-    state.pending += character;
+  if (!state.markMask[state.pos]) return false;
+  if (!isSilent) state.pending += character;
   ++state.pos;
   return true;
 }
 
-const anyOf = (flags, ...patterns) =>
-  new RegExp(patterns.map(({ source }) => source).join("|"), flags);
+const anyOf = (flags, ...patterns) => new RegExp(patterns.map(({ source }) => source).join("|"), flags);
 
 /** Signs that stay, although CommonMark would take them for formatting. */
-const LITERAL = anyOf("uy",
+const LITERAL = anyOf(
+  "uy",
   /\\_\(ツ\)_/,
   /\\[\\_`[]/, // \\nas\_old
   /\\\*(?!\*)/, // C:\*.log
@@ -60,7 +56,8 @@ const LITERAL = anyOf("uy",
   /(?<=\d)\*(?=\p{L})|(?<=\p{L})\*(?=\d)/u, // 3*単価*2
   /(?<=\s)\*\//, // the end of a comment
   /(?<=[a-zA-Z])`(?=(?:[stmd]|ll|re|ve)\b(?!`))/, // it`s
-  /(?<=\d)\*\*(?=\d)/);
+  /(?<=\d)\*\*(?=\d)/,
+);
 /** People type paths and patterns, so a backslash escapes only in \*such a pair\*. */
 const TYPED_ESCAPE = /(?<!\S)((?:\\[*_~`]){1,2})[\p{L}\d][\p{L}\d ]*\1(?=[.,;:!?]?(?!\S))/uy;
 /** CommonMark's escapes, except \\nas, which net/slack/mrkdwn.cpp never writes. */
@@ -72,13 +69,11 @@ function keepLiteral(state, isSilent) {
     pattern.lastIndex = state.pos;
     return pattern.exec(state.src)?.[0];
   };
-  const escaped = !state.src.startsWith("\\_(ツ)_", state.pos)
-    && find(state.env.isTranslated ? TRANSLATED_ESCAPE : TYPED_ESCAPE);
+  const escaped =
+    !state.src.startsWith("\\_(ツ)_", state.pos) && find(state.env.isTranslated ? TRANSLATED_ESCAPE : TYPED_ESCAPE);
   const text = escaped || find(LITERAL);
-  if (!text)
-    return false;
-  if (!isSilent)
-    state.pending += escaped ? text.replace(/\\(.)/g, "$1") : text;
+  if (!text) return false;
+  if (!isSilent) state.pending += escaped ? text.replace(/\\(.)/g, "$1") : text;
   state.pos += text.length;
   return true;
 }
@@ -86,16 +81,25 @@ function keepLiteral(state, isSilent) {
 /** Scripts that have no blank before or after a bold word. */
 const UNSPACED = /[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{scx=Hang}\p{scx=Thai}]/u;
 /** The characters before and after a sign that opens nothing. */
-const NO_OPENING = anyOf("u",
+const NO_OPENING = anyOf(
+  "u",
   /^[\p{Cased}\d/\\.=^$]/u, // f**k, .*a.*, and paths with wildcards
   /[)\],;]$/, // count(*)
-  /^(["'-])\1$/); // '*', -_-
+  /^(["'-])\1$/,
+); // '*', -_-
 
 // Leaves out what people type by accident, such as indented code, and what would
 // hide their words or load something: HTML, entities, references and images.
 const parser = new MarkdownIt("zero", { maxNesting: NESTING_MAX }).enable([
-  "blockquote", "list", "heading", "backticks", "emphasis", "strikethrough", "link",
-  "autolink"]);
+  "blockquote",
+  "list",
+  "heading",
+  "backticks",
+  "emphasis",
+  "strikethrough",
+  "link",
+  "autolink",
+]);
 parser.inline.State = class extends parser.inline.State {
   scanDelims(start, canSplitWord) {
     const run = super.scanDelims(start, canSplitWord);
@@ -116,23 +120,23 @@ parser.inline.ruler.after("marks", "literal", keepLiteral);
 // In CommonMark, an answer in the line below a quote or a list would belong to it.
 // These rules come after "paragraph", so the parser only asks them if a block ends.
 parser.block.ruler.push("quote_end", () => true, { alt: ["blockquote"] });
-parser.block.ruler.push("list_end",
-  (state, line) => state.sCount[line] < state.blkIndent, { alt: ["paragraph"] });
+parser.block.ruler.push("list_end", (state, line) => state.sCount[line] < state.blkIndent, { alt: ["paragraph"] });
 // Nobody would see the words of [a](http://b "a title").
 parser.helpers.parseLinkTitle = () => ({ ok: false });
 // The host has a limit, because Punycode takes quadratic time.
-parser.validateLink = url =>
-  /^(https?:\/\/[^\s/\\?#]{1,255}([/?#]|$)|mailto:)/i.test(url);
+parser.validateLink = url => /^(https?:\/\/[^\s/\\?#]{1,255}([/?#]|$)|mailto:)/i.test(url);
 parser.normalizeLink = url => url.replace(/^www\./i, "https://$&");
 parser.normalizeLinkText = url => url;
 
 /** Lines that only look like a quote, a heading or a list. */
-const PLAIN_LINE = anyOf("gmu",
+const PLAIN_LINE = anyOf(
+  "gmu",
   /^ *>(?:[\d=<>.:$€/&-]|_[<>])/, // >5, >_<, >> log.txt, >/dev/null
   /^(?<!^ *>.*\n) *>[ \t]*$|^ *>[ \t]*$(?!\n *> *\S)/, // not between two lines of a quote
   /^ *\* +\*[ /]/, // a line of cron
   /^ *#(?: +[\p{Ll}\d]|.* #+ *$|#* *$)/u, // # of users
-  /^ *\d+\. \d+\./); // 3. 10. 2026
+  /^ *\d+\. \d+\./,
+); // 3. 10. 2026
 /** Only Slack's quotes need no blank: people type >out.txt. */
 const TYPED_PLAIN_LINE = anyOf("gmu", PLAIN_LINE, /^ *>\S/);
 /** Hides the start of such a line from the parser. */
@@ -147,23 +151,21 @@ function withIndent({ children, level, map }, lines) {
 /** Returns {tokens, blocks}, or null if the text must be shown as it was typed. Text
  * tokens have a BLOCK_MARK for each code block. `env`: {isUser, isTranslated}. */
 export function readTokens(text, env) {
-  if (text.includes(BLOCK_MARK) || text.includes(LINE_MARK))
-    return null;
+  if (text.includes(BLOCK_MARK) || text.includes(LINE_MARK)) return null;
   const { prose, blocks } = takeCodeBlocks(text.replace(/\r\n?/g, "\n"));
   const lines = prose.split("\n");
   const plainLine = env.isTranslated ? PLAIN_LINE : TYPED_PLAIN_LINE;
-  const tokens = parser.parse(prose.replace(plainLine, `${LINE_MARK}$&`), env)
-    .flatMap(token => token.children ? withIndent(token, lines) : token);
+  const tokens = parser
+    .parse(prose.replace(plainLine, `${LINE_MARK}$&`), env)
+    .flatMap(token => (token.children ? withIndent(token, lines) : token));
   let placedBlocks = 0; // not those in inline code, or in the target of a link
   for (const token of tokens) {
     token.content = token.content.replaceAll(LINE_MARK, "");
-    if (token.type === "text")
-      placedBlocks += token.content.split(BLOCK_MARK).length - 1;
+    if (token.type === "text") placedBlocks += token.content.split(BLOCK_MARK).length - 1;
   }
-  const elements = tokens.filter(
-    ({ tag, nesting }) => tag && tag !== "p" && nesting >= 0);
-  const isTooMuch = elements.length + blocks.length > ELEMENTS_MAX
-    || elements.some(({ level }) => level >= NESTING_MAX - 1);
+  const elements = tokens.filter(({ tag, nesting }) => tag && tag !== "p" && nesting >= 0);
+  const isTooMuch =
+    elements.length + blocks.length > ELEMENTS_MAX || elements.some(({ level }) => level >= NESTING_MAX - 1);
   // A lone ">", "-" or "42." is a message, and not an empty quote or list.
   const isEmpty = !tokens.some(({ content }) => content);
   return isTooMuch || isEmpty || placedBlocks < blocks.length ? null : { tokens, blocks };

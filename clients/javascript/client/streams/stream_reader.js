@@ -19,8 +19,7 @@ const lengths = new WeakMap();
 /** Returns the message after an append, or null if text before it is missing. */
 function withAppend(message, { offset, text }) {
   const length = lengths.get(message.body) ?? encoder.encode(bodyTextOf(message)).length;
-  if (offset > length)
-    return null;
+  if (offset > length) return null;
   const added = encoder.encode(text).subarray(length - offset);
   const body = { ...message.body, text: bodyTextOf(message) + decoder.decode(added) };
   lengths.set(body, length + added.length);
@@ -46,14 +45,11 @@ export class StreamReader {
   takeAppend(conversation, event) {
     const { seq } = event;
     const message = conversation.unfinished.get(seq) ?? conversation.log.at(seq);
-    if (message && !isOpen(message))
-      return;
+    if (message && !isOpen(message)) return;
     const grown = message && withAppend(message, event);
-    if (grown)
-      return this.#keep(conversation, grown);
+    if (grown) return this.#keep(conversation, grown);
     // The end of a running load tries the append again.
-    if (!this.#loads.get(conversation)?.isAsking)
-      this.load(conversation, [seq]);
+    if (!this.#loads.get(conversation)?.isAsking) this.load(conversation, [seq]);
     this.#keepForLoad(conversation, event);
   }
 
@@ -62,43 +58,38 @@ export class StreamReader {
     for (const entry of entries) {
       const seq = entry.target ?? entry.seq;
       const message = conversation.unfinished.get(seq);
-      if (message)
-        this.#keep(conversation, changed(message, entry));
-      else if (isMessage(entry) && isOpen(entry))
-        this.#add(conversation, entry);
-      else
-        this.#keepForLoad(conversation, entry);
+      if (message) this.#keep(conversation, changed(message, entry));
+      else if (isMessage(entry) && isOpen(entry)) this.#add(conversation, entry);
+      else this.#keepForLoad(conversation, entry);
     }
   }
 
   /** Takes a row of `conv.list`, `conv.info` or `sync`. */
   takeRow(conversation, row) {
     const { head, last, messages = [], changed: older = [], unfinished = [] } = row;
-    if (row.more_unfinished)
-      this.load(conversation);
+    if (row.more_unfinished) this.load(conversation);
     const open = [last, ...messages, ...older, ...unfinished].filter(isOpen);
-    if (head < conversation.log.seen) // a close may have overtaken the row
-      this.load(conversation, open.map(({ seq }) => seq));
-    else
-      this.follow(conversation, open);
+    if (head < conversation.log.seen)
+      // a close may have overtaken the row
+      this.load(
+        conversation,
+        open.map(({ seq }) => seq),
+      );
+    else this.follow(conversation, open);
   }
 
   /** Loads the text so far; by default, of all open messages. */
   load(conversation, seqs = [...conversation.unfinished.keys()]) {
     const running = this.#loads.get(conversation);
-    if (running)
-      seqs.forEach(seq => running.seqs.add(seq));
-    else if (seqs.length > 0)
-      this.#loadAll(conversation, { seqs: new Set(seqs), waiting: [] });
+    if (running) seqs.forEach(seq => running.seqs.add(seq));
+    else if (seqs.length > 0) this.#loadAll(conversation, { seqs: new Set(seqs), waiting: [] });
   }
 
   #add(conversation, message) {
-    if (!isOpen(conversation.log.at(message.seq) ?? message))
-      return;
+    if (!isOpen(conversation.log.at(message.seq) ?? message)) return;
     conversation.takeText(message);
     // The event `messages` tells only of those that join the run.
-    if (message.seq <= conversation.log.base)
-      this.#onChange(conversation, message);
+    if (message.seq <= conversation.log.base) this.#onChange(conversation, message);
   }
 
   #keep(conversation, message) {
@@ -110,14 +101,13 @@ export class StreamReader {
 
   #keepForLoad(conversation, event) {
     const waiting = this.#loads.get(conversation)?.waiting;
-    if (waiting?.push(event) > WAITING_MAX)
-      waiting.shift();
+    if (waiting?.push(event) > WAITING_MAX) waiting.shift();
   }
 
   async #loadAll(conversation, load) {
     this.#loads.set(conversation, load);
     try {
-      while (await this.#loadPage(conversation, load) && load.seqs.size > 0)
+      while ((await this.#loadPage(conversation, load)) && load.seqs.size > 0)
         await new Promise(resolve => this.#timers.set(resolve, RETRY_MS));
     } finally {
       this.#loads.delete(conversation);
@@ -139,8 +129,7 @@ export class StreamReader {
     } finally {
       load.isAsking = false;
     }
-    if (log !== conversation.log)
-      return false; // the operator has restored an older backup
+    if (log !== conversation.log) return false; // the operator has restored an older backup
     this.#takePage(conversation, load, seqs, page);
     return true;
   }
@@ -149,15 +138,12 @@ export class StreamReader {
     const found = new Map(messages.map(message => [message.seq, message]));
     const answered = seqs.filter(seq => found.has(seq) || !more);
     for (const seq of seqs)
-      if (!answered.includes(seq))
-        load.seqs.add(seq);
-      else if (!found.has(seq))
-        conversation.unfinished.delete(seq);
+      if (!answered.includes(seq)) load.seqs.add(seq);
+      else if (!found.has(seq)) conversation.unfinished.delete(seq);
     const waiting = load.waiting.splice(0);
     this.follow(conversation, messages);
     for (const event of waiting)
-      if (event.ev !== "msg.appended")
-        this.follow(conversation, [event]);
+      if (event.ev !== "msg.appended") this.follow(conversation, [event]);
       else if (conversation.unfinished.has(event.seq) || !answered.includes(event.seq))
         this.takeAppend(conversation, event);
   }

@@ -27,8 +27,7 @@ class TextSource {
 
   constructor(pieces, timers) {
     const iterate = pieces?.[Symbol.asyncIterator] ?? pieces?.[Symbol.iterator];
-    if (!iterate)
-      throw new TypeError("stream needs an iterable of text");
+    if (!iterate) throw new TypeError("stream needs an iterable of text");
     this.#iterator = iterate.call(pieces);
     this.#timers = timers;
   }
@@ -38,14 +37,13 @@ class TextSource {
     try {
       while (!this.#hasEnded) {
         const { done, value } = await this.#iterator.next();
-        if (done)
-          break;
-        this.#text += typeof value === "string" ? value
-          : decoder.decode(value, { stream: true });
-        if (this.#text !== "")
-          this.#wakeWriter();
+        if (done) break;
+        this.#text += typeof value === "string" ? value : decoder.decode(value, { stream: true });
+        if (this.#text !== "") this.#wakeWriter();
         while (this.#text.length >= APPEND_LENGTH_MAX)
-          await new Promise(resolve => { this.#wakeReader = resolve; });
+          await new Promise(resolve => {
+            this.#wakeReader = resolve;
+          });
       }
       this.#text += decoder.decode();
     } catch (error) {
@@ -63,10 +61,11 @@ class TextSource {
       this.#wakeWriter();
     }, KEEP_ALIVE_MS);
     while (!isLate && !this.#hasEnded && this.#wholeCharacters === "")
-      await new Promise(resolve => { this.#wakeWriter = resolve; });
+      await new Promise(resolve => {
+        this.#wakeWriter = resolve;
+      });
     this.#timers.clear(timer);
-    if (this.#hasEnded && this.#text === "")
-      return null;
+    if (this.#hasEnded && this.#text === "") return null;
     // If the other half of a character never comes, `toJson` writes U+FFFD.
     const text = this.#wholeCharacters || (this.#hasEnded ? this.#text : "");
     this.#text = this.#text.slice(text.length);
@@ -90,8 +89,14 @@ class TextSource {
 function commandsFor(persist, conv, options) {
   const shared = { conv, ...authorOf(options) };
   return {
-    send: fields => persist("msg.send", {
-      ...options, ...fields, conv, stream: true, body: { ...options.body, text: "" } }),
+    send: fields =>
+      persist("msg.send", {
+        ...options,
+        ...fields,
+        conv,
+        stream: true,
+        body: { ...options.body, text: "" },
+      }),
     append: (seq, fields) => persist("msg.append", { ...shared, seq, ...fields }),
     close: (seq, status, fields) => persist("msg.close", { ...shared, seq, status, ...fields }),
     delete: seq => persist("msg.delete", { conv, seq }),
@@ -113,19 +118,16 @@ async function writeAll(message, seq, source, { offset = 0, isShared = false } =
   const close = status => message.close(seq, status, isShared && { length: offset });
   source.readAll();
   try {
-    for (let text; (text = await source.take()) !== null;) {
+    for (let text; (text = await source.take()) !== null; ) {
       const answer = await message.append(seq, { offset, text });
       offset += bytesOf(text);
-      if (isShared && answer.length > offset)
-        throw otherWriterError();
+      if (isShared && answer.length > offset) throw otherWriterError();
     }
-    if (source.failure)
-      throw source.failure.error;
+    if (source.failure) throw source.failure.error;
     isComplete = true;
   } catch (error) {
     const code = error === source.failure?.error ? null : error?.code;
-    if (isShared && code === "conflict")
-      throw error; // a close would end the other writer's answer
+    if (isShared && code === "conflict") throw error; // a close would end the other writer's answer
     if (code !== "closed") {
       await close("failed").catch(() => {}); // or else the node closes it later
       throw error;
@@ -133,18 +135,14 @@ async function writeAll(message, seq, source, { offset = 0, isShared = false } =
   }
   // If it is closed already, this only asks how it has ended.
   const { status, length } = await close("done");
-  if (isShared && status === "done" && (!isComplete || length !== offset))
-    throw otherWriterError();
+  if (isShared && status === "done" && (!isComplete || length !== offset)) throw otherWriterError();
   return { seq, status, length };
 }
 
 function checkArguments(pieces, { body, cid, resume }) {
-  if (body?.text !== undefined)
-    throw new TypeError("body must not have a text: it comes from the iterator");
-  if (resume === undefined)
-    return;
-  if (resume !== "continue" && resume !== "replace")
-    throw new TypeError('resume must be "continue" or "replace"');
+  if (body?.text !== undefined) throw new TypeError("body must not have a text: it comes from the iterator");
+  if (resume === undefined) return;
+  if (resume !== "continue" && resume !== "replace") throw new TypeError('resume must be "continue" or "replace"');
   // An iterator would begin again, and so double the text.
   if (!cid || typeof pieces !== "function")
     throw new TypeError("resume needs a cid, and a function that returns the pieces");
@@ -161,13 +159,12 @@ export async function writeStream({ persist, timers }, conv, pieces, options) {
     if (!resume) {
       source = new TextSource(pieces, timers);
       const { seq } = await message.send({ cid: cid ?? randomId() });
-      return { conv, ...await writeAll(message, seq, source) };
+      return { conv, ...(await writeAll(message, seq, source)) };
     }
     const { seq, text, end } = await resumeMessage(message, cid, resume);
-    if (end)
-      return { conv, seq, status: end.status, length: end.length };
+    if (end) return { conv, seq, status: end.status, length: end.length };
     source = new TextSource(pieces(text), timers);
-    return { conv, ...await writeAll(message, seq, source, { offset: bytesOf(text), isShared: true }) };
+    return { conv, ...(await writeAll(message, seq, source, { offset: bytesOf(text), isShared: true })) };
   } finally {
     source?.stop().catch(() => {}); // the outcome of the message matters more
   }

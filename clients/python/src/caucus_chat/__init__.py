@@ -12,5 +12,13 @@ from .errors import CaucusError
 from .server import CaucusServer
 from .webhook import sign_webhook, verify_webhook
 
-__all__ = ["CaucusClient", "CaucusError", "CaucusServer", "CursorFile", "account",
-           "sign_webhook", "types", "verify_webhook"]
+__all__ = [
+    "CaucusClient",
+    "CaucusError",
+    "CaucusServer",
+    "CursorFile",
+    "account",
+    "sign_webhook",
+    "types",
+    "verify_webhook",
+]

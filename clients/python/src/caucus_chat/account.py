@@ -11,15 +11,26 @@ from typing import Any, cast
 from .checks import given
 from .node_list import NodeList, Urls
 from .transport import bearer, path_of, send_request
-from .types import (Account, Enrollment, InvitePreview, Login, LoginList, RecoveryCodes,
-                    Registration, SecondFactor, TotpSecret)
+from .types import (
+    Account,
+    Enrollment,
+    InvitePreview,
+    Login,
+    LoginList,
+    RecoveryCodes,
+    Registration,
+    SecondFactor,
+    TotpSecret,
+)
 
 
-async def _ask(url: Urls, method: str, path: str, headers: dict[str, str] | None = None,
-               **fields: Any) -> dict[str, Any]:
+async def _ask(
+    url: Urls, method: str, path: str, headers: dict[str, str] | None = None, **fields: Any
+) -> dict[str, Any]:
     async with aclosing(NodeList(url, headers or {})) as nodes:
-        return await send_request((nodes, {}), method, path, given(**fields),
-                                  repeat=method == "GET" or path in ("login", "token"))
+        return await send_request(
+            (nodes, {}), method, path, given(**fields), repeat=method == "GET" or path in ("login", "token")
+        )
 
 
 async def registration(url: Urls) -> Registration:
@@ -28,17 +39,35 @@ async def registration(url: Urls) -> Registration:
     return cast(Registration, await _ask(url, "GET", "register"))
 
 
-async def register(url: Urls, user: str, password: str, *, name: str | None = None,
-                   invite: str | None = None, setup: str | None = None,
-                   activation: str | None = None) -> Account:
+async def register(
+    url: Urls,
+    user: str,
+    password: str,
+    *,
+    name: str | None = None,
+    invite: str | None = None,
+    setup: str | None = None,
+    activation: str | None = None,
+) -> Account:
     """Creates an account. Returns {user, conv?}, with the group that it has joined.
 
     Unless registration is "open", this needs the code of an `invite` link, the code
     of a new server's `setup` link, or an `activation` for this one user.
     """
-    return cast(Account, await _ask(
-        url, "POST", "register", user=user, password=password, name=name,
-        invite=invite, setup=setup, activation=activation))
+    return cast(
+        Account,
+        await _ask(
+            url,
+            "POST",
+            "register",
+            user=user,
+            password=password,
+            name=name,
+            invite=invite,
+            setup=setup,
+            activation=activation,
+        ),
+    )
 
 
 async def invite_info(url: Urls, code: str) -> InvitePreview:
@@ -52,11 +81,9 @@ async def reset_info(url: Urls, code: str) -> Account:
     return cast(Account, await _ask(url, "GET", path_of("resets", code)))
 
 
-async def reset_password(url: Urls, code: str, password: str, *,
-                         otp: str | None = None) -> Login:
+async def reset_password(url: Urls, code: str, password: str, *, otp: str | None = None) -> Login:
     """Uses a reset link, which revokes all older tokens, and logs in."""
-    return cast(Login, await _ask(
-        url, "POST", path_of("resets", code), password=password, otp=otp))
+    return cast(Login, await _ask(url, "POST", path_of("resets", code), password=password, otp=otp))
 
 
 async def login(url: Urls, user: str, password: str, *, otp: str | None = None) -> Login:
@@ -73,11 +100,9 @@ async def renew(url: Urls, token: str) -> Login:
     return cast(Login, await _ask(url, "POST", "token", bearer(token)))
 
 
-async def change_password(url: Urls, token: str, password: str,
-                          new_password: str) -> Login:
+async def change_password(url: Urls, token: str, password: str, new_password: str) -> Login:
     """Changes the password, and revokes all older tokens."""
-    return cast(Login, await _ask(url, "POST", "password", bearer(token),
-                                  password=password, new_password=new_password))
+    return cast(Login, await _ask(url, "POST", "password", bearer(token), password=password, new_password=new_password))
 
 
 async def logout(url: Urls, token: str, *, everywhere: bool = False) -> None:
@@ -105,15 +130,19 @@ async def start_second_factor(url: Urls, user: str) -> TotpSecret:
     return cast(TotpSecret, await _ask(url, "POST", "second-factor/start", user=user))
 
 
-async def enable_second_factor(url: Urls, user: str, password: str, *, secret: str,
-                               new_otp: str, otp: str | None = None) -> Enrollment:
+async def enable_second_factor(
+    url: Urls, user: str, password: str, *, secret: str, new_otp: str, otp: str | None = None
+) -> Enrollment:
     """Revokes all tokens, logs in, and returns the `recovery_codes` too.
 
     `new_otp` is the app's code for `secret`. With `otp`, it replaces the user's second factor.
     """
-    return cast(Enrollment, await _ask(
-        url, "POST", "second-factor/enable", user=user, password=password, secret=secret,
-        new_otp=new_otp, otp=otp))
+    return cast(
+        Enrollment,
+        await _ask(
+            url, "POST", "second-factor/enable", user=user, password=password, secret=secret, new_otp=new_otp, otp=otp
+        ),
+    )
 
 
 async def disable_second_factor(url: Urls, user: str, password: str, *, otp: str) -> None:
@@ -121,8 +150,6 @@ async def disable_second_factor(url: Urls, user: str, password: str, *, otp: str
     await _ask(url, "POST", "second-factor/disable", user=user, password=password, otp=otp)
 
 
-async def renew_recovery_codes(url: Urls, user: str, password: str, *,
-                               otp: str) -> RecoveryCodes:
+async def renew_recovery_codes(url: Urls, user: str, password: str, *, otp: str) -> RecoveryCodes:
     """Replaces all recovery codes."""
-    return cast(RecoveryCodes, await _ask(
-        url, "POST", "second-factor/renew", user=user, password=password, otp=otp))
+    return cast(RecoveryCodes, await _ask(url, "POST", "second-factor/renew", user=user, password=password, otp=otp))

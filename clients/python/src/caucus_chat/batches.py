@@ -20,7 +20,7 @@ class BatchCommands(Commands):
         while rest:
             page = await self._persist("msg.get", conv=conv, seqs=rest[:BATCH])
             found += page["messages"]
-            rest = rest[rest.index(found[-1]["seq"]) + 1 if page["more"] else BATCH:]
+            rest = rest[rest.index(found[-1]["seq"]) + 1 if page["more"] else BATCH :]
         return found
 
     async def pins(self, conv: str) -> AsyncIterator[Message]:
@@ -39,6 +39,6 @@ class BatchCommands(Commands):
         ids = checked_list(users, "users")
         found: list[Profile] = []
         for start in range(0, len(ids), BATCH):
-            page = await self._persist("profile.get", users=ids[start:start + BATCH])
+            page = await self._persist("profile.get", users=ids[start : start + BATCH])
             found += page["profiles"]
         return found

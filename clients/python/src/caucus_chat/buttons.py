@@ -18,16 +18,20 @@ class ButtonCommands(Commands):
     _checks_ids = False
     """Whether the precondition `id` works with every version of the server."""
 
-    async def click(self, message: Mapping[str, Any], action: str, *,
-                    cid: str | None = None) -> Entered:
+    async def click(self, message: Mapping[str, Any], action: str, *, cid: str | None = None) -> Entered:
         """Clicks a button of `message`, as you have seen it.
 
         Raises a CaucusError `conflict` if another click has won, or if the message
         was edited since. In a poll, "" takes the vote back.
         """
-        return await self.act(message["conv"], message["seq"], action, cid=cid,
-                              edited=message.get("edited"),
-                              id=message.get("id") if self._checks_ids else None)
+        return await self.act(
+            message["conv"],
+            message["seq"],
+            action,
+            cid=cid,
+            edited=message.get("edited"),
+            id=message.get("id") if self._checks_ids else None,
+        )
 
     async def wait_for_decision(self, message: Mapping[str, Any]) -> Decision:
         """Returns the click that has won on a message with `once`, even if that was

@@ -19,8 +19,7 @@ def checked_id(value: object, name: str = "an id") -> str:
     if not isinstance(value, str):
         raise TypeError(f"{name} must be a str, not {value!r}")
     if not _ID.fullmatch(value):
-        raise ValueError(
-            f"{name} must have only letters, digits and ._@|+=~:-, not {value!r}")
+        raise ValueError(f"{name} must have only letters, digits and ._@|+=~:-, not {value!r}")
     return value
 
 

@@ -44,8 +44,9 @@ _log = logging.getLogger("caucus_chat")
 
 def _error_of(error: OSError | WebSocketException) -> CaucusError:
     status = error.response.status_code if isinstance(error, InvalidStatus) else 500
-    return CaucusError.from_network(error, lasting=(
-        isinstance(error, InvalidURI) or (status < 500 and status not in (408, 429))))
+    return CaucusError.from_network(
+        error, lasting=(isinstance(error, InvalidURI) or (status < 500 and status not in (408, 429)))
+    )
 
 
 class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
@@ -86,10 +87,14 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     _reread_s = 5.0  # only for events that a lost connection has missed
     _checks_ids = True
 
-    def __init__(self, url: str | Iterable[str],
-                 token: str | Callable[[], Awaitable[str] | str], *,
-                 since: str | Mapping[str, int] | None = None,
-                 device: str = "") -> None:
+    def __init__(
+        self,
+        url: str | Iterable[str],
+        token: str | Callable[[], Awaitable[str] | str],
+        *,
+        since: str | Mapping[str, int] | None = None,
+        device: str = "",
+    ) -> None:
         self.me = ""  # the user's own id, once connected
         self.hello: dict[str, Any] = {}  # its last answer: `role`, `may_invite`, ...
         self.rights: list[Right] = []  # the user's own; always up to date
@@ -130,9 +135,11 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         """Returns once connected. Raises a CaucusError if the token is wrong."""
         if not self._tasks:
             self._online = asyncio.get_running_loop().create_future()
-            self._tasks = [asyncio.create_task(self._stay_connected()),
-                           asyncio.create_task(self._keep_watches()),
-                           asyncio.create_task(self._inbox.run())]
+            self._tasks = [
+                asyncio.create_task(self._stay_connected()),
+                asyncio.create_task(self._keep_watches()),
+                asyncio.create_task(self._inbox.run()),
+            ]
         await self._connection()
 
     async def close(self) -> None:
@@ -168,8 +175,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
     # -- commands --------------------------------------------------------------
 
-    async def command(self, op: str, /, *, repeat: bool = False,
-                      **fields: Any) -> dict[str, Any]:
+    async def command(self, op: str, /, *, repeat: bool = False, **fields: Any) -> dict[str, Any]:
         """Sends any command of the protocol. Returns its `ok`.
 
         With `repeat`, sends it again for up to 30 s if its answer is lost.
@@ -223,9 +229,11 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             await asyncio.wait_for(self._connection(), _PATIENCE_S)
         except TimeoutError:
             raise self._problem from None
-        urls = ["http" + url.partition("?")[0].removeprefix("ws").removesuffix("/ws")
-                for url in dict.fromkeys([self._url, *self._urls])
-                if url == self._url or url not in self._useless]
+        urls = [
+            "http" + url.partition("?")[0].removeprefix("ws").removesuffix("/ws")
+            for url in dict.fromkeys([self._url, *self._urls])
+            if url == self._url or url not in self._useless
+        ]
         async with contextlib.aclosing(NodeList(urls, bearer(await self._next_token()))) as nodes:
             yield nodes, {}
 
@@ -241,8 +249,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     async def _ask_for_ever(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
         return await self._ask(op, fields, True, None)
 
-    async def _ask(self, op: str, fields: dict[str, Any], repeat: bool,
-                   patience: float | None) -> dict[str, Any]:
+    async def _ask(self, op: str, fields: dict[str, Any], repeat: bool, patience: float | None) -> dict[str, Any]:
         problem: CaucusError | None = None
         fields = self._preconditions.add(op, fields)
         with contextlib.suppress(TimeoutError):
@@ -306,9 +313,13 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
     async def _hold_session(self, url: str) -> None:
         """Connects, and returns when the connection has ended."""
-        async with connect(url, subprotocols=[Subprotocol("caucus.v1.json")],
-                           compression=None, max_size=_FRAME_BYTES_MAX,
-                           close_timeout=1) as socket:
+        async with connect(
+            url,
+            subprotocols=[Subprotocol("caucus.v1.json")],
+            compression=None,
+            max_size=_FRAME_BYTES_MAX,
+            close_timeout=1,
+        ) as socket:
             connection = Connection(socket, self._take)
             reader = asyncio.create_task(connection.read())
             try:
@@ -328,8 +339,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         if event["ev"] == "rights.changed":
             self.rights = event["rights"]
         elif event["ev"] == "resync":
-            self._lost_watches.put_nowait(
-                random.random() * event.get("within_ms", 0) / 1000)
+            self._lost_watches.put_nowait(random.random() * event.get("within_ms", 0) / 1000)
         elif "target" in event:
             for changed, message in self._awaited.items():
                 if message == (event["conv"], event["target"]):
@@ -338,9 +348,10 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
     async def _greet(self, connection: Connection) -> None:
         self._inbox.plan_rollback_check()
-        hello = await connection.request("hello", {
-            "token": await self._next_token(), "device": self._device,
-            "agent": "caucus-python", **self._session})
+        hello = await connection.request(
+            "hello",
+            {"token": await self._next_token(), "device": self._device, "agent": "caucus-python", **self._session},
+        )
         self._refusals = 0
         self.me = hello["user"]
         self.hello = hello
@@ -365,8 +376,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             if isinstance(error, CaucusError) and not error.retry:
                 raise
             _log.warning("the function for tokens has failed: %r", error)
-            raise CaucusError("no_token", f"the function for tokens has failed: "
-                              f"{error!r}", retry=True) from error
+            raise CaucusError("no_token", f"the function for tokens has failed: {error!r}", retry=True) from error
 
     async def _begin_now(self, connection: Connection) -> None:
         """Lists the conversations once, because `since` needs all their heads."""

@@ -23,8 +23,7 @@ _PAGES_IN_FLIGHT_MAX = 4
 class Connection:
     """Sends commands, matches replies to them, and passes events on."""
 
-    def __init__(self, socket: ClientConnection,
-                 on_event: Callable[[dict[str, Any]], None]) -> None:
+    def __init__(self, socket: ClientConnection, on_event: Callable[[dict[str, Any]], None]) -> None:
         self._socket = socket
         self._on_event = on_event
         self._rids = itertools.count(1)
@@ -41,8 +40,7 @@ class Connection:
         frame = to_json({"op": op, "rid": rid, **fields})
         if len(frame) > _FRAME_BYTES_MAX:
             raise CaucusError("too_large", "this is too long")
-        reply: asyncio.Future[dict[str, Any]] = (
-            asyncio.get_running_loop().create_future())
+        reply: asyncio.Future[dict[str, Any]] = asyncio.get_running_loop().create_future()
         self._waiting[rid] = reply
         try:
             await self._socket.send(frame.decode())

@@ -25,10 +25,7 @@ class CursorFile:
         except FileNotFoundError:
             return None
         if not cursor:
-            raise ValueError(
-                f"{self._path} is empty. Delete it to start without a cursor, "
-                "which may skip events."
-            )
+            raise ValueError(f"{self._path} is empty. Delete it to start without a cursor, which may skip events.")
         return cursor
 
     def save(self, cursor: str) -> None:

@@ -13,12 +13,12 @@ def to_json(value: object) -> bytes:
     Half of a surrogate pair stays an escape. The node mends it in a text, and
     refuses it in an id.
     """
-    return json.dumps(value, allow_nan=False, ensure_ascii=False,
-                      separators=(",", ":")).encode(errors="backslashreplace")
+    return json.dumps(value, allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode(
+        errors="backslashreplace"
+    )
 
 
-def batches_of(items: Iterable[_Item], count_max: int,
-               bytes_max: int) -> Iterator[list[_Item]]:
+def batches_of(items: Iterable[_Item], count_max: int, bytes_max: int) -> Iterator[list[_Item]]:
     """Splits items into lists within both limits. An item that is too large gets a
     list of its own."""
     batch: list[_Item] = []

@@ -20,8 +20,9 @@ class CaucusError(Exception):
     that the check gave. "gap" and "closed" have the message's `length` in bytes.
     """
 
-    def __init__(self, code: str, text: str = "", *, retry: bool = False,
-                 retry_after: float = 0, length: int | None = None) -> None:
+    def __init__(
+        self, code: str, text: str = "", *, retry: bool = False, retry_after: float = 0, length: int | None = None
+    ) -> None:
         super().__init__(f"{code}: {text}" if text else code)
         self.code = code
         self.text = text
@@ -32,10 +33,13 @@ class CaucusError(Exception):
     @classmethod
     def from_wire(cls, error: dict[str, Any]) -> Self:
         """Reads the `err` of a reply."""
-        return cls(error["code"], error.get("text", ""),
-                   retry=error.get("retry", False),
-                   retry_after=error.get("retry_after_ms", 0) / 1000,
-                   length=error.get("length"))
+        return cls(
+            error["code"],
+            error.get("text", ""),
+            retry=error.get("retry", False),
+            retry_after=error.get("retry_after_ms", 0) / 1000,
+            length=error.get("length"),
+        )
 
     @classmethod
     def from_network(cls, error: BaseException, *, lasting: bool = False) -> Self:
@@ -50,8 +54,11 @@ class CaucusError(Exception):
             lasting = True
             if getattr(cause, "reason", "") in _NO_TLS:
                 text = f"this port does not speak TLS: {text}"
-        result = (cls("cannot_connect", text) if lasting else
-                  cls("disconnected", f"the connection has failed: {text}", retry=True))
+        result = (
+            cls("cannot_connect", text)
+            if lasting
+            else cls("disconnected", f"the connection has failed: {text}", retry=True)
+        )
         result.__cause__ = error
         return result
 
@@ -63,8 +70,7 @@ class CaucusError(Exception):
 
 def is_removed_already(op: str | None, error: CaucusError, tries: int) -> bool:
     """Whether an earlier try of a removal has worked, but its answer was lost."""
-    return (tries > 1 and op in REMOVALS
-            and error.code in ("conv_not_found", "not_member"))
+    return tries > 1 and op in REMOVALS and error.code in ("conv_not_found", "not_member")
 
 
 def backoff(tries: int) -> float:

@@ -26,8 +26,9 @@ class _Upload:
     def __init__(self, content: BinaryIO, metadata: dict[str, str]) -> None:
         self._content = content
         self._size = content.seek(0, io.SEEK_END)
-        self._metadata = ",".join(f"{key} {base64.b64encode(value.encode()).decode()}"
-                                  for key, value in metadata.items())
+        self._metadata = ",".join(
+            f"{key} {base64.b64encode(value.encode()).decode()}" for key, value in metadata.items()
+        )
         self._id = ""
 
     async def resume(self, access: Access) -> str:
@@ -35,27 +36,33 @@ class _Upload:
         if self._id:
             offset = int((await self._send(access, "HEAD", {}))["Upload-Offset"])
         else:
-            answer = await self._send(access, "POST", {
-                "Upload-Length": str(self._size), "Upload-Metadata": self._metadata})
+            answer = await self._send(
+                access, "POST", {"Upload-Length": str(self._size), "Upload-Metadata": self._metadata}
+            )
             self._id, offset = answer["Location"].rpartition("/")[2], 0
         while offset < self._size:
             self._content.seek(offset)
-            chunk = await asyncio.to_thread(
-                self._content.read, min(_CHUNK_BYTES, self._size - offset))
+            chunk = await asyncio.to_thread(self._content.read, min(_CHUNK_BYTES, self._size - offset))
             if not chunk:
                 raise ValueError("the file has become shorter during its upload")
-            answer = await self._send(access, "PATCH", {
-                "Upload-Offset": str(offset),
-                "Content-Type": "application/offset+octet-stream"}, chunk)
+            answer = await self._send(
+                access,
+                "PATCH",
+                {"Upload-Offset": str(offset), "Content-Type": "application/offset+octet-stream"},
+                chunk,
+            )
             offset = int(answer["Upload-Offset"])
         return self._id
 
-    async def _send(self, access: Access, method: str, headers: dict[str, str],
-                    chunk: bytes = b"") -> httpx.Headers:
+    async def _send(self, access: Access, method: str, headers: dict[str, str], chunk: bytes = b"") -> httpx.Headers:
         nodes, common = access
         response = await nodes.send(
-            method, f"uploads/{self._id}".rstrip("/"), repeat=True, content=chunk,
-            headers={"Tus-Resumable": "1.0.0", **common, **headers})
+            method,
+            f"uploads/{self._id}".rstrip("/"),
+            repeat=True,
+            content=chunk,
+            headers={"Tus-Resumable": "1.0.0", **common, **headers},
+        )
         if response.is_success:
             return response.headers
         error = error_of(response)
@@ -73,8 +80,7 @@ class FileCommands(Commands):
     def _access(self) -> AbstractAsyncContextManager[Access]:
         """Reaches a node over HTTP, as the user of this object."""
 
-    async def upload(self, conv: str | None, content: bytes | BinaryIO, *, name: str,
-                     type: str | None = None) -> str:
+    async def upload(self, conv: str | None, content: bytes | BinaryIO, *, name: str, type: str | None = None) -> str:
         """Uploads a file for one message in `conv`, or with None for the user's
         avatar. Returns its id once it is durable: `send(..., files=[{"id": id}])`.
 
@@ -83,9 +89,13 @@ class FileCommands(Commands):
         """
         upload = _Upload(
             io.BytesIO(content) if isinstance(content, bytes) else content,
-            given(conv=None if conv is None else checked_id(conv, "conv"),
-                  cid=cid_or_new(),
-                  filename=name, filetype=type or mimetypes.guess_type(name)[0]))
+            given(
+                conv=None if conv is None else checked_id(conv, "conv"),
+                cid=cid_or_new(),
+                filename=name,
+                filetype=type or mimetypes.guess_type(name)[0],
+            ),
+        )
         tries = 0
         while True:
             tries += 1
@@ -105,8 +115,10 @@ class FileCommands(Commands):
             raise CaucusError("message_not_found", "there is no such file")
         path = links[0]["path"].removeprefix("/api/v1/")
         with network_errors():
-            async with self._access() as (nodes, _), aclosing(
-                    await nodes.send("GET", path, repeat=True, stream=True)) as response:
+            async with (
+                self._access() as (nodes, _),
+                aclosing(await nodes.send("GET", path, repeat=True, stream=True)) as response,
+            ):
                 if not response.is_success:
                     raise error_of(response)
                 async for chunk in response.aiter_bytes(_CHUNK_BYTES):

@@ -43,8 +43,9 @@ class Inbox:
     `ask(op, fields)` sends a command, and waits for a connection if necessary.
     """
 
-    def __init__(self, ask: Callable[[str, dict[str, Any]], Awaitable[dict[str, Any]]],
-                 since: str | Mapping[str, int]) -> None:
+    def __init__(
+        self, ask: Callable[[str, dict[str, Any]], Awaitable[dict[str, Any]]], since: str | Mapping[str, int]
+    ) -> None:
         saved: dict[str, Any] = json.loads(since) if isinstance(since, str) else {"since": since}
         self.since: dict[str, int] = dict(saved["since"])  # the newest `seq` that the program has
         self._seen = dict(self.since)  # also of events that wait in `_ready`
@@ -55,8 +56,7 @@ class Inbox:
         self._touched: set[str] = set()  # conversations with entries since the cursor
         self._newest_id = int(saved.get("id", 0))  # of all entries so far
         # The `id` and `seq` of the newest entry in the most recently active conversations.
-        self._newest: dict[str, tuple[int, int]] = {
-            conv: (int(id_), seq) for conv, id_, seq in saved.get("newest", ())}
+        self._newest: dict[str, tuple[int, int]] = {conv: (int(id_), seq) for conv, id_, seq in saved.get("newest", ())}
         self._is_verified = True  # the server of this connection has these entries
         self._timer: asyncio.TimerHandle | None = None  # for the next `sync`
         # The bytes of each open message that were passed on, by `conv` and `seq`.
@@ -69,10 +69,14 @@ class Inbox:
     @property
     def position(self) -> str:
         """What a new inbox needs as `since`, to go on after the last `next`."""
-        return json.dumps({"since": self.since, "cursor": self._cursor or self._saved_cursor,
-                           "id": str(self._newest_id),
-                           "newest": [(conv, str(id_), seq)
-                                      for conv, (id_, seq) in self._newest.items()]})
+        return json.dumps(
+            {
+                "since": self.since,
+                "cursor": self._cursor or self._saved_cursor,
+                "id": str(self._newest_id),
+                "newest": [(conv, str(id_), seq) for conv, (id_, seq) in self._newest.items()],
+            }
+        )
 
     async def next(self) -> dict[str, Any]:
         """Returns the next event for the program, or raises what ended them."""
@@ -100,8 +104,7 @@ class Inbox:
         elif event["ev"] == "resync":
             # All clients of the node get this at once.
             within: Any = event.get("within_ms", 0)
-            asyncio.get_running_loop().call_later(
-                random.random() * within / 1000, self.catch_up)
+            asyncio.get_running_loop().call_later(random.random() * within / 1000, self.catch_up)
         else:
             self._raw.put_nowait(event)
 
@@ -182,8 +185,9 @@ class Inbox:
 
     def _begin_at_joining(self, conv: str, row: dict[str, Any]) -> None:
         left_at = self._left.pop(conv, 0)
-        self._seen[conv] = max(row.get("joined_after", 0), row.get("start", 0),
-                               left_at if left_at <= row["head"] else 0)
+        self._seen[conv] = max(
+            row.get("joined_after", 0), row.get("start", 0), left_at if left_at <= row["head"] else 0
+        )
 
     async def _wait_for_program(self, waiting_max: int) -> None:
         while self._ready.qsize() > waiting_max:
@@ -214,9 +218,9 @@ class Inbox:
         """Loads the entries up to `head` that are missing. Those before the
         conversation's `first_seq` are gone, and the node skips them."""
         while self._seen[conv] < head:
-            page = await self._ask_as_member("msg.history", {
-                "conv": conv, "after": self._seen[conv], "seen": head,
-                "limit": 100, "entries": True})
+            page = await self._ask_as_member(
+                "msg.history", {"conv": conv, "after": self._seen[conv], "seen": head, "limit": 100, "entries": True}
+            )
             for entry in page.get("messages", ()):
                 await self._put_entry(entry)
             if not page.get("messages"):
@@ -229,8 +233,7 @@ class Inbox:
             return
         if self._timer:
             self._timer.cancel()
-        self._timer = loop.call_later(
-            seconds * (1 + random.random()), self._raw.put_nowait, None)
+        self._timer = loop.call_later(seconds * (1 + random.random()), self._raw.put_nowait, None)
 
     async def _sync(self) -> None:
         if self._timer:
@@ -272,9 +275,10 @@ class Inbox:
     async def _has_entry(self, conv: str, seq: int, id_: int) -> bool | None:
         """None: the entry has expired, or the user is not in the conversation."""
         for linearizable in (False, True):  # this node may only be behind
-            page = await self._ask_as_member("msg.history", {
-                "conv": conv, "after": seq - 1, "limit": 1, "entries": True,
-                "linearizable": linearizable})
+            page = await self._ask_as_member(
+                "msg.history",
+                {"conv": conv, "after": seq - 1, "limit": 1, "entries": True, "linearizable": linearizable},
+            )
             if not page:  # `gone` does not list a conversation whose creation was rolled back
                 await self._remove(conv)
             if not page or page["first_seq"] > seq:
@@ -288,8 +292,7 @@ class Inbox:
         cursor = self._cursor
         while True:
             fields = {"cursor": cursor, "since": self._since_behind(after), "after": after}
-            page = await self._ask("sync", {
-                name: value for name, value in fields.items() if value})
+            page = await self._ask("sync", {name: value for name, value in fields.items() if value})
             for conv in page.get("gone", []):
                 await self._remove(conv)
             for row in page["conversations"]:
@@ -326,8 +329,9 @@ class Inbox:
     async def _last_old_seq(self, conv: str, seq: int) -> int | None:
         """None: the user is not in the conversation."""
         while seq > 0:
-            page = await self._ask_as_member("msg.history", {
-                "conv": conv, "before": seq + 1, "limit": 20, "entries": True})
+            page = await self._ask_as_member(
+                "msg.history", {"conv": conv, "before": seq + 1, "limit": 20, "entries": True}
+            )
             if not page:
                 return None
             for entry in reversed(page["messages"]):
@@ -369,9 +373,12 @@ class Inbox:
 
     async def _take_unfinished(self, conv: str, row: dict[str, Any]) -> None:
         known = {key[1] for key in self._lengths if key[0] == conv}
-        bodies = {message["seq"]: message["body"]
-                  for name in ("messages", "changed", "unfinished")
-                  for message in row.get(name, ()) if message.get("stream") == "open"}
+        bodies = {
+            message["seq"]: message["body"]
+            for name in ("messages", "changed", "unfinished")
+            for message in row.get(name, ())
+            if message.get("stream") == "open"
+        }
         for seq, body in bodies.items():
             if seq in known:
                 await self._put_text(conv, seq, 0, _text_of(body))
@@ -389,8 +396,9 @@ class Inbox:
             self._lengths.pop((conv, event["target"]), None)
         elif name in ("conv.removed", "conv.expired"):
             first_seq = event.get("first_seq", math.inf)
-            self._lengths = {key: length for key, length in self._lengths.items()
-                             if key[0] != conv or key[1] >= first_seq}
+            self._lengths = {
+                key: length for key, length in self._lengths.items() if key[0] != conv or key[1] >= first_seq
+            }
 
     async def _take_append(self, event: dict[str, Any]) -> None:
         conv, seq = event["conv"], event["seq"]
@@ -404,8 +412,7 @@ class Inbox:
             await self._put_text(conv, seq, event["offset"], event["text"])
 
     async def _load_text(self, conv: str, seq: int) -> None:
-        page = await self._ask_as_member("msg.get", {
-            "conv": conv, "seqs": [seq], "seen": self._seen[conv]})
+        page = await self._ask_as_member("msg.get", {"conv": conv, "seqs": [seq], "seen": self._seen[conv]})
         for message in page.get("messages", ()):
             if message.get("stream") == "open":
                 await self._put_text(conv, seq, 0, _text_of(message["body"]))
@@ -413,7 +420,6 @@ class Inbox:
     async def _put_text(self, conv: str, seq: int, offset: int, text: str) -> None:
         """Passes on the part of the text that is new."""
         length = self._lengths.setdefault((conv, seq), 0)
-        if new := text.encode()[length - offset:]:
+        if new := text.encode()[length - offset :]:
             self._lengths[conv, seq] += len(new)
-            await self._put({"ev": "msg.appended", "conv": conv, "seq": seq,
-                             "offset": length, "text": new.decode()})
+            await self._put({"ev": "msg.appended", "conv": conv, "seq": seq, "offset": length, "text": new.decode()})

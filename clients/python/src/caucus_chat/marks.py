@@ -23,8 +23,7 @@ class Marks:
             self._owed[key] = max(self._owed[key], seq)
         else:
             self._owed[key] = seq
-            self._newest[key] = asyncio.create_task(
-                self._send_after(key, self._newest.get(key)))
+            self._newest[key] = asyncio.create_task(self._send_after(key, self._newest.get(key)))
         return await asyncio.shield(self._newest[key])
 
     async def wait_for_read(self, conv: str) -> None:

@@ -30,8 +30,7 @@ Urls = str | Iterable[str]
 def _checked_url(url: str) -> str:
     """Returns the node's address without a slash at its end."""
     if not re.fullmatch(r"https?://[^\s/?#@]+(/[^\s?#]*)?", url):
-        raise ValueError(
-            "url must be like http://127.0.0.1:8080 or https://host.example/chat")
+        raise ValueError("url must be like http://127.0.0.1:8080 or https://host.example/chat")
     return url.rstrip("/")
 
 
@@ -41,31 +40,26 @@ def network_errors() -> Iterator[None]:
     try:
         yield
     except (httpx.TransportError, ssl.SSLError) as error:
-        raise CaucusError.from_network(error, lasting=isinstance(
-            error, httpx.LocalProtocolError)) from error
+        raise CaucusError.from_network(error, lasting=isinstance(error, httpx.LocalProtocolError)) from error
 
 
 class NodeList:
     """Connections to the API of some nodes. The caller closes them."""
 
-    def __init__(self, urls: Urls, headers: dict[str, str],
-                 transport: httpx.AsyncBaseTransport | None = None) -> None:
+    def __init__(self, urls: Urls, headers: dict[str, str], transport: httpx.AsyncBaseTransport | None = None) -> None:
         # Requests go to the first one.
         self._urls = [_checked_url(url) for url in ([urls] if isinstance(urls, str) else urls)]
         if not self._urls:
             raise ValueError("the list of addresses is empty")
-        self._http = httpx.AsyncClient(
-            timeout=_ANSWER_S, transport=transport, headers=headers)
+        self._http = httpx.AsyncClient(timeout=_ANSWER_S, transport=transport, headers=headers)
         # Requests that hang can fill a pool, so probes have their own.
-        self._probes = self._http if len(self._urls) == 1 else httpx.AsyncClient(
-            transport=transport)
+        self._probes = self._http if len(self._urls) == 1 else httpx.AsyncClient(transport=transport)
 
     async def aclose(self) -> None:
         await self._http.aclose()
         await self._probes.aclose()
 
-    async def send(self, method: str, path: str, *, repeat: bool,
-                   **options: Any) -> httpx.Response:
+    async def send(self, method: str, path: str, *, repeat: bool, **options: Any) -> httpx.Response:
         """Sends a request. `options` are `stream`, and those of `httpx.Request`.
 
         With `repeat`, tries each node at most once. Without it, looks for a ready
@@ -79,14 +73,12 @@ class NodeList:
                 self._urls.sort(key=lambda url: url != ready)
         return await self._send_to(self._urls[0], method, path, **options)
 
-    async def _try_each(self, method: str, path: str,
-                        options: dict[str, Any]) -> httpx.Response:
+    async def _try_each(self, method: str, path: str, options: dict[str, Any]) -> httpx.Response:
         response = None
         errors = []
         for url in list(self._urls):
             try:
-                response = await self._watch(
-                    url, asyncio.create_task(self._send_to(url, method, path, **options)))
+                response = await self._watch(url, asyncio.create_task(self._send_to(url, method, path, **options)))
                 if response.status_code not in _NODE_FAILURES:
                     break
             except CaucusError as error:
@@ -97,8 +89,9 @@ class NodeList:
             raise max(errors, key=lambda error: error.retry)
         return response
 
-    async def _send_to(self, url: str, method: str, path: str, *, stream: bool = False,
-                       **options: Any) -> httpx.Response:
+    async def _send_to(
+        self, url: str, method: str, path: str, *, stream: bool = False, **options: Any
+    ) -> httpx.Response:
         request = self._http.build_request(method, f"{url}/api/v1/{path}", **options)
         with network_errors():
             response = await self._http.send(request, stream=stream)

@@ -12,8 +12,8 @@ _IDS_MAX = 10_000
 _VERSION = 4
 """From this cluster version on, the server compares ids itself."""
 _FIELDS = {"msg.send": ("reply_to", "reply_to_id")} | {
-    f"msg.{verb}": ("seq", "id")
-    for verb in ("edit", "delete", "react", "pin", "act", "close", "report")}
+    f"msg.{verb}": ("seq", "id") for verb in ("edit", "delete", "react", "pin", "act", "close", "report")
+}
 
 
 class Preconditions:
@@ -35,15 +35,15 @@ class Preconditions:
         id_ = seq_field in fields and self._ids.get((fields.get("conv"), fields[seq_field]))
         return {id_field: id_, **fields} if id_ else fields
 
-    async def request(self, connection: Connection, hello: dict[str, Any], op: str,
-                      fields: dict[str, Any]) -> dict[str, Any]:
+    async def request(
+        self, connection: Connection, hello: dict[str, Any], op: str, fields: dict[str, Any]
+    ) -> dict[str, Any]:
         """Sends a command once. If the server does not accept the id, compares it first."""
         seq_field, id_field = _FIELDS.get(op, ("", ""))
         if fields.keys() >= {"conv", seq_field, id_field} and hello.get("cluster_version", 0) < _VERSION:
             fields = dict(fields)
             id_ = fields.pop(id_field)
-            page = await connection.request(
-                "msg.get", {"conv": fields["conv"], "seqs": [fields[seq_field]]})
+            page = await connection.request("msg.get", {"conv": fields["conv"], "seqs": [fields[seq_field]]})
             if any(message["id"] != id_ for message in page["messages"]):
                 raise CaucusError("message_not_found", "the message no longer exists")
         response = await connection.request(op, fields)

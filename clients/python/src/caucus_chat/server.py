@@ -46,8 +46,9 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     `url` may list several nodes of one cluster. `key` is from `caucus admin key add`.
     """
 
-    def __init__(self, url: Urls, key: str, *, patience: float = 30,
-                 transport: httpx.AsyncBaseTransport | None = None) -> None:
+    def __init__(
+        self, url: Urls, key: str, *, patience: float = 30, transport: httpx.AsyncBaseTransport | None = None
+    ) -> None:
         self._patience = patience
         self._user: str | None = None
         self._nodes = NodeList(url, bearer(key), transport)
@@ -71,8 +72,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
     # -- commands; the others are in commands.py -------------------------------
 
-    async def import_messages(self, conv: str,
-                              messages: Iterable[ImportedMessage]) -> int:
+    async def import_messages(self, conv: str, messages: Iterable[ImportedMessage]) -> int:
         """Adds messages from another system, oldest first. Returns how many were
         new. Many messages take several requests. If one fails, repeat the whole call."""
         checked_id(conv)
@@ -92,8 +92,11 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     # -- events ----------------------------------------------------------------
 
     async def events(
-            self, *, after: str | None = "", types: Iterable[str] = (),
-            save: Callable[[str], object] | None = None,
+        self,
+        *,
+        after: str | None = "",
+        types: Iterable[str] = (),
+        save: Callable[[str], object] | None = None,
     ) -> AsyncIterator[Event]:
         """All events of the cluster, for ever, each with its `cursor`.
 
@@ -103,6 +106,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         `after` when your program starts again. `types` are the events to get, such
         as ["message"].
         """
+
         async def keep(cursor: str) -> None:
             saving = save(cursor) if save else None
             if inspect.isawaitable(saving):
@@ -111,9 +115,9 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         wanted = ",".join(checked_list(types, "types")) or None
         while True:
             # The first answer only says where "now" is. Save that at once.
-            page = await self._ask("GET", "events", given(
-                after=after or None, types=wanted, wait_s=WAIT_S if after else 0),
-                math.inf)
+            page = await self._ask(
+                "GET", "events", given(after=after or None, types=wanted, wait_s=WAIT_S if after else 0), math.inf
+            )
             for event in page["events"]:
                 yield event
                 await keep(event["cursor"])
@@ -124,18 +128,31 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
     # -- webhooks --------------------------------------------------------------
 
-    async def put_webhook(self, name: str, url: str, *, types: Iterable[str] = (),
-                          conversations: Iterable[str] = (),
-                          check: CheckOptions | None = None) -> str | None:
+    async def put_webhook(
+        self,
+        name: str,
+        url: str,
+        *,
+        types: Iterable[str] = (),
+        conversations: Iterable[str] = (),
+        check: CheckOptions | None = None,
+    ) -> str | None:
         """Creates or changes a webhook. It gets the feed's events, or with `check`
         the messages of conversations that name it.
 
         Returns the secret for `verify_webhook`, or None if the webhook existed.
         Tries only once, because only the first answer has the secret.
         """
-        answer = await self._try("PUT", path_of("webhooks", name), given(
-            url=url, check=check, types=checked_list(types, "types") or None,
-            conversations=checked_list(conversations, "conversations") or None))
+        answer = await self._try(
+            "PUT",
+            path_of("webhooks", name),
+            given(
+                url=url,
+                check=check,
+                types=checked_list(types, "types") or None,
+                conversations=checked_list(conversations, "conversations") or None,
+            ),
+        )
         [webhook] = [row for row in answer["webhooks"] if row["name"] == name]
         return cast(str | None, webhook.get("secret"))
 
@@ -165,9 +182,9 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         command = {"op": op, **checked_fields(fields)}
         return (await self._ask("POST", "commands", command))["ok"]
 
-    async def _ask(self, method: str, path: str,
-                   fields: dict[str, Any] | None = None,
-                   patience: float | None = None) -> dict[str, Any]:
+    async def _ask(
+        self, method: str, path: str, fields: dict[str, Any] | None = None, patience: float | None = None
+    ) -> dict[str, Any]:
         end = time.monotonic() + (self._patience if patience is None else patience)
         op = (fields or {}).get("op")
         for tries in itertools.count(1):
@@ -183,7 +200,6 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             await asyncio.sleep(wait)
         raise AssertionError  # the loop has no end
 
-    async def _try(self, method: str, path: str,
-                   fields: dict[str, Any], *, repeat: bool = False) -> dict[str, Any]:
+    async def _try(self, method: str, path: str, fields: dict[str, Any], *, repeat: bool = False) -> dict[str, Any]:
         async with self._access() as access:
             return await send_request(access, method, path, fields, repeat=repeat)

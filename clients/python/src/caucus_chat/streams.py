@@ -47,8 +47,11 @@ async def _read_source(source: Source, pieces: asyncio.Queue[str | Exception]) -
     utf16 = codecs.getincrementaldecoder("utf-16-le")("replace")
     try:
         async for piece in source:
-            text = (utf16.decode(piece.encode("utf-16-le", "surrogatepass"))
-                    if isinstance(piece, str) else utf8.decode(piece))
+            text = (
+                utf16.decode(piece.encode("utf-16-le", "surrogatepass"))
+                if isinstance(piece, str)
+                else utf8.decode(piece)
+            )
             if text:
                 await pieces.put(text)
         await pieces.put(utf8.decode(b"", True) + utf16.decode(b"", True))
@@ -75,7 +78,7 @@ async def _join_pieces(source: Source) -> AsyncGenerator[str, None]:
             batch += [pieces.get_nowait() for _ in range(pieces.qsize())]
             text = "".join(piece for piece in batch if isinstance(piece, str))
             for start in range(0, len(text), _APPEND_CHARACTERS_MAX):
-                yield text[start:start + _APPEND_CHARACTERS_MAX]
+                yield text[start : start + _APPEND_CHARACTERS_MAX]
             if isinstance(batch[-1], StopAsyncIteration):
                 return
             if isinstance(batch[-1], Exception):
@@ -101,15 +104,23 @@ async def _is_cid_used(send: _Send, cid: str) -> bool:
 class StreamCommands(Commands):
     """Messages that grow while people read them."""
 
-    async def stream(self, conv: str, source: Source | ResumableSource, *,
-                     body: dict[str, Any] | None = None,
-                     mentions: Iterable[str] | None = None,
-                     mentions_all: Literal["here", "everyone"] | None = None,
-                     cid: str | None = None, reply_to: int | None = None,
-                     thread_only: bool = False, author: str | None = None,
-                     actions: Iterable[Action] | None = None, once: bool | None = None,
-                     for_: Iterable[str] | None = None,
-                     resume: Resume | None = None) -> StreamResult:
+    async def stream(
+        self,
+        conv: str,
+        source: Source | ResumableSource,
+        *,
+        body: dict[str, Any] | None = None,
+        mentions: Iterable[str] | None = None,
+        mentions_all: Literal["here", "everyone"] | None = None,
+        cid: str | None = None,
+        reply_to: int | None = None,
+        thread_only: bool = False,
+        author: str | None = None,
+        actions: Iterable[Action] | None = None,
+        once: bool | None = None,
+        for_: Iterable[str] | None = None,
+        resume: Resume | None = None,
+    ) -> StreamResult:
         """Sends one message whose text comes from an async iterator of str, or of
         UTF-8 bytes. Returns when the message is closed.
 
@@ -132,11 +143,19 @@ class StreamCommands(Commands):
         checked_id(conv, "conv")
         body = {"text": "", **(body or {})}
         send = functools.partial(
-            self.send, conv, body, stream=True, author=author, reply_to=reply_to,
+            self.send,
+            conv,
+            body,
+            stream=True,
+            author=author,
+            reply_to=reply_to,
             mentions=None if mentions is None else checked_list(mentions, "mentions"),
-            mentions_all=mentions_all, thread_only=thread_only, once=once,
+            mentions_all=mentions_all,
+            thread_only=thread_only,
+            once=once,
             actions=None if actions is None else list(actions),
-            for_=None if for_ is None else checked_list(for_, "for_"))
+            for_=None if for_ is None else checked_list(for_, "for_"),
+        )
         if resume is None:
             if not isinstance(source, AsyncIterable):
                 raise TypeError("source must be an async iterator of text")
@@ -146,15 +165,15 @@ class StreamCommands(Commands):
             raise TypeError('resume must be "continue" or "replace"')
         # An iterator would begin again, and so double the text.
         if not cid or not callable(source) or body["text"]:
-            raise TypeError("resume needs a cid, a function that returns the source, "
-                            "and a body without a text")
+            raise TypeError("resume needs a cid, a function that returns the source, and a body without a text")
         seq, found = await self._resume_message(conv, send, cid, resume, author)
         if not isinstance(found, str):
             return {"conv": conv, "seq": seq, "status": found["status"], "length": found["length"]}
         return await self._write_all(conv, seq, found, source(found), author, is_shared=True)
 
-    async def _resume_message(self, conv: str, send: _Send, cid: str, resume: Resume,
-                              author: str | None) -> tuple[int, str | StreamClosed]:
+    async def _resume_message(
+        self, conv: str, send: _Send, cid: str, resume: Resume, author: str | None
+    ) -> tuple[int, str | StreamClosed]:
         """Returns the answer's seq, with its text if it is open, or else its end.
 
         A closed message cannot grow again, so a failed one is replaced by a new message.
@@ -186,24 +205,23 @@ class StreamCommands(Commands):
             if error.code != "forbidden":
                 raise
 
-    async def _continue_or_close(self, conv: str, seq: int, resume: Resume,
-                                 author: str | None) -> str | StreamClosed:
+    async def _continue_or_close(self, conv: str, seq: int, resume: Resume, author: str | None) -> str | StreamClosed:
         try:
             # The answer to a repeated send does not say what has happened since.
             if (await self.append(conv, seq, 0, "", author=author))["length"] == 0:
                 return ""
             if resume == "continue":
                 page = await self._persist("msg.get", conv=conv, seqs=[seq], seen=seq)
-                return "".join(message.get("body", {}).get("text", "")
-                               for message in page["messages"])
+                return "".join(message.get("body", {}).get("text", "") for message in page["messages"])
         except CaucusError as error:
             if error.code != "closed":
                 raise
         # The first close wins, so this never undoes a reader's "Stop".
         return await self.close_message(conv, seq, "failed", author=author)
 
-    async def _write_all(self, conv: str, seq: int, text: str, source: Source,
-                         author: str | None, *, is_shared: bool) -> StreamResult:
+    async def _write_all(
+        self, conv: str, seq: int, text: str, source: Source, author: str | None, *, is_shared: bool
+    ) -> StreamResult:
         """Appends the source after `text`, and closes the message. `is_shared`: another
         instance of the back end may be writing to it, or may go on with it later."""
         length = len(text.encode())
@@ -235,12 +253,16 @@ class StreamCommands(Commands):
                 raise
             with contextlib.suppress(CaucusError, TimeoutError):
                 async with asyncio.timeout(_ABORT_S):
-                    await self.close_message(conv, seq, "cancelled" if is_cancelled else "failed",
-                                             author=author, length=length if is_shared else None)
+                    await self.close_message(
+                        conv,
+                        seq,
+                        "cancelled" if is_cancelled else "failed",
+                        author=author,
+                        length=length if is_shared else None,
+                    )
             raise
         # `length` spares the answer of a writer that is ahead.
-        end = await self.close_message(conv, seq, "done", author=author,
-                                       length=length if is_shared else None)
+        end = await self.close_message(conv, seq, "done", author=author, length=length if is_shared else None)
         if is_shared and end["status"] == "done" and (not is_complete or end["length"] != length):
             raise CaucusError("conflict", _OTHER_WRITER)
         return {"conv": conv, "seq": seq, "status": end["status"], "length": end["length"]}

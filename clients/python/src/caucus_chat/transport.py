@@ -29,36 +29,38 @@ def error_of(response: httpx.Response) -> CaucusError:
         code, text = "unavailable", f"the server answered {response.status_code}"
     wait = response.headers.get("Retry-After", "")
     return CaucusError(
-        code, text,
-        retry=(response.status_code == 429 or response.status_code >= 500)
-        and code != "quota_exceeded",
-        retry_after=float(wait) if wait.isdecimal() else 0, length=problem.get("length"))
+        code,
+        text,
+        retry=(response.status_code == 429 or response.status_code >= 500) and code != "quota_exceeded",
+        retry_after=float(wait) if wait.isdecimal() else 0,
+        length=problem.get("length"),
+    )
 
 
 def bearer(token: str) -> dict[str, str]:
     """Returns the header that carries a token or a key."""
     if not isinstance(token, str) or not re.fullmatch("[!-~]+", token):
-        raise ValueError("the token or key is empty, or has a space, a newline or "
-                         "another character that it cannot have")
+        raise ValueError(
+            "the token or key is empty, or has a space, a newline or another character that it cannot have"
+        )
     return {"Authorization": f"Bearer {token}"}
 
 
-async def send_request(access: Access, method: str, path: str,
-                       fields: dict[str, Any], *, repeat: bool) -> dict[str, Any]:
+async def send_request(
+    access: Access, method: str, path: str, fields: dict[str, Any], *, repeat: bool
+) -> dict[str, Any]:
     """Sends `fields` as the query of a GET, or else as JSON. Returns the answer.
     `repeat`: whether another node may get the request after a failure."""
     nodes, headers = access
     if method == "GET":
-        response = await nodes.send(
-            method, path, repeat=repeat, params=fields, headers=headers)
+        response = await nodes.send(method, path, repeat=repeat, params=fields, headers=headers)
     else:
         response = await nodes.send(
-            method, path, repeat=repeat, content=to_json(fields),
-            headers=headers | {"Content-Type": "application/json"})
+            method, path, repeat=repeat, content=to_json(fields), headers=headers | {"Content-Type": "application/json"}
+        )
     if not response.is_success:
         raise error_of(response)
     try:
         return cast(dict[str, Any], response.json())
     except ValueError:
-        raise CaucusError("cannot_connect", "the answer is not JSON; is this "
-                          "the address of Caucus?") from None
+        raise CaucusError("cannot_connect", "the answer is not JSON; is this the address of Caucus?") from None

@@ -21,8 +21,7 @@ class Typists:
         if timer := self._leases.pop(key, None):
             timer.cancel()
         if event["on"]:
-            self._leases[key] = asyncio.get_running_loop().call_later(
-                LEASE_S, self._expire, dict(event))
+            self._leases[key] = asyncio.get_running_loop().call_later(LEASE_S, self._expire, dict(event))
 
     def close(self) -> None:
         while self._leases:

@@ -21,13 +21,13 @@ secret."""
 def _key_of(secret: str) -> bytes:
     found = isinstance(secret, str) and _SECRET.fullmatch(secret.strip())
     if not found:
-        raise ValueError("the webhook's secret is empty or malformed; only the "
-                         "first `caucus admin webhook add` prints it")
+        raise ValueError(
+            "the webhook's secret is empty or malformed; only the first `caucus admin webhook add` prints it"
+        )
     return b64decode(found[1])
 
 
-def sign_webhook(secret: str, id: str, timestamp: int | str,
-                 body: str | bytes) -> str:
+def sign_webhook(secret: str, id: str, timestamp: int | str, body: str | bytes) -> str:
     """Returns the header `webhook-signature`, for tests of your receiver."""
     key = _key_of(secret)
     text = body.encode() if isinstance(body, str) else body
@@ -36,8 +36,7 @@ def sign_webhook(secret: str, id: str, timestamp: int | str,
     return f"v1,{b64encode(digest).decode()}"
 
 
-def verify_webhook(secret: str, headers: Mapping[str, str], body: str | bytes,
-                   *, now: float | None = None) -> Any:
+def verify_webhook(secret: str, headers: Mapping[str, str], body: str | bytes, *, now: float | None = None) -> Any:
     """Returns the content of a webhook.
 
     Raises a CaucusError `bad_signature` if Caucus has not sent it just now.
@@ -47,11 +46,10 @@ def verify_webhook(secret: str, headers: Mapping[str, str], body: str | bytes,
     given = {name.lower(): value for name, value in headers.items()}
     timestamp = given.get("webhook-timestamp", "")
     expected = sign_webhook(secret, given.get("webhook-id", ""), timestamp, body)
-    age = (time.time() if now is None else now) - (
-        int(timestamp) if re.fullmatch("[0-9]{1,15}", timestamp) else 0)
+    age = (time.time() if now is None else now) - (int(timestamp) if re.fullmatch("[0-9]{1,15}", timestamp) else 0)
     signatures = given.get("webhook-signature", "").split(" ")
     if not abs(age) <= _AGE_MAX_S or not any(
-            hmac.compare_digest(expected.encode(), signature.encode(errors="replace"))
-            for signature in signatures):
+        hmac.compare_digest(expected.encode(), signature.encode(errors="replace")) for signature in signatures
+    ):
         raise CaucusError("bad_signature", "Caucus has not signed this")
     return json.loads(body)

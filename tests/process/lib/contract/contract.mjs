@@ -4,14 +4,16 @@ import { asyncapi } from "./contract_files.mjs";
 const messages = asyncapi.doc.components.messages;
 
 /// The sorted names of all messages of a kind: command, reply or event.
-export const named = (kind) => Object.keys(messages)
-  .filter((name) => name.startsWith(`${kind}.`))
-  .map((name) => name.slice(kind.length + 1)).toSorted();
+export const named = kind =>
+  Object.keys(messages)
+    .filter(name => name.startsWith(`${kind}.`))
+    .map(name => name.slice(kind.length + 1))
+    .toSorted();
 
-const okReplies = named("reply").filter((op) => op !== "error")
-  .map((op) => `reply.${op}`);
-const closeCodes = new Set(asyncapi.doc.channels.client["x-close-codes"]
-  .map(({ code }) => code));
+const okReplies = named("reply")
+  .filter(op => op !== "error")
+  .map(op => `reply.${op}`);
+const closeCodes = new Set(asyncapi.doc.channels.client["x-close-codes"].map(({ code }) => code));
 
 /// Codes that `ws` reports if the node sent no close frame or no code.
 const silentEnds = new Set([1005, 1006]);
@@ -23,38 +25,51 @@ function messageFault(name, value) {
 }
 
 /// Any command may get these errors without declaring them.
-const commonErrors = new Set(["bad_request", "unknown_op", "hello_required",
-  "bad_token", "token_expired", "forbidden", "user_not_found", "conv_not_found",
-  "too_large", "rate_limited", "quota_exceeded", "too_many_in_flight", "timeout",
-  "unavailable", "shutting_down", "internal", "upgrade_pending"]);
+const commonErrors = new Set([
+  "bad_request",
+  "unknown_op",
+  "hello_required",
+  "bad_token",
+  "token_expired",
+  "forbidden",
+  "user_not_found",
+  "conv_not_found",
+  "too_large",
+  "rate_limited",
+  "quota_exceeded",
+  "too_many_in_flight",
+  "timeout",
+  "unavailable",
+  "shutting_down",
+  "internal",
+  "upgrade_pending",
+]);
 
 function errorFault(code, op) {
   const declared = asyncapi.doc.operations[op]?.["x-errors"];
   return !declared || declared.includes(code) || commonErrors.has(code)
-    ? null : `${op} got ${code}, but its describe has no d.error for it`;
+    ? null
+    : `${op} got ${code}, but its describe has no d.error for it`;
 }
 
 /// Returns what is wrong with a client's command, or null.
-export const commandFault = (command) =>
-  messageFault(`command.${command?.op}`, command);
+export const commandFault = command => messageFault(`command.${command?.op}`, command);
 
 /// Returns what is wrong with an answer or event of the node, or null. `op` is
 /// the command that it answers. If undefined, the answer to any command fits.
 export function serverFault(item, op) {
-  if (item === null || typeof item !== "object")
-    return `neither answer nor event: ${JSON.stringify(item)}`;
+  if (item === null || typeof item !== "object") return `neither answer nor event: ${JSON.stringify(item)}`;
   if (item.ev !== undefined) return messageFault(`event.${item.ev}`, item);
-  if (item.err !== undefined)
-    return messageFault("reply.error", item) ?? errorFault(item.err.code, op);
+  if (item.err !== undefined) return messageFault("reply.error", item) ?? errorFault(item.err.code, op);
   if (op !== undefined) return messageFault(`reply.${op}`, item);
-  return okReplies.some((name) => messageFault(name, item) === null)
-    ? null : `no command has this answer: ${JSON.stringify(item)}`;
+  return okReplies.some(name => messageFault(name, item) === null)
+    ? null
+    : `no command has this answer: ${JSON.stringify(item)}`;
 }
 
 /// Returns what is wrong with a close code of the node, or null.
-export const closeFault = (code) =>
-  closeCodes.has(code) || silentEnds.has(code)
-    ? null : `close code ${code} is not written down`;
+export const closeFault = code =>
+  closeCodes.has(code) || silentEnds.has(code) ? null : `close code ${code} is not written down`;
 
 /// A frame violates docs/reference/asyncapi.yaml.
 export class Broken extends Error {}
@@ -77,7 +92,6 @@ export function broken(fault) {
 /// Throws if a request of the node to a webhook, a check or a device violates its
 /// message, such as `check.request`. Web Push has no such `headers`.
 export function checkOutbound(name, content, headers) {
-  const fault = messageFault(name, content)
-    ?? (headers && asyncapi.fault(messages[name].headers.$ref, headers));
+  const fault = messageFault(name, content) ?? (headers && asyncapi.fault(messages[name].headers.$ref, headers));
   if (fault) throw broken(fault);
 }

@@ -12,12 +12,15 @@ const require = createRequire(import.meta.url);
 const root = new URL("../../../../", import.meta.url);
 
 /// Returns a file of the repository as text.
-export const readText = (path) => readFileSync(new URL(path, root), "utf8");
+export const readText = path => readFileSync(new URL(path, root), "utf8");
 
 /// Names the cache of a file of the repository. A change to the file, or to this
 /// code, starts a new one.
-const cacheOf = (path) => createHash("sha256").update(readFileSync(new URL(path, root)))
-  .update(readFileSync(new URL(import.meta.url))).digest("hex");
+const cacheOf = path =>
+  createHash("sha256")
+    .update(readFileSync(new URL(path, root)))
+    .update(readFileSync(new URL(import.meta.url)))
+    .digest("hex");
 
 /// Loads a module from the cache. If it is missing, `makeText` returns its text.
 function loadCached(name, makeText) {
@@ -31,21 +34,37 @@ function loadCached(name, makeText) {
 }
 
 /// Reads a YAML file.
-export const parsed = (path) => loadCached(`${cacheOf(path)}/doc.json`,
-  () => JSON.stringify(require("yaml").parse(readText(path))));
+export const parsed = path =>
+  loadCached(`${cacheOf(path)}/doc.json`, () => JSON.stringify(require("yaml").parse(readText(path))));
 
 /// Returns a function that makes the text of a module from a schema of `doc`.
 function makeCompiler(doc) {
   const Ajv = require("ajv/dist/2020.js");
-  const ajv = new Ajv({ strict: true, strictTypes: false, strictRequired: false,
-    formats: { binary: true, int64: true }, validateSchema: false,
-    inlineRefs: false, code: { optimize: false, source: true } });
+  const ajv = new Ajv({
+    strict: true,
+    strictTypes: false,
+    strictRequired: false,
+    formats: { binary: true, int64: true },
+    validateSchema: false,
+    inlineRefs: false,
+    code: { optimize: false, source: true },
+  });
   // Tells Ajv that these keys are not misspelt keywords of a schema.
-  ajv.addVocabulary(["asyncapi", "openapi", "info", "defaultContentType",
-    "servers", "tags", "channels", "operations", "paths", "components",
-    "discriminator"]);
+  ajv.addVocabulary([
+    "asyncapi",
+    "openapi",
+    "info",
+    "defaultContentType",
+    "servers",
+    "tags",
+    "channels",
+    "operations",
+    "paths",
+    "components",
+    "discriminator",
+  ]);
   ajv.addSchema(strict(structuredClone(doc)), "doc");
-  return (pointer) => {
+  return pointer => {
     const check = ajv.getSchema(`doc${pointer}`);
     if (!check) throw new Error(`no schema at ${pointer}`);
     return require("ajv/dist/standalone")(ajv, check);
@@ -56,9 +75,7 @@ function makeCompiler(doc) {
 /// file. The files themselves allow them: later versions may have more.
 function strict(doc) {
   for (const [node, path] of nodes(doc))
-    if (node.type === "object" && node.properties
-      && !path.endsWith("Request"))
-      node.additionalProperties ??= false;
+    if (node.type === "object" && node.properties && !path.endsWith("Request")) node.additionalProperties ??= false;
   return doc;
 }
 
@@ -75,12 +92,16 @@ class Contract {
 
   /// Returns the value at a JSON pointer such as `#/components/schemas/User`.
   at(pointer) {
-    return pointer.split("/").slice(1).reduce((node, key) =>
-      node?.[key.replaceAll("~1", "/").replaceAll("~0", "~")], this.doc);
+    return pointer
+      .split("/")
+      .slice(1)
+      .reduce((node, key) => node?.[key.replaceAll("~1", "/").replaceAll("~0", "~")], this.doc);
   }
 
   /// Returns `node`, or the object that it refers to.
-  whole(node) { return node?.$ref ? this.at(node.$ref) : node; }
+  whole(node) {
+    return node?.$ref ? this.at(node.$ref) : node;
+  }
 
   /// The schema of a message.
   payload(name) {
@@ -92,8 +113,9 @@ class Contract {
   fault(pointer, value) {
     let check = this.#compiled.get(pointer);
     if (!check) {
-      check = loadCached(`${this.#cache}/${encodeURIComponent(pointer)}.cjs`,
-        () => (this.#compile ??= makeCompiler(this.doc))(pointer));
+      check = loadCached(`${this.#cache}/${encodeURIComponent(pointer)}.cjs`, () =>
+        (this.#compile ??= makeCompiler(this.doc))(pointer),
+      );
       this.#compiled.set(pointer, check);
     }
     return check(value) ? null : words(check.errors, value);
@@ -102,12 +124,12 @@ class Contract {
 
 /// Describes the innermost error. The outer ones only repeat that it exists.
 function words(errors, value) {
-  const found = errors.reduce((best, one) =>
-    one.instancePath.length > best.instancePath.length ? one : best);
+  const found = errors.reduce((best, one) => (one.instancePath.length > best.instancePath.length ? one : best));
   const { instancePath, message, params } = found;
   const text = JSON.stringify(value) ?? "nothing";
   return `${instancePath || "/"} ${message} ${JSON.stringify(params)} in ${
-    text.length > 300 ? `${text.slice(0, 300)}...` : text}`;
+    text.length > 300 ? `${text.slice(0, 300)}...` : text
+  }`;
 }
 
 export const asyncapi = new Contract("asyncapi.yaml");
@@ -118,6 +140,5 @@ export function* nodes(node, path = "#") {
   if (node === null || typeof node !== "object") return;
   yield [node, path];
   for (const [key, value] of Object.entries(node))
-    yield* nodes(value,
-      `${path}/${key.replaceAll("~", "~0").replaceAll("/", "~1")}`);
+    yield* nodes(value, `${path}/${key.replaceAll("~", "~0").replaceAll("/", "~1")}`);
 }

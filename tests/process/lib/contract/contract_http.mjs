@@ -9,8 +9,7 @@ const routes = Object.entries(openapi.doc.paths).map(([path, methods]) => ({
   fits: new RegExp(`^${path.replace(/\{\w+\}/g, "[^/]+")}$`),
 }));
 
-const pointer = (...keys) => `#/${keys.map((key) =>
-  key.replaceAll("~", "~0").replaceAll("/", "~1")).join("/")}`;
+const pointer = (...keys) => `#/${keys.map(key => key.replaceAll("~", "~0").replaceAll("/", "~1")).join("/")}`;
 
 const problem = "#/components/responses/Problem";
 
@@ -38,16 +37,13 @@ function contentFault(content, where, told, text) {
   const type = (told.get("content-type") ?? "").split(";")[0];
   if (!content?.[type]) return `a body of type '${type}'`;
   if (!type.endsWith("json")) return null;
-  return openapi.fault(`${where}/content/${type.replace("/", "~1")}/schema`,
-    JSON.parse(text));
+  return openapi.fault(`${where}/content/${type.replace("/", "~1")}/schema`, JSON.parse(text));
 }
 
 /// Checks the body of a request that the node accepted.
 function requestFault(asked, where, body) {
-  if (body === undefined)
-    return asked.required ? "the body is missing" : null;
-  return openapi.fault(`${where}/content/application~1json/schema`,
-    JSON.parse(body));
+  if (body === undefined) return asked.required ? "the body is missing" : null;
+  return openapi.fault(`${where}/content/application~1json/schema`, JSON.parse(body));
 }
 
 /// Returns what is wrong with a request or its answer, or null. The last
@@ -62,19 +58,19 @@ export function httpFault(method, path, body, { status, headers, text }) {
     const right = route ? 405 : 404;
     if (status !== right || (route && !headers.get("allow")))
       return `${method} answered ${status} and not ${right}, 405 with Allow`;
-    return isApi ? contentFault(openapi.at(problem).content, problem, headers,
-      text) : null;
+    return isApi ? contentFault(openapi.at(problem).content, problem, headers, text) : null;
   }
   const told = operation.responses[status];
   if (!told) return `status ${status} is not written down: ${text}`;
   const here = ["paths", route.path, verb];
   const response = openapi.whole(told);
-  return headerFault(response.headers, headers)
-    ?? contentFault(response.content,
-      place(told, ...here, "responses", `${status}`), headers, text)
-    ?? (status >= 300 || !operation.requestBody ? null
-      : requestFault(openapi.whole(operation.requestBody),
-        place(operation.requestBody, ...here, "requestBody"), body));
+  return (
+    headerFault(response.headers, headers) ??
+    contentFault(response.content, place(told, ...here, "responses", `${status}`), headers, text) ??
+    (status >= 300 || !operation.requestBody
+      ? null
+      : requestFault(openapi.whole(operation.requestBody), place(operation.requestBody, ...here, "requestBody"), body))
+  );
 }
 
 const agent = new Agent({ keepAlive: true, timeout: 4000 }); // closes only idle connections
@@ -84,12 +80,23 @@ export function exchange(url, { method, body, headers, signal } = {}) {
   const bytes = body && Buffer.from(body); // with a string, Node would send the headers as UTF-8
   const content = bytes && { "content-type": "text/plain", "content-length": bytes.length };
   return new Promise((resolve, reject) =>
-    request(url, { method, signal, agent, headers: { ...content, ...headers } }, (reply) => {
+    request(url, { method, signal, agent, headers: { ...content, ...headers } }, reply => {
       let text = "";
-      reply.setEncoding("utf8").on("data", (piece) => (text += piece)).on("error", reject)
-        .on("end", () => resolve({ status: reply.statusCode, text,
-          headers: { get: (name) => reply.headers[name.toLowerCase()] ?? null } }));
-    }).on("error", reject).end(bytes));
+      reply
+        .setEncoding("utf8")
+        .on("data", piece => (text += piece))
+        .on("error", reject)
+        .on("end", () =>
+          resolve({
+            status: reply.statusCode,
+            text,
+            headers: { get: name => reply.headers[name.toLowerCase()] ?? null },
+          }),
+        );
+    })
+      .on("error", reject)
+      .end(bytes),
+  );
 }
 
 /// Like the global `fetch`, for requests and answers that are text, with a third
@@ -101,6 +108,5 @@ export async function fetch(url, { method = "GET", body, ...options } = {}) {
   const fault = httpFault(method, path, body, reply);
   assert(!fault, `${method} ${path}: ${fault}`);
   const { status, headers, text } = reply;
-  return { status, headers, ok: status < 300,
-    text: async () => text, json: async () => JSON.parse(text) };
+  return { status, headers, ok: status < 300, text: async () => text, json: async () => JSON.parse(text) };
 }

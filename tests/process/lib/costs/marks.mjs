@@ -13,7 +13,7 @@ async function createGroup(node, people) {
   const service = await until("the key", () => Client.open(node, { user: name, token }).catch(() => null));
   const members = Array.from({ length: people }, (_, i) => `${name}-${i}`);
   const conv = `a:${name}`;
-  await parallel(members, 16, (user) => service.ask("user.put", { user }));
+  await parallel(members, 16, user => service.ask("user.put", { user }));
   await service.ask("conv.put", { conv, members });
   service.terminate();
   return { conv, members };
@@ -21,7 +21,7 @@ async function createGroup(node, people) {
 
 /// A WebSocket class that adds the packets of both directions to the list.
 function recordingSocket(packets) {
-  const record = (frame) => packets.push(...[JSON.parse(frame)].flat());
+  const record = frame => packets.push(...[JSON.parse(frame)].flat());
   return class extends WebSocket {
     constructor(...args) {
       super(...args);
@@ -38,11 +38,15 @@ function recordingSocket(packets) {
 /// The entries of all logs of the node, once that number stands still.
 async function settledEntries(node) {
   let count;
-  await until("quiet logs", async () => {
-    const before = count;
-    count = Number(/^caucus_log_writer_entries_per_batch_sum (\S+)$/m.exec(await node.metrics())[1]);
-    return count === before;
-  }, { pause: 600 }); // longer than a client holds a delivered mark
+  await until(
+    "quiet logs",
+    async () => {
+      const before = count;
+      count = Number(/^caucus_log_writer_entries_per_batch_sum (\S+)$/m.exec(await node.metrics())[1]);
+      return count === before;
+    },
+    { pause: 600 },
+  ); // longer than a client holds a delivered mark
   return count;
 }
 
@@ -52,15 +56,15 @@ async function settledEntries(node) {
 export async function countMessageMarks(node, { people, readers, spreadMs }) {
   const { conv, members } = await createGroup(node, people);
   const packets = [];
-  const count = (fits) => packets.filter(fits).length;
+  const count = fits => packets.filter(fits).length;
   const isAnswered = () => count(({ re }) => re) >= count(({ rid }) => rid);
-  const clients = members.map((user) => new CaucusClient(
-    { url: node.ws, token: mint(node, user).token, WebSocket: recordingSocket(packets) }));
+  const clients = members.map(
+    user => new CaucusClient({ url: node.ws, token: mint(node, user).token, WebSocket: recordingSocket(packets) }),
+  );
   try {
-    await parallel(clients, 16, (client) => {
+    await parallel(clients, 16, client => {
       client.connect();
-      return until("the group", () => client.state === "online"
-        && client.conversations.get(conv)?.unknown === false);
+      return until("the group", () => client.state === "online" && client.conversations.get(conv)?.unknown === false);
     });
     const entriesBefore = await settledEntries(node);
     packets.length = 0;
@@ -68,14 +72,15 @@ export async function countMessageMarks(node, { people, readers, spreadMs }) {
     await until("the message", () => count(({ ev }) => ev === "message") === people);
     await settledEntries(node);
     await until("the delivered marks", isAnswered);
-    await Promise.all(clients.slice(1, readers + 1).map(async (client, i) => {
-      await rest(i * spreadMs / readers);
-      client.markRead(conv, seq);
-    }));
-    await until("the read marks", () =>
-      count(({ op }) => op === "mark.read") >= readers && isAnswered());
+    await Promise.all(
+      clients.slice(1, readers + 1).map(async (client, i) => {
+        await rest((i * spreadMs) / readers);
+        client.markRead(conv, seq);
+      }),
+    );
+    await until("the read marks", () => count(({ op }) => op === "mark.read") >= readers && isAnswered());
     return {
-      logEntries: await settledEntries(node) - entriesBefore,
+      logEntries: (await settledEntries(node)) - entriesBefore,
       events: count(({ ev }) => ev),
       markEvents: count(({ ev }) => ev === "mark"),
       deliveredMarks: count(({ op }) => op === "mark.delivered"),

@@ -14,19 +14,24 @@ async function createGroups(service, users, { groupsEach, groupSize }) {
     Array.from({ length: count }, (_, group) => ({
       conv: `a:${service.user}-${layer}-${group}`,
       members: users.filter((_, i) => (i + layer * Math.floor(i / count)) % count === group),
-    })));
-  await parallel(users, 16, (user) => service.ask("user.put", { user, restricted: false }));
-  await parallel(layers.flat(), 4, (group) => service.ask("conv.put", group));
-  await parallel(users, 4, (user) => until(`the list of ${user}`, async () =>
-    (await service.ask("conv.list", { as: user })).conversations.length === groupsEach));
+    })),
+  );
+  await parallel(users, 16, user => service.ask("user.put", { user, restricted: false }));
+  await parallel(layers.flat(), 4, group => service.ask("conv.put", group));
+  await parallel(users, 4, user =>
+    until(
+      `the list of ${user}`,
+      async () => (await service.ask("conv.list", { as: user })).conversations.length === groupsEach,
+    ),
+  );
   return layers;
 }
 
 /// Comes online and opens the group, as the page does.
 async function logIn({ client, group, online }, counts) {
-  const take = (rows) => rows.forEach(({ user, status }) => status === "online" && online.add(user));
+  const take = rows => rows.forEach(({ user, status }) => status === "online" && online.add(user));
   for (const name of ["presence", "presence.batch"])
-    client.on(name, (event) => {
+    client.on(name, event => {
       ++counts.events;
       counts.bytes += JSON.stringify(event).length;
       take(event.presence ?? [event]);
@@ -45,8 +50,7 @@ export async function countLoginPresence(node, { people, groupsEach, groupSize }
   const token = await addKey(node, name);
   const service = await until("the key", () => Client.open(node, { user: name, token }).catch(() => null));
   const users = Array.from({ length: people }, (_, i) => `${name}-${i}`);
-  const layers = await createGroups(service, users, { groupsEach, groupSize })
-    .finally(() => service.terminate());
+  const layers = await createGroups(service, users, { groupsEach, groupSize }).finally(() => service.terminate());
   const sessions = users.map((user, i) => ({
     client: new CaucusClient({ url: node.ws, token: mint(node, user).token, WebSocket }),
     group: layers[i % groupsEach].find(({ members }) => members.includes(user)),
@@ -54,9 +58,8 @@ export async function countLoginPresence(node, { people, groupsEach, groupSize }
   }));
   const counts = { events: 0, bytes: 0 };
   try {
-    await parallel(sessions, 4, (session) => logIn(session, counts));
-    await until("everybody to see their group online", () =>
-      sessions.every(({ online }) => online.size === groupSize));
+    await parallel(sessions, 4, session => logIn(session, counts));
+    await until("everybody to see their group online", () => sessions.every(({ online }) => online.size === groupSize));
     return { events: counts.events / people, bytes: counts.bytes / people };
   } finally {
     for (const { client } of sessions) client.close();

@@ -24,7 +24,7 @@ class Meter {
     this.WebSocket = class extends WebSocket {
       constructor(...args) {
         super(...args);
-        this.on("message", (frame) => meter.#count(frame));
+        this.on("message", frame => meter.#count(frame));
       }
 
       send(frame) {
@@ -45,10 +45,12 @@ class Meter {
 
   /// Connects the page until it falls silent. Returns { bytes, ops }.
   async visit(page) {
-    const counts = this.#counts = { bytes: 0, ops: [] };
+    const counts = (this.#counts = { bytes: 0, ops: [] });
     page.connect();
-    await until("the page to fall silent", () => page.client.state === "online"
-      && this.#unanswered === 0 && performance.now() - this.#lastFrameAt > quietMs);
+    await until(
+      "the page to fall silent",
+      () => page.client.state === "online" && this.#unanswered === 0 && performance.now() - this.#lastFrameAt > quietMs,
+    );
     page.disconnect();
     return counts;
   }
@@ -57,15 +59,14 @@ class Meter {
 /// Gives the user conversations with one message each. Returns the newest group.
 async function fillInbox(server, user, count) {
   const partners = Array.from({ length: partnerCount }, (_, i) => `${user}-${i}`);
-  await parallel([user, ...partners], 16,
-    (id) => server.putUser(id, { name: `Person ${id}`, restricted: false }));
+  await parallel([user, ...partners], 16, id => server.putUser(id, { name: `Person ${id}`, restricted: false }));
   const groups = Array.from({ length: count - partnerCount }, (_, i) => `a:${user}-${i}`);
   await parallel(groups, 16, async (conv, i) => {
     const from = partners[i % partnerCount];
     await server.putConversation(conv, { title: conv, members: [user, from] });
     await server.send(conv, body, { from });
   });
-  await parallel(partners, 16, async (id) => {
+  await parallel(partners, 16, async id => {
     const partner = server.asUser(id);
     const { conv } = await partner.create({ kind: "direct", members: [user] });
     await partner.send(conv, body);

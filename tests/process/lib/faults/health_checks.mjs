@@ -43,7 +43,9 @@ export class HealthChecks {
   /// until `end`.
   constructor(cluster, user, convs) {
     Object.assign(this, { cluster, user, convs });
-    this.#watching = this.#watch().catch((error) => { this.#failure = error; });
+    this.#watching = this.#watch().catch(error => {
+      this.#failure = error;
+    });
   }
 
   /// Sends one message, and retries it through all nodes. Sets `isDone` on the
@@ -71,19 +73,23 @@ export class HealthChecks {
     for (let i = 0; !this.#isOver; ++i, await rest(sendPauseMs)) {
       const conv = this.convs[i % this.convs.length];
       const send = this.#send(conv);
-      while (!await this.#commitsWithin(send, outageMs) && !this.#isOver) {
-        const statuses = await Promise.all(this.cluster.alive.map((node) => askAdmin(node, "cluster")));
-        const calm = statuses.find((status) => status && status.health !== "critical");
+      while (!(await this.#commitsWithin(send, outageMs)) && !this.#isOver) {
+        const statuses = await Promise.all(this.cluster.alive.map(node => askAdmin(node, "cluster")));
+        const calm = statuses.find(status => status && status.health !== "critical");
         if (calm)
-          assert(await this.#commitsWithin(send, recoveryMs),
-            `sends to ${conv} do not commit, but the status is ${JSON.stringify(calm)}`);
+          assert(
+            await this.#commitsWithin(send, recoveryMs),
+            `sends to ${conv} do not commit, but the status is ${JSON.stringify(calm)}`,
+          );
         else if (statuses.some(Boolean)) ++this.#outages;
       }
     }
   }
 
   /// Throws if a status has been wrong.
-  check() { if (this.#failure) throw this.#failure; }
+  check() {
+    if (this.#failure) throw this.#failure;
+  }
 
   /// Waits until sends have failed for 15 s, and the nodes have reported that.
   reportsOutage() {
@@ -100,8 +106,12 @@ export class HealthChecks {
       return false;
     }
     await node.kill();
-    await parallel(this.convs, 4, async (conv) => assert(await this.#commitsWithin(this.#send(conv), ms),
-      `upgrade check said yes, but ${conv} is not writable without node ${node.number}`));
+    await parallel(this.convs, 4, async conv =>
+      assert(
+        await this.#commitsWithin(this.#send(conv), ms),
+        `upgrade check said yes, but ${conv} is not writable without node ${node.number}`,
+      ),
+    );
     await node.up();
     ++this.#stops;
     return true;
@@ -112,7 +122,9 @@ export class HealthChecks {
     this.#isOver = true;
     await this.#watching;
     this.check();
-    return `upgrade check refused ${this.#refusals} stops and allowed ${this.#stops}, which left all shards writable; `
-      + `the status was critical in ${this.#outages} outages`;
+    return (
+      `upgrade check refused ${this.#refusals} stops and allowed ${this.#stops}, which left all shards writable; ` +
+      `the status was critical in ${this.#outages} outages`
+    );
   }
 }

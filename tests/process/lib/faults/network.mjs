@@ -8,10 +8,8 @@ import { randomInt } from "node:crypto";
 const nowhere = "02:00:00:00:00:01";
 
 function ip(...args) {
-  const { status, stderr, error } =
-    spawnSync("ip", args, { encoding: "utf8", timeout: 60000 });
-  if (error || status !== 0)
-    throw new Error(`ip ${args.join(" ")}: ${error?.message ?? stderr}`);
+  const { status, stderr, error } = spawnSync("ip", args, { encoding: "utf8", timeout: 60000 });
+  if (error || status !== 0) throw new Error(`ip ${args.join(" ")}: ${error?.message ?? stderr}`);
 }
 
 export class Network {
@@ -26,7 +24,7 @@ export class Network {
     const name = `cau${randomInt(1e6)}`;
     try {
       ip("netns", "add", name);
-      ip("-n", name, "link");  // fails if / is not a mount point (chroot)
+      ip("-n", name, "link"); // fails if / is not a mount point (chroot)
       return "";
     } catch (error) {
       return error.message;
@@ -54,18 +52,21 @@ export class Network {
     const port = `${this.#name}p${i}`;
     ip("netns", "add", space);
     this.#spaces.push(space);
-    ip("link", "add", port, "type", "veth", "peer", "name", "eth0",
-      "netns", space);
+    ip("link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", space);
     ip("link", "set", port, "master", this.#name, "up");
     ip("-n", space, "addr", "add", `${this.host(i)}/24`, "dev", "eth0");
     ip("-n", space, "link", "set", "eth0", "up");
     ip("-n", space, "link", "set", "lo", "up");
   }
 
-  host(i) { return `${this.#net}.${i + 1}`; }
+  host(i) {
+    return `${this.#net}.${i + 1}`;
+  }
 
   /// The command that runs another command in namespace `i`.
-  wrap(i) { return ["ip", "netns", "exec", this.#spaces[i]]; }
+  wrap(i) {
+    return ["ip", "netns", "exec", this.#spaces[i]];
+  }
 
   /// Gives namespace `i` a second interface with the default route. Packets
   /// sent without a choice of interface go there and are lost.
@@ -80,8 +81,19 @@ export class Network {
   /// Drops everything that `from` sends to `to`, but not the opposite
   /// direction.
   cut(from, to) {
-    ip("-n", this.#spaces[from], "neigh", "replace", this.host(to), "lladdr",
-      nowhere, "dev", "eth0", "nud", "permanent");
+    ip(
+      "-n",
+      this.#spaces[from],
+      "neigh",
+      "replace",
+      this.host(to),
+      "lladdr",
+      nowhere,
+      "dev",
+      "eth0",
+      "nud",
+      "permanent",
+    );
     this.#cuts.add(`${from} ${to}`);
   }
 
@@ -89,16 +101,14 @@ export class Network {
   heal() {
     for (const cut of this.#cuts) {
       const [from, to] = cut.split(" ").map(Number);
-      ip("-n", this.#spaces[from], "neigh", "del", this.host(to), "dev",
-        "eth0");
+      ip("-n", this.#spaces[from], "neigh", "del", this.host(to), "dev", "eth0");
     }
     this.#cuts.clear();
   }
 
   /// Removes everything. No process may run in the namespaces any more.
   remove() {
-    for (const space of this.#spaces)
-      spawnSync("ip", ["netns", "del", space]);
+    for (const space of this.#spaces) spawnSync("ip", ["netns", "del", space]);
     spawnSync("ip", ["link", "del", this.#name]);
   }
 }

@@ -11,8 +11,7 @@ function crc32c(bytes) {
   let crc = 0xffffffff;
   for (const byte of bytes) {
     crc ^= byte;
-    for (let bit = 0; bit < 8; ++bit)
-      crc = (crc >>> 1) ^ (crc & 1 ? 0x82f63b78 : 0);
+    for (let bit = 0; bit < 8; ++bit) crc = (crc >>> 1) ^ (crc & 1 ? 0x82f63b78 : 0);
   }
   return (crc ^ 0xffffffff) >>> 0;
 }
@@ -32,11 +31,9 @@ export function addColumnFamily(dir, name) {
   const current = readFileSync(join(dir, "CURRENT"), "utf8").trim();
   const manifest = join(dir, current);
   // Version edit: 200 = column family (varint id), 201 = add it (name).
-  const payload = Buffer.concat([
-    Buffer.from([0xc8, 1, 99, 0xc9, 1, name.length]), Buffer.from(name)]);
+  const payload = Buffer.concat([Buffer.from([0xc8, 1, 99, 0xc9, 1, name.length]), Buffer.from(name)]);
   const left = blockBytes - (statSync(manifest).size % blockBytes);
   const padding = left < headerBytes + payload.length ? left : 0;
   if (padding >= headerBytes) throw new Error("an inconvenient size; use a new folder");
-  appendFileSync(manifest,
-    Buffer.concat([Buffer.alloc(padding), record(payload)]));
+  appendFileSync(manifest, Buffer.concat([Buffer.alloc(padding), record(payload)]));
 }

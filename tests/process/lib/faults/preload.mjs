@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
+const path = relative => fileURLToPath(new URL(relative, import.meta.url));
 
 /// Returns the path of the library made from NAME.c in this folder. Each test
 /// file is a process of its own, so the library is kept in node_modules/.cache.

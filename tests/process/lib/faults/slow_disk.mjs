@@ -7,19 +7,38 @@ import { preload } from "./preload.mjs";
 export class SlowDisks {
   #dir = tempDir();
 
-  #knob(name) { return join(this.#dir, name); }
+  #knob(name) {
+    return join(this.#dir, name);
+  }
 
   /// The command that runs a node whose disk has this name.
   wrap(name) {
-    return ["env", `SLOW_SYNC=${this.#knob(name)}`, `FROZEN_DISK=${this.#knob(`${name}.frozen`)}`,
-      "sh", "-c", 'LD_PRELOAD="$LD_PRELOAD $0" exec "$@"', preload("slow_sync")];
+    return [
+      "env",
+      `SLOW_SYNC=${this.#knob(name)}`,
+      `FROZEN_DISK=${this.#knob(`${name}.frozen`)}`,
+      "sh",
+      "-c",
+      'LD_PRELOAD="$LD_PRELOAD $0" exec "$@"',
+      preload("slow_sync"),
+    ];
   }
 
   /// From now on, each sync on this disk takes `ms` longer.
-  slow(name, ms) { writeFileSync(this.#knob(name), `${ms}`); }
-  mend(name) { rmSync(this.#knob(name), { force: true }); }
+  slow(name, ms) {
+    writeFileSync(this.#knob(name), `${ms}`);
+  }
+  mend(name) {
+    rmSync(this.#knob(name), { force: true });
+  }
   /// Writes and syncs block until `thaw` or `remove`.
-  freeze(name) { writeFileSync(this.#knob(`${name}.frozen`), ""); }
-  thaw(name) { this.mend(`${name}.frozen`); }
-  remove() { rmSync(this.#dir, { recursive: true, force: true }); }
+  freeze(name) {
+    writeFileSync(this.#knob(`${name}.frozen`), "");
+  }
+  thaw(name) {
+    this.mend(`${name}.frozen`);
+  }
+  remove() {
+    rmSync(this.#dir, { recursive: true, force: true });
+  }
 }

@@ -10,8 +10,7 @@ export class WrongClocks {
   /// The command that runs a node whose clock has this name and is `ms` ahead.
   wrap(name, ms = 0) {
     this.set(name, ms);
-    return ["env", `LD_PRELOAD=${preload("wrong_clock")}`,
-      `WRONG_CLOCK=${join(this.#dir, name)}`];
+    return ["env", `LD_PRELOAD=${preload("wrong_clock")}`, `WRONG_CLOCK=${join(this.#dir, name)}`];
   }
 
   /// Changes the file in place, because the node has mapped it into its memory.
@@ -24,5 +23,7 @@ export class WrongClocks {
     closeSync(file);
   }
 
-  remove() { rmSync(this.#dir, { recursive: true, force: true }); }
+  remove() {
+    rmSync(this.#dir, { recursive: true, force: true });
+  }
 }

@@ -14,7 +14,7 @@ const count = 2 * zones.length;
 const replaceAfterMs = 20000; // most faults end sooner
 
 const each = (nodes, action) => Promise.all(nodes.map(action));
-const name = (node) => `node ${node.number}`;
+const name = node => `node ${node.number}`;
 
 export class ZonedCluster extends Cluster {
   network; // undefined: all nodes are on loopback
@@ -25,9 +25,12 @@ export class ZonedCluster extends Cluster {
     if (hasNetwork) this.network = new Network(count);
     for (let i = 0; i < count; ++i) {
       const zone = zones[i % zones.length];
-      const node = await this.launch({ expect: 3,
-        host: this.network?.host(i), wrap: [...this.network?.wrap(i) ?? [], ...this.disks.wrap(`${i}`)],
-        args: [...secretArgs, "--zone", zone, "--replace-after", `${replaceAfterMs / 1000}s`] });
+      const node = await this.launch({
+        expect: 3,
+        host: this.network?.host(i),
+        wrap: [...(this.network?.wrap(i) ?? []), ...this.disks.wrap(`${i}`)],
+        args: [...secretArgs, "--zone", zone, "--replace-after", `${replaceAfterMs / 1000}s`],
+      });
       Object.assign(node, { zone, disk: `${i}` });
     }
     await this.whole();
@@ -39,36 +42,50 @@ export class ZonedCluster extends Cluster {
   async whole() {
     await this.ready();
     let status, readiness;
-    return until(() => `a whole cluster: ${readiness} ${JSON.stringify(status)}`, async () => {
-      status = await this.status();
-      readiness = await each(this.nodes, (node) => node.readiness());
-      return status.health === "ok" && status.survives.zones === 1
-        && status.nodes.length === count && status.nodes.every(({ placed }) => placed > 0)
-        && readiness.every((text) => text === "ready") && status;
-    }, { ms: moveMs, pause: 500 });
+    return until(
+      () => `a whole cluster: ${readiness} ${JSON.stringify(status)}`,
+      async () => {
+        status = await this.status();
+        readiness = await each(this.nodes, node => node.readiness());
+        return (
+          status.health === "ok" &&
+          status.survives.zones === 1 &&
+          status.nodes.length === count &&
+          status.nodes.every(({ placed }) => placed > 0) &&
+          readiness.every(text => text === "ready") &&
+          status
+        );
+      },
+      { ms: moveMs, pause: 500 },
+    );
   }
 
   /// Waits until the other nodes have all replicas of `away`.
   healedWithout(away) {
-    const witness = this.nodes.find((node) => !away.includes(node));
+    const witness = this.nodes.find(node => !away.includes(node));
     let status;
-    return until(() => `the cluster to heal: ${JSON.stringify(status)}`, async () => {
-      status = await this.status(witness);
-      return status.nodes.length === count - away.length && status.survives.nodes === 1;
-    }, { ms: moveMs, pause: 500 });
+    return until(
+      () => `the cluster to heal: ${JSON.stringify(status)}`,
+      async () => {
+        status = await this.status(witness);
+        return status.nodes.length === count - away.length && status.survives.nodes === 1;
+      },
+      { ms: moveMs, pause: 500 },
+    );
   }
 
-  inZone(zone) { return this.nodes.filter((node) => node.zone === zone); }
+  inZone(zone) {
+    return this.nodes.filter(node => node.zone === zone);
+  }
 
   /// Drops all packets from `senders` to `receivers`.
   cut(senders, receivers) {
     for (const from of senders)
-      for (const to of receivers)
-        this.network.cut(this.nodes.indexOf(from), this.nodes.indexOf(to));
+      for (const to of receivers) this.network.cut(this.nodes.indexOf(from), this.nodes.indexOf(to));
   }
 
   cutOff(zone) {
-    const others = this.nodes.filter((node) => node.zone !== zone);
+    const others = this.nodes.filter(node => node.zone !== zone);
     this.cut(this.inZone(zone), others);
     this.cut(others, this.inZone(zone));
   }
@@ -100,18 +117,23 @@ export const machineFaults = {
     return [`kill -9 of ${name(node)}`, () => node.up()];
   },
   async killAll({ nodes }) {
-    await each(nodes, (node) => node.kill());
-    await each(nodes, (node) => node.up());
+    await each(nodes, node => node.kill());
+    await each(nodes, node => node.up());
     return ["kill -9 of all nodes at once, and their start", () => {}];
   },
   async killMost(cluster, random) {
     const spared = random.pick(cluster.nodes);
-    const zone = random.pick(zones.filter((other) => other !== spared.zone));
+    const zone = random.pick(zones.filter(other => other !== spared.zone));
     const victims = cluster.others(spared);
-    await each(victims, (node) => node.kill());
-    await each(victims.filter((node) => node.zone !== zone), (node) => node.up());
-    return [`kill -9 of all but ${name(spared)}, and the start of all but zone ${zone}`,
-      () => each(cluster.inZone(zone), (node) => node.up())];
+    await each(victims, node => node.kill());
+    await each(
+      victims.filter(node => node.zone !== zone),
+      node => node.up(),
+    );
+    return [
+      `kill -9 of all but ${name(spared)}, and the start of all but zone ${zone}`,
+      () => each(cluster.inZone(zone), node => node.up()),
+    ];
   },
   async freeze({ nodes }, random) {
     const node = random.pick(nodes);
@@ -125,7 +147,7 @@ export const machineFaults = {
   },
   async stallMostDisks({ nodes, disks }, random, health) {
     const spared = random.pick(zones);
-    const victims = nodes.filter((node) => node.zone !== spared);
+    const victims = nodes.filter(node => node.zone !== spared);
     for (const node of victims) disks.freeze(node.disk);
     await health.reportsOutage();
     for (const node of victims) disks.thaw(node.disk);
@@ -140,8 +162,7 @@ export const machineFaults = {
     const node = random.pick(cluster.nodes);
     const victims = random.chance(0.3) ? cluster.inZone(node.zone) : [node];
     await each(victims, destroy);
-    return [`the disk of ${victims.map(name).join(" and ")} is wiped`,
-      () => each(victims, (victim) => victim.up())];
+    return [`the disk of ${victims.map(name).join(" and ")} is wiped`, () => each(victims, victim => victim.up())];
   },
   /// The new machine has another address for the nodes, and the old one for clients.
   async replace(cluster, random) {
@@ -149,11 +170,13 @@ export const machineFaults = {
     const isLate = random.chance(0.5);
     await destroy(node);
     node.args[node.args.indexOf("--cluster-listen") + 1] = `${node.host}:${await freePort()}`;
-    return [`${name(node)} is lost, and a new one comes ${isLate ? "after" : "before"} the healing`,
+    return [
+      `${name(node)} is lost, and a new one comes ${isLate ? "after" : "before"} the healing`,
       async () => {
         if (isLate) await cluster.healedWithout([node]);
         await node.up();
-      }];
+      },
+    ];
   },
 };
 
@@ -167,29 +190,43 @@ export const networkFaults = {
     const others = isAlone ? cluster.others(node) : [other];
     cluster.cut([node], others);
     if (!isOneWay) cluster.cut(others, [node]);
-    return [`${name(node)} is cut off from ${isAlone ? "all" : name(other)}${
-      isOneWay ? ", one way" : ""}`, () => cluster.network.heal()];
+    return [
+      `${name(node)} is cut off from ${isAlone ? "all" : name(other)}${isOneWay ? ", one way" : ""}`,
+      () => cluster.network.heal(),
+    ];
   },
   async cutZone(cluster, random) {
     const zone = random.pick(zones);
     cluster.cutOff(zone);
-    return [`zone ${zone} is cut off briefly`, async () => {
-      await each(cluster.nodes, (node) => until("only the other zones to be ready",
-        async () => (await node.readiness()).startsWith("ready") === (node.zone !== zone), { pause: 200 }));
-      cluster.network.heal();
-    }];
+    return [
+      `zone ${zone} is cut off briefly`,
+      async () => {
+        await each(cluster.nodes, node =>
+          until(
+            "only the other zones to be ready",
+            async () => (await node.readiness()).startsWith("ready") === (node.zone !== zone),
+            { pause: 200 },
+          ),
+        );
+        cluster.network.heal();
+      },
+    ];
   },
   async cutZoneIntoHealing(cluster, random) {
     const zone = random.pick(zones);
     const time = rest(replaceAfterMs + 5000 + random.below(10000));
     cluster.cutOff(zone);
-    return [`zone ${zone} is cut off a little longer than --replace-after`,
-      () => time.then(() => cluster.network.heal())];
+    return [
+      `zone ${zone} is cut off a little longer than --replace-after`,
+      () => time.then(() => cluster.network.heal()),
+    ];
   },
   async cutZoneUntilHealed(cluster, random) {
     const zone = random.pick(zones);
     cluster.cutOff(zone);
-    return [`zone ${zone} is cut off until the others have its replicas`,
-      () => cluster.healedWithout(cluster.inZone(zone)).then(() => cluster.network.heal())];
+    return [
+      `zone ${zone} is cut off until the others have its replicas`,
+      () => cluster.healedWithout(cluster.inZone(zone)).then(() => cluster.network.heal()),
+    ];
   },
 };

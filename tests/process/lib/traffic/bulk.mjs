@@ -13,8 +13,7 @@ const width = 2; // messages in flight: each becomes an entry of its own in the 
 
 /// Keeps only a hash of each body, because all bodies would take too much
 /// memory.
-const digest = (body) =>
-  createHash("sha256").update(body.blob).digest("base64");
+const digest = body => createHash("sha256").update(body.blob).digest("base64");
 
 /// Names two users whose direct conversation belongs to this shard.
 function pairIn(shard) {
@@ -34,24 +33,29 @@ export class Bulk {
     const bulk = new Bulk();
     [bulk.account] = await node.accounts(...pairIn(shard));
     const client = await Client.open(node, bulk.account);
-    const { conv } = await client.ask("conv.create", { kind: "direct",
-      members: [bulk.account.user.replace("-a", "-b")] });
+    const { conv } = await client.ask("conv.create", {
+      kind: "direct",
+      members: [bulk.account.user.replace("-a", "-b")],
+    });
     bulk.conv = conv;
-    await parallel(Array(Math.ceil(bytes / blobBytes)).fill(), width,
-      (_, i) => bulk.#send(client, `${i}`));
+    await parallel(Array(Math.ceil(bytes / blobBytes)).fill(), width, (_, i) => bulk.#send(client, `${i}`));
     client.terminate();
     return bulk;
   }
 
   async #send(client, cid) {
     // Not `text`, which every node would put into its search index.
-    const body = { blob: randomBytes(blobBytes * 3 / 4).toString("base64") };
-    const record = this.history.invoked(this.account.user, this.conv, cid,
-      digest(body));
+    const body = { blob: randomBytes((blobBytes * 3) / 4).toString("base64") };
+    const record = this.history.invoked(this.account.user, this.conv, cid, digest(body));
     // The node may ask for a retry if the disk stalls.
-    this.history.acknowledged(record, await until("an acknowledgement", () =>
-      client.ask("msg.send", { conv: this.conv, cid, body })
-        .catch((error) => (error.retry ? null : Promise.reject(error)))));
+    this.history.acknowledged(
+      record,
+      await until("an acknowledgement", () =>
+        client
+          .ask("msg.send", { conv: this.conv, cid, body })
+          .catch(error => (error.retry ? null : Promise.reject(error))),
+      ),
+    );
     client.events.length = 0; // the sender also gets its own messages as events
   }
 
@@ -59,22 +63,19 @@ export class Bulk {
   /// order. Nobody may write to the shard meanwhile: followers would then pass
   /// history requests on to the leader.
   async prove(nodes) {
-    check(this.history, await Promise.all(nodes.map((node) =>
-      this.#final(node))));
+    check(this.history, await Promise.all(nodes.map(node => this.#final(node))));
   }
 
   async #final(node) {
-    const reads = () =>
-      node.counters("histories_read_here", "histories_passed");
+    const reads = () => node.counters("histories_read_here", "histories_passed");
     const before = await reads();
     const client = await Client.open(node, this.account);
-    const messages = (await readAll(client, this.conv)).inOrder()
-      .map((message) => ({ ...message, body: digest(message.body) }));
+    const messages = (await readAll(client, this.conv))
+      .inOrder()
+      .map(message => ({ ...message, body: digest(message.body) }));
     client.terminate();
     const [here, passed] = (await reads()).map((n, i) => n - before[i]);
-    assert(here > passed, `${node.http} passed on ${passed} questions, and ${
-      here} came from its own tables`);
-    return { node: node.http,
-      convs: new Map([[this.conv, { messages, marks: [] }]]) };
+    assert(here > passed, `${node.http} passed on ${passed} questions, and ${here} came from its own tables`);
+    return { node: node.http, convs: new Map([[this.conv, { messages, marks: [] }]]) };
   }
 }

@@ -14,8 +14,7 @@ export class Chatters {
     const pair = new Chatters();
     pair.a = await Client.open(node, one);
     pair.b = await Client.open(node, other);
-    ({ conv: pair.conv } = await pair.a.ask("conv.create",
-      { kind: "direct", members: [other.user] }));
+    ({ conv: pair.conv } = await pair.a.ask("conv.create", { kind: "direct", members: [other.user] }));
     pair.#running = pair.#chat(pause);
     pair.#running.catch(() => {}); // `end` reports the error
     return pair;
@@ -25,8 +24,7 @@ export class Chatters {
     while (!this.#over) {
       const from = performance.now();
       const seq = this.times.length + 1;
-      const heard = this.b.event(`message ${seq}`,
-        (e) => e.ev === "message" && e.conv === this.conv);
+      const heard = this.b.event(`message ${seq}`, e => e.ev === "message" && e.conv === this.conv);
       const ack = await this.a.send(this.conv, `${seq}`);
       assert.equal(ack.seq, seq, "another one wrote there");
       const event = await heard;
@@ -54,8 +52,6 @@ export class Chatters {
 
 export function figures(times) {
   const sorted = times.toSorted((x, y) => x - y);
-  const at = (share) =>
-    Math.round(sorted[Math.min(sorted.length - 1,
-      Math.floor(sorted.length * share))]);
+  const at = share => Math.round(sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))]);
   return { count: sorted.length, p50: at(0.5), p90: at(0.9), p99: at(0.99), max: at(1) };
 }

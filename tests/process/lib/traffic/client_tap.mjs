@@ -4,7 +4,7 @@ import { once } from "node:events";
 import WebSocket, { WebSocketServer } from "ws";
 import { freePort } from "../node.mjs";
 
-const itemsOf = (data) => [JSON.parse(data)].flat();
+const itemsOf = data => [JSON.parse(data)].flat();
 
 export class ClientTap {
   /// { user, commands, isClosed } of each connection so far.
@@ -17,8 +17,7 @@ export class ClientTap {
     const port = await freePort();
     tap.ws = `ws://127.0.0.1:${port}/ws`;
     tap.#server = new WebSocketServer({ host: "127.0.0.1", port });
-    tap.#server.on("connection", (client) =>
-      tap.#relay(client, new WebSocket(node.ws, client.protocol)));
+    tap.#server.on("connection", client => tap.#relay(client, new WebSocket(node.ws, client.protocol)));
     await once(tap.#server, "listening");
     return tap;
   }
@@ -26,16 +25,15 @@ export class ClientTap {
   #relay(client, node) {
     const session = { commands: [], isClosed: false, unanswered: new Map() };
     this.sessions.push(session);
-    let turn = new Promise((resolve) => node.once("open", resolve));
-    client.on("message", (data) => {
+    let turn = new Promise(resolve => node.once("open", resolve));
+    client.on("message", data => {
       for (const command of itemsOf(data)) {
         session.commands.push(command);
-        const answered = command.rid
-          && new Promise((resolve) => session.unanswered.set(command.rid, resolve));
+        const answered = command.rid && new Promise(resolve => session.unanswered.set(command.rid, resolve));
         turn = turn.then(() => node.send(JSON.stringify(command))).then(() => answered);
       }
     });
-    node.on("message", (data) => {
+    node.on("message", data => {
       for (const { re, ok } of itemsOf(data)) {
         session.unanswered.get(re)?.();
         session.unanswered.delete(re);
@@ -43,7 +41,10 @@ export class ClientTap {
       }
       client.send(String(data));
     });
-    for (const [from, to] of [[client, node], [node, client]]) {
+    for (const [from, to] of [
+      [client, node],
+      [node, client],
+    ]) {
       from.on("error", () => {}); // a `close` event follows
       from.on("close", () => {
         session.isClosed = true;
@@ -56,14 +57,18 @@ export class ClientTap {
   async isQuiet() {
     const count = () => this.sessions.flatMap(({ commands }) => commands).length;
     const before = count();
-    if (this.sessions.some(({ isClosed, unanswered }) => !isClosed && unanswered.size > 0))
-      return false;
+    if (this.sessions.some(({ isClosed, unanswered }) => !isClosed && unanswered.size > 0)) return false;
     // The first pong may overtake the commands that an answer has caused.
     for (let round = 0; round < 2; ++round)
-      await Promise.all([...this.#server.clients].map((client) => new Promise((resolve) => {
-        const end = () => resolve(client.off("pong", end).off("close", end));
-        client.on("pong", end).on("close", end).ping();
-      })));
+      await Promise.all(
+        [...this.#server.clients].map(
+          client =>
+            new Promise(resolve => {
+              const end = () => resolve(client.off("pong", end).off("close", end));
+              client.on("pong", end).on("close", end).ping();
+            }),
+        ),
+      );
     return count() === before;
   }
 

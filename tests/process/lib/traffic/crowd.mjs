@@ -14,14 +14,12 @@ export class Crowd {
   #dir = tempDir();
 
   constructor() {
-    writeFileSync(join(this.#dir, "secret"), this.#secret.toString("base64"),
-      { mode: 0o600 });
+    writeFileSync(join(this.#dir, "secret"), this.#secret.toString("base64"), { mode: 0o600 });
   }
 
   /// The arguments of a node that accepts these users.
   get args() {
-    return ["--jwt-issuer",
-      `issuer=crowd,secret64=${join(this.#dir, "secret")}`];
+    return ["--jwt-issuer", `issuer=crowd,secret64=${join(this.#dir, "secret")}`];
   }
 
   account(user) {
@@ -32,11 +30,13 @@ export class Crowd {
   /// Makes the node create these users. The answers are not checked against the
   /// contract, which would cost CPU.
   async create(node, users) {
-    await parallel(users, 50, async (user) => {
+    await parallel(users, 50, async user => {
       const headers = { authorization: `Bearer ${this.account(user).token}` };
       assert.equal((await exchange(`${node.http}/api/v1/sync`, { headers })).status, 200, user);
     });
   }
 
-  remove() { rmSync(this.#dir, { recursive: true, force: true }); }
+  remove() {
+    rmSync(this.#dir, { recursive: true, force: true });
+  }
 }

@@ -17,7 +17,7 @@ const comparedLines = 50;
 /// Shorter than the wait for a checkpoint, which would mend a wrong picture.
 const agreeMs = 25000;
 
-const newestOwn = ({ log }, me) => log.lines.findLast((line) => line.from === me && line.body);
+const newestOwn = ({ log }, me) => log.lines.findLast(line => line.from === me && line.body);
 
 /// Each gets { client, store, conversation, conv, random }.
 const actions = [
@@ -25,18 +25,15 @@ const actions = [
   ({ client, conv }) => client.send(conv, { text: "look" }, users),
   ({ client, conv, conversation, random }) =>
     client.edit(conv, newestOwn(conversation, client.me)?.seq ?? 1, { text: `${random.next()}` }),
-  ({ client, conv, conversation }) =>
-    client.deleteMessage(conv, newestOwn(conversation, client.me)?.seq ?? 1),
-  ({ client, conv, conversation, random }) =>
-    client.react(conv, conversation.last?.seq ?? 1, "👍", random.chance(0.6)),
+  ({ client, conv, conversation }) => client.deleteMessage(conv, newestOwn(conversation, client.me)?.seq ?? 1),
+  ({ client, conv, conversation, random }) => client.react(conv, conversation.last?.seq ?? 1, "👍", random.chance(0.6)),
   ({ client, conv, conversation: { last } }) => last && client.markRead(conv, last.seq),
   ({ client, conv, conversation: { last } }) => last && client.markUnread(conv, last.seq),
   ({ client, conv, random }) => client.setNotify(conv, random.pick(["all", "mentions", "nothing"])),
   ({ client, conv, random }) => client.update(conv, { title: `title ${random.below(1e6)}` }),
   ({ client, conv }) => client.addMembers(conv, users),
   ({ client, conv, random }) => client.removeMembers(conv, [random.pick(users.slice(1))]),
-  ({ client, conv, random }) =>
-    client.setRole(conv, [random.pick(users.slice(1))], random.pick(["admin", "member"])),
+  ({ client, conv, random }) => client.setRole(conv, [random.pick(users.slice(1))], random.pick(["admin", "member"])),
   ({ store, conv }) => store.open(conv),
 ];
 
@@ -44,8 +41,18 @@ const lineOf = ({ seq, id, body, deleted, reactions }) => ({ seq, id, body, dele
 
 /// Takes a row of the node, or a Conversation with these fields added.
 function summaryOf({ title, role, members, head, read, delivered, unread, unread_from, notify, last }) {
-  return { title, role, members, head, read, delivered, unread, unread_from: unread_from ?? null,
-    notify: notify ?? null, last: last ? lineOf(last) : null };
+  return {
+    title,
+    role,
+    members,
+    head,
+    read,
+    delivered,
+    unread,
+    unread_from: unread_from ?? null,
+    notify: notify ?? null,
+    last: last ? lineOf(last) : null,
+  };
 }
 
 async function listAll(witness) {
@@ -53,7 +60,7 @@ async function listAll(witness) {
   let after;
   do {
     const page = await witness.ask("conv.list", { limit: 100, ...(after && { after }) });
-    page.conversations.forEach((row) => rows.set(row.conv, row));
+    page.conversations.forEach(row => rows.set(row.conv, row));
     after = page.next;
   } while (after);
   return rows;
@@ -62,28 +69,34 @@ async function listAll(witness) {
 async function compareConversation(conversation, row, witness) {
   const { conv, log, unread, unreadFrom, last } = conversation;
   assert(row, `the user is no longer in ${conv}`);
-  assert.deepEqual({ [conv]: summaryOf({ ...conversation, head: log.seen, unread, last,
-    unread_from: unreadFrom }) }, { [conv]: summaryOf(row) });
+  assert.deepEqual(
+    { [conv]: summaryOf({ ...conversation, head: log.seen, unread, last, unread_from: unreadFrom }) },
+    { [conv]: summaryOf(row) },
+  );
   if (log.base === log.seen) return;
-  const { messages } = await witness.ask("msg.history",
-    { conv, limit: comparedLines, linearizable: true });
-  assert.deepEqual({ [conv]: log.lines.slice(-comparedLines).map(lineOf) },
-    { [conv]: messages.filter(({ seq }) => seq > log.base).map(lineOf) });
+  const { messages } = await witness.ask("msg.history", { conv, limit: comparedLines, linearizable: true });
+  assert.deepEqual(
+    { [conv]: log.lines.slice(-comparedLines).map(lineOf) },
+    { [conv]: messages.filter(({ seq }) => seq > log.base).map(lineOf) },
+  );
 }
 
 /// The members of the open conversation, and the ticks at the user's newest message.
 async function compareMembers(store, witness) {
   const { conv } = store.current;
   // The node sends no ticks for the messages of an earlier membership.
-  const joined = store.current.log.lines.findLast(({ ev, members }) =>
-    ev === "conv.member_added" && members.includes(store.me))?.seq ?? 0;
+  const joined =
+    store.current.log.lines.findLast(({ ev, members }) => ev === "conv.member_added" && members.includes(store.me))
+      ?.seq ?? 0;
   const own = newestOwn(store.current, store.me)?.seq;
   const seq = own > joined ? own : 0;
   const ticksOf = ([user, { role, read, delivered }]) =>
-    [user, role, ...user === store.me ? [] : [read >= seq, delivered >= seq]].join();
+    [user, role, ...(user === store.me ? [] : [read >= seq, delivered >= seq])].join();
   const { members } = await witness.ask("conv.members", { conv });
-  assert.deepEqual({ [conv]: [...store.membersOf(conv) ?? []].map(ticksOf).sort() },
-    { [conv]: members.map((row) => ticksOf([row.user, row])).sort() });
+  assert.deepEqual(
+    { [conv]: [...(store.membersOf(conv) ?? [])].map(ticksOf).sort() },
+    { [conv]: members.map(row => ticksOf([row.user, row])).sort() },
+  );
 }
 
 export class Devices {
@@ -103,36 +116,40 @@ export class Devices {
     devices.#cluster = cluster;
     devices.#random = random;
     const [node] = cluster.nodes;
-    await Promise.all(users.map((user) => node.register(user)));
+    await Promise.all(users.map(user => node.register(user)));
     const { client: owner } = await devices.#connect(users[0], 0);
-    const create = (length, members) => parallel(Array.from({ length }), 16,
-      async () => (await owner.create({ kind: "group", members })).conv);
+    const create = (length, members) =>
+      parallel(Array.from({ length }), 16, async () => (await owner.create({ kind: "group", members })).conv);
     devices.#quiet = await create(quietCount, [users[1]]);
     devices.#busy = await create(busyCount, users.slice(1));
     owner.close();
-    devices.#devices = await Promise.all(
-      [...users, ...users].map((user, i) => devices.#connect(user, i)));
+    devices.#devices = await Promise.all([...users, ...users].map((user, i) => devices.#connect(user, i)));
     return devices;
   }
 
   async #connect(user, first) {
     const { nodes } = this.#cluster;
-    const client = new CaucusClient({ WebSocket, renewToken: () => mint(nodes[0], user),
-      url: nodes.map((_, i) => nodes[(first + i) % nodes.length].ws) });
+    const client = new CaucusClient({
+      WebSocket,
+      renewToken: () => mint(nodes[0], user),
+      url: nodes.map((_, i) => nodes[(first + i) % nodes.length].ws),
+    });
     const store = new Store(client);
     client.connect();
     await until(`${user} to connect`, () => client.state === "online");
     return { user, client, store };
   }
 
-  get acted() { return this.#acted; }
+  get acted() {
+    return this.#acted;
+  }
 
   /// Some device acts every `pauseMs`, until `check` or `close`.
   start(pauseMs = 50) {
     this.#timer = setInterval(() => {
       const action = this.#act(this.#random.pick(this.#devices), this.#random)
         // A refusal or an unknown outcome is fine: the picture must be right anyway.
-        .catch((error) => error instanceof CaucusError || this.#problems.push(error))
+        .catch(error => error instanceof CaucusError || this.#problems.push(error))
         .finally(() => this.#running.delete(action));
       this.#running.add(action);
     }, pauseMs);
@@ -152,19 +169,26 @@ export class Devices {
     clearInterval(this.#timer);
     await until("all devices to be online and done", () => {
       this.#devices.forEach(({ client }) => client.connect());
-      return this.#running.size === 0
-        && this.#devices.every(({ client }) => client.state === "online");
+      return this.#running.size === 0 && this.#devices.every(({ client }) => client.state === "online");
     });
     assert.deepEqual(this.#problems, []);
-    await Promise.all(this.#devices.map((device, i) => {
-      let difference;
-      return until(() => `device ${i} of ${device.user} to agree: ${difference.message}`,
-        () => this.#compare(device).then(() => true, (error) => {
-          if (![assert.AssertionError, Gone, Refused].some((type) => error instanceof type))
-            throw error;
-          difference = error;
-        }), { ms: agreeMs, pause: 500 });
-    }));
+    await Promise.all(
+      this.#devices.map((device, i) => {
+        let difference;
+        return until(
+          () => `device ${i} of ${device.user} to agree: ${difference.message}`,
+          () =>
+            this.#compare(device).then(
+              () => true,
+              error => {
+                if (![assert.AssertionError, Gone, Refused].some(type => error instanceof type)) throw error;
+                difference = error;
+              },
+            ),
+          { ms: agreeMs, pause: 500 },
+        );
+      }),
+    );
   }
 
   /// Asks on a connection of its own, so that the device learns nothing from it.

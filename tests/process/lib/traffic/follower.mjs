@@ -6,8 +6,7 @@ import { Client, Gone, Refused } from "../client.mjs";
 import { rest, until } from "../wait.mjs";
 
 /// The fields of an entry that never change. The body of a message can change.
-export const signature = ({ ev = "message", seq, id, ts, from, cid, target,
-  reaction, on, members }) =>
+export const signature = ({ ev = "message", seq, id, ts, from, cid, target, reaction, on, members }) =>
   JSON.stringify([ev, seq, id, ts, from, cid, target, reaction, on, members]);
 
 /// The entries that a client knows of one conversation, by seq.
@@ -19,13 +18,14 @@ export class Entries {
   add(entry) {
     const text = signature(entry);
     const known = this.#bySeq.get(entry.seq);
-    assert(known === undefined || known === text,
-      `two truths of ${entry.conv}: ${known} and ${text}`);
+    assert(known === undefined || known === text, `two truths of ${entry.conv}: ${known} and ${text}`);
     this.#bySeq.set(entry.seq, text);
     while (this.#bySeq.has(this.contiguous + 1)) ++this.contiguous;
   }
 
-  at(seq) { return this.#bySeq.get(seq); }
+  at(seq) {
+    return this.#bySeq.get(seq);
+  }
 }
 
 export class Follower {
@@ -39,8 +39,7 @@ export class Follower {
   #sent = 0;
 
   /// Counts of events, for the test's report.
-  counts = { connections: 0, synced: 0, late: 0, jumps: 0, heads: 0, resyncs: 0,
-    retries: 0, refused: 0 };
+  counts = { connections: 0, synced: 0, late: 0, jumps: 0, heads: 0, resyncs: 0, retries: 0, refused: 0 };
   /// Called with the ms that each `hello` and sync took.
   syncTook = () => {};
   /// This client's acknowledged messages: [{ conv, cid, seq }].
@@ -69,8 +68,7 @@ export class Follower {
       const life = this.#live(client, resume);
       life.catch(() => {}); // awaited below
       await Promise.race([cut, life]);
-      if (client.synced && this.behind(known).length > 0)
-        await this.#lag(known, life);
+      if (client.synced && this.behind(known).length > 0) await this.#lag(known, life);
       if (word && !client.closed) await client.close();
       client.terminate();
       await life;
@@ -86,9 +84,10 @@ export class Follower {
   /// soon tell of the conversation by itself.
   async #lag(known, life) {
     ++this.counts.late;
-    const soon = until(() => `${this.account.user} misses, although it was `
-      + `acknowledged before it came: ${this.behind(known)}`,
-    () => this.behind(known).length === 0);
+    const soon = until(
+      () => `${this.account.user} misses, although it was ` + `acknowledged before it came: ${this.behind(known)}`,
+      () => this.behind(known).length === 0,
+    );
     await Promise.race([soon, life]);
   }
 
@@ -99,25 +98,30 @@ export class Follower {
     const life = this.#live(client, "sync", false);
     life.catch(() => {});
     try {
-      await Promise.race([life, until(
-        () => `${this.account.user} to know all: ${this.behind(heads)}`,
-        () => this.behind(heads).length === 0)]);
+      await Promise.race([
+        life,
+        until(
+          () => `${this.account.user} to know all: ${this.behind(heads)}`,
+          () => this.behind(heads).length === 0,
+        ),
+      ]);
     } finally {
       client.terminate();
     }
   }
 
   behind(heads) {
-    return [...heads].filter(([conv, seq]) =>
-      this.#follows(conv) && this.log(conv).contiguous < seq)
+    return [...heads]
+      .filter(([conv, seq]) => this.#follows(conv) && this.log(conv).contiguous < seq)
       .map(([conv, seq]) => `${conv} ${this.log(conv).contiguous}/${seq}`);
   }
 
-  #follows(conv) { return this.convs.includes(conv); }
+  #follows(conv) {
+    return this.convs.includes(conv);
+  }
 
   #since() {
-    return Object.fromEntries([...this.#logs]
-      .map(([conv, log]) => [conv, log.contiguous]));
+    return Object.fromEntries([...this.#logs].map(([conv, log]) => [conv, log.contiguous]));
   }
 
   async #live(client, resume, talks = true) {
@@ -138,11 +142,9 @@ export class Follower {
     await say;
     for (;;) {
       let missed = false;
-      for (const event of client.events.splice(0))
-        missed = this.#take(event, heard) || missed;
+      for (const event of client.events.splice(0)) missed = this.#take(event, heard) || missed;
       if (missed) await this.#sync(client);
-      for (const [conv, head] of this.#heads)
-        if (this.log(conv).contiguous < head) await this.#fill(client, conv);
+      for (const [conv, head] of this.#heads) if (this.log(conv).contiguous < head) await this.#fill(client, conv);
       await client.when("an event", () => client.events.length > 0, 3600000);
     }
   }
@@ -161,11 +163,9 @@ export class Follower {
       return !this.#found.has(event.conv);
     } else if (event.seq !== undefined) {
       const { conv, seq } = event;
-      assert(seq > (heard.get(conv) ?? 0), `${this.account.user} heard ${
-        seq} of ${conv} after ${heard.get(conv)}`);
+      assert(seq > (heard.get(conv) ?? 0), `${this.account.user} heard ${seq} of ${conv} after ${heard.get(conv)}`);
       heard.set(conv, seq);
-      if (this.#found.has(conv) && seq > this.log(conv).contiguous + 1)
-        ++this.counts.jumps;
+      if (this.#found.has(conv) && seq > this.log(conv).contiguous + 1) ++this.counts.jumps;
       this.#found.add(conv);
       this.log(conv).add(event);
       this.#told(conv, seq);
@@ -179,7 +179,7 @@ export class Follower {
 
   async #sync(client) {
     const since = this.#since();
-    for (let after; ;) {
+    for (let after; ; ) {
       const page = await client.ask("sync", { since, after });
       await this.#page(client, page);
       if (!(after = page.next)) return;
@@ -188,15 +188,15 @@ export class Follower {
 
   async #page(client, { conversations }) {
     for (const { conv, messages, head, complete, from_seq, to_seq } of conversations) {
-      messages.forEach(({ seq }, i) => assert(
-        i === 0 || seq > messages[i - 1].seq, `${conv}: a page out of order`));
+      messages.forEach(({ seq }, i) => assert(i === 0 || seq > messages[i - 1].seq, `${conv}: a page out of order`));
       this.#found.add(conv);
       for (const entry of messages) this.log(conv).add(entry);
       this.#told(conv, head);
       // A row leaves out edits and reactions, which `#fill` then reads.
-      assert(!complete || (to_seq === head
-        && from_seq <= this.log(conv).contiguous + 1),
-      `${conv}: complete, but covers ${from_seq} to ${to_seq} of ${head}`);
+      assert(
+        !complete || (to_seq === head && from_seq <= this.log(conv).contiguous + 1),
+        `${conv}: complete, but covers ${from_seq} to ${to_seq} of ${head}`,
+      );
       await this.#fill(client, conv);
     }
   }
@@ -204,19 +204,26 @@ export class Follower {
   async #fill(client, conv) {
     const log = this.log(conv);
     while (log.contiguous < (this.#heads.get(conv) ?? 0)) {
-      const { messages } = await client.ask("msg.history", { conv,
-        after: log.contiguous, limit: 100, entries: true,
-        seen: this.#heads.get(conv) });
+      const { messages } = await client.ask("msg.history", {
+        conv,
+        after: log.contiguous,
+        limit: 100,
+        entries: true,
+        seen: this.#heads.get(conv),
+      });
       assert(messages.length > 0, `${conv}: an empty page below its head`);
-      messages.forEach((entry) => log.add(entry));
+      messages.forEach(entry => log.add(entry));
     }
   }
 
   /// Sends one message. A message without an answer is sent again first.
   async #say(client) {
     if (this.#unsent) ++this.counts.retries;
-    this.#unsent ??= { conv: this.random.pick(this.convs),
-      cid: `${this.account.user}-${this.#sent++}`, body: { text: "hello" } };
+    this.#unsent ??= {
+      conv: this.random.pick(this.convs),
+      cid: `${this.account.user}-${this.#sent++}`,
+      body: { text: "hello" },
+    };
     const mine = this.#unsent;
     await rest(this.random.below(100));
     const { seq } = await client.ask("msg.send", mine);

@@ -5,7 +5,9 @@ import { CaucusClient } from "../../../../clients/javascript/caucus.js";
 import { Store } from "../../../../web/state/store.js";
 
 class FocusedStore extends Store {
-  get isLooking() { return !this.isIdle; }
+  get isLooking() {
+    return !this.isIdle;
+  }
 }
 
 export class HeadlessPage {
@@ -24,8 +26,11 @@ export class HeadlessPage {
     this.look();
     let settings; // a test is shorter than their life in alerts.js
     this.store.on("messages", ({ conversation, messages }) => {
-      if (this.client.state === "online" && messages.some(({ from }) => from !== this.store.me)
-          && !(this.store.isLooking && conversation === this.store.current))
+      if (
+        this.client.state === "online" &&
+        messages.some(({ from }) => from !== this.store.me) &&
+        !(this.store.isLooking && conversation === this.store.current)
+      )
         settings ??= this.client.notifications().catch(() => {});
     });
   }
@@ -45,12 +50,24 @@ export class HeadlessPage {
     if (store.isLooking && store.isPrepared(store.openConv)) store.markSeen();
   }
 
-  connect() { this.client.connect(); }
-  disconnect() { this.client.close(); }
-  open(conv) { this.store.open(conv); }
-  type() { this.client.typing(this.store.openConv, true); }
-  scroll() { this.store.loadOlder(this.store.openConv); }
-  search(text) { return this.client.searchMessages({ text }); }
+  connect() {
+    this.client.connect();
+  }
+  disconnect() {
+    this.client.close();
+  }
+  open(conv) {
+    this.store.open(conv);
+  }
+  type() {
+    this.client.typing(this.store.openConv, true);
+  }
+  scroll() {
+    this.store.loadOlder(this.store.openConv);
+  }
+  search(text) {
+    return this.client.searchMessages({ text });
+  }
 
   look(where) {
     this.store.isIdle = where === "away";

@@ -5,8 +5,7 @@ import assert from "node:assert/strict";
 import { checkChanges } from "./history_changes.mjs";
 
 const key = (user, cid) => `${user} ${cid}`;
-const show = (m) => `seq ${m?.seq} id ${m?.id} ${
-  m?.ev ? `${m.ev} of ${m.target}` : `cid ${m?.cid}`} of ${m?.from}`;
+const show = m => `seq ${m?.seq} id ${m?.id} ${m?.ev ? `${m.ev} of ${m.target}` : `cid ${m?.cid}`} of ${m?.from}`;
 
 export class History {
   /// [{ conv, cid, user, body, invoked, acked?, acks }], times in ms.
@@ -43,20 +42,22 @@ export class History {
   }
 
   /// `events` is the session's live array, which grows while the session runs.
-  session(name, user, events) { this.sessions.push({ name, user, events }); }
+  session(name, user, events) {
+    this.sessions.push({ name, user, events });
+  }
 
-  marked(user, conv, read) { this.marks.push({ user, conv, read }); }
+  marked(user, conv, read) {
+    this.marks.push({ user, conv, read });
+  }
 
   /// The original body of a message, as JSON text.
   bodyOf({ conv, from, cid }) {
-    return this.#texts("sends", (one) => `${one.conv} ${key(one.user, one.cid)}`)
-      .get(`${conv} ${key(from, cid)}`)?.[0];
+    return this.#texts("sends", one => `${one.conv} ${key(one.user, one.cid)}`).get(`${conv} ${key(from, cid)}`)?.[0];
   }
 
   /// The bodies that edits gave to a message, as JSON texts.
   edits(conv, target) {
-    return this.#texts("changes", (one) => `${one.conv} ${one.target}`)
-      .get(`${conv} ${target}`) ?? [];
+    return this.#texts("changes", one => `${one.conv} ${one.target}`).get(`${conv} ${target}`) ?? [];
   }
 
   /// Maps `nameOf` of each record in a list to its bodies. Cached until the
@@ -75,7 +76,9 @@ export class History {
     return texts;
   }
 
-  get ackCount() { return this.sends.filter((s) => s.acks.length > 0).length; }
+  get ackCount() {
+    return this.sends.filter(s => s.acks.length > 0).length;
+  }
 
   /// For each conversation, the ms from `when` until the first acknowledgement
   /// of a message that was sent after `when`. Infinity if there is none.
@@ -83,21 +86,23 @@ export class History {
     const first = new Map();
     for (const { conv, invoked, acked } of this.sends) {
       if (!first.has(conv)) first.set(conv, Infinity);
-      if (invoked >= when && acked !== undefined)
-        first.set(conv, Math.min(first.get(conv), acked - when));
+      if (invoked >= when && acked !== undefined) first.set(conv, Math.min(first.get(conv), acked - when));
     }
     return first;
   }
 
   /// The longest of these times.
-  recovery(when) { return Math.max(...this.recoveries(when).values()); }
+  recovery(when) {
+    return Math.max(...this.recoveries(when).values());
+  }
 
   /// The longest time in ms that a message sent at `from` or later waited for
   /// its acknowledgement.
   slowest(from = 0) {
-    return Math.max(0, ...this.sends
-      .filter((s) => s.invoked >= from && s.acked !== undefined)
-      .map((s) => s.acked - s.invoked));
+    return Math.max(
+      0,
+      ...this.sends.filter(s => s.invoked >= from && s.acked !== undefined).map(s => s.acked - s.invoked),
+    );
   }
 }
 
@@ -108,8 +113,7 @@ export class History {
 export function problems(history, finals) {
   const found = [];
   for (const final of finals) {
-    for (const [conv, { messages }] of final.convs)
-      checkOrder(found, `${final.node}, ${conv}`, messages);
+    for (const [conv, { messages }] of final.convs) checkOrder(found, `${final.node}, ${conv}`, messages);
     compare(found, finals[0], final);
     checkFinalMarks(found, history, final);
   }
@@ -126,14 +130,12 @@ export function problems(history, finals) {
 /// Fails with a list of the problems, if there are any.
 export function check(history, finals) {
   const found = problems(history, finals);
-  assert.equal(found.length, 0,
-    `${found.length} problems:\n${found.slice(0, 20).join("\n")}`);
+  assert.equal(found.length, 0, `${found.length} problems:\n${found.slice(0, 20).join("\n")}`);
 }
 
 function checkOrder(found, where, messages) {
   messages.forEach((message, i) => {
-    if (message.seq !== i + 1)
-      found.push(`${where}: at place ${i + 1} is ${show(message)}`);
+    if (message.seq !== i + 1) found.push(`${where}: at place ${i + 1} is ${show(message)}`);
     const before = messages[i - 1];
     if (before && BigInt(before.id) >= BigInt(message.id))
       found.push(`${where}: the id does not rise at ${show(message)}`);
@@ -145,11 +147,9 @@ function compare(found, first, other) {
     const a = first.convs.get(conv)?.messages ?? [];
     const b = other.convs.get(conv)?.messages ?? [];
     const where = `${conv} at ${first.node} and ${other.node}`;
-    if (a.length !== b.length)
-      found.push(`${where}: ${a.length} and ${b.length} messages`);
+    if (a.length !== b.length) found.push(`${where}: ${a.length} and ${b.length} messages`);
     const differs = a.findIndex((m, i) => b[i] && !same(m, b[i]));
-    if (differs >= 0)
-      found.push(`${where}: ${show(a[differs])} is ${show(b[differs])}`);
+    if (differs >= 0) found.push(`${where}: ${show(a[differs])} is ${show(b[differs])}`);
   }
 }
 
@@ -162,23 +162,20 @@ function alike(a, b) {
 }
 
 /// Whether two records are equal in everything, including later changes.
-const same = (a, b) => alike(a, b)
-  && ["body", "edited", "deleted", "reactions"].every((key) =>
-    JSON.stringify(a[key]) === JSON.stringify(b[key]));
+const same = (a, b) =>
+  alike(a, b) &&
+  ["body", "edited", "deleted", "reactions"].every(key => JSON.stringify(a[key]) === JSON.stringify(b[key]));
 
 function checkSends(found, history, final) {
   const sent = new Map();
-  for (const send of history.sends)
-    sent.set(`${send.conv} ${key(send.user, send.cid)}`, send);
+  for (const send of history.sends) sent.set(`${send.conv} ${key(send.user, send.cid)}`, send);
   const places = new Map();
   for (const [conv, { messages }] of final.convs)
     for (const message of messages) {
       if (message.ev) continue;
       const name = `${conv} ${key(message.from, message.cid)}`;
       if (!sent.has(name)) found.push(`${conv}: nobody sent ${show(message)}`);
-      if (places.has(name))
-        found.push(`${conv}: twice: ${show(places.get(name))} and ${
-          show(message)}`);
+      if (places.has(name)) found.push(`${conv}: twice: ${show(places.get(name))} and ${show(message)}`);
       places.set(name, message);
     }
   for (const [name, send] of sent) checkAcks(found, name, send, places);
@@ -187,12 +184,10 @@ function checkSends(found, history, final) {
 function checkAcks(found, name, { acks }, places) {
   if (acks.length === 0) return;
   const kept = places.get(name);
-  if (!kept) return found.push(`lost: ${name}, acknowledged as seq ${
-    acks[0].seq}`);
+  if (!kept) return found.push(`lost: ${name}, acknowledged as seq ${acks[0].seq}`);
   for (const ack of acks)
     if (ack.seq !== kept.seq || ack.id !== kept.id || ack.ts !== kept.ts)
-      found.push(`${name}: acknowledged as seq ${ack.seq} id ${
-        ack.id}, kept as ${show(kept)}`);
+      found.push(`${name}: acknowledged as seq ${ack.seq} id ${ack.id}, kept as ${show(kept)}`);
 }
 
 function checkHeard(found, history, { name, events }, final) {
@@ -203,11 +198,8 @@ function checkHeard(found, history, { name, events }, final) {
     const heard = event.ev === "message" ? { ...event, ev: undefined } : event;
     const kept = final.convs.get(conv)?.messages[seq - 1];
     if (!kept || !alike(heard, kept) || !saysWhatWasSaid(history, heard, kept))
-      found.push(`${name} heard ${show(heard)} in ${conv}, kept is ${
-        show(kept)}`);
-    if (seq <= (last.get(conv) ?? 0))
-      found.push(`${name} heard seq ${seq} of ${conv} after ${
-        last.get(conv)}`);
+      found.push(`${name} heard ${show(heard)} in ${conv}, kept is ${show(kept)}`);
+    if (seq <= (last.get(conv) ?? 0)) found.push(`${name} heard seq ${seq} of ${conv} after ${last.get(conv)}`);
     last.set(conv, Math.max(seq, last.get(conv) ?? 0));
   }
 }
@@ -217,8 +209,7 @@ function checkHeard(found, history, { name, events }, final) {
 function saysWhatWasSaid(history, heard, kept) {
   const text = JSON.stringify(heard.body);
   if (text === JSON.stringify(kept.body)) return true;
-  if (heard.ev === "message.edited")
-    return history.edits(heard.conv, heard.target).includes(text);
+  if (heard.ev === "message.edited") return history.edits(heard.conv, heard.target).includes(text);
   return heard.ev === undefined && text === history.bodyOf(heard);
 }
 
@@ -229,26 +220,30 @@ function checkMarkEvents(found, { name, events }, final) {
     const { conv, user, delivered, read } = event;
     const before = last.get(key(user, conv)) ?? { delivered: 0, read: 0 };
     if (read < before.read || delivered < before.delivered)
-      found.push(`${name}: the marks of ${user} in ${conv} went back from ${
-        before.delivered}, ${before.read} to ${delivered}, ${read}`);
+      found.push(
+        `${name}: the marks of ${user} in ${conv} went back from ${
+          before.delivered
+        }, ${before.read} to ${delivered}, ${read}`,
+      );
     last.set(key(user, conv), { delivered, read });
-    const end = final.convs.get(conv)?.marks.find((m) => m.user === user);
+    const end = final.convs.get(conv)?.marks.find(m => m.user === user);
     if (!end || end.read < read || end.delivered < delivered)
-      found.push(`${name} heard marks ${delivered}, ${read} of ${user} in ${
-        conv}; in the end they are ${end?.delivered}, ${end?.read}`);
+      found.push(
+        `${name} heard marks ${delivered}, ${read} of ${user} in ${
+          conv
+        }; in the end they are ${end?.delivered}, ${end?.read}`,
+      );
   }
 }
 
 function checkFinalMarks(found, history, { node, convs }) {
   for (const { user, conv, read } of history.marks) {
-    const end = convs.get(conv)?.marks.find((m) => m.user === user);
+    const end = convs.get(conv)?.marks.find(m => m.user === user);
     if (!end || end.read < read)
-      found.push(`${node}: the mark ${read} of ${user} in ${
-        conv} was acknowledged; in the end it is ${end?.read}`);
+      found.push(`${node}: the mark ${read} of ${user} in ${conv} was acknowledged; in the end it is ${end?.read}`);
   }
   for (const [conv, { marks, messages }] of convs)
     for (const { user, delivered, read } of marks)
       if (read > delivered || delivered > messages.length)
-        found.push(`${node}: ${user} in ${conv} has marks ${delivered}, ${
-          read} of ${messages.length} messages`);
+        found.push(`${node}: ${user} in ${conv} has marks ${delivered}, ${read} of ${messages.length} messages`);
 }

@@ -2,27 +2,25 @@
 // once, and every message looks as its changes made it. Does not use nodes or
 // sockets: history_test.mjs tests it with faulty histories.
 
-const nameOf = (user, { ev, target, reaction }) =>
-  [user, ev, target, reaction].join(" ");
+const nameOf = (user, { ev, target, reaction }) => [user, ev, target, reaction].join(" ");
 
 /// Entries that are not messages have an `ev`.
-const isChange = (entry) => entry.ev !== undefined;
+const isChange = entry => entry.ev !== undefined;
 
 /// Adds every problem with the changes in one node's final logs to `found`.
 /// `changes` is [{ conv, user, ev, target, body?, reaction?, acks }]. A test
 /// makes each change only once, so a late retry changes nothing.
 export function checkChanges(found, changes, sends, final) {
   for (const [conv, { messages }] of final.convs) {
-    const mine = new Map(changes.filter((one) => one.conv === conv)
-      .map((one) => [nameOf(one.user, one), one]));
+    const mine = new Map(changes.filter(one => one.conv === conv).map(one => [nameOf(one.user, one), one]));
     const kept = keptChanges(found, conv, messages, mine);
     for (const [name, { acks }] of mine) checkAcks(found, conv, name, acks, kept);
-    const bodies = new Map(sends.filter((one) => one.conv === conv)
-      .map(({ user, cid, body }) => [`${user} ${cid}`, body]));
+    const bodies = new Map(
+      sends.filter(one => one.conv === conv).map(({ user, cid, body }) => [`${user} ${cid}`, body]),
+    );
     for (const message of messages)
       if (!isChange(message))
-        checkState(found, conv, message, kept, mine,
-          bodies.get(`${message.from} ${message.cid}`));
+        checkState(found, conv, message, kept, mine, bodies.get(`${message.from} ${message.cid}`));
   }
 }
 
@@ -46,28 +44,27 @@ function checkAcks(found, conv, name, acks, kept) {
   const entry = kept.get(name);
   if (!entry) return found.push(`${conv}: lost: ${name}, acknowledged`);
   for (const { changed, seq, id, ts } of acks)
-    if (changed // if false, an earlier attempt had already made the change
-      && (seq !== entry.seq || id !== entry.id || ts !== entry.ts))
-      found.push(`${conv}: ${name}: acknowledged as seq ${seq} id ${
-        id}, kept as seq ${entry.seq} id ${entry.id}`);
+    if (
+      changed && // if false, an earlier attempt had already made the change
+      (seq !== entry.seq || id !== entry.id || ts !== entry.ts)
+    )
+      found.push(`${conv}: ${name}: acknowledged as seq ${seq} id ${id}, kept as seq ${entry.seq} id ${entry.id}`);
 }
 
 /// Checks that a message looks as its changes made it.
 function checkState(found, conv, message, kept, mine, sent) {
-  const of = (ev) => [...kept].filter(([, entry]) =>
-    entry.ev === ev && entry.target === message.seq);
+  const of = ev => [...kept].filter(([, entry]) => entry.ev === ev && entry.target === message.seq);
   const [edit] = of("message.edited");
   const [deletion] = of("message.deleted");
-  const reactions = deletion ? [] : of("message.reaction")
-    .map(([, { reaction, from }]) => `${reaction} of ${from}`);
-  const shown = Object.entries(message.reactions ?? {})
-    .flatMap(([reaction, users]) => users.map((user) => `${reaction} of ${user}`));
+  const reactions = deletion ? [] : of("message.reaction").map(([, { reaction, from }]) => `${reaction} of ${from}`);
+  const shown = Object.entries(message.reactions ?? {}).flatMap(([reaction, users]) =>
+    users.map(user => `${reaction} of ${user}`),
+  );
   const where = `${conv}: message ${message.seq}`;
   const body = deletion ? undefined : edit ? mine.get(edit[0])?.body : sent;
   const differ = (what, is, wanted) => {
     if (JSON.stringify(is) !== JSON.stringify(wanted))
-      found.push(`${where}: ${what} is ${JSON.stringify(is)} and not ${
-        JSON.stringify(wanted)}`);
+      found.push(`${where}: ${what} is ${JSON.stringify(is)} and not ${JSON.stringify(wanted)}`);
   };
   differ("its body", message.body, body);
   differ("edited", message.edited, deletion ? message.edited : edit?.[1].ts);

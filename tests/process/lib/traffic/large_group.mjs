@@ -10,15 +10,19 @@ import { linkBytes } from "./link_bytes.mjs";
 import { Listener } from "./listener.mjs";
 
 const LARGE = "a:large";
-const SIX = oneOfEachShard("a:six").find((conv) => shardOf(conv) === shardOf(LARGE));
+const SIX = oneOfEachShard("a:six").find(conv => shardOf(conv) === shardOf(LARGE));
 const PAIR = "a:pair";
 const ADDED = 100; // limits::people_change_max
 const COUNTED = 200; // messages whose bytes are counted
 const MESSAGES = 10; // to everybody, before the kill and across it
-const UNLIMITED = ["commands-per-second", "user-commands-per-second",
-  "connections-per-address", "connects-per-second"].flatMap((name) => [`--${name}`, "0"]);
+const UNLIMITED = [
+  "commands-per-second",
+  "user-commands-per-second",
+  "connections-per-address",
+  "connects-per-second",
+].flatMap(name => [`--${name}`, "0"]);
 
-const range = (length, make = (i) => i) => Array.from({ length }, (_, i) => make(i));
+const range = (length, make = i => i) => Array.from({ length }, (_, i) => make(i));
 
 class Run {
   figures = {};
@@ -28,7 +32,7 @@ class Run {
 
   constructor(cluster, members) {
     this.cluster = cluster;
-    this.names = range(members, (i) => `member-${i}`);
+    this.names = range(members, i => `member-${i}`);
   }
 
   async time(name, work) {
@@ -41,8 +45,11 @@ class Run {
   async open(user, options) {
     const { cluster } = this;
     let turn = this.opened.push(null);
-    return this.opened[turn - 1] = await Listener.open({ ...mint(cluster.alive[0], user),
-      pickNode: () => cluster.alive[turn++ % cluster.alive.length], ...options });
+    return (this.opened[turn - 1] = await Listener.open({
+      ...mint(cluster.alive[0], user),
+      pickNode: () => cluster.alive[turn++ % cluster.alive.length],
+      ...options,
+    }));
   }
 
   async send(sender, conv) {
@@ -55,19 +62,21 @@ class Run {
   async fill() {
     const { cluster, names } = this;
     const token = await addKey(cluster.nodes[0], "shop");
-    const services = await parallel(range(8), 8, () =>
-      this.open("shop", { token, pickNode: () => cluster.alive[0] }));
-    const service = this.service = services[0];
-    await this.time("create_users", () => parallel([...names, "ann", "bob"], 800,
-      (user, i) => services[i % services.length].ask("user.put", { user })));
+    const services = await parallel(range(8), 8, () => this.open("shop", { token, pickNode: () => cluster.alive[0] }));
+    const service = (this.service = services[0]);
+    await this.time("create_users", () =>
+      parallel([...names, "ann", "bob"], 800, (user, i) => services[i % services.length].ask("user.put", { user })),
+    );
     await service.ask("conv.put", { conv: PAIR, members: ["ann", "bob"] });
-    for (const conv of [SIX, LARGE])
-      await service.ask("conv.put", { conv, members: names.slice(0, 6) });
+    for (const conv of [SIX, LARGE]) await service.ask("conv.put", { conv, members: names.slice(0, 6) });
     await this.time("add_members", async () => {
       for (let i = 6; i < names.length; i += ADDED)
         await service.ask("conv.add", { conv: LARGE, members: names.slice(i, i + ADDED) });
-      await until("the group in the last member's list", async () =>
-        (await service.ask("conv.list", { as: names.at(-1) })).conversations.length, { ms: moveMs });
+      await until(
+        "the group in the last member's list",
+        async () => (await service.ask("conv.list", { as: names.at(-1) })).conversations.length,
+        { ms: moveMs },
+      );
     });
     assert.equal((await service.ask("conv.info", { conv: LARGE })).members, names.length);
   }
@@ -75,17 +84,17 @@ class Run {
   async listen(users, conv) {
     const { head } = await this.service.ask("conv.info", { conv });
     this.#sent = [];
-    return parallel(users, 100, (user) => this.open(user, { conv, after: head }));
+    return parallel(users, 100, user => this.open(user, { conv, after: head }));
   }
 
   /// The first message counts too, so nothing may be sent once for each member.
   async countBytes(conv) {
     const six = await this.listen(this.names.slice(0, 6), conv);
     const before = linkBytes(this.cluster);
-    await parallel(range(COUNTED), 6, (i) => this.send(six[i % 6], conv));
+    await parallel(range(COUNTED), 6, i => this.send(six[i % 6], conv));
     await until("all messages", () => six.every(({ cids }) => cids.length === COUNTED));
     const bytes = linkBytes(this.cluster) - before;
-    six.forEach((listener) => listener.close());
+    six.forEach(listener => listener.close());
     return Math.round(bytes / COUNTED);
   }
 
@@ -99,7 +108,10 @@ class Run {
   async expectAll(crowd) {
     const sent = Object.values(this.#sent);
     const behind = () => crowd.filter(({ cids }) => cids.length < sent.length).length;
-    await until(() => `every message, but ${behind()} people lack some`, () => behind() === 0);
+    await until(
+      () => `every message, but ${behind()} people lack some`,
+      () => behind() === 0,
+    );
     for (const { cids } of crowd) assert.deepEqual(cids, sent);
   }
 
@@ -112,16 +124,14 @@ class Run {
       await this.send(crowd[i], LARGE);
       const seq = await this.send(ann, PAIR);
       await until("the pair's message", () => bob.liveSeq === seq, { pause: 1 });
-      this.figures.quiet_pair_max_ms =
-        Math.max(this.figures.quiet_pair_max_ms, Math.round(performance.now() - began));
+      this.figures.quiet_pair_max_ms = Math.max(this.figures.quiet_pair_max_ms, Math.round(performance.now() - began));
       await this.expectAll(crowd);
     }
   }
 
   /// Only a leader counts a message.
   async findLeader(sender) {
-    const count = () => parallel(this.cluster.nodes, 3,
-      async (node) => (await node.counters("messages_stored"))[0]);
+    const count = () => parallel(this.cluster.nodes, 3, async node => (await node.counters("messages_stored"))[0]);
     const before = await count();
     await this.send(sender, LARGE);
     return this.cluster.nodes[(await count()).findIndex((stored, i) => stored > before[i])];
@@ -129,19 +139,23 @@ class Run {
 
   async talkAcrossKill(crowd) {
     const leader = await this.findLeader(crowd[0]);
-    await parallel(range(MESSAGES), 3, async (i) => {
+    await parallel(range(MESSAGES), 3, async i => {
       await this.send(crowd[i], LARGE);
       if (i === 0) await leader.kill();
     });
     await this.expectAll(crowd);
     // Those who have come back must have subscribed again.
     // A listener that got all messages before the kill may still be reconnecting.
-    await Promise.all(crowd.map((listener) => listener.ask("conv.info", { conv: LARGE })));
+    await Promise.all(crowd.map(listener => listener.ask("conv.info", { conv: LARGE })));
     const seq = await this.send(crowd[0], LARGE);
     const missing = () => crowd.filter(({ liveSeq }) => liveSeq !== seq);
-    await until(() => `an event for ${missing().length} more listeners, of whom ${
-      missing().filter(({ cids }) => cids.includes(this.#sent[seq])).length} have fetched the message`,
-    () => missing().length === 0);
+    await until(
+      () =>
+        `an event for ${missing().length} more listeners, of whom ${
+          missing().filter(({ cids }) => cids.includes(this.#sent[seq])).length
+        } have fetched the message`,
+      () => missing().length === 0,
+    );
   }
 
   async deleteGroup(crowd) {
@@ -161,7 +175,7 @@ export async function runLargeGroup(members, online) {
     const bytes = { six: await run.countBytes(SIX), large: await run.countBytes(LARGE) };
     assert(bytes.six > 0 && bytes.large <= 2 * bytes.six, JSON.stringify(bytes));
     await run.timeCommands();
-    const users = range(online, (i) => run.names[Math.floor(i * members / online)]);
+    const users = range(online, i => run.names[Math.floor((i * members) / online)]);
     let crowd;
     await run.time("connect", async () => (crowd = await run.listen(users, LARGE)));
     await run.time("talk", () => run.talkBesidePair(crowd));
@@ -169,7 +183,7 @@ export async function runLargeGroup(members, online) {
     await run.time("delete", () => run.deleteGroup(crowd));
     return { ...run.figures, link_bytes_per_send: bytes, got_every_message: crowd.length };
   } finally {
-    run.opened.forEach((listener) => listener?.close());
+    run.opened.forEach(listener => listener?.close());
     await cluster.remove();
   }
 }

@@ -37,8 +37,7 @@ export class Listener {
       await this.#ready;
       const { ok, err } = await this.#send(op, fields);
       if (ok) return ok;
-      if (!err.retry || this.#isClosed || Date.now() > end)
-        throw new Error(`${op}: ${JSON.stringify(err)}`);
+      if (!err.retry || this.#isClosed || Date.now() > end) throw new Error(`${op}: ${JSON.stringify(err)}`);
     }
   }
 
@@ -50,13 +49,18 @@ export class Listener {
   async #connect() {
     const { token, pickNode } = this.#options;
     for (const end = Date.now() + longMs; !this.#isClosed; await rest(RETRY_MS)) {
-      const socket = this.#socket = new WebSocket(pickNode().ws, ["caucus.v1.json"],
-        { perMessageDeflate: false, generateMask: (mask) => mask.fill(0) });
-      const asked = this.#asked = new Map();
-      socket.on("message", (data) => [JSON.parse(data)].flat().forEach((item) => this.#take(item)));
+      const socket = (this.#socket = new WebSocket(pickNode().ws, ["caucus.v1.json"], {
+        perMessageDeflate: false,
+        generateMask: mask => mask.fill(0),
+      }));
+      const asked = (this.#asked = new Map());
+      socket.on("message", data => [JSON.parse(data)].flat().forEach(item => this.#take(item)));
       socket.on("error", () => {}); // a `close` event follows
-      socket.on("close", () => asked.forEach((resolve) => resolve(LOST)));
-      const { err } = await once(socket, "open").then(() => this.#send("hello", { token }), () => LOST);
+      socket.on("close", () => asked.forEach(resolve => resolve(LOST)));
+      const { err } = await once(socket, "open").then(
+        () => this.#send("hello", { token }),
+        () => LOST,
+      );
       if (!err) return socket.on("close", () => this.#reconnect());
       socket.terminate();
       if (!err.retry || Date.now() > end) throw new Error(`hello: ${JSON.stringify(err)}`);
@@ -71,7 +75,7 @@ export class Listener {
   #send(op, fields) {
     if (this.#socket.readyState !== WebSocket.OPEN) return LOST;
     this.#socket.send(JSON.stringify({ op, rid: ++this.#rid, ...fields }));
-    return new Promise((resolve) => this.#asked.set(this.#rid, resolve));
+    return new Promise(resolve => this.#asked.set(this.#rid, resolve));
   }
 
   #take(item) {
@@ -105,7 +109,7 @@ export class Listener {
       this.#wanted = 1;
       // After a final error, `cids` shows what is missing.
       const page = await this.ask("msg.history", { conv, after: this.#seq }).catch(() => null);
-      page?.messages.forEach((entry) => this.#add(entry));
+      page?.messages.forEach(entry => this.#add(entry));
       if (page?.more) ++this.#wanted;
     }
   }

@@ -5,8 +5,7 @@ export class Random {
   #state;
 
   /// Without `seed`, uses the one in the environment or a new one.
-  constructor(seed = Number(process.env.CAUCUS_TEST_SEED
-      ?? Math.floor(Math.random() * 2 ** 32))) {
+  constructor(seed = Number(process.env.CAUCUS_TEST_SEED ?? Math.floor(Math.random() * 2 ** 32))) {
     this.seed = seed;
     this.#state = seed >>> 0;
   }
@@ -21,11 +20,19 @@ export class Random {
   }
 
   /// A whole number from 0 to `count` - 1.
-  below(count) { return Math.floor(this.next() * count); }
-  pick(list) { return list[this.below(list.length)]; }
-  chance(share) { return this.next() < share; }
+  below(count) {
+    return Math.floor(this.next() * count);
+  }
+  pick(list) {
+    return list[this.below(list.length)];
+  }
+  chance(share) {
+    return this.next() < share;
+  }
 
   /// Returns a separate generator for a part of the test that runs in parallel.
   /// So the numbers of each part do not depend on which part is faster.
-  fork() { return new Random(this.below(2 ** 32)); }
+  fork() {
+    return new Random(this.below(2 ** 32));
+  }
 }

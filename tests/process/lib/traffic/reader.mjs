@@ -19,7 +19,7 @@ export class Reader {
     this.history = history;
     this.account = account;
     this.roamer = new Roamer(account, nodes, options);
-    this.running = this.#run().catch((error) => (this.#failure = error));
+    this.running = this.#run().catch(error => (this.#failure = error));
   }
 
   log(conv) {
@@ -30,13 +30,17 @@ export class Reader {
   /// Waits until the client knows every conversation up to its head, without
   /// any help. `heads`: Map(conv -> seq).
   async knows(heads) {
-    const lacking = () => [...heads]
-      .filter(([conv, head]) => this.log(conv).contiguous < head)
-      .map(([conv, head]) => `${conv}: ${this.log(conv).contiguous}/${head}`);
-    await until(() => `${this.account.user} to know all: ${lacking()}`, () => {
-      if (this.#failure) throw this.#failure;
-      return lacking().length === 0;
-    });
+    const lacking = () =>
+      [...heads]
+        .filter(([conv, head]) => this.log(conv).contiguous < head)
+        .map(([conv, head]) => `${conv}: ${this.log(conv).contiguous}/${head}`);
+    await until(
+      () => `${this.account.user} to know all: ${lacking()}`,
+      () => {
+        if (this.#failure) throw this.#failure;
+        return lacking().length === 0;
+      },
+    );
   }
 
   async close() {
@@ -60,14 +64,12 @@ export class Reader {
   /// Follows the conversations until the connection ends.
   async #follow(client) {
     const { user, session, node } = client.session;
-    this.history.session(`${user}, session ${session} at ${node}`, user,
-      client.events);
+    this.history.session(`${user}, session ${session} at ${node}`, user, client.events);
     await this.#sync(client);
-    for (let seen = 0; ;) {
+    for (let seen = 0; ; ) {
       await client.when("an event", () => client.events.length > seen, 3600000);
       let missed = false;
-      for (; seen < client.events.length; ++seen)
-        missed = this.#take(client.events[seen]) || missed;
+      for (; seen < client.events.length; ++seen) missed = this.#take(client.events[seen]) || missed;
       if (missed) await this.#sync(client);
       for (const conv of this.#heads.keys()) await this.#fill(client, conv);
       await this.#mark(client);
@@ -76,12 +78,12 @@ export class Reader {
 
   /// Returns true if the client may have missed something and must sync.
   #take(event) {
-    if (event.seq !== undefined) { // a message or a change to one
+    if (event.seq !== undefined) {
+      // a message or a change to one
       this.log(event.conv).add(event);
       this.#head(event.conv, event.seq);
     } else if (event.ev === "heads") {
-      for (const [conv, seq] of Object.entries(event.heads))
-        this.#head(conv, seq);
+      for (const [conv, seq] of Object.entries(event.heads)) this.#head(conv, seq);
     }
     // `sync` may have been too early for a new conversation.
     return event.ev === "resync" || event.ev === "conv.added";
@@ -92,9 +94,8 @@ export class Reader {
   }
 
   async #sync(client) {
-    const since = Object.fromEntries([...this.#logs]
-      .map(([conv, log]) => [conv, log.contiguous]));
-    for (let after; ;) {
+    const since = Object.fromEntries([...this.#logs].map(([conv, log]) => [conv, log.contiguous]));
+    for (let after; ; ) {
       const page = await this.#ask(client, "sync", { since, after });
       for (const row of page.conversations) {
         this.log(row.conv).addAll(row.messages);
@@ -111,9 +112,13 @@ export class Reader {
   async #fill(client, conv) {
     const log = this.log(conv);
     while (log.contiguous < (this.#heads.get(conv) ?? 0)) {
-      const { messages } = await this.#ask(client, "msg.history",
-        { conv, after: log.contiguous, limit: 100, entries: true,
-          seen: this.#heads.get(conv) });
+      const { messages } = await this.#ask(client, "msg.history", {
+        conv,
+        after: log.contiguous,
+        limit: 100,
+        entries: true,
+        seen: this.#heads.get(conv),
+      });
       log.addAll(messages);
     }
   }
@@ -131,9 +136,8 @@ export class Reader {
   /// Sends a command. If the node asks for a retry, closes the connection, so
   /// that the client tries again at another node.
   #ask(client, op, fields) {
-    return client.ask(op, fields, this.roamer.patience).catch((error) => {
-      if (error instanceof Refused)
-        this.roamer.refusals.push({ op, code: error.code });
+    return client.ask(op, fields, this.roamer.patience).catch(error => {
+      if (error instanceof Refused) this.roamer.refusals.push({ op, code: error.code });
       if (!error.retry) throw error;
       client.terminate();
       throw new Gone(error.message);

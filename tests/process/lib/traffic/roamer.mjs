@@ -42,8 +42,7 @@ export class Roamer {
     while (!this.#over) {
       const node = await this.#where();
       try {
-        this.#client =
-          await Client.open(node, this.account, {}, this.patience);
+        this.#client = await Client.open(node, this.account, {}, this.patience);
         this.visited.push(node);
         this.#heed(node, this.#client);
         return this.#client;
@@ -63,23 +62,27 @@ export class Roamer {
     const told = this.#told;
     this.#told = null;
     if (told) await rest(told.delay_ms);
-    return nodes.find((node) => node.http === told?.url)
-      ?? nodes[this.#next++ % nodes.length];
+    return nodes.find(node => node.http === told?.url) ?? nodes[this.#next++ % nodes.length];
   }
 
   /// Remembers a goaway when it arrives. The node closes the socket after it.
   #heed(node, client) {
-    client.when("a goaway", () => client.goaway, 3600000).then(({ url, delay_ms }) => {
-      this.#told = url ? { url, delay_ms } : null;
-      this.goaways.push({ at: performance.now(), node, url, delay_ms });
-    }, () => {}); // the socket closed without a goaway
+    client
+      .when("a goaway", () => client.goaway, 3600000)
+      .then(
+        ({ url, delay_ms }) => {
+          this.#told = url ? { url, delay_ms } : null;
+          this.goaways.push({ at: performance.now(), node, url, delay_ms });
+        },
+        () => {},
+      ); // the socket closed without a goaway
   }
 
   /// Repeats a command until the answer is not "try again". This is safe for
   /// `msg.send` because of its `cid`, and for the other commands anyway. Calls
   /// `tried()` before each attempt.
   async ask(op, fields, { tried, ms = 60000 } = {}) {
-    for (const end = Date.now() + ms; ;) {
+    for (const end = Date.now() + ms; ; ) {
       const client = await this.client();
       tried?.();
       try {

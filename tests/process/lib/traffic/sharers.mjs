@@ -9,7 +9,7 @@ import { Roamer } from "./roamer.mjs";
 
 const pauseMs = 2000;
 const tokenSeconds = 7 * 24 * 3600; // longer than any soak
-const sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex");
+const sha256 = bytes => createHash("sha256").update(bytes).digest("hex");
 
 export class Sharers {
   #cluster;
@@ -23,14 +23,15 @@ export class Sharers {
     const sharers = new Sharers();
     const [node] = cluster.alive;
     sharers.#cluster = cluster;
-    sharers.#people = await Promise.all(cluster.nodes.map(async (_, first) => {
-      await node.register(`sharer${first}`);
-      const roamer = new Roamer(mint(node, `sharer${first}`, tokenSeconds), () => cluster.nodes, { first });
-      const { conv } = await roamer.ask("conv.create", { kind: "group", members: [] });
-      return { roamer, conv, token: roamer.account.token };
-    }));
-    sharers.#working = Promise.all(
-      sharers.#people.map((person) => sharers.#work(person, random.fork())));
+    sharers.#people = await Promise.all(
+      cluster.nodes.map(async (_, first) => {
+        await node.register(`sharer${first}`);
+        const roamer = new Roamer(mint(node, `sharer${first}`, tokenSeconds), () => cluster.nodes, { first });
+        const { conv } = await roamer.ask("conv.create", { kind: "group", members: [] });
+        return { roamer, conv, token: roamer.account.token };
+      }),
+    );
+    sharers.#working = Promise.all(sharers.#people.map(person => sharers.#work(person, random.fork())));
     sharers.#working.catch(() => {}); // `end` reports the error
     return sharers;
   }
@@ -43,8 +44,7 @@ export class Sharers {
       this.#files.push(file);
       if (n % 4 === 0) continue;
       const { id, word: text } = file;
-      file.seq = (await roamer.ask("msg.send",
-        { conv, cid: text, body: { text }, files: [{ id }] })).seq;
+      file.seq = (await roamer.ask("msg.send", { conv, cid: text, body: { text }, files: [{ id }] })).seq;
       await until(`a search to find ${text}`, () => this.#isFound(file), { pause: 300 });
       if (n % 4 !== 1) continue;
       await roamer.ask("msg.delete", { conv, seq: file.seq });
@@ -57,24 +57,39 @@ export class Sharers {
   async #upload(person, random) {
     const bytes = randomBytes(1 + random.below(200_000));
     let problem;
-    const id = await until(() => `an upload: ${problem}`, async () => {
-      const node = random.pick(this.#cluster.nodes);
-      if (problem && !(await node.readiness().catch(() => "")).startsWith("ready")) return undefined;
-      return upload(node, person.token, bytes, { conv: person.conv },
-        { chunkSize: 65_536, retryDelays: [100, 1000] })
-        .catch((error) => { problem = error; });
-    }, { pause: 200 });
+    const id = await until(
+      () => `an upload: ${problem}`,
+      async () => {
+        const node = random.pick(this.#cluster.nodes);
+        if (problem && !(await node.readiness().catch(() => "")).startsWith("ready")) return undefined;
+        return upload(
+          node,
+          person.token,
+          bytes,
+          { conv: person.conv },
+          { chunkSize: 65_536, retryDelays: [100, 1000] },
+        ).catch(error => {
+          problem = error;
+        });
+      },
+      { pause: 200 },
+    );
     return { person, id, hash: sha256(bytes), word: randomBytes(10).toString("hex") };
   }
 
   async #isFound({ person, word, seq }) {
     const { messages } = await person.roamer.ask("msg.search", { text: word });
-    assert(messages.every((message) => message.seq === seq), `${word} is stored twice`);
+    assert(
+      messages.every(message => message.seq === seq),
+      `${word} is stored twice`,
+    );
     return messages.length > 0;
   }
 
   /// Rejects if somebody has failed so far.
-  check() { return Promise.race([this.#working, null]); }
+  check() {
+    return Promise.race([this.#working, null]);
+  }
 
   /// Stops, and reads every file back. Returns a line of figures.
   async end() {
@@ -83,17 +98,19 @@ export class Sharers {
     const nodes = this.#cluster.alive;
     await parallel(this.#files, 2, (file, i) => this.#check(file, nodes[i % nodes.length]));
     for (const { roamer } of this.#people) roamer.close();
-    const deleted = this.#files.filter((file) => file.isDeleted).length;
+    const deleted = this.#files.filter(file => file.isDeleted).length;
     assert(deleted > 0, "next to nothing was uploaded");
-    return `${this.#files.length - deleted} confirmed files were read back, and ${
-      deleted} deleted ones are gone`;
+    return `${this.#files.length - deleted} confirmed files were read back, and ${deleted} deleted ones are gone`;
   }
 
   async #check(file, node) {
-    const { person: { token }, id } = file;
+    const {
+      person: { token },
+      id,
+    } = file;
     if (file.isDeleted) {
       assert.equal(await addressOf(node, token, id), undefined, `${id} is back`);
-      assert(!await this.#isFound(file), `a search finds the deleted ${file.word}`);
+      assert(!(await this.#isFound(file)), `a search finds the deleted ${file.word}`);
       return;
     }
     assert.equal(sha256(await download(node, token, id)), file.hash, `${id} has changed`);

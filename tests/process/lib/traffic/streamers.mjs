@@ -33,18 +33,21 @@ export class Streamers {
     streamers.#people = await Promise.all(users.map((user, i) => streamers.#connect(cluster, user, i)));
     const clients = streamers.#people.map(({ client }) => client);
     streamers.#conv = (await clients[0].create({ kind: "group", members: users.slice(1) })).conv;
-    await Promise.all(clients.map((client) => client.known(streamers.#conv)));
-    streamers.#working = Promise.all(clients.map((client) => streamers.#write(client, random.fork())));
+    await Promise.all(clients.map(client => client.known(streamers.#conv)));
+    streamers.#working = Promise.all(clients.map(client => streamers.#write(client, random.fork())));
     streamers.#working.catch(() => {}); // `end` reports the error
     return streamers;
   }
 
   async #connect({ nodes }, user, first) {
     await nodes[0].register(user);
-    const client = new CaucusClient({ WebSocket, renewToken: () => mint(nodes[0], user),
-      url: nodes.map((_, i) => nodes[(first + i) % nodes.length].ws) });
+    const client = new CaucusClient({
+      WebSocket,
+      renewToken: () => mint(nodes[0], user),
+      url: nodes.map((_, i) => nodes[(first + i) % nodes.length].ws),
+    });
     const seen = new Map();
-    client.on("messages", ({ messages }) => messages.forEach((message) => this.#check(seen, message)));
+    client.on("messages", ({ messages }) => messages.forEach(message => this.#check(seen, message)));
     client.on("stream", ({ message }) => this.#check(seen, message));
     client.connect();
     await until(`${user} to connect`, () => client.state === "online");
@@ -52,7 +55,10 @@ export class Streamers {
   }
 
   #check(seen, message) {
-    const { seq, body: { text } } = message;
+    const {
+      seq,
+      body: { text },
+    } = message;
     const before = seen.get(seq)?.body.text ?? "";
     if (!fullText.startsWith(text) || !text.startsWith(before))
       this.#problems.push(`message ${seq} was "${before}", and is now "${text}"`);
@@ -63,8 +69,7 @@ export class Streamers {
     while (!this.#over) {
       const count = 1 + random.below(words.length);
       // An outage may last longer than the package retries.
-      const outcome = await client.stream(this.#conv, speak(count))
-        .catch((error) => assert(error.retry, error));
+      const outcome = await client.stream(this.#conv, speak(count)).catch(error => assert(error.retry, error));
       if (outcome?.status === "done") this.#written.set(outcome.seq, words.slice(0, count).join(""));
       else ++this.#interrupted;
     }
@@ -90,6 +95,7 @@ export class Streamers {
     assert.deepEqual(this.#problems, []);
     assert(this.#written.size > this.#interrupted, "most streams were interrupted");
     return `${this.#written.size} streamed messages reached every reader whole, and ${
-      this.#interrupted} were interrupted`;
+      this.#interrupted
+    } were interrupted`;
   }
 }

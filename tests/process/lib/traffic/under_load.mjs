@@ -35,7 +35,7 @@ export async function add(cluster, count) {
 /// Removes a dead node, after the other nodes have noticed that it is down.
 export async function removeDead(cluster, number) {
   await until("the lost node to count as gone", async () =>
-    (await cluster.status()).nodes
-      .some((one) => one.node === number && !one.up));
+    (await cluster.status()).nodes.some(one => one.node === number && !one.up),
+  );
   await cluster.operate(number, "remove");
 }

@@ -24,28 +24,38 @@ class Session {
   /// `known` maps each conversation to the seq up to which nothing is missing.
   constructor(client, known, watched) {
     Object.assign(this, { client, known, watched, began: Date.now() });
-    client.when("the end of the session", () => {
-      for (const event of client.events.splice(0)) this.#take(event);
-    }, 2 ** 31 - 1).catch((error) => (this.end = error));
+    client
+      .when(
+        "the end of the session",
+        () => {
+          for (const event of client.events.splice(0)) this.#take(event);
+        },
+        2 ** 31 - 1,
+      )
+      .catch(error => (this.end = error));
   }
 
   toString() {
     const { user, node } = this.client.session;
-    return `${user} (at node ${node} for ${Date.now() - this.began} ms, ${
-      this.resyncs} resyncs)`;
+    return `${user} (at node ${node} for ${Date.now() - this.began} ms, ${this.resyncs} resyncs)`;
   }
 
-  statusOf(user) { return this.#told.get(user)?.at(-1).status ?? "offline"; }
+  statusOf(user) {
+    return this.#told.get(user)?.at(-1).status ?? "offline";
+  }
 
   /// Describes how the session has come to its status of this user.
   trailOf(user) {
-    return (this.#told.get(user) ?? []).map(({ status, source, ms }) =>
-      `${status} by ${source} at ${ms} ms`).join(", ") || "nothing";
+    return (
+      (this.#told.get(user) ?? []).map(({ status, source, ms }) => `${status} by ${source} at ${ms} ms`).join(", ") ||
+      "nothing"
+    );
   }
 
   /// Describes the messages of `acked` that the session has not been told of.
   lacks(acked) {
-    return [...this.known].filter(([conv, seq]) => seq < acked.get(conv))
+    return [...this.known]
+      .filter(([conv, seq]) => seq < acked.get(conv))
       .map(([conv, seq]) => `${this} lacks ${seq + 1} of ${conv}`);
   }
 
@@ -99,8 +109,7 @@ class Session {
   }
 
   #note(user, status, source) {
-    this.#told.set(user, [...this.#told.get(user)?.slice(-3) ?? [],
-      { status, source, ms: Date.now() - this.began }]);
+    this.#told.set(user, [...(this.#told.get(user)?.slice(-3) ?? []), { status, source, ms: Date.now() - this.began }]);
   }
 
   #learn(conv, head) {
@@ -123,29 +132,29 @@ export class Visitors {
   static async begin(cluster, random) {
     const all = Object.assign(new Visitors(), { cluster });
     const users = Array.from({ length: COUNT }, (_, i) => `visitor${i}`);
-    await parallel(["observer", ...users], 8, (user) => cluster.nodes[0].register(user));
-    all.#visitors = users.map((user) => ({ user, known: new Map(), sees: new Map() }));
+    await parallel(["observer", ...users], 8, user => cluster.nodes[0].register(user));
+    all.#visitors = users.map(user => ({ user, known: new Map(), sees: new Map() }));
     await parallel(users, 4, (_, i) => all.#introduce(i));
-    await parallel(all.#visitors, 4, (visitor) => all.#awaitList(visitor));
+    await parallel(all.#visitors, 4, visitor => all.#awaitList(visitor));
     all.running = all.#visitors.map((visitor, i) =>
-      all.#comeAndGo(visitor, random.fork(), i % 3 === 0)
-        .catch((error) => (all.#failure ??= error)));
+      all.#comeAndGo(visitor, random.fork(), i % 3 === 0).catch(error => (all.#failure ??= error)),
+    );
     return all;
   }
 
-  #open(node, user) { return Client.open(node, mint(node, user)); }
+  #open(node, user) {
+    return Client.open(node, mint(node, user));
+  }
 
   async #introduce(i) {
-    const at = (distance) => this.#visitors[(i + distance) % COUNT];
+    const at = distance => this.#visitors[(i + distance) % COUNT];
     const client = await this.#open(this.cluster.nodes[0], at(0).user);
     const create = async (kind, members) => {
-      const { conv } = await client.ask("conv.create",
-        { kind, members: members.slice(1).map(({ user }) => user) });
+      const { conv } = await client.ask("conv.create", { kind, members: members.slice(1).map(({ user }) => user) });
       this.#acked.set(conv, (await client.send(conv, "hello")).seq);
       for (const member of members) {
         member.known.set(conv, 0);
-        for (const other of members)
-          if (other !== member) member.sees.set(other.user, kind);
+        for (const other of members) if (other !== member) member.sees.set(other.user, kind);
       }
     };
     await create("direct", [at(0), at(1)]);
@@ -159,8 +168,10 @@ export class Visitors {
   /// A user's list of conversations is written a little later.
   async #awaitList({ user, known }) {
     const client = await this.#open(this.cluster.nodes[0], user);
-    await until(`the conversations of ${user}`, async () =>
-      (await client.ask("conv.list")).conversations.length === known.size);
+    await until(
+      `the conversations of ${user}`,
+      async () => (await client.ask("conv.list")).conversations.length === known.size,
+    );
     await client.close();
   }
 
@@ -168,8 +179,7 @@ export class Visitors {
     while (!this.#over) {
       await rest(random.below(stays ? 200 : AWAY_MS));
       if (this.#paused && !stays) continue;
-      const client = await this.#open(random.pick(this.cluster.nodes), visitor.user)
-        .catch(() => null); // the node is down, or has no leader for the user
+      const client = await this.#open(random.pick(this.cluster.nodes), visitor.user).catch(() => null); // the node is down, or has no leader for the user
       if (!client) continue;
       ++this.#sessions;
       visitor.session = new Session(client, visitor.known, visitor.watched);
@@ -191,7 +201,7 @@ export class Visitors {
     const patient = random.chance(0.7);
     let due;
     while (!this.#over) {
-      await this.#act(session, random).catch((error) => {
+      await this.#act(session, random).catch(error => {
         if (!error.retry) throw error;
       });
       await rest(random.below(400));
@@ -205,8 +215,7 @@ export class Visitors {
     await session.catchUp();
     if (this.#paused) return;
     if (random.chance(0.1))
-      return session.client.ask("presence.set",
-        { status: random.pick(["online", "away", "busy"]) });
+      return session.client.ask("presence.set", { status: random.pick(["online", "away", "busy"]) });
     const conv = random.pick([...session.known.keys()]);
     const { seq } = await session.client.send(conv, "hello");
     this.#acked.set(conv, Math.max(seq, this.#acked.get(conv)));
@@ -217,13 +226,15 @@ export class Visitors {
   async check() {
     this.#paused = true;
     const observer = await until("the observer's session", () =>
-      this.#open(this.cluster.nodes[0], "observer")
-        .catch((error) => (error.retry ? null : Promise.reject(error))));
+      this.#open(this.cluster.nodes[0], "observer").catch(error => (error.retry ? null : Promise.reject(error))),
+    );
     let problems;
     try {
-      await until(() => `the sessions to know everything:\n${problems.join("\n")}`,
+      await until(
+        () => `the sessions to know everything:\n${problems.join("\n")}`,
         async () => (problems = await this.#problems(observer)).length === 0,
-        { pause: 200 });
+        { pause: 200 },
+      );
     } finally {
       observer.terminate();
       this.#paused = false;
@@ -232,19 +243,22 @@ export class Visitors {
 
   async #problems(observer) {
     if (this.#failure) throw this.#failure;
-    const { presence } = await observer.ask("presence.watch",
-      { users: this.#visitors.map(({ user }) => user) })
-      .catch((error) => (error.retry ? {} : Promise.reject(error)));
+    const { presence } = await observer
+      .ask("presence.watch", { users: this.#visitors.map(({ user }) => user) })
+      .catch(error => (error.retry ? {} : Promise.reject(error)));
     if (!presence) return ["presence.watch has no answer"];
     const truth = new Map(presence.map(({ user, status }) => [user, status]));
     return this.#visitors.flatMap(({ user, session, sees }) => {
-      const found = (truth.get(user) === "offline") === !session ? []
-        : [`${session ?? `${user} (no session)`} is ${truth.get(user)} in its shard`];
+      const found =
+        (truth.get(user) === "offline") === !session
+          ? []
+          : [`${session ?? `${user} (no session)`} is ${truth.get(user)} in its shard`];
       if (!session) return found;
       for (const [other, why] of sees)
         if (session.statusOf(other) !== truth.get(other))
-          found.push(`${session} does not show ${other} (${why}) as ${
-            truth.get(other)}; it heard ${session.trailOf(other)}`);
+          found.push(
+            `${session} does not show ${other} (${why}) as ${truth.get(other)}; it heard ${session.trailOf(other)}`,
+          );
       return [...found, ...session.lacks(this.#acked)];
     });
   }

@@ -5,7 +5,7 @@ import { connect, createServer } from "node:net";
 import { freePort } from "../node.mjs";
 
 export class Wiretap {
-  #server = createServer({ noDelay: true }, (peer) => this.#accept(peer));
+  #server = createServer({ noDelay: true }, peer => this.#accept(peer));
   #received = new Map(); // socket -> its chunks since the last `take`
 
   /// Other nodes connect to `address`, and the node must listen at `target`.
@@ -23,8 +23,11 @@ export class Wiretap {
     const node = connect({ host, port, noDelay: true });
     const chunks = [];
     this.#received.set(peer, chunks);
-    peer.on("data", (chunk) => chunks.push(chunk));
-    for (const [from, to] of [[peer, node], [node, peer]]) {
+    peer.on("data", chunk => chunks.push(chunk));
+    for (const [from, to] of [
+      [peer, node],
+      [node, peer],
+    ]) {
       from.pipe(to);
       from.on("error", () => {}); // a `close` event follows
       from.on("close", () => to.destroy());
@@ -33,9 +36,7 @@ export class Wiretap {
 
   /// Returns the bytes that have arrived since the last call, as Latin-1 text.
   take() {
-    return [...this.#received.values()]
-      .map((chunks) => Buffer.concat(chunks.splice(0)).toString("latin1"))
-      .join("\n");
+    return [...this.#received.values()].map(chunks => Buffer.concat(chunks.splice(0)).toString("latin1")).join("\n");
   }
 
   stop() {

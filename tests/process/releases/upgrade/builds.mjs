@@ -5,14 +5,17 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { binary } from "../../lib/node.mjs";
 
 async function load(name, sources, binaries) {
-  const sdkModule = (file) => import(pathToFileURL(join(sources, "clients/javascript", file)));
-  return { name, caucusd: join(binaries, "caucusd"), caucus: join(binaries, "caucus"),
-    sdk: { ...await sdkModule("caucus.js"), ...await sdkModule("server.js") } };
+  const sdkModule = file => import(pathToFileURL(join(sources, "clients/javascript", file)));
+  return {
+    name,
+    caucusd: join(binaries, "caucusd"),
+    caucus: join(binaries, "caucus"),
+    sdk: { ...(await sdkModule("caucus.js")), ...(await sdkModule("server.js")) },
+  };
 }
 
 const release = process.env.PREVIOUS_RELEASE ?? assert.fail("run this with ./dev check upgrade");
 
 /// Each has the paths `caucusd` and `caucus`, and the exports of its JavaScript `sdk`.
 export const previous = await load("previous", release, join(release, "bin"));
-export const current = await load("current",
-  fileURLToPath(new URL("../../../..", import.meta.url)), dirname(binary));
+export const current = await load("current", fileURLToPath(new URL("../../../..", import.meta.url)), dirname(binary));

@@ -16,7 +16,7 @@ import { current, previous } from "./builds.mjs";
 const work = tempDir();
 const sites = await WebSites.start();
 sites.pages["/"] = article({ title: "News", description: "Of today" });
-const wrap = [...await startProvider(), ...sites.wrap];
+const wrap = [...(await startProvider()), ...sites.wrap];
 let exchanges;
 
 async function withNode(build, folder, use = () => {}) {
@@ -39,7 +39,7 @@ async function expectResponses(node) {
 
 before(async () => {
   await withNode(previous, "data");
-  await withNode(current, "data", async (node) => {
+  await withNode(current, "data", async node => {
     exchanges = await new Story(node).tell({ purges: false });
     const { code, text } = await adminAt(node, "backup", "--dir", join(work, "backup"));
     assert.equal(code, 0, text);
@@ -53,8 +53,15 @@ test("the previous release serves the data and the search index of this build", 
 });
 
 test("the previous release restores a backup of this build", async () => {
-  const { code, text } = await runCli(previous.caucus, "admin", "restore",
-    "--from", join(work, "backup"), "--data", join(work, "restored"));
+  const { code, text } = await runCli(
+    previous.caucus,
+    "admin",
+    "restore",
+    "--from",
+    join(work, "backup"),
+    "--data",
+    join(work, "restored"),
+  );
   assert.equal(code, 0, text);
   copyFileSync(join(work, "data/token.key"), join(work, "restored/token.key"));
   await withNode(previous, "restored", expectResponses);
@@ -62,7 +69,7 @@ test("the previous release restores a backup of this build", async () => {
 
 // Values cannot be compared byte by byte: the codec writes an unused new field as a zero.
 test("both releases apply the same Raft log with the same result", async () => {
-  const keysOf = (data) => scan(data, "data").map(([key]) => key.toString("hex"));
+  const keysOf = data => scan(data, "data").map(([key]) => key.toString("hex"));
   const replayed = copyData("replayed");
   dropTables(replayed);
   await withNode(previous, "replayed");

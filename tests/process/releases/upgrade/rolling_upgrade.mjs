@@ -31,12 +31,12 @@ before(async () => {
   message = (await ask(nodes[0], "msg.send", { conv, cid: "1", body: { text: "Lunch?" } })).ok;
   await issueAt(nodes[0]);
   const key = await addKey(nodes[0], "shop");
-  sdkUsers = await parallel([previous, current], 1, (build) => SdkUser.start(build, nodes, key));
+  sdkUsers = await parallel([previous, current], 1, build => SdkUser.start(build, nodes, key));
   // A client that gave up early would hide a rejection.
   traffic = await Traffic.begin(cluster, { pause: 100, patience: longMs });
 });
 after(async () => {
-  sdkUsers?.forEach((user) => user.close());
+  sdkUsers?.forEach(user => user.close());
   await traffic?.close();
   await cluster?.remove();
   rmSync(work, { recursive: true });
@@ -67,8 +67,11 @@ async function expectCompatibility() {
   for (const node of nodes) {
     for (const { token, cursor } of issued)
       await replay(node, { ...command(token, "sync", { cursor }), status: 200, answer: { ok: {} } });
-    await replay(node, { ...command(token, "msg.search", { text: "lunch" }),
-      status: 200, answer: { ok: { messages: [{ id: message.id }] } } });
+    await replay(node, {
+      ...command(token, "msg.search", { text: "lunch" }),
+      status: 200,
+      answer: { ok: { messages: [{ id: message.id }] } },
+    });
   }
 }
 
@@ -122,10 +125,9 @@ test("until `upgrade finish`, the previous release verifies new backups", async 
 });
 
 test("after `upgrade finish`, every node has the new features, and nobody is logged out", async () => {
-  assert.match(await admin(nodes[0], "upgrade", "finish"),
-    RegExp(`from version ${version} to ${version + 1}`));
+  assert.match(await admin(nodes[0], "upgrade", "finish"), RegExp(`from version ${version} to ${version + 1}`));
   for (const node of nodes)
-    await until("the node to learn the new version", async () => await tryNewField(node) === "ok");
+    await until("the node to learn the new version", async () => (await tryNewField(node)) === "ok");
   await install(nodes[0], current); // a restart, so that clients reconnect
 });
 
@@ -153,6 +155,9 @@ test("no command was rejected, and no message was lost", async () => {
   await traffic.everyoneWrites();
   for (const user of sdkUsers) console.log(`upgrade: ${await user.end()} approvals in ${user.conv}`);
   console.log(`upgrade: ${await traffic.end(cluster)}`);
-  assert.deepEqual(traffic.roamers.flatMap(({ refusals }) => refusals), []);
+  assert.deepEqual(
+    traffic.roamers.flatMap(({ refusals }) => refusals),
+    [],
+  );
   for (const node of nodes) assert.doesNotMatch(node.said, /link_item_unknown|malformed|quarantined|link_refused/);
 });

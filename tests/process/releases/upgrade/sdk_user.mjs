@@ -24,28 +24,31 @@ export class SdkUser {
   async #start({ name, sdk }, nodes, key) {
     this.sdk = sdk;
     this.conv = `a:${name}`;
-    this.server = new sdk.CaucusServer({ url: nodes.map((node) => node.http), key });
+    this.server = new sdk.CaucusServer({ url: nodes.map(node => node.http), key });
     await nodes[0].register(name);
     const { token } = await sdk.login(nodes[0].http, { user: name, password });
     await this.server.putConversation(this.conv, { members: [name] });
-    this.client = new sdk.CaucusClient({ url: nodes.map((node) => node.ws), token, WebSocket });
+    this.client = new sdk.CaucusClient({ url: nodes.map(node => node.ws), token, WebSocket });
     this.client.on("messages", ({ messages }) => this.#received.push(...this.#seqsOf(messages)));
     for (const event of ["unauthorized", "restarted", "removed", "refused"])
       this.client.on(event, () => this.#problems.push(`${name}: ${event}`));
-    const report = (error) => this.#problems.push(error);
-    await new Promise((resolve) => {
+    const report = error => this.#problems.push(error);
+    await new Promise(resolve => {
       this.client.on("ready", resolve);
       this.client.connect();
     });
-    await new Promise((resolve, reject) => this.#readFeed(resolve).catch((error) => {
-      report(error);
-      reject(error);
-    }));
+    await new Promise((resolve, reject) =>
+      this.#readFeed(resolve).catch(error => {
+        report(error);
+        reject(error);
+      }),
+    );
     this.chatting = this.#chat().catch(report);
   }
 
   #seqsOf(entries) {
-    return entries.filter(({ ev = "message", conv, from }) => ev === "message" && conv === this.conv && from === "shop")
+    return entries
+      .filter(({ ev = "message", conv, from }) => ev === "message" && conv === this.conv && from === "shop")
       .map(({ seq }) => seq);
   }
 
@@ -76,10 +79,16 @@ export class SdkUser {
     await this.chatting;
     assert.deepEqual(this.#problems, []);
     const { seq } = await this.server.send(this.conv, { text: "Bye" });
-    for (const [reader, seqs] of [["client", this.#received], ["feed", this.#fed]]) {
+    for (const [reader, seqs] of [
+      ["client", this.#received],
+      ["feed", this.#fed],
+    ]) {
       await until("the last message", () => seqs.includes(seq));
-      assert.deepEqual(seqs, [...this.#sent, seq], `the ${reader} of ${this.conv} got ${seqs}, but not [${
-        this.#sent.filter((sent) => !seqs.includes(sent))}]`);
+      assert.deepEqual(
+        seqs,
+        [...this.#sent, seq],
+        `the ${reader} of ${this.conv} got ${seqs}, but not [${this.#sent.filter(sent => !seqs.includes(sent))}]`,
+      );
     }
     return this.#sent.length;
   }
