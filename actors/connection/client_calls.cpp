@@ -59,7 +59,7 @@ std::size_t reserved_bytes_of(const client_calls::call& call) {
 
 static_assert(limits::page_bytes_max % limits::buffer_unit_bytes == 0
                 && limits::sync_bytes_max % limits::buffer_unit_bytes == 0,
-              "a charge must not round reservations");
+              "reservations must be multiples of the buffer unit");
 
 } // namespace
 
@@ -376,8 +376,8 @@ void client_calls::finish(const call& done, const frame::reply* reply,
            && (code == errc::unavailable || code == errc::timeout))
     client_.node().events.add(
       log_level::warning, "retry_given_up", {},
-      "clients' commands found no leader that answers in time: is a majority "
-      "of the nodes up and connected? (caucus admin status)");
+      "client commands timed out waiting for a shard leader: check that a "
+      "quorum of nodes is up and connected (caucus admin status)");
   if (!client_.out)
     return;
   if (done.then)

@@ -13,7 +13,7 @@
 namespace caucus {
 
 inline constexpr const char* buffer_quota_text
-  = "the server buffers too much data for this user";
+  = "this user's buffer quota is exhausted";
 
 /// Who the client is, what it may still use, and its socket.
 struct client_context {

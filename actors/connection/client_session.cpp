@@ -195,7 +195,7 @@ bool client_session::admit_user() {
                                         : client_.services->users)
                     ->enter(hello_->user, now);
   client_.quota = std::move(admitted.held);
-  frame::failure why{errc::rate_limited, "too many connections of this user",
+  frame::failure why{errc::rate_limited, "too many connections for this user",
                      admitted.wait_ms};
   // An HTTP request causes nothing before its command.
   if (why.retry_after_ms == 0 && (!hello_->quiet || hello_->status))
@@ -236,7 +236,8 @@ void client_session::begin_session() {
     return;
   check_invariant(client_.user.value().empty(),
                   "a connection's user never changes");
-  check_invariant(released_.empty(), "no command behind a hello is lost");
+  check_invariant(released_.empty(),
+                  "commands queued after `hello` are not lost");
   client_.user = hello->user;
   client_.session = client_.services->new_session();
   // The relay runs on this thread. So it knows the session before anything is

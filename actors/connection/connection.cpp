@@ -428,7 +428,7 @@ private:
         if (found == nullptr) {
           waiting.refusal = {to_errc(why), text_of(why)};
         } else if (found->row.removal) {
-          waiting.refusal = {errc::forbidden, "this user was removed"};
+          waiting.refusal = {errc::forbidden, "this user was deleted"};
         } else if (found->row.disabled && !waiting.command.as.value().empty()) {
           waiting.refusal = {errc::forbidden, "this user is disabled"};
         } else {
@@ -482,7 +482,7 @@ private:
     if (waiting.refusal.code != errc::none)
       return waiting.refusal;
     if (client_.now() - waiting.since > limits::command_retry_time)
-      return {errc::unavailable, "earlier commands took too long"};
+      return {errc::unavailable, "timed out waiting for earlier commands"};
     if (now < commands_.throttled_until())
       return {errc::rate_limited,
               {},
@@ -599,7 +599,8 @@ private:
                           std::ranges::count(request.members, by.user));
     if (direct && others > 1)
       return commands_.fail(
-        ref, {errc::bad_request, "a direct conversation has two people"});
+        ref,
+        {errc::bad_request, "a direct conversation has at most two members"});
     const auto conv = id_of(request, by.user);
     if (direct)
       return calls_.call_conversation(ref, by, conv, std::move(request));
@@ -627,7 +628,7 @@ private:
     users = sorted_unique(std::move(users));
     if (users.size() > limits::watches_max)
       return commands_.fail(
-        ref, {errc::too_large, "more users than a session may watch"});
+        ref, {errc::too_large, "too many watched users for one connection"});
     // Their presence is read when no later change can pass this node by.
     client_.self
       ->request(client_.services->relay, caf::infinite,
@@ -689,7 +690,7 @@ private:
         },
         [this, ref](const caf::error& why) {
           commands_.fail(
-            ref, {to_errc(why), "more groups than a session may watch"});
+            ref, {to_errc(why), "too many watched groups for one connection"});
           advance();
         });
   }

@@ -22,10 +22,9 @@ std::string size_text(std::uint64_t bytes) {
 
 std::string quota_text(std::uint64_t max, std::uint32_t wait_ms) {
   const auto minutes = wait_ms / 60'000 + 1;
-  return "You have written " + size_text(max)
-         + " today, as much as one user may. You can write again in "
-         + std::to_string(minutes / 60) + " h " + std::to_string(minutes % 60)
-         + " min.";
+  return "You have reached your daily write quota of " + size_text(max)
+         + ". You can write again in " + std::to_string(minutes / 60) + " h "
+         + std::to_string(minutes % 60) + " min.";
 }
 
 void count_written(caf::actor_system& system,

@@ -121,7 +121,7 @@ private:
 
   void probe(stall& s, tickets& out) {
     check_invariant(s.probe == 0 && !s.waiting.empty(),
-                    "one retry of a conversation is in flight");
+                    "at most one retry per conversation is in flight");
     s.due = 0;
     s.probe = *s.waiting.begin();
     s.waiting.erase(s.waiting.begin());

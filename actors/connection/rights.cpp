@@ -171,12 +171,12 @@ frame::failure refusal_of_as(user_role role, const frame::command& command) {
   if (command.as.value().empty())
     return {errc::none, {}};
   if (role != user_role::service)
-    return {errc::forbidden, "only a service may act for other users"};
+    return {errc::forbidden, "only a service may act on behalf of other users"};
   if (frame::declaration_of(command.op).where == runs_at::session)
-    return {errc::bad_request, "`as` does not fit this command"};
+    return {errc::bad_request, "this command does not support `as`"};
   if (const auto* author = find_named_author(command.op);
       author != nullptr && !author->value().empty())
-    return {errc::forbidden, "with `as`, a message cannot have another `from`"};
+    return {errc::forbidden, "`as` cannot be combined with a different `from`"};
   return {errc::none, {}};
 }
 

@@ -152,8 +152,9 @@ private:
     if (!session.again && !logic_.had_session()
         && logic_.shown().status != presence_status::offline)
       announced_.reset();
-    check_invariant(session.user == user_,
-                    "a session reaches its own user's actor");
+    check_invariant(
+      session.user == user_,
+      "a connection registers with its own user's presence actor");
     logic_.up(session.session, services_->now(), session.is_active);
     update_away_timer();
     leaving_ = false;
@@ -200,10 +201,10 @@ private:
   void report() {
     auto row = logic_.shown();
     check_invariant(0 <= choosing_ && choosing_ <= saving_,
-                    "each write of a status finishes once");
+                    "each status write finishes once");
     check_invariant(!logic_.has_sessions()
                       || logic_.stored() != presence_status::offline,
-                    "a user with a session is online");
+                    "a connected user is not offline");
     row.is_active = saved_active_ && saved_ && saving_ == choosing_;
     const auto stored = logic_.stored();
     if (row.status == reported_.status && stored == stored_
@@ -270,7 +271,7 @@ private:
                                            return std::ranges::binary_search(
                                              *receivers.users, user);
                                          }),
-                    "presence never crosses a block");
+                    "blocked users receive no presence updates");
     if (std::exchange(announced_, shown.status) != shown.status)
       send_to_users(self_, services_->actors,
                     {.users = receivers.users,
@@ -345,7 +346,7 @@ private:
 
   void leave_if_done() {
     check_invariant(!leaving_ || !logic_.has_sessions(),
-                    "a presence actor ends only without sessions");
+                    "a presence actor stops only when it has no connections");
     if (leaving_ && !loading_ && !saving_ && saved_ && !is_postponed_)
       self_->send(shard_, presence_changed{logic_.shown(), logic_.stored(),
                                            true, handled_});
@@ -378,7 +379,7 @@ private:
       else if (!membership.peer.value().empty())
         users.push_back(membership.peer);
     receivers.users = others(std::move(users), receivers.hidden);
-    check_invariant(loading_, "one announcement of presence is in flight");
+    check_invariant(loading_, "one presence announcement is in flight");
     loading_ = false;
     price_ = presence_units(memberships.size(), receivers.hidden.size());
     announce(receivers);

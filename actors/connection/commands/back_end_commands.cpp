@@ -72,7 +72,7 @@ reply_task run_in_connection(command_context context, frame::user_put request) {
   if (hash && !hash->empty() && !auth::is_password_hash(*hash))
     return refuse_command(
       errc::bad_request,
-      "`password_hash` must be an argon2id hash of a moderate cost");
+      "`password_hash` must be an argon2id hash with moderate cost parameters");
   const auto user = request.user;
   // Of the session, because `as` must not make a service an operator.
   request.by_operator = context.client.is_operator;
@@ -91,8 +91,8 @@ reply_task run_in_connection(command_context context,
                              frame::user_reset request) {
   // A stolen token must not replace the password that it lacks.
   if (request.user == context.client.user)
-    co_return error_with(errc::forbidden,
-                         "you cannot reset your own password: change it");
+    co_return error_with(
+      errc::forbidden, "you cannot reset your own password: change it instead");
   request.by = context.client.user;
   request.by_token = context.client.token;
   request.by_operator = context.client.is_operator;
@@ -123,8 +123,8 @@ reply_task run_in_connection(command_context context,
   if (context.by.user == context.client.user
       && login_age > in_ms(limits::removal_login_age_max))
     return refuse_command(errc::login_too_old,
-                          "you can delete your account only right after a "
-                          "login: log in again, or ask an admin");
+                          "deleting your account requires a recent login: log "
+                          "in again, or ask an admin");
   return context.call_user(context.by.user, request);
 }
 

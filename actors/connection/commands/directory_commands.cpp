@@ -61,7 +61,7 @@ reply_task run_in_connection(command_context context,
   if (has_conv || mode == directory_mode::shared)
     return context.call_user(context.by.user, std::move(request));
   return refuse_command(errc::forbidden,
-                        "the directory is turned off on this server");
+                        "the directory is disabled on this server");
 }
 
 reply_task run_in_connection(command_context context,
@@ -82,8 +82,7 @@ reply_task run_in_connection(command_context context,
   if (request.limit == 0)
     request.limit = limits::match_page_default;
   if (!context.client.node().settings.has_search())
-    return refuse_command(errc::forbidden,
-                          "search is turned off on this server");
+    return refuse_command(errc::forbidden, "search is disabled on this server");
   if (request.conv.value().empty())
     return context.call_user(context.by.user, std::move(request));
   return context.call_list(

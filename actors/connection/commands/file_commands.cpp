@@ -60,7 +60,7 @@ frame::upload_terms find_upload_terms(const node_services& node,
   return {settings.max_file,
           role == user_role::service ? 0 : settings.file_quota,
           settings.max_file != 0 ? node.file_store->why_uploads_are_off()
-                                 : "this server takes no files",
+                                 : "file uploads are disabled",
           node.settings.cluster_version() >= thumbnails_version};
 }
 

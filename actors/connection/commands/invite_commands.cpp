@@ -63,7 +63,7 @@ reply_task run_in_connection(command_context context,
     return refuse_command(errc::forbidden,
                           policy.mode == registration::closed
                             ? "registration is closed on this server"
-                            : "only admins may invite people to this server");
+                            : "only admins may invite users to this server");
   // Letting new people in is a privilege, unless members may do it too.
   if (context.by.role == user_role::admin && policy.may_invite(context.by.role)
       && !(has_group ? policy.may_register(user_role::member)
@@ -79,7 +79,8 @@ reply_task run_in_connection(command_context context,
 reply_task run_in_connection(command_context context,
                              frame::invite_list request) {
   if (is_direct(request.conv))
-    co_return error_with(errc::forbidden, "that works only in a group");
+    co_return error_with(errc::forbidden,
+                         "this operation is only available in groups");
   if (context.by.role == user_role::admin)
     context.audit(request);
   const invites_query query{.creator = context.by.role == user_role::member

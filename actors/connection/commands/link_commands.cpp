@@ -58,8 +58,9 @@ reply_task run_in_connection(command_context context,
                              frame::link_preview request) {
   const auto& client = context.client;
   if (!is_preview_allowed(client))
-    co_return error_with(errc::forbidden,
-                         "the setting `link-previews` gives you no cards");
+    co_return error_with(
+      errc::forbidden,
+      "link previews are disabled for you by the `link-previews` setting");
   auto fetched
     = AWAIT(ask_for_client(client.self, client.node().actors.previewer,
                            fetch_link{context.by.user, request.url}));
