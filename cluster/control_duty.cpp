@@ -16,8 +16,8 @@ namespace {
 bool may_leave_rc1(const cluster_map& map, const duty_facts& facts) {
   const auto is_up
     = [&facts](node_id node) { return facts.plan.reachable.contains(node); };
-  return map.format.version == rc1_version
-         && highest_version(facts.programs) > rc1_version
+  return map.format.version == first_version
+         && highest_version(facts.programs) >= version_1_0
          && validate_upgrade(map, facts.programs, is_up).code == errc::none;
 }
 
@@ -30,7 +30,7 @@ bool may_forget(node_id node, const cluster_map& map, const plan_facts& facts) {
   const auto has_files_of = [node](const store_row& store) {
     return store.is_local() && store.node == node;
   };
-  return map.format.version >= healing_version && facts.overdue.contains(node)
+  return map.format.version >= version_1_0 && facts.overdue.contains(node)
          && !facts.reachable.contains(node) && placed_on(map, node) == 0
          && facts.led.size() == limits::raft_group_count
          && std::ranges::none_of(facts.led, votes_in)
@@ -40,7 +40,7 @@ bool may_forget(node_id node, const cluster_map& map, const plan_facts& facts) {
 } // namespace
 
 std::string storable_zone(const cluster_map& map, const std::string& zone) {
-  return map.format.version >= healing_version ? zone : std::string{};
+  return map.format.version >= version_1_0 ? zone : std::string{};
 }
 
 std::optional<set_node_address>
@@ -63,9 +63,8 @@ std::optional<command> next_duty(const cluster_map& map,
     return raise_version{{facts.program.highest, facts.program.shards},
                          map.version};
   if (may_leave_rc1(map, facts))
-    return raise_version{{rc1_version + 1, map.format.shards}, map.version};
-  if (!facts.settings.empty()
-      && map.format.version >= stored_settings::added_in)
+    return raise_version{{version_1_0, map.format.shards}, map.version};
+  if (!facts.settings.empty() && map.format.version >= version_1_0)
     return set_setting{std::string{setting_server}, facts.settings,
                        map.settings};
   const auto self = facts.said.find(facts.self);

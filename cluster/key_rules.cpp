@@ -27,7 +27,7 @@ std::string encode_key(const service_key& key) {
 
 refusal validate_rotation(const service_key& stored, const service_key& given,
                           version_number version) {
-  if (version < old_secret::added_in)
+  if (version < version_1_0)
     return {errc::upgrade_pending, "upgrade all nodes first"};
   if (stored.old_secrets.size() >= limits::old_secrets_max)
     return {errc::too_large, "retire the key's old secrets first"};

@@ -16,8 +16,9 @@ inline constexpr version_number newest_version = 4;
 /// only what 1.0.0 understands.
 inline constexpr version_number version_1_1 = 4;
 
-/// A cluster leaves this version by itself, as soon as all its nodes can.
-inline constexpr version_number rc1_version = 2;
+/// The version of release 1.0.0. Every comparison with this constant exists
+/// only for data written by 1.0.0-rc.1: see docs/internals/rc1_data.md.
+inline constexpr version_number version_1_0 = 3;
 
 /// What a node's program can do.
 struct program_format {

@@ -162,7 +162,7 @@ private:
       co_return refuse_password(holder.checked);
     const auto& row = holder.credentials;
     if (auth::needs_rehash(row.password_hash)
-        && services_->settings.cluster_version() >= rehash_password::added_in)
+        && services_->settings.cluster_version() >= version_1_0)
       renew_hash(row, who).detach(); // after an error, the next login does it
     std::optional<auth::claims> renewed;
     if (!who.token.empty()) {

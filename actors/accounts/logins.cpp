@@ -92,7 +92,7 @@ account_task make_login_token(account_steps& steps,
                                           : limits::token_lifetime;
   who.expires_ms = whole_seconds(now + in_ms(lifetime));
   if (row.lists_all_logins
-      || services.settings.cluster_version() >= record_login::added_in) {
+      || services.settings.cluster_version() >= version_1_0) {
     const auto by = renewed ? std::optional{who.token} : std::nullopt;
     const auto serial = AWAIT_RESULT(put_into_list(steps, who, from, by));
     const auto code = code_of(serial);

@@ -264,7 +264,7 @@ private:
     // An empty list was always allowed. Before this version it is the default.
     if (auto* send = std::get_if<frame::msg_send>(&command.op))
       send->mentions_nobody
-        &= client_.node().settings.cluster_version() >= mentions_version;
+        &= client_.node().settings.cluster_version() >= version_1_0;
     if (auto why = refusal_of(command, cost, bytes); why.code != errc::none) {
       commands_.fail(commands_.make_ref(command), std::move(why));
       return false;
@@ -570,13 +570,13 @@ private:
   /// enough to send it a push.
   void on(command_ref ref, const person& by, frame::push_register& request) {
     auto& device = request.device;
-    device.is_encrypted = device.kind == push_kind::webhook
-                          && client_.node().settings.cluster_version()
-                               >= push_device::encrypted_since;
+    device.is_encrypted
+      = device.kind == push_kind::webhook
+        && client_.node().settings.cluster_version() >= version_1_0;
     if (device.is_encrypted)
       device.key = client_.services->tokens->encrypt(device.key);
     if (by.user == client_.user && !client_.has_key
-        && client_.node().settings.cluster_version() >= record_login::added_in)
+        && client_.node().settings.cluster_version() >= version_1_0)
       request.by_token = client_.token;
     calls_.call_own_user(ref, by, std::move(request));
   }

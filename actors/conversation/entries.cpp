@@ -102,7 +102,7 @@ command make_command(const conv_call& call, const frame::conv_add& request) {
 void note_rights(command& made, const conv_call& call, right_set held,
                  version_number version) {
   if (auto* adds = std::get_if<add_people>(&made);
-      adds != nullptr && version >= sanctions_version)
+      adds != nullptr && version >= version_1_0)
     adds->rights = call.rights;
   // The client's node may learn of `upgrade finish` before this one does.
   if (auto* click = std::get_if<click_button>(&made);
@@ -110,7 +110,7 @@ void note_rights(command& made, const conv_call& call, right_set held,
     click->credential.reset();
     click->key = {};
   }
-  if (version < mentions_version)
+  if (version < version_1_0)
     return;
   const auto allowed
     = held.has(right::mention_all) ? text_mentions::all : text_mentions::users;

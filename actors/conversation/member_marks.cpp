@@ -155,8 +155,7 @@ void member_marks::send_mark(const member_row& reader, session_id except) {
 /// Whether the cluster has batches of marks, and the fields that came with
 /// them.
 bool member_marks::is_upgraded() const {
-  return context_.services->settings.cluster_version()
-         >= advance_mark_batch::added_in;
+  return context_.services->settings.cluster_version() >= version_1_0;
 }
 
 } // namespace caucus

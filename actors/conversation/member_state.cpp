@@ -221,7 +221,7 @@ right_set member_state::usable_rights(const conv_call& call) const {
   const auto& row = context_.cached->row();
   const auto* member = context_.cached->member(call.user);
   const auto pending
-    = context_.services->settings.cluster_version() < mentions_version
+    = context_.services->settings.cluster_version() < version_1_0
         ? right::mention_all
         : no_rights;
   if (call.privileged || member == nullptr)

@@ -316,9 +316,9 @@ private:
   /// hid.
   void save() {
     const auto status = logic_.stored();
-    const bool is_active = logic_.is_active()
-                           && services_->settings.cluster_version()
-                                >= set_last_seen::activity_since;
+    const bool is_active
+      = logic_.is_active()
+        && services_->settings.cluster_version() >= version_1_0;
     if (saved_ == status && saved_active_ == is_active)
       return;
     saved_ = status;

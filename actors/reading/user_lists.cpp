@@ -51,7 +51,7 @@ auth::cursor_codec cursor_codec_of(const list_owner& owner) {
 /// Call it before the list is read. While apply writes no stamps, there is no
 /// round, and so no cursor.
 void begin_round(const list_owner& owner, sync_cursor& cursor) {
-  if (owner.services->settings.cluster_version() < stamps_version
+  if (owner.services->settings.cluster_version() < version_1_0
       || cluster_of(owner) == cluster_id{})
     return;
   cursor.begin_round();

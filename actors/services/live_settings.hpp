@@ -3,6 +3,7 @@
 
 #include "actors/messages/cluster_messages.hpp"
 #include "model/settings/server_settings.hpp"
+#include "model/version.hpp"
 #include "support/synchronized.hpp"
 
 #include <algorithm>
@@ -62,9 +63,8 @@ struct live_settings : synchronized<server_settings> {
 
   /// Requires nothing during an upgrade, because nobody could enroll.
   [[nodiscard]] second_factor_rule second_factor() const noexcept {
-    return cluster_version() < second_factor_row::added_in
-             ? second_factor_rule::optional
-             : get().second_factor;
+    return cluster_version() < version_1_0 ? second_factor_rule::optional
+                                           : get().second_factor;
   }
 
   /// A node of 1.0.0 keeps old signing keys for only limits::token_lifetime. So

@@ -83,7 +83,7 @@ struct invite_facts {
   const conversation_row* group = nullptr; // null: there is none
   const member_row* creator = nullptr;     // null: not in the group
   bool is_fenced = false;    // a key of its `provenance` was revoked
-  bool has_sanctions = true; // false below `sanctions_version`
+  bool has_sanctions = true; // false below `version_1_0`
 };
 
 /// The state as far as the link's own shard can tell.

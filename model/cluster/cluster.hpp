@@ -44,9 +44,6 @@ struct node_row {
   bool operator==(const node_row&) const = default;
 };
 
-/// The cluster version that stores zones, and forgets nodes.
-inline constexpr version_number healing_version = 3;
-
 /// The nodes that should have a shard. Its leader's rebalancer moves it there.
 struct placement_row {
   shard_id shard{};
@@ -123,7 +120,6 @@ inline constexpr std::string_view setting_key_prefix = "key/";
 inline constexpr std::string_view setting_setup = "setup";
 inline constexpr std::string_view setup_finished = "(finished)";
 inline constexpr std::string_view setup_on_demand = "(on demand)";
-inline constexpr version_number setup_on_demand_version = 3;
 
 /// Whether nodes log setup links, and accept them. A product with a key or an
 /// issuer needs none, so its log would offer one for ever.

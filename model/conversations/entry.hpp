@@ -271,7 +271,8 @@ struct conv_entry {
   unix_ms ts = 0;
   /// How many entries so far `is_counted`, including this one.
   std::uint64_t ordinal = 0;
-  /// The log entry that added it: see `stamps_version`.
+  /// The index of the Raft log entry that added this entry, for `sync`. 0 is
+  /// older than every cursor.
   log_index added_at{};
 
   static constexpr std::tuple added_fields{

@@ -5,9 +5,6 @@
 
 namespace caucus {
 
-/// Apply follows that decision from this cluster version on.
-inline constexpr version_number mentions_version = 3;
-
 /// Whether the message names the user, replies to them, or addresses all
 /// members. Nobody mentions themselves.
 [[nodiscard]] bool mentions_user(const conv_entry& entry, const user_id& user);

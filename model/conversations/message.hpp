@@ -101,10 +101,6 @@ enum class user_role : std::uint8_t {
   return name_in({"member", "admin", "service"}, role);
 }
 
-/// From this version on, apply stamps rows with the index of the log entry that
-/// changes them, for `sync`. A stamp of 0 is older than every cursor.
-inline constexpr version_number stamps_version = 3;
-
 /// How far a member has received and read a conversation.
 struct mark_pair {
   message_seq delivered{};
@@ -132,7 +128,9 @@ struct member_row {
   /// Earlier entries are hidden from the member: see `seen_by`. 0: none are.
   message_seq first_seq{};
   unix_ms muted_until_ms = 0; // may be in the past
-  /// The stamp of the last mark or preference.
+  /// The stamp of the last receipt or preference. A stamp is the index of the
+  /// Raft log entry that changed a row. `sync` compares stamps with its cursor,
+  /// and 0 is older than every cursor.
   log_index changed_at{};
   /// The member's newest message, imports aside. 0: none is known.
   message_seq last_sent{};
@@ -391,9 +389,8 @@ struct push_device {
   /// The id of the login that has registered it. 0: no listed one.
   std::uint64_t login = 0;
 
-  static constexpr version_number encrypted_since = 3;
   static constexpr std::tuple added_fields{
-    added_field{&push_device::is_encrypted, encrypted_since},
+    added_field{&push_device::is_encrypted, 3},
     added_field{&push_device::clears, 3},
     added_field{&push_device::notification_body, 3},
     added_field{&push_device::login, 3}};

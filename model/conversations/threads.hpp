@@ -7,11 +7,9 @@
 
 namespace caucus {
 
-inline constexpr version_number threads_version = 3;
-
 /// A reply that is only in its thread, and that a participant has not read.
 struct unread_reply {
-  static constexpr version_number added_in = threads_version;
+  static constexpr version_number added_in = 3;
 
   message_seq thread{};
   authored_seq message{};
@@ -28,7 +26,7 @@ void add_participant(std::vector<user_id>& participants, const user_id& user);
 
 /// `count` of a member's own messages, the first of which is at `seq`.
 struct own_messages {
-  static constexpr version_number added_in = threads_version;
+  static constexpr version_number added_in = 3;
 
   message_seq seq{};
   std::uint64_t count = 1;

@@ -28,8 +28,6 @@ inline constexpr std::size_t file_id_size = 32;
 [[nodiscard]] std::string object_name(const file_id& id,
                                       std::string_view sha256);
 
-inline constexpr version_number thumbnails_version = 3;
-
 /// What the sender of a message says about one of its files.
 struct file_ref {
   file_id id{};

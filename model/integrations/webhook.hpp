@@ -27,9 +27,8 @@ struct webhook {
   std::optional<check_policy> check{}; // a check gets no events
   bool is_encrypted = false;           // `secret`, with `token.key`
 
-  static constexpr version_number encrypted_since = 3;
   static constexpr std::tuple added_fields{
-    added_field{&webhook::is_encrypted, encrypted_since}};
+    added_field{&webhook::is_encrypted, 3}};
 
   bool operator==(const webhook&) const = default;
 };

@@ -87,7 +87,6 @@ struct put_user {
 /// neither.
 struct set_last_seen {
   static constexpr unsigned wire_id = 1;
-  static constexpr version_number activity_since = 3;
 
   user_id user{};
   unix_ms last_seen_ms = 0;

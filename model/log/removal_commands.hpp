@@ -8,9 +8,6 @@
 
 namespace caucus {
 
-/// From this version on, apply removes the rows that decision 0092 names.
-inline constexpr version_number cascade_version = 3;
-
 /// Empties and closes the account, and starts a sweep of the user's shard.
 /// `fresh` is false for a removed user, unless `erase` follows `keep`.
 /// `user_not_found`. `forbidden`: the user is an operator, or belongs to a key.

@@ -8,9 +8,6 @@
 
 namespace caucus {
 
-/// Apply follows the rules of decision 0085 from this cluster version on.
-inline constexpr version_number sanctions_version = 3;
-
 [[nodiscard]] inline bool is_read_only_for(const conversation_row& conv,
                                            member_role role) {
   const auto mode = policy_of(conv).read_only;

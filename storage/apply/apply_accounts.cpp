@@ -162,7 +162,7 @@ struct account_commands : state_machine {
         account.has_new_epoch
         && view_.read(keys_.setting(setting_first_epoch), first))
       epoch = std::max<std::uint64_t>(epoch, leading_number(first.value));
-    if (version_ >= record_login::added_in
+    if (version_ >= version_1_0
         && (account.has_new_epoch || !account.was_claimed))
       account.credentials.lists_all_logins = true; // no older token is valid
     if (account.had_logins) {
@@ -180,7 +180,7 @@ struct account_commands : state_machine {
   std::uint32_t note_newcomer(const user_id& user,
                               const account_rows& account) {
     const auto& row = account.row;
-    if (version_ < newcomer::added_in || account.was_claimed || row.unclaimed
+    if (version_ < version_1_0 || account.was_claimed || row.unclaimed
         || row.restricted || row.disabled
         || account.credentials.tokens.issuer == key_issuer())
       return 0;
@@ -208,7 +208,7 @@ struct account_commands : state_machine {
 
   /// Whether the account would own messages that somebody else has written.
   bool takes_reserved_name(const create_user& command) {
-    if (version_ < reserve_names::added_in)
+    if (version_ < version_1_0)
       return false;
     const bool is_vouched = command.claims || command.role != user_role::member;
     return is_program_author(command.user)
@@ -707,7 +707,7 @@ struct account_commands : state_machine {
     if (!add_grants(account.row.grants, provenance, grant_kind::device,
                     command.now_ms, command.device.device))
       return too_many_grants();
-    if (devices.since_ms == 0 && version_ >= pushed_row::added_in)
+    if (devices.since_ms == 0 && version_ >= version_1_0)
       devices.since_ms = command.now_ms;
     devices.all.push_back(command.device);
     if (command.by && rule.lists(*command.by))

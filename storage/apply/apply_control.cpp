@@ -84,7 +84,7 @@ struct control_commands : state_machine {
     if (known.contains(*number)) // links refuse the earlier owner by this time
       fresh.row.since_ms
         = std::max(command.now_ms, known.at(*number).row.since_ms + 1);
-    if (version_ >= healing_version)
+    if (version_ >= version_1_0)
       for (const auto& [node, record] : known)
         if (record.row.cluster_address == command.cluster_address)
           change_node(node, [](node_row& row) { row.is_superseded = true; });
@@ -232,7 +232,7 @@ struct control_commands : state_machine {
   apply_result put_key(row_key<setting_record> key, bool exists,
                        const std::string& value) {
     if (const auto setup = keys_.setting(setting_setup);
-        version_ >= setup_on_demand_version && !view_.exists(setup))
+        version_ >= version_1_0 && !view_.exists(setup))
       view_.put(setup, setting_record{std::string{setup_on_demand}});
     if (value.empty()) {
       view_.erase(std::move(key));

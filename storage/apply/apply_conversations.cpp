@@ -108,8 +108,7 @@ struct conversation_commands : state_machine {
 
   apply_result put_conversation(const conversation_row& row,
                                 const create_conversation& command) {
-    if (version_ >= delete_members_job::added_in
-        && view_.exists(keys_.former(row.conv))
+    if (version_ >= version_1_0 && view_.exists(keys_.former(row.conv))
         && !list_members(row.conv, {}, 1).empty())
       return refused(errc::unavailable,
                      "a group with this id is still being deleted");
@@ -452,7 +451,7 @@ struct conversation_commands : state_machine {
         continue;
       member_row member{.user = user, .delivered = head, .read = head};
       member.read_ordinal = row.ordinal;
-      if (version_ >= stamps_version)
+      if (version_ >= version_1_0)
         member.joined_after = row.head;
       member.muted_until_ms = note_arrival(row, command, user);
       if (policy_of(row).history == history_mode::joined)

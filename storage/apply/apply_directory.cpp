@@ -32,7 +32,7 @@ struct directory_commands : state_machine {
   }
 
   apply_result on(const start_directory&) {
-    if (version_ >= inner_terms_added_in && !keeps_inner_terms())
+    if (version_ >= version_1_0 && !keeps_inner_terms())
       start_index();
     ensure_index();
     return {.fresh = true};
@@ -49,9 +49,8 @@ struct directory_commands : state_machine {
   }
 
   void start_index() {
-    view_.put(
-      keys_.directory(version_ >= inner_terms_added_in ? inner_terms_mark : ""),
-      directory_row{});
+    view_.put(keys_.directory(version_ >= version_1_0 ? inner_terms_mark : ""),
+              directory_row{});
     start_job({.work = directory_job{},
                .started_ms = view_.clock(shard_, keys_).wall_ms,
                .total = listed_ranges.size()});

@@ -30,7 +30,7 @@ struct job_commands : state_machine {
   }
 
   void step(delete_members_job& work, job_row& job, bool /*is_first*/) {
-    const std::size_t limit = version_ < delete_members_job::added_in
+    const std::size_t limit = version_ < version_1_0
                                 ? limits::members_max.in(version_)
                                 : limits::job_step_entries;
     auto users = list_members(work.conv, work.after, limit + 1);

@@ -77,7 +77,7 @@ struct message_mentions : state_machine {
       note_author(member->row.mentioned_by, mention);
       view_.changed(*member);
     }
-    if (version_ >= mentions_version)
+    if (version_ >= version_1_0)
       view_.put(key_of(user), mention_row{mention});
   }
 
@@ -171,7 +171,7 @@ struct message_mentions : state_machine {
 std::vector<user_id>
 state_machine::resolve_mentions(const conv_id& conv,
                                 const std::vector<user_id>& names) {
-  if (version_ < mentions_version)
+  if (version_ < version_1_0)
     return names;
   std::vector<user_id> members;
   for (auto user : names) {
@@ -260,7 +260,7 @@ void state_machine::forget_mentions(conversation_row& conv,
 
 void state_machine::unlist_mentions(const conv_id& conv,
                                     const conv_entry& message) {
-  if (version_ >= mentions_version)
+  if (version_ >= version_1_0)
     for (const auto& user : find_mentioned(message))
       view_.erase(keys_.mention(conv, user, mention_position(conv, message)));
 }

@@ -327,7 +327,7 @@ struct message_commands : state_machine {
   /// counts it in the first message of its thread.
   void join_thread(const conversation_row& conv, conv_entry& entry,
                    conv_entry original, bool is_thread_only) {
-    if (version_ >= mentions_version && original.from != entry.from)
+    if (version_ >= version_1_0 && original.from != entry.from)
       entry.as<message_entry>()->reply_to_user = original.from;
     const auto above = thread_of(original).value_or(thread_place{});
     const bool is_root = above.reply_number == 0;
@@ -338,7 +338,7 @@ struct message_commands : state_machine {
     auto root
       = is_root ? std::optional{original} : find_original(conv, place.root);
     std::vector<user_id> participants;
-    if (version_ >= threads_version) {
+    if (version_ >= version_1_0) {
       participants = find_participants(conv, root ? *root : original);
       add_participant(participants, original.from);
       add_people_of(participants, entry);
@@ -392,7 +392,7 @@ struct message_commands : state_machine {
                     "a new message moves only its author's receipts");
     const bool is_next
       = next_seq(std::max(sender.row.read, conv.start)) == entry.seq;
-    if (version_ < threads_version || (is_next && entry.is_counted())) {
+    if (version_ < version_1_0 || (is_next && entry.is_counted())) {
       advance_marks(sender.row, {entry.seq, entry.seq}, entry.seq, false);
       sender.row.read_ordinal = entry.ordinal;
     } else if (entry.is_counted()) {
@@ -400,7 +400,7 @@ struct message_commands : state_machine {
     }
     if (entry.is_counted())
       sender.row.unread.reset();
-    if (version_ >= advance_mark_batch::added_in)
+    if (version_ >= version_1_0)
       sender.row.last_sent = entry.seq;
     view_.changed(sender);
     // After `announce`, the list may have the sender already.
@@ -520,7 +520,7 @@ struct message_commands : state_machine {
     if (message->is_open())
       return refused(errc::conflict, "close the message before you edit it");
     // Also if nothing changes: this edit's `cid` stores a hash of the text too.
-    if (version_ >= last_edit_row::added_in) {
+    if (version_ >= version_1_0) {
       forget_hash(command.conv, target.from, message->cid, target.id);
       forget_last_edit(command.conv, target);
       if (!command.cid.empty())
@@ -641,7 +641,7 @@ struct message_commands : state_machine {
       = command.on ? put_on(*message, command) : take_off(*message, command);
     if (!change.fresh)
       return change;
-    if (version_ >= reaction_index_row::added_in)
+    if (version_ >= version_1_0)
       view_.put(
         keys_.reaction(command.conv, target.seq, next_seq(at.conv->row.head)),
         reaction_index_row{});

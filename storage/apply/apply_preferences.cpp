@@ -89,7 +89,7 @@ struct preference_commands : state_machine {
       rule = {command.level, command.until_ms, lasting};
     if (rule == before)
       return {};
-    if (version_ >= pushed_row::added_in)
+    if (version_ >= version_1_0)
       note_silence(at, before);
     at.self->row.notify
       = rule == notify_rule{} ? std::nullopt : std::optional{rule};

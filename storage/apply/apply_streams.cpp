@@ -159,7 +159,7 @@ struct stream_commands : state_machine {
     if (target.is_thread_only())
       result.units
         += note_reply(command.conv, target, at.conv->row.head) / rows_per_unit;
-    else if (version_ >= mentions_version)
+    else if (version_ >= version_1_0)
       note_close(*at.conv);
     if (at.conv->row.reachable > 0) {
       result.outbox_rows = put_unpushed(

@@ -31,8 +31,7 @@ struct user_commands : state_machine {
     const bool online = command.status != presence_status::offline;
     auto status = online ? row.chosen : presence_status::offline;
     if (status == presence_status::online
-        && command.status == presence_status::away
-        && version_ >= set_last_seen::activity_since)
+        && command.status == presence_status::away && version_ >= version_1_0)
       status = command.status;
     const auto seen = seen_after(row.last_seen_ms, command.last_seen_ms);
     if (seen == row.last_seen_ms && status == row.status
@@ -73,7 +72,7 @@ struct user_commands : state_machine {
       return {};
     const bool was_busy
       = std::exchange(row.chosen, command.status) == presence_status::busy;
-    if (version_ >= pushed_row::added_in)
+    if (version_ >= version_1_0)
       date_devices(command.user, command.now_ms);
     if (row.status != presence_status::offline) {
       row.status = command.status;
@@ -86,7 +85,7 @@ struct user_commands : state_machine {
 
   /// Late commands must not bring back the rows of a removed person.
   [[nodiscard]] bool takes_no_rows(const user_row& account) const {
-    return account.removal && version_ >= cascade_version;
+    return account.removal && version_ >= version_1_0;
   }
 
   apply_result on(const count_bytes& command) {
@@ -274,8 +273,8 @@ struct user_commands : state_machine {
       view_.changed(*conv);
     }
     // A new member's first message may have been applied before this command.
-    const auto known = version_ >= pushed_row::added_in ? member->row.read
-                                                        : member->row.delivered;
+    const auto known
+      = version_ >= version_1_0 ? member->row.read : member->row.delivered;
     if (!command.on || known >= conv->row.last_message)
       return {.fresh = true};
     conv_entry last;
@@ -298,7 +297,7 @@ struct user_commands : state_machine {
     push_row row;
     if (!view_.read(key, row))
       row.since_ms = command.now_ms;
-    if (version_ >= pushed_row::added_in)
+    if (version_ >= version_1_0)
       ++row.round;
     else if (row.seq >= command.seq)
       return {};
@@ -373,7 +372,7 @@ struct user_commands : state_machine {
 } // namespace
 
 std::uint32_t state_machine::release_pushes(const user_id& user) {
-  if (version_ < pushed_row::added_in || !view_.exists(keys_.devices(user)))
+  if (version_ < version_1_0 || !view_.exists(keys_.devices(user)))
     return 0;
   const auto key = keys_.push(user, conv_id{});
   push_row before;

@@ -187,7 +187,7 @@ struct owner_cascade : state_machine {
       const auto* tombstone = entry.as<tombstone_entry>();
       const auto& cid = message != nullptr ? message->cid : tombstone->cid;
       const bool may_be_retried
-        = version_ >= cascade_version
+        = version_ >= version_1_0
           && !(message != nullptr ? message->imported : tombstone->imported);
       // After limits::dedupe_age_max, a newer message may have the same cid.
       const auto key = keys_.dedupe(gone.row.conv, entry.from, cid);

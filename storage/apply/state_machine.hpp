@@ -6,6 +6,7 @@
 #include "model/log/command.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
+#include "model/version.hpp"
 #include "storage/apply/apply_view.hpp"
 
 #include <cstdint>
@@ -144,7 +145,7 @@ protected:
   }
 
   [[nodiscard]] bool has_sanctions() const noexcept {
-    return version_ >= sanctions_version;
+    return version_ >= version_1_0;
   }
   /// `forbidden` if the user may bring in no people or hooks just now.
   [[nodiscard]] std::optional<apply_result>
@@ -161,7 +162,7 @@ protected:
   /// For a row whose change `sync` must report. Never stamp a change that those
   /// who read the row may not learn of.
   [[nodiscard]] log_index stamp() const noexcept {
-    return version_ >= stamps_version ? index_ : log_index{};
+    return version_ >= version_1_0 ? index_ : log_index{};
   }
 
   /// Stores the conversation's next entry, and gives it its `seq` and

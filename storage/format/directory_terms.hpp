@@ -14,7 +14,6 @@
 
 namespace caucus::storage {
 
-inline constexpr version_number inner_terms_added_in = 3;
 /// Follows `data_keys::directory()` if the shard keeps inner terms.
 inline constexpr auto inner_terms_mark = "i";
 

@@ -12,6 +12,7 @@
 // describe code elsewhere, and owners_test.cpp checks that they are true.
 #pragma once
 
+#include "model/version.hpp"
 #include "storage/format/keys.hpp"
 
 namespace caucus::storage {

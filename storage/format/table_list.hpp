@@ -43,12 +43,12 @@ CAUCUS_TABLE(32, change, conv_entry, (conv_id conv, message_seq seq),
 CAUCUS_TABLE(76, reaction, reaction_index_row,
   (conv_id conv, message_seq target, message_seq seq),
   .conversation = erased,
-  .deleted_message = by_handler.since(cascade_version),
-  .expired_message = by_handler.since(cascade_version),
+  .deleted_message = by_handler.since(version_1_0),
+  .expired_message = by_handler.since(version_1_0),
   .purge = purged::never)
 CAUCUS_TABLE(95, vote, vote_row,
   (conv_id conv, message_seq target, user_id user),
-  .conversation = erased.since(vote_row::added_in),
+  .conversation = erased.since(version_1_0),
   .deleted_message = with(data_table::reaction),
   .expired_message = with(data_table::reaction),
   .person = by_sweep.except("with `keep`"))
@@ -81,14 +81,14 @@ CAUCUS_TABLE(23, deleted, deleted_row, (conv_id conv, uint64_t run),
   .purge = purged::when_erased)
 CAUCUS_TABLE(5, dedupe, dedupe_row, (conv_id conv, user_id from, key_text cid),
   .conversation = erased,
-  .deleted_message = by_handler.since(cascade_version).except("so that no retry brings it back, but without its hash"),
+  .deleted_message = by_handler.since(version_1_0).except("so that no retry brings it back, but without its hash"),
   .expired_message = by_handler.except("if a retry may still come"),
   .person = kept("expires"),
   .purge = purged::when_erased)
 CAUCUS_TABLE(102, last_edit, last_edit_row, (conv_id conv, message_seq seq),
-  .conversation = erased.since(last_edit_row::added_in),
-  .deleted_message = by_handler.since(last_edit_row::added_in),
-  .expired_message = by_handler.since(last_edit_row::added_in),
+  .conversation = erased.since(version_1_0),
+  .deleted_message = by_handler.since(version_1_0),
+  .expired_message = by_handler.since(version_1_0),
   .purge = purged::when_erased)
 
 // -- people -------------------------------------------------------------------
@@ -123,7 +123,7 @@ CAUCUS_TABLE(82, large_group, large_group_row, (user_id user, conv_id conv),
 CAUCUS_TABLE(30, left_conversation, membership_row,
   (user_id user, conv_id conv),
   .conversation = kept("its version stops late commands"),
-  .person = erased.since(cascade_version).except("in the rows of others"))
+  .person = erased.since(version_1_0).except("in the rows of others"))
 CAUCUS_TABLE(31, adder, adder_row, (user_id user, user_id adder),
   .person = with(data_table::user_conversation).except("what stays there"))
 CAUCUS_TABLE(15, contact, contact_row, (user_id user, user_id contact),
@@ -144,7 +144,7 @@ CAUCUS_TABLE(17, devices, devices_row, (user_id user),
   .person = erased)
 CAUCUS_TABLE(18, push, push_row, (user_id user, conv_id conv),
   .conversation = kept("until the pusher reads it"),
-  .person = erased.since(cascade_version),
+  .person = erased.since(version_1_0),
   .purge = purged::never)
 CAUCUS_TABLE(84, pushed, pushed_row, (user_id user, conv_id conv),
   .conversation = with(data_table::user_conversation),

@@ -78,7 +78,7 @@ TEST_CASE(
   auto map = two_nodes();
   const node_address said{"b:1", "http://b", "west"};
   CHECK_FALSE(find_address_change(map, node_id{1}, said));
-  map.format.version = healing_version;
+  map.format.version = version_1_0;
   CHECK(find_address_change(map, node_id{1}, said).value().zone == "west");
   map.nodes[1].zone = "west";
   CHECK_FALSE(find_address_change(map, node_id{1}, said));
@@ -89,7 +89,7 @@ TEST_CASE(
 TEST_CASE("an overdue node is forgotten only if nothing needs it") {
   const node_id lost{2};
   auto map = placed_on_both();
-  map.format.version = healing_version;
+  map.format.version = version_1_0;
   map.nodes.push_back({lost, node_state::draining});
   auto known = facts_of(node_id{0});
   known.plan.overdue = {lost};

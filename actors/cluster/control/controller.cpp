@@ -247,7 +247,7 @@ private:
 
   /// A link to an older program drops a report that has any newer field.
   void fit_to_version(node_report& report) const {
-    if (deps_.services->settings.cluster_version() <= rc1_version) {
+    if (deps_.services->settings.cluster_version() < version_1_0) {
       for (auto& replica : report.replicas)
         replica.voters.clear();
       return;

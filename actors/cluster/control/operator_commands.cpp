@@ -88,7 +88,7 @@ task<admin_answer> operator_commands::change_key(admin_call call) {
 
 /// In the answer, a node is `up` only if it has stored the new key.
 task<admin_answer> operator_commands::rotate_token_key(bool ends_older) {
-  if (core_.map().format.version < store_token_keys::added_in)
+  if (core_.map().format.version < version_1_0)
     co_return error_with(errc::upgrade_pending);
   const auto holders = AWAIT(token_keys_.rotate(ends_older));
   auto state = AWAIT(answer(errc::none));

@@ -615,9 +615,8 @@ private:
             deps_.boot,
             epoch,
             here.settings.map.format(),
-            row != nullptr && map->format.version >= healing_version
-              ? row->since_ms
-              : 0,
+            row != nullptr && map->format.version >= version_1_0 ? row->since_ms
+                                                                 : 0,
             here.token_keys->encode_if_rotated(),
             rollback_.make_report()};
   }

@@ -20,8 +20,7 @@ struct command_context {
 
   /// 0 during an upgrade, because older nodes could not read the command.
   [[nodiscard]] unix_ms time_for_mutes() const {
-    return client.node().settings.cluster_version() >= sanctions_version ? now()
-                                                                         : 0;
+    return client.node().settings.cluster_version() >= version_1_0 ? now() : 0;
   }
 
   [[nodiscard]] unix_ms now() const { return client.node().now(); }

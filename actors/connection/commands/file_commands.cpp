@@ -61,7 +61,7 @@ frame::upload_terms find_upload_terms(const node_services& node,
           role == user_role::service ? 0 : settings.file_quota,
           settings.max_file != 0 ? node.file_store->why_uploads_are_off()
                                  : "file uploads are disabled",
-          node.settings.cluster_version() >= thumbnails_version};
+          node.settings.cluster_version() >= version_1_0};
 }
 
 reply_task run_in_connection(command_context context,
@@ -123,7 +123,7 @@ reply_task run_in_connection(command_context context,
 reply_task run_in_connection(command_context context,
                              frame::file_cancel request) {
   cancel_file cancel{request.id, context.by.user, context.now()};
-  if (context.client.node().settings.cluster_version() >= cascade_version)
+  if (context.client.node().settings.cluster_version() >= version_1_0)
     cancel.rights = context.by.rights.value_or(user_rights{});
   return context.call_log(shard_of(request.id), cancel);
 }

@@ -254,7 +254,7 @@ private:
   }
 
   [[nodiscard]] bool is_upgraded() const {
-    return deps_.settings.cluster_version() >= pushed_row::added_in;
+    return deps_.settings.cluster_version() >= version_1_0;
   }
 
   /// Ends the conversation's job, and checks its shard again after `wait`.

@@ -164,7 +164,7 @@ private:
     auto& node = *services_->clients.node_services;
     node.events.add(log_level::warning, "hook_refused", {},
                     "hook " + hook_.id() + ": " + reason);
-    if (node.settings.cluster_version() < note_hook_refusal::added_in
+    if (node.settings.cluster_version() < version_1_0
         || services_->refusals.use(hook_.id(), now()) != 0)
       co_return;
     AWAIT(ask(self_, services_->router,

@@ -219,7 +219,7 @@ private:
 
   /// Does `rotate` or `retire`. A rotation replaces an unreadable secret.
   caf::error change_secrets(webhook& stored, const webhook_call& call) const {
-    if (deps_.services->settings.cluster_version() < webhook::encrypted_since)
+    if (deps_.services->settings.cluster_version() < version_1_0)
       return refuse(errc::upgrade_pending, {});
     auto secrets = decrypt_secret(stored).secret;
     if (call.op == webhook_op::retire) {
@@ -239,7 +239,7 @@ private:
   }
 
   void encrypt_secrets(std::vector<webhook>& all) const {
-    if (deps_.services->settings.cluster_version() < webhook::encrypted_since)
+    if (deps_.services->settings.cluster_version() < version_1_0)
       return;
     for (auto& definition : all)
       if (!std::exchange(definition.is_encrypted, true))

@@ -44,7 +44,7 @@ private:
     auto& checked = directory_checked_[shard.value()];
     const auto applied = store_.applied(shard);
     if (applied <= checked
-        || services_.settings.cluster_version() < storage::inner_terms_added_in)
+        || services_.settings.cluster_version() < version_1_0)
       return false;
     const auto has_rows = [&](storage::data_table table, const char* prefix) {
       return !store_.positions(shard, {table, {}, prefix}, {}, 1).empty();

@@ -149,7 +149,7 @@ task<shown_settings> serve(api_context at, setting_put op) {
   const auto cluster = AWAIT(at.ask_controller({}));
   const auto here = at.parts->settings->get();
   const auto stored = newest_settings(here, cluster);
-  if (!stored || cluster.format.version < stored_settings::added_in)
+  if (!stored || cluster.format.version < version_1_0)
     co_return error_with(errc::upgrade_pending, no_settings_text);
   if (cluster.format.version < find_setting(op.name)->added_in)
     co_return error_with(errc::upgrade_pending);

@@ -82,7 +82,7 @@ restored_control read_control(const restore_plan& plan) {
   // Only `upgrade finish` may end the way back to the previous release. A
   // cluster leaves rc.1's version by itself.
   auto version
-    = std::max<version_number>(control.map.format.version, rc1_version + 1);
+    = std::max<version_number>(control.map.format.version, version_1_0);
   for (const auto& source : plan.sources())
     version = std::max(version, source.cluster_version);
   control.map.format = {version, this_program().shards};

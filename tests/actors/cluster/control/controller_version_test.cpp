@@ -51,7 +51,7 @@ TEST_CASE_FIXTURE(older_node, "the version rises only when all nodes know it") {
   upgrade();
   report_from(other, older);
   CHECK(error_in(finish()) == errc::conflict);
-  CHECK(services->settings.cluster_version() == rc1_version);
+  CHECK(services->settings.cluster_version() == first_version);
   report_from(other, newer);
   advance(2 * limits::control_interval);
   const auto answer = finish();
