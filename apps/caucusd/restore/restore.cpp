@@ -11,7 +11,7 @@
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "storage/files/backup.hpp"
-#include "storage/files/backup_checksums.hpp"
+#include "storage/files/backup_checksums_rc1.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/restore/offline_store.hpp"
 #include "storage/restore/reconcile.hpp"

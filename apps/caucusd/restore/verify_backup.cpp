@@ -2,7 +2,7 @@
 #include "apps/caucusd/restore/verify_backup.hpp"
 
 #include "apps/caucusd/data_folder/identity.hpp"
-#include "storage/files/backup_checksums.hpp"
+#include "storage/files/backup_checksums_rc1.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/files/store_url.hpp"
 #include "storage/format/checksum.hpp"

@@ -1,5 +1,5 @@
 // Verifies the file SHA256SUMS in a node's copy.
-#include "storage/files/backup_checksums.hpp"
+#include "storage/files/backup_checksums_rc1.hpp"
 
 #include "storage/files/digest.hpp"
 #include "storage/files/folder.hpp"
