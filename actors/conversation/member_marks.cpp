@@ -132,8 +132,8 @@ void member_marks::send_mark(const member_row& reader, session_id except) {
       {.users = std::make_shared<const std::vector<user_id>>(std::move(users)),
        .content = {std::move(outgoing)},
        .by = context_.origin,
-       .except_session = is_upgraded() ? except : session_id{},
-       .is_public = is_upgraded() && is_public});
+       .except_session = except,
+       .is_public = is_public});
   };
   const auto& cached = *context_.cached;
   const auto* old = cached.is_small() ? cached.member(reader.user) : nullptr;
@@ -152,8 +152,8 @@ void member_marks::send_mark(const member_row& reader, session_id except) {
     send({reader.user}, {reader.delivered, reader.read}, false);
 }
 
-/// Whether the cluster has batches of marks, and the fields that came with
-/// them.
+/// Whether the state machine accepts batches of receipts, and stores the fields
+/// that `concerns_author` reads.
 bool member_marks::is_upgraded() const {
   return context_.services->settings.cluster_version() >= version_1_0;
 }

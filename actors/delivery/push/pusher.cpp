@@ -45,15 +45,10 @@ public:
             = load_receipts(*deps_.state, query, deps_.now(), page);
             code != errc::none)
           return caf::make_error(code);
-        if (!is_upgraded())
-          page.attentions.clear();
         return page;
       },
       [this](const read_recipients& query) {
-        auto list = load_recipients(*deps_.state, query, deps_.now());
-        for (auto& facts : list.users)
-          facts.is_paused &= is_upgraded();
-        return list;
+        return load_recipients(*deps_.state, query, deps_.now());
       },
       [this](const user_call& call) {
         return respond_with(
@@ -338,11 +333,10 @@ private:
   task<std::vector<frame::conv_summary>>
   read_alerts(const user_id& user, std::vector<membership_row> memberships) {
     read_summaries query{user, std::move(memberships)};
-    if (is_upgraded())
-      query.alerts = alert_filter{
-        deps_.now(),
-        deps_.state->pushes_since(user) - in_ms(limits::push_backdate),
-        deps_.state->blocks_of(user, {}, limits::blocks_max)};
+    query.alerts = alert_filter{
+      deps_.now(),
+      deps_.state->pushes_since(user) - in_ms(limits::push_backdate),
+      deps_.state->blocks_of(user, {}, limits::blocks_max)};
     return ask(self_, deps_.actors.router, std::move(query),
                limits::command_timeout);
   }
@@ -384,8 +378,6 @@ private:
                            command));
       rows = AWAIT(read_alerts(key.user, conv)); // it may have been read since
     }
-    if (!rows.empty() && !rows[0].news)
-      guess_alert(key, job->row.seq, rows[0]);
     if (!is_current(key, job))
       co_return;
     if (rows.empty() || !rows[0].news)
@@ -400,19 +392,6 @@ private:
     job->read = rows[0].read;
     job->cover(rows[0].news->cause);
     send_all(key, job, notice);
-  }
-
-  /// Until an upgrade from rc.1 is finished, the summary has no alert.
-  void guess_alert(const job_key& key, message_seq queued,
-                   frame::conv_summary& row) const {
-    if (row.conv.blocked || row.delivered >= queued
-        || !has_attention(row, deps_.now()))
-      return;
-    row.news = alert{queued, attention::message};
-    if (row.last
-        && (row.last->seq != queued
-            || deps_.state->blocks(key.user, row.last->author().from)))
-      row.last.reset();
   }
 
   /// Empty if it is the same as the id, or if the user's shard does not answer.
