@@ -198,8 +198,7 @@ struct upload_terms {
     d.optional("quota", api::when(off.empty(), quota),
                "In bytes. 0 is no limit.");
     d.optional("thumbnails", api::when(off.empty() && thumbnails, thumbnails),
-               "A file may have a `thumbnail`. Absent until an upgrade from "
-               "1.0.0-rc.1 is finished.");
+               "Whether a file may have a `thumbnail`.");
   }
 };
 

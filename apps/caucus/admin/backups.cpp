@@ -123,8 +123,8 @@ backups::erasure_list fetch_erasures(backups::repository& from,
 CLI::Option* add_backup_options(CLI::App& command, admin_options& into) {
   auto* from = command.add_option(
     "--from", into.from,
-    "A folder or bucket, as for caucusd --backup-to. Or copies of nodes, as "
-    "1.0.0-rc.1 and --repair make them; then it can be repeated");
+    "Backup directory or bucket, as for caucusd --backup-to. Also accepts "
+    "copies of nodes' data, such as --repair creates; repeat it for each copy");
   command.add_option("--cluster", into.cluster,
                      "Id of the cluster, if several have backups there");
   command.add_option("--backup", into.backup,
