@@ -106,19 +106,15 @@ export class Notifications {
       endpoint,
       keys: { p256dh, auth },
     } = subscription.toJSON();
-    const register = extra =>
-      this.#client.request("push.register", {
-        device: deviceName(this.#storage),
-        kind: "webpush",
-        url: endpoint,
-        p256dh,
-        auth,
-        ...extra,
-      });
-    // Only Chromium keeps a subscription after pushes that show nothing.
-    await register(globalThis.navigator?.userAgentData && { clears: true }).catch(error =>
-      error.code === "upgrade_pending" ? register() : Promise.reject(error),
-    );
+    await this.#client.request("push.register", {
+      device: deviceName(this.#storage),
+      kind: "webpush",
+      url: endpoint,
+      p256dh,
+      auth,
+      // Only Chromium keeps a subscription after pushes that show nothing.
+      ...(globalThis.navigator?.userAgentData && { clears: true }),
+    });
   }
 
   /** Registers this device again, if notifications are on. A new password makes

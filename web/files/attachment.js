@@ -81,7 +81,7 @@ export class Attachment {
     this.miniature = miniature;
     onChange();
     await this.#waitForConnection(signal);
-    const { max_file, thumbnails } = client.hello.uploads;
+    const { max_file } = client.hello.uploads;
     if (file.size > max_file) throw new Error(t("Too large. The limit is {size}.", { size: sizeText(max_file) }));
     const uploaded = {
       ...measured,
@@ -99,7 +99,7 @@ export class Attachment {
         },
       })),
     };
-    if (thumbnail && thumbnails)
+    if (thumbnail)
       // if it fails, the picture goes without it
       uploaded.thumbnail = await client
         .upload(conv, thumbnail, {

@@ -273,10 +273,9 @@ export class Store extends People {
   /** Replaces the text of a message and keeps all other fields of its body. */
   edit({ conv, seq, id, body }, typed) {
     return this.attempt(() =>
-      this.mentions.resolve(conv, typed, ({ text, ...named }) => {
-        const edit = options => this.client.edit(conv, seq, { ...body, text }, { id, ...options });
-        return edit(named).catch(error => (error.code === "upgrade_pending" ? edit() : Promise.reject(error)));
-      }),
+      this.mentions.resolve(conv, typed, ({ text, ...named }) =>
+        this.client.edit(conv, seq, { ...body, text }, { id, ...named }),
+      ),
     );
   }
 

@@ -35,10 +35,9 @@ node_answer call_node(const node_api& node, const json_object& command,
 }
 
 void read_all_rows(const node_api& node, const json_object& command,
-                   std::string_view list, const row_sink& take,
-                   std::string_view allowed_error) {
+                   std::string_view list, const row_sink& take) {
   for (auto next = command;;) {
-    const auto answer = call_node(node, next, allowed_error);
+    const auto answer = call_node(node, next);
     const auto page = answer.ok();
     for (const auto row : page[list])
       take(row);

@@ -50,11 +50,9 @@ using row_sink = std::function<void(json_view)>;
 node_answer call_node(const node_api& node, const json_object& command,
                       std::string_view allowed_error = {});
 
-/// Passes on the rows in the field `list` of all pages. `allowed_error` ends
-/// the list.
+/// Requests all pages, and calls `take` for each row of their field `list`.
 void read_all_rows(const node_api& node, const json_object& command,
-                   std::string_view list, const row_sink& take,
-                   std::string_view allowed_error = {});
+                   std::string_view list, const row_sink& take);
 
 /// Passes on the messages and notices after the seq `after`. Returns the last
 /// seq that it has covered.

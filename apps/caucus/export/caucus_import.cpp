@@ -405,8 +405,7 @@ private:
     bool found = false;
     read_all_rows(
       context_.node, command("conv.bans"), "bans",
-      [&](json_view ban) { found |= !exported.contains(ban["user"].text()); },
-      "upgrade_pending");
+      [&](json_view ban) { found |= !exported.contains(ban["user"].text()); });
     return found;
   }
 

@@ -552,7 +552,7 @@ private:
         ++plan.members_left_out["memberships of banned people"];
     };
     read_all_rows(node_.api(), make_op("conv.bans").set("conv", plan.conv),
-                  "bans", leave_out, "upgrade_pending");
+                  "bans", leave_out);
   }
 
   void leave_out_demoted(room_plan& plan) {

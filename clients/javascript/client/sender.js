@@ -108,9 +108,6 @@ export class Sender {
     if (error.code === "disconnected") {
       entry.losses = (entry.losses ?? 0) + 1;
       this.#outbox.setState(entry, "queued");
-    } else if (error.code === "upgrade_pending" && entry.thread_only) {
-      delete entry.thread_only; // until the upgrade, all replies are in the room
-      this.#outbox.setState(entry, "queued");
     } else if (this.#isFinal(entry, error)) {
       this.#outbox.setState(entry, "failed", error);
       this.#handlers.onChange(conv, cid);
