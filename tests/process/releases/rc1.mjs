@@ -7,6 +7,9 @@ import { send } from "./exchanges.mjs";
 
 export const version = "1.0.0-rc.1";
 
+/// A restore raises rc.1's cluster version to that of 1.0.0.
+export const restoredClusterVersion = 3;
+
 const tokenOfAnn = exchanges => exchanges.find(({ body }) => body?.op === "conv.pins").token;
 
 /// rc.1 did not know the right `mention_all`, which the members of its small groups have now.

@@ -63,6 +63,7 @@ for (const release of releases) {
   const { path } = session;
   const crashes = Object.keys(session.crashes);
   const formats = readFileSync(join(dir, "formats.txt"), "utf8");
+  const releasedVersion = Number([...formats.matchAll(/^\[version (\d+)\]/gm)].at(-1)[1]);
 
   test(`the data of ${version} has every kind of row`, () => {
     const missing = crashes.map(name => missingRows(path(name), formats));
@@ -97,7 +98,7 @@ for (const release of releases) {
           method: "GET",
           path: "/api/v1/admin/cluster",
           status: 200,
-          answer: { cluster_version: 3 },
+          answer: { cluster_version: Math.max(releasedVersion, rc1.restoredClusterVersion) },
         },
       ],
     ); // a restore does not finish the upgrade
