@@ -30,12 +30,15 @@ packages_of() {
       # Other versions of clang-format format the same code differently.
       command -v clang-format-14 >/dev/null || keep_offered clang-format-14
       ;;
+    venv)
+      python3 -c 'import ensurepip' 2>/dev/null || echo python3-venv
+      ;;
     node)
       has_node 18.20 || echo 'nodejs>=18.20'
       # Some tests cut nodes off from each other with network namespaces.
       command -v ip >/dev/null || echo iproute2
       # python.sh installs the Python client.
-      python3 -c 'import ensurepip' 2>/dev/null || echo python3-venv
+      packages_of venv
       # Tests read a node's files with sst_dump and ldb.
       command -v sst_dump >/dev/null || echo rocksdb-tools
       # One test posts to an incoming hook with Apprise.
@@ -76,6 +79,10 @@ packages_of() {
     clang)
       # Debian 12's default is Clang 14, which lacks parts of C++20.
       echo clang-19
+      ;;
+    tidy)
+      packages_of clang
+      echo clang-tidy-19
       ;;
     arm64)
       echo g++-aarch64-linux-gnu qemu-user mmdebstrap
