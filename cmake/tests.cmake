@@ -75,12 +75,14 @@ function(caucus_fuzz_programs)
   file(GLOB sources CONFIGURE_DEPENDS
        "${PROJECT_SOURCE_DIR}/tests/fuzz/*_fuzz.cpp")
   add_custom_target(fuzz_programs)
+  add_library(fuzz_driver OBJECT EXCLUDE_FROM_ALL
+              "${PROJECT_SOURCE_DIR}/tests/fuzz/driver.cpp")
+  target_link_libraries(fuzz_driver PUBLIC caucus_net caucus_storage caucus_auth
+                                           caucus_cluster caucus_replication)
   foreach(source ${sources})
     get_filename_component(name "${source}" NAME_WE)
-    add_executable(${name} EXCLUDE_FROM_ALL
-                   "${source}" "${PROJECT_SOURCE_DIR}/tests/fuzz/driver.cpp")
-    target_link_libraries(${name} PRIVATE caucus_net caucus_storage caucus_auth
-                                          caucus_cluster caucus_replication)
+    add_executable(${name} EXCLUDE_FROM_ALL "${source}")
+    target_link_libraries(${name} PRIVATE fuzz_driver)
     add_dependencies(fuzz_programs ${name})
   endforeach()
   foreach(name json_compare_fuzz cbor_compare_fuzz)

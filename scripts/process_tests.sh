@@ -15,7 +15,7 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 # The first fills the cache of compiled schemas for all others. The rest take
 # longest, so they start early and no core is idle at the end.
 first=(process/protocol/contract browser/page/{chat,groups,changes} process/'*'/{partition,healing,grow,copy}
-  process/'*'/{failover,hand_over,backup,purge,stuck_readers,feed_cluster,presence}
+  process/'*'/{failover,drain,backup,purge,stuck_readers,feed_cluster,presence}
   process/'*'/{bystander,reconnect,entry_points,settings}
   browser/page/{page_written,own_account,page,friends})
 

@@ -25,7 +25,9 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/prepare
+        with:
+          cache: quick
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -1,0 +1,29 @@
+name: Prepare the build
+description: Trusts the checkout, and restores the compiler cache and the built dependencies.
+
+inputs:
+  cache:
+    description: The name of the cache. Jobs with different compiler flags need different names.
+    required: true
+
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      run: |
+        git config --global --add safe.directory "$GITHUB_WORKSPACE"
+        # The preset quick does not use ccache by default, because it slows down a first build.
+        cat >>"$GITHUB_ENV" <<ENV
+        CMAKE_CXX_COMPILER_LAUNCHER=ccache
+        CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
+        CCACHE_MAXSIZE=2G
+        ENV
+        apt-get install -y --no-install-recommends ccache
+    - uses: actions/cache@v4
+      with:
+        path: |
+          ~/.cache/ccache
+          ~/.cache/caucus/caf-*
+          ~/.cache/caucus/craft-*
+        key: ${{ inputs.cache }}-${{ hashFiles('cmake/**') }}-${{ github.sha }}
+        restore-keys: ${{ inputs.cache }}-${{ hashFiles('cmake/**') }}-
