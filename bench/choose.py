@@ -154,7 +154,7 @@ class Person:
         """The cids of all messages behind SEQ, until the message LAST."""
         found = set()
         while seq < last:
-            page = self.retry(lambda: self.ask("msg.history", conv=conv, after=seq, limit=100))["messages"]
+            page = self.retry(lambda after=seq: self.ask("msg.history", conv=conv, after=after, limit=100))["messages"]
             if not page:
                 break
             found.update(one["cid"] for one in page)

@@ -24,7 +24,7 @@ const args = [
   "0",
 ];
 
-const megabytesOf = ({ data }) => Math.round(parseInt(spawnSync("du", ["-sb", data]).stdout) / 1e5) / 10;
+const megabytesOf = ({ data }) => Math.round(parseInt(spawnSync("du", ["-sb", data]).stdout, 10) / 1e5) / 10;
 
 /// Returns the largest size of the data folder in each period.
 async function measure(node) {

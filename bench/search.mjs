@@ -33,7 +33,7 @@ function cpuOf({ pid }, name) {
   return sum(
     readdirSync(`/proc/${pid}/task`)
       .filter(id => name.test(read(id, "comm")))
-      .map(id => parseInt(read(id, "schedstat")) / 1000),
+      .map(id => parseInt(read(id, "schedstat"), 10) / 1000),
   );
 }
 

@@ -10,7 +10,7 @@ build_preset() {
   shift
   case "$preset" in
     quick | plain | dev | release) ;;
-    tsan | clang | arm64) set -- "$@" "$preset" ;;
+    tsan | clang | tidy | arm64) set -- "$@" "$preset" ;;
     *) fail "unknown preset '$preset'; use quick, plain, dev, release, tsan, clang or arm64" ;;
   esac
   [ -z "${DEV_ENGINE:-}" ] || continue_in_container "$@"

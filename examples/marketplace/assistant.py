@@ -7,6 +7,7 @@ import os
 from collections.abc import AsyncIterator
 
 import httpx
+
 from caucus_chat import CaucusServer, CursorFile
 from caucus_chat.types import MessageEvent
 

@@ -10,9 +10,9 @@ import pathlib
 import re
 
 from aiohttp import web
-from caucus_chat import CaucusError, CaucusServer, CursorFile, verify_webhook
-
 from assistant import answer_questions
+
+from caucus_chat import CaucusError, CaucusServer, CursorFile, verify_webhook
 
 PAGE = pathlib.Path(__file__).parent / "dist"
 PORT = int(os.environ["PORT"])

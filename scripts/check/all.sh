@@ -28,6 +28,7 @@ step check sim
 step check fuzz
 step check tsan
 step check clang
+step check tidy
 step check cmake
 step check arm64
 printf '%s\n' "${summary[@]}"

@@ -3,7 +3,7 @@
 
 [ $# = 0 ] || fail "usage: ./dev check workflow"
 . "$root/scripts/deps/conda.sh"
-"$root/scripts/deps/install.sh" node # for python3-venv
+"$root/scripts/deps/install.sh" venv
 use_conda_packages actionlint=1.7.12
 actionlint "$root"/.github/workflows/*.yml
 say "actionlint found nothing"

@@ -4,15 +4,14 @@
 
 long="${1:-}"
 long="${long#--}"
-case "$long" in
-  all | bench | package | upgrade | sim | fuzz | tsan | clang | cmake | arm64 | monitoring | s3 | openapi | helm | workflow)
-    shift
-    # shellcheck source=/dev/null
-    . "$root/scripts/check/$long.sh"
-    exit 0
-    ;;
-esac
-[ $# = 0 ] || fail "usage: ./dev check [all | bench [BUILD_DIR [NAME]...] | package [STEP]... | upgrade | sim [SEEDS] | fuzz [SECONDS] | tsan | clang | cmake | arm64 | monitoring | s3 | openapi | helm | workflow]"
+if [ $# -gt 0 ]; then
+  [[ "$long" =~ ^[a-z0-9]+$ && -f "$root/scripts/check/$long.sh" ]] \
+    || fail "unknown check '$1'; ./dev help lists the checks"
+  shift
+  # shellcheck source=/dev/null
+  . "$root/scripts/check/$long.sh"
+  exit 0
+fi
 
 failed=()
 
@@ -34,13 +33,9 @@ check_format() {
     echo "format: skipped, because clang-format 14 is not installed"
     return 0
   fi
-  local file bad=0
-  while IFS= read -r -d '' file; do
-    clang-format-14 "$file" | cmp -s - "$file" && continue
-    echo "${file#"$root"/}: not formatted; run ./dev fmt"
-    bad=1
-  done < <(cxx_files)
-  return "$bad"
+  # shellcheck disable=SC2016 # the inner shell expands this
+  cxx_files | xargs -0 -r -n 1 -P "$(nproc)" sh -c \
+    'clang-format-14 "$1" | cmp -s - "$1" || { echo "$1: not formatted; run ./dev fmt"; exit 1; }' sh
 }
 
 # Fails if a file in the tree contains a name of this machine: the host of a
@@ -64,7 +59,7 @@ check_shell() {
     | xargs -0 -r shellcheck --severity=warning --exclude=SC2154)
 }
 
-"$root/scripts/deps/install.sh" format
+. "$root/scripts/lint/tools.sh"
 check layers python3 "$root/scripts/check/layers.py" "$root"
 check "stored and sent formats" "$root/scripts/check/formats.py"
 check "the page of the tables" python3 "$root/scripts/check/tables.py"
@@ -72,7 +67,10 @@ check "generated files" "$root/dev" generate --check
 check "one version" python3 "$root/scripts/check/version.py"
 check sizes python3 "$root/scripts/check/sizes.py" "$root"
 check "waits of coroutines" python3 "$root/scripts/check/waits.py" "$root"
-check format check_format
+check "C++ formatting" check_format
+check "JavaScript formatting and lint" biome check --error-on-warnings
+check "Python formatting" ruff format --check
+check "Python lint" ruff check
 check "names of this machine" check_machine_names
 check "shell scripts" check_shell
 [ "${#failed[@]}" = 0 ] || fail "checks failed: ${failed[*]}"

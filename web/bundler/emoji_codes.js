@@ -6,7 +6,7 @@ import { writeFileSync } from "node:fs";
 
 import { CODE_LISTS, DATA, typedForm } from "./emoji_table.js";
 
-const escape = emoji =>
+const escapeText = emoji =>
   [...emoji].map(character => `\\U${character.codePointAt(0).toString(16).padStart(8, "0")}`).join("");
 
 // Unlike the page's table, this one has the skin tones and the newest emoji.
@@ -14,7 +14,7 @@ const rows = new Map();
 for (const list of CODE_LISTS)
   for (const { emoji, hexcode } of DATA)
     for (const code of [list[hexcode] ?? []].flat())
-      if (!rows.has(code)) rows.set(code, `{"${code}", "${escape(typedForm(emoji))}"},\n`);
+      if (!rows.has(code)) rows.set(code, `{"${code}", "${escapeText(typedForm(emoji))}"},\n`);
 writeFileSync(
   process.argv[2],
   [...rows.keys()]

@@ -19,6 +19,7 @@ function optionOf({ emoji, label, codes }, typed) {
 /** `onChange()`: the emoji have been loaded. */
 export function emojiSource(onChange) {
   let table = [];
+  // biome-ignore lint/correctness/noUnusedVariables: ??= reads it
   let loading = null;
   return (text, caret) => {
     const { start, code, isClosed } = codeAt(text, caret) ?? {};

@@ -18,7 +18,7 @@ function hostsOf({ url, host }) {
   return h(
     "span",
     { class: "link-hosts" },
-    [...hosts].map((name, i) => [i > 0 && "→", h("small", {}, h("bdi", {}, name))]).flat(),
+    [...hosts].flatMap((name, i) => [i > 0 && "→", h("small", {}, h("bdi", {}, name))]),
   );
 }
 

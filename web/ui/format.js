@@ -9,7 +9,7 @@ const DAY_MS = 86_400_000;
 
 export function formatTime(ms, options) {
   const date = new Date(ms);
-  return isNaN(date) ? "" : intl(Intl.DateTimeFormat, options).format(date);
+  return Number.isNaN(date.getTime()) ? "" : intl(Intl.DateTimeFormat, options).format(date);
 }
 
 function midnight(ms) {

@@ -69,7 +69,7 @@ export class Upload {
         ? this.#request("HEAD")
         : this.#sendPiece());
     this.#id ??= headers.get("Location")?.split("/").at(-1);
-    this.#offset = parseInt(headers.get("Upload-Offset"));
+    this.#offset = parseInt(headers.get("Upload-Offset"), 10);
     if (!this.#id || Number.isNaN(this.#offset))
       throw new CaucusError("cannot_connect", "The answer lacks the headers of tus.");
     if (this.#offset > this.#furthest) {

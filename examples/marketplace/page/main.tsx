@@ -21,7 +21,7 @@ function Shop() {
         <h1>Marketplace</h1>
         <output>{unread} unread</output>
         {Object.entries(PEOPLE).map(([user, label]) => (
-          <button key={user} aria-pressed={user === me} onClick={() => logIn(user)}>
+          <button type="button" key={user} aria-pressed={user === me} onClick={() => logIn(user)}>
             {label}
           </button>
         ))}

@@ -17,7 +17,7 @@ import { freePort } from "../support/caucusd.mjs";
 import { command } from "../support/over_http.mjs";
 import { launchBrowser, PASSWORD, Person } from "../support/person.mjs";
 import { Provider } from "../support/provider.mjs";
-import { Proxy } from "../support/proxy.mjs";
+import { ReverseProxy } from "../support/proxy.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
@@ -63,7 +63,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     browser = await launchBrowser();
     await cluster.ready();
     await cluster.balanced();
-    proxy = await Proxy.start(first, "/chat/");
+    proxy = await ReverseProxy.start(first, "/chat/");
     operator = await setUp(first);
   });
   after(async () => {

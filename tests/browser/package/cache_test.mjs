@@ -45,8 +45,8 @@ for (const [name, remove] of Object.entries({
   retention: group => {
     group.row.first_seq = 2;
   },
-  "the end of the membership": (group, node) => node.conversations.clear(),
-  "a restored backup": (group, node) => node.addConversation("c", 0) && node.cursors.clear(),
+  "the end of the membership": (_group, node) => node.conversations.clear(),
+  "a restored backup": (_group, node) => node.addConversation("c", 0) && node.cursors.clear(),
 }))
   it(`${name} removes the text, and a tab without a connection does not bring it back`, async () => {
     const { node, group, storage } = await usedOnce(1);

@@ -12,13 +12,13 @@ const isDead = async () => {
   throw new TypeError("fetch failed");
 };
 const refuses = (status, code) => async () => Response.json({ code }, { status });
-const hangs = (path, { signal }) =>
-  new Promise((resolve, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
+const hangs = (_path, { signal }) =>
+  new Promise((_resolve, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
 const isReadyBut = node => (path, options) => (path === "/readyz" ? works : node)(path, options);
 
 /** `asked` has the index of the node for each request that is no probe. */
 function clusterOf(...nodes) {
-  const url = nodes.map((node, index) => `http://n${index}`);
+  const url = nodes.map((_node, index) => `http://n${index}`);
   const timers = new FakeTimers();
   const asked = [];
   const fetch = (address, options) => {

@@ -5,7 +5,6 @@ import { describe, it } from "node:test";
 
 import { Store } from "../../../web/state/store.js";
 import { connected, LONG_MS, oneConversation, oneGroup, reconnect } from "../support/client.mjs";
-import { FakeNode } from "../support/fake_node.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 describe("a client that reconnects", () => {

@@ -9,7 +9,7 @@ import { fetch } from "../../process/lib/contract/contract_http.mjs";
 import { password } from "../../process/lib/node.mjs";
 import { launchBrowser, Person } from "../support/person.mjs";
 import { chooseFiles, LOADED, makePhoto } from "../support/files.mjs";
-import { Proxy } from "../support/proxy.mjs";
+import { ReverseProxy } from "../support/proxy.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
 describe("the page in a cluster of three nodes", { timeout: LIMIT_MS }, () => {
@@ -28,7 +28,7 @@ describe("the page in a cluster of three nodes", { timeout: LIMIT_MS }, () => {
 
   it("hears of no other node behind a proxy", async () => {
     const [first, ...others] = cluster.nodes;
-    const proxy = await Proxy.start(first, "/");
+    const proxy = await ReverseProxy.start(first, "/");
     const told = async url => ({
       urls: (await (await fetch(`${url}api/v1/nodes`)).json()).urls.toSorted(),
       policy: (await globalThis.fetch(url)).headers.get("Content-Security-Policy"),

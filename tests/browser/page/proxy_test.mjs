@@ -5,13 +5,13 @@ import assert from "node:assert/strict";
 import { after, before, it } from "node:test";
 
 import { PASSWORD, Person } from "../support/person.mjs";
-import { Proxy } from "../support/proxy.mjs";
+import { ReverseProxy } from "../support/proxy.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 withNode("behind a proxy that serves the node in a folder", scene => {
   let proxy;
   before(async () => {
-    proxy = await Proxy.start(scene.node, "/chat/");
+    proxy = await ReverseProxy.start(scene.node, "/chat/");
   });
   after(() => proxy?.stop());
 
@@ -39,7 +39,7 @@ withNode("behind a proxy that serves the node in a folder", scene => {
     ["Upgrade", {}, "proxy_upgrade_missing"],
   ])
     it(`the web client and the log name a missing ${header} header`, { timeout: LIMIT_MS }, async t => {
-      const broken = await Proxy.start(scene.node, "/", { dropsUpgrade: true, ...options });
+      const broken = await ReverseProxy.start(scene.node, "/", { dropsUpgrade: true, ...options });
       t.after(() => broken.stop());
       const anna = await Person.arrive(scene.browser, broken.url, scene.name("anna"));
       await anna.page.getByRole("tab", { name: "Register" }).click();

@@ -14,7 +14,7 @@ globalThis.localStorage = {
 
 /** The tokens that were revoked. */
 const revoked = [];
-globalThis.fetch = async (url, { headers }) => {
+globalThis.fetch = async (_url, { headers }) => {
   revoked.push(headers.Authorization.replace("Bearer ", ""));
   return Response.json({});
 };

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { createServer, request } from "node:http";
 import { connect } from "node:net";
 
-export class Proxy {
+export class ReverseProxy {
   /** Paths that were requested outside this folder. */
   strays = [];
   #server;
@@ -14,7 +14,7 @@ export class Proxy {
   /** `folder` is a path such as "/chat/". Like nginx by default, a proxy with `dropsUpgrade` forwards
    * WebSocket handshakes as plain requests, and one with `host` replaces that header. */
   static async start(node, folder, { dropsUpgrade = false, host } = {}) {
-    const proxy = new Proxy();
+    const proxy = new ReverseProxy();
     proxy.#server = createServer((asked, answer) => {
       const path = proxy.#innerPath(asked.url, folder);
       if (path === null) return answer.writeHead(404).end();

@@ -87,7 +87,7 @@ async function withExpress(name, options, check) {
       events.push(...body.events);
       response.sendStatus(204);
     })
-    .use((error, request, response, next) => {
+    .use((error, _request, response, _next) => {
       errors.push(error.status);
       response.sendStatus(error.status);
     })

@@ -58,7 +58,7 @@ function cpuOf({ pid }, name) {
   const read = (id, file) => readFileSync(`/proc/${pid}/task/${id}/${file}`, "utf8");
   return readdirSync(`/proc/${pid}/task`)
     .filter(id => name.test(read(id, "comm")))
-    .reduce((sum, id) => sum + parseInt(read(id, "schedstat")), 0);
+    .reduce((sum, id) => sum + parseInt(read(id, "schedstat"), 10), 0);
 }
 
 export const attacks = {
@@ -295,7 +295,7 @@ export const attacks = {
     };
   },
 
-  async "link previews"({ sites, attackers, bystander, conv }) {
+  async "link previews"({ sites, bystander, conv }) {
     Object.assign(sites.pages, {
       "/silent": () => {},
       "/tea": article({ title: "Tea" }),

@@ -24,6 +24,7 @@ export class HeadlessPage {
     this.store = new FocusedStore(this.client);
     this.store.on("change", () => this.#draw());
     this.look();
+    // biome-ignore lint/correctness/noUnusedVariables: ??= reads it
     let settings; // a test is shorter than their life in alerts.js
     this.store.on("messages", ({ conversation, messages }) => {
       if (
