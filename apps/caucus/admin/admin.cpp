@@ -91,6 +91,23 @@ int invite(const admin_options& options) {
   return 0;
 }
 
+/// The URL at which a browser reaches the web client. Any node accepts a setup
+/// link, so this is the `--client-url` of a running node, or the local address.
+std::string find_web_client_url(const admin_options& local) {
+  const auto own = node::find_address(local.data).url;
+  const auto cluster = json::parse(ask(local, "GET", "/api/v1/admin/cluster"));
+  std::vector<std::string> urls;
+  for (const auto& each : cluster.at("nodes")) {
+    const auto url = each.at("client_url").get<std::string>();
+    // Without the option, a single node reports its wildcard listen address.
+    if (const auto where = parse_url(url);
+        where && node::reachable_host(where->host) == where->host
+        && each.at("up").get<bool>())
+      urls.push_back(url);
+  }
+  return urls.empty() || std::ranges::count(urls, own) > 0 ? own : urls.front();
+}
+
 /// Signs the link itself, so no key or token can make an operator.
 int print_setup_link(const admin_options& options) {
   const auto code = auth::make_setup_code(
@@ -101,7 +118,7 @@ int print_setup_link(const admin_options& options) {
       "this server has its first operator already; `caucus admin reset-link "
       "NAME` replaces a lost password"};
   const auto page
-    = options.url.empty() ? node::find_address(options.data).url : options.url;
+    = options.url.empty() ? find_web_client_url(local) : options.url;
   std::cout << page << (page.ends_with('/') ? "" : "/") << "#setup=" << code
             << std::endl;
   std::cerr << "  whoever opens this link within a day becomes the operator\n";
@@ -564,7 +581,7 @@ void add_tokens(CLI::App& admin, admin_options& into) {
   add_data(setup, into);
   setup.add_option(
     "--url", into.url,
-    "http(s)://... of the page; default: the node's address on this machine");
+    "http(s)://... of the web client; default: the server's --client-url");
   add_request(admin, into, "reset-link", print_reset_link,
               "Prints a link with which a user chooses a new password")
     .add_option("user", into.user, "Name of the user")

@@ -85,3 +85,11 @@ test("of many who race at two nodes, one gets an account", async t => {
     [[user, true]],
   );
 });
+
+test("`admin setup-link` uses --client-url, unless --url is given", async t => {
+  const node = await Node.start({ args: ["--client-url", "https://chat.example/team"] });
+  t.after(() => node.remove());
+  const { text } = await caucus("admin", "setup-link", "--data", node.data);
+  assert(text.startsWith("https://chat.example/team/#setup="), text);
+  assert((await adminAt(node, "setup-link")).text.startsWith(`${node.http}/#setup=`));
+});
