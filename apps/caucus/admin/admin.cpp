@@ -503,6 +503,9 @@ int purge(const admin_options& options) {
   const auto answer
     = ask(options, "POST", "/api/v1/admin/purge", {}, purge_time);
   print(options, answer, lines_of_purge);
+  std::cerr
+    << "  not purged: backups, and the disks of nodes that were removed "
+       "or replaced\n";
   return exit_code_of_purge(json::parse(answer));
 }
 

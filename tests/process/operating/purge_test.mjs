@@ -66,6 +66,7 @@ class Story {
 
 async function purge(node, code = 0) {
   const done = await adminAt(node, "purge");
+  if (done.code === 0) assert.match(done.text, /not purged: backups, and the disks of nodes that were removed/);
   assert.equal(done.code, code, done.text);
   return done.text;
 }
