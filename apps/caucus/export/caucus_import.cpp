@@ -133,9 +133,11 @@ public:
 
   void create_all(const std::set<std::string>& existing_users) {
     line_list foreign;
+    context_.summary.unmatched_users = existing_users;
     context_.read_lines("users.jsonl", [&](json_view row) {
       const auto user = row["user"].text();
       ++context_.summary.users.found;
+      context_.summary.unmatched_users.erase(user);
       try {
         if (check_account(row) || existing_users.contains(user))
           context_.accounts.insert(user);

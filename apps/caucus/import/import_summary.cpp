@@ -66,6 +66,9 @@ std::string import_summary::to_text() const {
   if (messages.known + users.known > 0)
     text += "there already: " + counted_noun(messages.known, "message")
             + " and " + counted_noun(users.known, "user") + '\n';
+  line_list unmatched;
+  for (const auto& user : unmatched_users)
+    unmatched.add(user);
   return text + write_left_out(users, "user")
          + write_left_out(rooms, "conversation")
          + write_left_out(messages, "message")
@@ -76,6 +79,9 @@ std::string import_summary::to_text() const {
          + write_lines("warning: these differ from the source, but a second "
                        "import does not change them:",
                        kept)
+         + write_lines("warning: --existing-user has no effect for these "
+                       "names, which are not in the source:",
+                       unmatched)
          + write_lines("error: parts of the source are missing:", unreadable)
          + write_lines("error: the node has refused:", refused);
 }

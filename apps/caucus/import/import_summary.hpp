@@ -3,6 +3,8 @@
 
 #include "apps/caucus/import/chat_export.hpp"
 
+#include <set>
+
 namespace caucus::cli {
 
 /// The records of one kind. `found` is counted apart from the outcomes, so a
@@ -29,6 +31,8 @@ struct import_summary {
   line_list kept{};            // differences that an admin may have made
   line_list unreadable{};      // files and lines
   line_list refused{};         // commands
+  /// Names from `--existing-user` that no user of the source has matched.
+  std::set<std::string> unmatched_users{};
 
   /// False if something was lost that should have arrived.
   [[nodiscard]] bool is_complete() const;

@@ -470,6 +470,9 @@ public:
     users.found = from_.people.all().size() + users.count_left_out();
     stop_for_foreign_groups();
     account_import{node_, existing_users, summary_}.run(from_.people.all());
+    summary_.unmatched_users = existing_users;
+    for (const auto& person : from_.people.all())
+      summary_.unmatched_users.erase(person.user);
     summary_.rooms.found = from_.rooms.size();
     for (std::size_t room = 0; room < from_.rooms.size(); ++room)
       import_room(room);

@@ -96,7 +96,8 @@ test("slack-taken-name: a stranger's account stops the import", async t => {
     assert.equal(await owner.refusal("msg.history", { conv }), "conv_not_found");
   assert.deepEqual(await texts(await importer.enter("ann.example"), "d:ann.example:bob"), ["bob: only for ann"]);
 
-  succeeds(await importer.run("slack", "--existing-user", "ann", zip));
+  const summary = succeeds(await importer.run("slack", "--existing-user", "ann", "--existing-user", "typo", zip));
+  assert.match(summary, /warning: --existing-user .*\n {2}typo\n/);
   assert.deepEqual(await texts(owner, "d:ann:bob"), ["bob: only for ann"]);
   await owner.close();
 });
