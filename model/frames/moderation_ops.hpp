@@ -34,7 +34,8 @@ struct conv_mute {
     d.required("conv", conv);
     d.required("user", user);
     d.required("until", until_ms, api::mute_end);
-    d.error(errc::not_member, "The user is not in the group.");
+    d.error(errc::not_member, "The user is not in this direct conversation. A "
+                              "group accepts non-members too.");
   }
 
   void named_rights(auto&) const {}
