@@ -45,6 +45,8 @@ struct invite_create {
     const bool to_server = conv.value().empty();
     need.own(right::invite, to_server, "to the server");
     need.in_conversation(right::invite, !to_server, "to a group");
+    // The link shows the group's title to non-members.
+    need.not_denied(right::send, !to_server, "to a group");
   }
   static constexpr bool is_compound = true;
 

@@ -97,7 +97,10 @@ for (const { name, isPersonal, ops } of rights)
         () => client.ask(op, fields),
         ...(op === "presence.watch" ? [] : [() => shop.ask(op, { ...fields, as: user })]),
       ];
-      const isOwn = isPersonal || op === "conv.create" || (name === "send" && ["conv.add", "profile.set"].includes(op));
+      const isOwn =
+        isPersonal ||
+        op === "conv.create" ||
+        (name === "send" && ["conv.add", "invite.create", "profile.set"].includes(op));
       const places = [["user.put", { user }], ...(isOwn ? [] : [["conv.put", { conv }]])];
       for (const [put, target] of places) {
         await shop.ask(put, { ...target, rights: { [name]: false } });
