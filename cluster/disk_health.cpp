@@ -12,7 +12,7 @@ const char* name_of(lead_obstacle obstacle) noexcept {
     case lead_obstacle::none: break;
     case lead_obstacle::slow_disk: return "slow_disk";
     case lead_obstacle::low_disk: return "low_disk";
-    case lead_obstacle::stopping: return "this node stops";
+    case lead_obstacle::stopping: return "this node is shutting down";
   }
   return "none";
 }

@@ -33,7 +33,8 @@ refusal validate_rotation(const service_key& stored, const service_key& given,
     return {errc::too_large, "retire the key's old secrets first"};
   if (given.expires_ms == 0 && stored.expires_ms != 0
       && stored.expires_ms <= given.created_ms)
-    return {errc::bad_request, "the key has expired: give it a new lifetime"};
+    return {errc::bad_request,
+            "the API key has expired: set a new expiry time"};
   return {};
 }
 
@@ -71,16 +72,18 @@ refusal validate_key_change(admin_op op, const service_key& key,
     return validate_rotation(*stored, key, map.format.version);
   if (op != admin_op::add_key)
     return exists ? refusal{}
-                  : refusal{errc::user_not_found, "there is no such key"};
+                  : refusal{errc::user_not_found, "there is no such API key"};
   if (!valid_own_name(key.name))
-    return {errc::bad_request, "a key's name consists of 1 to 64 of a-z 0-9 _ "
-                               ". - and begins with a letter or a digit"};
+    return {errc::bad_request,
+            "an API key name must have 1 to 64 characters from a-z 0-9 _ . - "
+            "and begin with a letter or a digit"};
   if (exists)
-    return {errc::conflict,
-            "there is already a key " + key.name + ": rotate or remove it"};
+    return {errc::conflict, "there is already an API key named " + key.name
+                              + ": rotate or remove it"};
   if (map.keys.size() >= limits::keys_max)
-    return {errc::too_large, "a cluster has at most "
-                               + std::to_string(limits::keys_max) + " keys"};
+    return {errc::too_large, "a cluster can have at most "
+                               + std::to_string(limits::keys_max)
+                               + " API keys; remove one first"};
   return {};
 }
 

@@ -16,7 +16,9 @@ refusal refuse_if_last_active(const operator_facts& facts) {
   if (std::ranges::any_of(active,
                           [&](node_id one) { return one != facts.node; }))
     return {};
-  return {errc::conflict, node_label(facts.node) + " is the last active node"};
+  return {errc::conflict,
+          node_label(facts.node)
+            + " is the last active node: add another node first"};
 }
 
 /// Whether the shard has no majority of reachable replicas without the node.
@@ -46,12 +48,13 @@ refusal may_remove_running(const operator_facts& facts) {
             node_label(facts.node) + " is active: drain it first"};
   if (!facts.replicas)
     return {errc::unavailable,
-            node_label(facts.node) + " has not told yet what it has"};
+            node_label(facts.node)
+              + " has not reported its replicas yet; try again"};
   const auto left = std::max(placed_on(facts.map, facts.node), *facts.replicas);
   if (left > 0)
     return {errc::conflict, node_label(facts.node) + " still has "
                               + std::to_string(left)
-                              + " replicas: wait for the drain"};
+                              + " replicas: wait for the drain to finish"};
   return {};
 }
 
@@ -59,7 +62,7 @@ refusal may_remove_dead(const operator_facts& facts) {
   for (const auto& row : facts.map.placement)
     if (needs(row, facts))
       return {errc::conflict, "shard " + std::to_string(row.shard.value())
-                                + " has no majority without "
+                                + " has no quorum without "
                                 + node_label(facts.node)};
   if (auto no = refuse_if_leaderless(facts); no.code != errc::none)
     return no;

@@ -24,9 +24,10 @@ std::string find_link_refusal(link_end one, link_end other) {
            + std::to_string(other.program.shards);
   if (std::max(one.program.lowest, other.program.lowest)
       > std::min(one.program.highest, other.program.highest))
-    return node_label(one.node) + " knows " + describe_versions(one.program)
-           + ", but " + node_label(other.node) + " knows "
-           + describe_versions(other.program) + ": they have none in common";
+    return node_label(one.node) + " supports " + describe_versions(one.program)
+           + ", but " + node_label(other.node) + " supports "
+           + describe_versions(other.program)
+           + ": they have no version in common";
   return {};
 }
 
@@ -48,9 +49,10 @@ refusal validate_upgrade(const cluster_map& map, const node_programs& programs,
       return {errc::conflict, name + " is down: start it, or remove it"};
     const auto found = programs.find(row.node);
     if (found == programs.end())
-      return {errc::unavailable, name + " has not told its versions yet"};
+      return {errc::unavailable,
+              name + " has not reported its supported versions yet; try again"};
     if (found->second.highest < wanted)
-      return {errc::conflict, name + " does not know version "
+      return {errc::conflict, name + " does not support version "
                                 + std::to_string(wanted)
                                 + ": upgrade it first"};
   }

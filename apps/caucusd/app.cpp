@@ -168,8 +168,8 @@ int run(int argc, const char* const* argv) {
     return repair_folder(settings.value->data);
   const auto files = raise_file_limit();
   if (files < limits::files_min)
-    return refuse_to_start("at most " + std::to_string(files)
-                           + " files may be open (ulimit -n); it takes "
+    return refuse_to_start("the open file limit (ulimit -n) is "
+                           + std::to_string(files) + "; raise it to at least "
                            + std::to_string(limits::files_min));
   auto shares = share_files(files);
   shares.connections = std::min<std::size_t>(

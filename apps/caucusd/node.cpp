@@ -104,8 +104,8 @@ public:
     if (now < next_line_)
       return;
     next_line_ = now + limits::discovery_say_interval;
-    spdlog::warn("msg=handshake_failed address={} reason=\"the other end does "
-                 "not have this node's cluster secret or CA\" tls=\"{}\"",
+    spdlog::warn("msg=handshake_failed address={} reason=\"the peer does not "
+                 "have this node's cluster secret or CA\" tls=\"{}\"",
                  peer, reason);
     write_audit("msg=audit role=node op=node.connect address=" + peer
                 + " outcome=forbidden");
@@ -166,8 +166,8 @@ public:
     if (report.up && !last.up)
       spdlog::info("msg=link_up peer={} epoch={}{}", peer, report.epoch,
                    report.via
-                     ? fmt::format(" via={} reason=\"it cannot be reached "
-                                   "directly: check the network\"",
+                     ? fmt::format(" via={} reason=\"the peer cannot be "
+                                   "reached directly: check the network\"",
                                    report.via->value())
                      : std::string{});
     else if (!report.up && (last.up || last.problem != report.problem))
@@ -247,7 +247,7 @@ std::string node::start(const wait_hooks& hooks) {
 void node::load(found_on_disk& out) const {
   const auto horizon = load_high_water_mark(db_->node());
   if (!horizon)
-    stop_with(data_folder() + "the sequencer's mark is damaged");
+    stop_with(data_folder() + "the high-water mark for message ids is damaged");
   out.horizon_ms = *horizon;
   out.logs.resize(limits::raft_group_count);
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
@@ -256,7 +256,7 @@ void node::load(found_on_disk& out) const {
       stop_with(shard_label(i) + status.error + ". "
                 + std::string{storage::damage_advice});
     if (log.replica != replica_id{} && node_of(log.replica) != identity_.node)
-      stop_with(shard_label(i) + "its replica is of another node");
+      stop_with(shard_label(i) + "the replica belongs to another node");
   }
 }
 
@@ -345,7 +345,7 @@ void node::start_search() {
   options.on_failure = [this](shard_id shard, const std::string& reason) {
     services_->events.add(log_level::warning, "index_failed",
                           {"shard", shard.value()},
-                          "the search index will be built again: " + reason);
+                          "the search index will be rebuilt: " + reason);
   };
   index_ = std::make_unique<search::node_index>(db_->state(), options);
   keep(spawn_indexer(*system_, index_.get()));
@@ -502,8 +502,8 @@ void node::obey(const parsed_settings& values, const setting_rows& changed) {
   if (find_row(changed, "registration") && !net::is_loopback(options_.host)
       && values.invites.mode == registration::open)
     spdlog::warn(
-      "msg=open_registration reason=\"anybody who reaches this address can "
-      "register; to prevent that, set registration to invite\"");
+      "msg=open_registration reason=\"anyone who can reach this node can "
+      "create an account; to prevent that, set registration to invite\"");
 }
 
 /// Logins that are under way fail: none may mix the keys of two providers.
@@ -693,7 +693,7 @@ void node::send_clients_away() {
       .receive([](bool) {},
                [](const caf::error&) {
                  spdlog::warn("msg=clients_cut reason=\"some clients did not "
-                              "answer the close frame in time\"");
+                              "respond to the close frame in time\"");
                });
   }
 }

@@ -55,8 +55,9 @@ void node::find_identity(const wait_hooks& hooks) {
   }
   if (const auto self = identity_.node->value();
       options_.node.value_or(self) != self)
-    spdlog::warn("msg=other_node_number wanted={} node={} reason=\"a number "
-                 "belongs to one data folder, also after that is lost\"",
+    spdlog::warn("msg=other_node_number wanted={} node={} reason=\"--node is "
+                 "ignored: a node number stays bound to one data directory, "
+                 "even after that directory is lost\"",
                  *options_.node, self);
   load_secret();
   load_settings();
@@ -64,7 +65,7 @@ void node::find_identity(const wait_hooks& hooks) {
 
 /// Begins an error about the data folder.
 std::string node::data_folder() const {
-  return "data folder " + options_.data.string() + ": ";
+  return "data directory " + options_.data.string() + ": ";
 }
 
 /// Loads the identity, and refuses options that do not fit it.
@@ -83,9 +84,13 @@ std::string node::check_folder() {
            + std::to_string(*options_.node);
   const auto* row = cluster::find_node(identity_.map, self);
   if (row != nullptr && row->state == node_state::removed)
-    return name + " was removed from its cluster: begin with a new folder";
+    return name
+           + " was removed from its cluster: start with an empty data "
+             "directory";
   if (!options_.cluster.listen && knows_others(identity_.map, self))
-    return name + " has a cluster with other nodes: give --cluster-secret-file";
+    return name
+           + " belongs to a cluster with other nodes: set "
+             "--cluster-secret-file";
   if (identity_.cluster != cluster_id{})
     return {};
   identity_.cluster = cluster_id{random_number()}; // a repair has lost it
@@ -206,7 +211,7 @@ void node::found_cluster(const cluster::founding_vote& vote) {
   const auto& initial = vote.proposal;
   const auto self = cluster::find_initial_member(initial, vote.folder)->node;
   stop_if(find_incompatibility(this_program(), initial.map.format),
-          "this program ");
+          "this binary ");
   if (initial.folders.size() == 1)
     return begin_cluster(self, initial.map.cluster);
   identity_ = {self, initial.map.cluster, initial.map};
@@ -225,8 +230,8 @@ void node::load_secret() {
   const auto file = token_key_file(options_.data);
   if (knows_others(identity_.map, *identity_.node)
       && !std::filesystem::exists(file))
-    stop_with("secret file " + file.string()
-              + ": is missing; copy it from another node of the cluster");
+    stop_with("signing key file " + file.string()
+              + " is missing; copy it from another node of the cluster");
   const auto secret = auth::load_or_create_secret(file);
   stop_if(secret.error);
   (void)services_->token_keys->merge(secret.bytes); // checked by the load
@@ -295,7 +300,7 @@ bool node::reload() {
       tell("key_files",
            settings_->get().is_single
              ? ""
-             : "a cluster gets new keys by `caucus admin settings`");
+             : "in a cluster, update key files with `caucus admin settings`");
     } catch (const bad_setting& why) {
       tell("key_files", why.what());
     }

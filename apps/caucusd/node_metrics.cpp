@@ -14,23 +14,27 @@ namespace {
 
 void append_search_metrics(std::string& out, const search::node_index& index) {
   append_numbers(
-    out, {{"caucus_search_shards_behind",
-           "Shards whose search index has work left.", index.shards_behind()},
-          {"caucus_search_index_failures_total",
-           "Search indexes that failed, and were deleted.", index.failures()}});
+    out,
+    {{"caucus_search_shards_behind",
+      "Shards whose search index is not up to date.", index.shards_behind()},
+     {"caucus_search_index_failures_total",
+      "Search indexes that were deleted after an error.", index.failures()}});
 }
 
 std::string format_health_metrics(const cluster::health_report& report) {
   std::vector<metric> numbers{
     {"caucus_health",
-     "The level of `admin status`. 0: ok, 1: warning, 2: critical.",
+     "Cluster health, as in `caucus admin status`. 0: ok, 1: warning, 2: "
+     "critical.",
      static_cast<std::uint64_t>(report.level)},
     {"caucus_survivable_node_failures",
-     "Nodes that may fail now, whichever they are.", report.survives.nodes}};
+     "Number of further node failures that the cluster can tolerate.",
+     report.survives.nodes}};
   if (report.survives.zones)
-    numbers.push_back({"caucus_survivable_zone_failures",
-                       "Zones that may fail now, whichever they are.",
-                       *report.survives.zones});
+    numbers.push_back(
+      {"caucus_survivable_zone_failures",
+       "Number of further zone failures that the cluster can tolerate.",
+       *report.survives.zones});
   std::string out;
   append_numbers(out, numbers);
   return out;
@@ -39,17 +43,18 @@ std::string format_health_metrics(const cluster::health_report& report) {
 void append_backup_metrics(std::string& out, const backup_status& status,
                            std::chrono::seconds interval) {
   append_numbers(
-    out, {{"caucus_last_backup_timestamp_seconds",
-           "Start of the last complete backup that this node knows of.",
-           static_cast<std::uint64_t>(status.last_ms / 1000)},
-          {"caucus_backup_interval_seconds",
-           "Time between backups. 0: this node has no --backup-to.",
-           static_cast<std::uint64_t>(status.is_on ? interval.count() : 0)},
-          {"caucus_backup_failures_total",
-           "Backups of this node that have failed, or whose pruning has.",
-           status.failures},
-          {"caucus_backup_sent_bytes_total",
-           "Bytes that this node has written to backups.", status.sent_bytes}});
+    out,
+    {{"caucus_last_backup_timestamp_seconds",
+      "Start time of the latest complete backup known to this node.",
+      static_cast<std::uint64_t>(status.last_ms / 1000)},
+     {"caucus_backup_interval_seconds",
+      "Time between scheduled backups, or 0 if this node has no --backup-to.",
+      static_cast<std::uint64_t>(status.is_on ? interval.count() : 0)},
+     {"caucus_backup_failures_total",
+      "Failures to write a backup or to prune old backups on this node.",
+      status.failures},
+     {"caucus_backup_sent_bytes_total",
+      "Bytes that this node has written to backups.", status.sent_bytes}});
 }
 
 } // namespace
@@ -62,19 +67,19 @@ void node::start_metrics() {
     certificates_.read("cluster", options_.cluster.tls_cert);
     certificates_.read("cluster_ca", options_.cluster.tls_ca);
   }
-  const auto measure
-    = [dir = options_.data, db = db_.get(), services = services_] {
-        auto out = db->sizes();
-        if (const auto space = measure_disk(dir, *db)) {
-          services->metrics.disk_free_bytes = space->free;
-          append_numbers(
-            out, {{"caucus_disk_free_bytes", "Free space for the data folder.",
-                   space->free},
-                  {"caucus_disk_size_bytes",
-                   "Size of the data folder's file system.", space->size}});
-        }
-        return out;
-      };
+  const auto measure = [dir = options_.data, db = db_.get(),
+                        services = services_] {
+    auto out = db->sizes();
+    if (const auto space = measure_disk(dir, *db)) {
+      services->metrics.disk_free_bytes = space->free;
+      append_numbers(
+        out, {{"caucus_disk_free_bytes",
+               "Free space on the data directory's file system.", space->free},
+              {"caucus_disk_size_bytes",
+               "Size of the data directory's file system.", space->size}});
+    }
+    return out;
+  };
   store_sizes_.emplace(measure, limits::store_sizes_interval);
 }
 
@@ -88,15 +93,15 @@ void node::start_health_monitor(bool is_empty) {
 
 void node::append_identity(std::string& out) const {
   append_numbers(
-    out, {{"caucus_build_info", "The version of this program.", 1,
+    out, {{"caucus_build_info", "The version of this binary.", 1,
            fmt::format(R"({{version="{}"}})", release_version())},
-          {"caucus_node_info", "The node's number, and its cluster's id.", 1,
+          {"caucus_node_info", "The node number and cluster id.", 1,
            fmt::format(R"({{node="{}",cluster_id="{:x}"}})", number(),
                        identity_.cluster.value())},
-          {"caucus_cluster_version", "The cluster version that is in use.",
+          {"caucus_cluster_version", "The active cluster version.",
            services_->settings.cluster_version()},
           {"caucus_supported_cluster_version",
-           "The highest cluster version that this program knows.",
+           "The highest cluster version that this binary supports.",
            services_->settings.program.highest},
           {"process_start_time_seconds", "When the node started, in Unix time.",
            static_cast<std::uint64_t>(started_ms_ / 1000)}});
@@ -105,33 +110,33 @@ void node::append_identity(std::string& out) const {
 void node::append_state(std::string& out) const {
   append_numbers(
     out,
-    {{"caucus_ready_shards", "Shards that some node is known to serve.",
+    {{"caucus_ready_shards", "Shards with a known leader.",
       services_->status.shards_ready},
      {"caucus_writes_refused",
-      "Whether clients' writes are refused because less than --min-free is "
-      "free.",
+      "Whether client writes are rejected because free disk space is below "
+      "--min-free.",
       services_->status.room != disk_room::enough},
      {"caucus_oldest_pending_write_seconds",
-      "Age of the oldest disk write that has not finished. 0: there is none.",
+      "Age of the oldest unfinished disk write, or 0 if there is none.",
       static_cast<std::uint64_t>(services_->status.pending_write_ms / 1000)},
      {"caucus_disk_min_free_bytes", "The value of --min-free.", min_free_},
-     {"caucus_connections_max", "The limit of open connections.",
+     {"caucus_connections_max", "Maximum number of open connections.",
       open_files_.connections},
      {"caucus_file_store_failing",
       "Whether the last check of the file store found a problem.",
       !services_->file_store->view()->report.problem.empty()},
      {"caucus_histories_read_here_total",
-      "Histories that this node's own tables answered.",
+      "History requests served from a local replica.",
       services_->metrics.histories.here},
      {"caucus_histories_passed_total",
-      "Histories that the shard's leader was asked for.",
+      "History requests forwarded to the shard leader.",
       services_->metrics.histories.passed},
      {"caucus_service_commands_total",
-      "Ordinary reads and sends of services, which the audit log leaves out.",
+      "Routine reads and sends by backends, which the audit log omits.",
       services_->audit.ordinary},
-     {"caucus_wrong_passwords_total", "Passwords that were tried, and wrong.",
+     {"caucus_wrong_passwords_total", "Attempts with an incorrect password.",
       services_->metrics.wrong_password_count},
-     {"caucus_work_units_total", "Units of work that clients have paid for.",
+     {"caucus_work_units_total", "Rate-limit cost units charged to clients.",
       services_->metrics.units_paid}});
 }
 

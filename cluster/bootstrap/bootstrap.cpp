@@ -31,7 +31,8 @@ follow_members(founding_vote& own, const std::vector<greeting>& answers) {
     if (answer.cluster == cluster_id{})
       continue;
     if (member != nullptr && member->cluster != answer.cluster)
-      return wait_for("an operator to stop one of two clusters of this name");
+      return wait_for(
+        "an operator to stop one of two clusters with the same name");
     if (member == nullptr || answer.vote.proposal.map.cluster == answer.cluster)
       member = &answer;
   }
@@ -82,7 +83,8 @@ bootstrap_step bootstrap::end_round(greeting& self,
   if (auto step = follow_members(self.vote, answers))
     return *step;
   if (self.expected == 0)
-    return wait_for("a cluster: without --bootstrap-expect it founds none");
+    return wait_for(
+      "a cluster to join (set --bootstrap-expect to create a new one)");
   voter_map voters{{self.vote.folder, self}};
   for (const auto& answer : answers)
     if (answer.expected != 0)
@@ -93,9 +95,9 @@ bootstrap_step bootstrap::end_round(greeting& self,
                     + " more of " + std::to_string(expected) + " empty nodes");
   }
   if (!missing.empty())
-    return wait_for(missing + " to answer again");
+    return wait_for(missing + " to respond again");
   if (has_silent_node || now < listen_until_)
-    return wait_for("an existing cluster to answer");
+    return wait_for("an existing cluster to respond");
   return cast_vote(self.vote, voters, now);
 }
 
@@ -149,7 +151,7 @@ bootstrap_step bootstrap::cast_vote(founding_vote& own, const voter_map& voters,
   // The missing initial members may be a cluster by now, or be lost for ever.
   if (majority_lost_since_
       && now < *majority_lost_since_ + in_ms(limits::bootstrap_member_timeout))
-    return wait_for("the nodes with which this founding began");
+    return wait_for("the nodes that started this bootstrap");
 
   if (voters.begin()->first == own.folder) { // the lowest id is the founder
     const bool has_proposed = own.accepted == own.promised;
@@ -159,7 +161,8 @@ bootstrap_step bootstrap::cast_vote(founding_vote& own, const voter_map& voters,
       own = {own.folder, own.promised, own.promised,
              can_elect ? newest.proposal : draft_proposal(voters)};
   }
-  return wait_for("all nodes to reach each other and to agree");
+  return wait_for(
+    "all nodes to connect to each other and agree on the initial members");
 }
 
 initial_cluster bootstrap::draft_proposal(const voter_map& voters) const {

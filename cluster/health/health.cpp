@@ -47,13 +47,13 @@ public:
       add_problem(problem);
     // No warnings: people may do without these.
     if (facts_.lacks_backups && facts_.nodes.size() == 1)
-      advise(
-        "to survive a dead disk, set --backup-to to a bucket or another disk");
+      advise("to survive a disk failure, set --backup-to to a bucket or "
+             "another disk");
     if (facts_.lacks_shared_files && facts_.nodes.size() > 1
         && std::ranges::all_of(
           facts_.nodes, [](auto& node) { return node.files_problem.empty(); }))
-      advise("files need a bucket or a shared folder: `caucus admin files move "
-             "URL`");
+      advise("file uploads need a bucket or a shared directory: run `caucus "
+             "admin files move URL`");
     if (!report_.problems.empty())
       report_.level
         = is_critical ? health_level::critical : health_level::warning;
@@ -103,8 +103,8 @@ private:
       survives.zones = zones;
     if (nodes <= 0) {
       report_.summary = facts_.nodes.size() == 1
-                          ? "survives no failure, as a single node"
-                          : "survives no failure";
+                          ? "has no fault tolerance (single node)"
+                          : "has no fault tolerance";
       return;
     }
     survives.nodes = static_cast<std::uint32_t>(nodes);
@@ -118,21 +118,24 @@ private:
   // -- critical problems ------------------------------------------------------
 
   void check_majorities() {
-    if (add_groups("no majority for ", &group_condition::has_lost_majority)) {
-      advise("start the nodes that are down, or repair the network; ask "
-             "another node too, because this one may be cut off");
-      advise("only if they are lost for good: `caucus admin recover`");
+    if (add_groups("no quorum for ", &group_condition::has_lost_majority)) {
+      advise(
+        "start the nodes that are down, or repair the network; also check the "
+        "status on another node, because this node may be partitioned");
+      advise(
+        "only if the nodes are permanently lost, run `caucus admin recover`");
     }
     if (add_groups("no leader for ", [](const auto& group) {
           return !group.has_leader && !group.has_lost_majority();
         }))
-      advise("wait some seconds for the election; if it takes longer, read the "
-             "nodes' logs");
+      advise("wait a few seconds for the leader election; if it takes longer, "
+             "check the nodes' logs");
     if (add_groups("writes are stalled in ", [](const auto& group) {
           return group.is_stalled && !group.has_lost_majority();
         }))
       advise("check the nodes' disks, load and network");
-    add_groups("too few nodes have room for ", [](const auto& group) {
+    add_groups("too few nodes have free disk space for ", [](
+                                                            const auto& group) {
       const auto unusable
         = group.count(voter_state::down) + group.count(voter_state::low_disk);
       return (2 * unusable >= std::ssize(group.voters) || group.has_full_leader)
@@ -142,12 +145,12 @@ private:
 
   void check_other_cluster(const node_condition& node) {
     const auto met
-      = " met another cluster of this name at " + node.other_cluster;
+      = " found another cluster with the same name at " + node.other_cluster;
     if (!node.other_cluster.empty())
       add_finding(
         node, {" has" + met, " have" + met},
-        "stop the nodes of the wrong cluster, and let them join with empty "
-        "folders; or give them another --cluster-name");
+        "stop the nodes of the unwanted cluster and restart them with empty "
+        "data directories, or give them a different --cluster-name");
   }
 
   // -- warnings ---------------------------------------------------------------
@@ -192,16 +195,19 @@ private:
     const auto name = node_label(node);
     if (!has_voter(node, voter_state::down))
       return "start " + name
-             + ", or if it is lost for good: `caucus admin remove "
+             + ", or if it is permanently lost, run `caucus admin remove "
              + std::to_string(node.value()) + '`';
     const auto seconds
       = static_cast<std::uint64_t>(facts_.replace_after.count());
     if (seconds == 0)
-      return "start " + name + ": nothing replaces it while healing is paused";
+      return "start " + name
+             + ": its shards are not re-replicated while self-healing is "
+               "paused";
     if (count_usable_nodes() < limits::replicas_wanted)
-      return "start " + name + ", or a new node to take its place";
+      return "start " + name + ", or add a new node to replace it";
     return "start " + name
-           + ", or wait: others take its replicas when it has been away for "
+           + ", or wait: its shards are re-replicated after it has been down "
+             "for "
            + (seconds % 60 == 0 ? counted_noun(seconds / 60, "minute")
                                 : counted_noun(seconds, "second"));
   }
@@ -213,20 +219,21 @@ private:
         && facts_.replace_after.count() > 0
         && has_voter(node.node, voter_state::down))
       return add_finding(node, {" is being replaced", " are being replaced"},
-                         "stop no node until the replicas of " + name
-                           + " have been made again");
+                         "do not stop any node until the shards of " + name
+                           + " have been re-replicated");
     if (!node.is_up)
       return add_finding(node, {" is down", " are down"},
                          is_critical ? "" : describe_healing(node.node));
-    const auto patience = "stop no other node until " + name + " has caught up";
+    const auto patience
+      = "do not stop another node until " + name + " has caught up";
     if (waits_for_disk(node.node))
       add_finding(
         node, {" has a stalled or slow disk", " have stalled or slow disks"},
         "check the disk that holds the data directory of " + name);
     else if (has_voter(node.node, voter_state::down))
       add_finding(node,
-                  {" has replicas that do not answer",
-                   " have replicas that do not answer"},
+                  {" has replicas that do not respond",
+                   " have replicas that do not respond"},
                   patience);
     else if (has_voter(node.node, voter_state::behind))
       add_finding(node, {" is catching up", " are catching up"}, patience);
@@ -234,7 +241,7 @@ private:
       add_finding(node,
                   {" has less free disk space than --min-free",
                    " have less free disk space than --min-free"},
-                  "make room on the disk of " + name);
+                  "free up disk space on " + name);
   }
 
   void check_reports(const node_condition& node) {
@@ -243,9 +250,8 @@ private:
                           "repair the file store"});
     if (!node.backup_problem.empty())
       add_reported(
-        node,
-        {node.backup_problem,
-         "check the target of the backups, then try `caucus admin backup`"});
+        node, {node.backup_problem,
+               "check the backup destination, then run `caucus admin backup`"});
     for (const auto& problem : node.problems)
       add_reported(node, problem);
   }
@@ -257,21 +263,22 @@ private:
                == copies;
       };
     };
-    add_groups("only one copy of ", has_copies(1));
-    add_groups("only two copies of ", has_copies(2));
+    add_groups("only one replica of ", has_copies(1));
+    add_groups("only two replicas of ", has_copies(2));
     const auto active
       = std::ranges::count(facts_.nodes, false, &node_condition::is_draining);
     if (std::cmp_less(active, limits::replicas_wanted))
-      advise("start another node: it takes three to survive a failure");
+      advise("start another node: fault tolerance requires three nodes");
     check_zones();
     if (!facts_.has_controller)
-      add_problem("the controller does not answer");
+      add_problem("the cluster controller does not respond");
     else if (facts_.unsettled > 0)
-      add_problem(counted_noun(facts_.unsettled, "group") + " on the move");
+      add_problem("rebalancing "
+                  + counted_noun(facts_.unsettled, "Raft group"));
     if (facts_.replace_after.count() == 0)
-      add_problem("healing is paused",
-                  "resume healing, for example with `caucus admin settings "
-                  "replace-after 10m`");
+      add_problem("self-healing is paused",
+                  "resume self-healing, for example with `caucus admin "
+                  "settings replace-after 10m`");
   }
 
   /// Whoever has all nodes in one zone does not expect to survive its failure.
@@ -282,14 +289,14 @@ private:
         zones.insert(find_zone(node.node));
     if (zones.size() < 2 || report_.survives.nodes == 0)
       return;
-    const bool is_exposed
-      = add_groups("one zone has the majority of ", [this](const auto& group) {
-          return count_spare_zones(group) == 0;
-        });
+    const bool is_exposed = add_groups(
+      "a single zone holds the quorum of ",
+      [this](const auto& group) { return count_spare_zones(group) == 0; });
     if (is_exposed)
       advise(zones.size() < limits::replicas_wanted
                ? "start a node in a third zone"
-               : "stop no zone until the replicas have spread over three");
+               : "do not take a zone offline until the replicas are spread "
+                 "over three zones");
   }
 
   // -- writing the report -----------------------------------------------------

@@ -25,7 +25,7 @@ std::string find_readiness_obstacle(const readiness_facts& facts) {
   if (facts.is_draining)
     return "draining";
   if (is_cut_off(facts))
-    return "cut off from most nodes";
+    return "partitioned from most nodes";
   // A single node has nobody to catch up with, and need not wait for a survey.
   const bool leads_all = facts.nodes == 1 && facts.has_heard_controller
                          && facts.shards_led == limits::shard_count;
@@ -33,8 +33,8 @@ std::string find_readiness_obstacle(const readiness_facts& facts) {
     return {};
   return facts.nodes_reached == facts.nodes
            ? "catching up"
-           : "catching up; if this node has started empty, it also waits until "
-             "the nodes that are down are back or replaced";
+           : "catching up; a node that started with an empty data directory "
+             "also waits until the nodes that are down return or are replaced";
 }
 
 } // namespace
@@ -43,7 +43,8 @@ readiness evaluate_readiness(const readiness_facts& facts) {
   if (!facts.quarantine.empty())
     return {false, facts.quarantine};
   if (facts.has_stalled_log)
-    return {false, "writes to the log are blocked: check what reads stderr"};
+    return {false,
+            "log output is blocked: check the process that reads stderr"};
   auto text = find_readiness_obstacle(facts);
   // Overload can stall all disks at once, and must not empty the load balancer.
   const bool is_stalled_alone
@@ -59,9 +60,9 @@ readiness evaluate_readiness(const readiness_facts& facts) {
         + std::to_string(limits::shard_count - facts.shards_led) + " of "
         + std::to_string(limits::shard_count) + " shards");
   if (!facts.has_heard_controller)
-    add("no leader of the control group has sent the settings");
+    add("waiting for the settings from the control group leader");
   if (facts.has_low_disk)
-    add("writes are refused: the disk has less free space than --min-free");
+    add("writes are rejected: the disk has less free space than --min-free");
   return {is_ready, std::move(text)};
 }
 

@@ -42,8 +42,8 @@ std::vector<std::string> find_stop_obstacles(const group_conditions& groups,
     if (group.is_stalled)
       obstacles.insert("some shards did not commit a probe write");
     if (group.voters.size() < 3)
-      obstacles.insert("shards with fewer than three replicas pause while one "
-                       "of them is stopped");
+      obstacles.insert("shards with fewer than three replicas are unavailable "
+                       "while one replica is stopped");
     for (const auto& voter : group.voters)
       if ((voter.state != voter_state::ready || voter.waits_for_disk)
           && voter.node != node)

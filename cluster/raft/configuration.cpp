@@ -45,7 +45,7 @@ std::string encode(const std::vector<member>& who) {
 
 std::string encode_configuration(const std::vector<member>& who) {
   require(!who.empty() && unique_ids(who),
-          "a configuration of nobody or twins");
+          "a Raft configuration is empty or has duplicate members");
   return encode(who);
 }
 
@@ -80,15 +80,16 @@ void configuration_history::restart(log_index index, std::string_view bytes) {
 
 void configuration_history::append(log_index index, std::string_view bytes) {
   auto members = decode_configuration(bytes);
-  require(members.has_value(), "a malformed configuration in the log");
-  require(index > newest().index, "configurations out of order");
+  require(members.has_value(),
+          "the Raft log contains a malformed configuration");
+  require(index > newest().index, "Raft configurations are out of order");
   items_.push_back({index, std::string{bytes}, std::move(*members)});
 }
 
 void configuration_history::truncate(log_index from) {
   while (items_.size() > 1 && newest().index >= from)
     items_.pop_back();
-  require(newest().index < from, "an applied configuration was cut off");
+  require(newest().index < from, "an applied Raft configuration was truncated");
 }
 
 void configuration_history::apply(log_index index) {

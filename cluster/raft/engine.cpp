@@ -74,7 +74,7 @@ message export_message(const craft_message& from) {
 }
 
 std::uint64_t time_of(mono_ms now) {
-  require(now >= 0, "a negative monotonic time");
+  require(now >= 0, "the monotonic time is negative");
   return static_cast<std::uint64_t>(now);
 }
 
@@ -83,7 +83,8 @@ template <class Call, class... Args>
 engine_update step(craft* self, Call call, mono_ms now, Args... args) {
   craft_update from{};
   const auto status = call(self, time_of(now), args..., &from);
-  require(status != CRAFT_BROKEN, "the log contradicts its leader");
+  require(status != CRAFT_BROKEN,
+          "the Raft log conflicts with the leader's log");
   engine_update to;
   to.refused = status == CRAFT_REFUSED;
   if (to.refused)

@@ -158,7 +158,7 @@ log_index last_to_send(replica_id to, const configuration_history::item& newest,
 
 std::string with_vote_of(replica_id self, std::string_view configuration) {
   auto who = decode_configuration(configuration);
-  require(who.has_value(), "a malformed configuration");
+  require(who.has_value(), "a Raft configuration is malformed");
   if (mutated(mutant::g5_standby_without_vote))
     return std::string{configuration};
   for (auto& one : *who)

@@ -13,7 +13,7 @@ namespace caucus::replication {
 inline void require(bool holds, const char* rule) noexcept {
   if (holds)
     return;
-  std::fprintf(stderr, "caucus: broken invariant of replication: %s\n", rule);
+  std::fprintf(stderr, "caucus: replication invariant violated: %s\n", rule);
   std::abort();
 }
 

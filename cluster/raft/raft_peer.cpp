@@ -88,7 +88,7 @@ output raft_peer::start(const shard_log& found, mono_ms now) {
     trail_.begin_at(found.entries.front().index);
   for (const auto& entry : found.entries) {
     require(entry.index.value() == trail_.last().value() + 1,
-            "the log on disk has a hole");
+            "the Raft log on disk has a gap");
     trail_.append(entry.term);
     if (entry.kind == entry_kind::change
         && entry.index > configurations_.newest().index)
@@ -96,13 +96,14 @@ output raft_peer::start(const shard_log& found, mono_ms now) {
   }
   require(snapshot != nullptr || found.entries.empty()
             || found.entries.front().kind == entry_kind::change,
-          "the log does not start with its configuration");
+          "the Raft log does not start with a configuration");
   // The engine would send a new replica neither that snapshot nor the entry.
   require(snapshot == nullptr || snapshot->index != log_index{1}
             || (!found.entries.empty()
                 && found.entries.front().index == log_index{1}),
           "a snapshot at index 1 has replaced entry 1");
-  require(applied_ <= trail_.last(), "the tables are ahead of the log");
+  require(applied_ <= trail_.last(),
+          "the applied index is beyond the end of the Raft log");
   // Entry 1 is the same on every replica, so it counts as committed.
   configurations_.apply(std::max(applied_, log_index{1}));
   durable_ = trail_.last();
@@ -129,16 +130,20 @@ void raft_peer::absorb_entries(const engine_update& update,
                                std::span<log_entry> offered, output& out) {
   auto first = update.first;
   auto end = log_index{trail_.last().value() + 1};
-  require(first.value() > 0 && first <= end, "an append that leaves a hole");
-  require(first > std::max(commit_, applied_), "a cut below the commit");
+  require(first.value() > 0 && first <= end,
+          "an append would leave a gap in the Raft log");
+  require(first > std::max(commit_, applied_),
+          "committed entries would be truncated");
   if (first < end) {
-    require(out.entries.empty(), "a cut of what this step appended");
+    require(out.entries.empty(),
+            "entries appended in this step would be truncated");
     out.truncate_from = first;
     trail_.truncate(first);
     configurations_.truncate(first);
     durable_ = std::min(durable_, log_index{first.value() - 1});
   }
-  require(update.count <= offered.size(), "entries out of nowhere");
+  require(update.count <= offered.size(),
+          "the Raft engine appended more entries than it was given");
   for (auto& entry : offered.last(update.count)) {
     require(entry.index.value() == trail_.last().value() + 1,
             "entries are not contiguous");
@@ -175,7 +180,9 @@ log_index raft_peer::on_majority() const {
 }
 
 output raft_peer::finish(output out) {
-  require(engine_.last() == trail_.last(), "the engine's log is not ours");
+  require(
+    engine_.last() == trail_.last(),
+    "the Raft engine and the term index disagree about the last log index");
   auto state = engine_.state();
   // A leader has voted for itself, even if there was no election (G11).
   if (engine_.current_role() == role::leader)
@@ -185,7 +192,7 @@ output raft_peer::finish(output out) {
   if (mutated(mutant::terms_forgotten))
     state = state_;
   if (state != state_) {
-    require(state.term >= state_.term, "the term goes back");
+    require(state.term >= state_.term, "the Raft term decreased");
     out.state = state_ = state;
   }
   // The engine's commit can be ahead of our disk. During the installation of a
@@ -264,10 +271,11 @@ output raft_peer::snapshot_taken(const snapshot_meta& meta,
   at(now);
   output out;
   if (!installing_ && meta.index > trail_.snapshot()) {
-    require(meta.index <= commit_, "a snapshot of what is not committed");
-    require(trail_.term_at(meta.index) == meta.term, "a snapshot's term");
+    require(meta.index <= commit_, "a snapshot includes uncommitted entries");
+    require(trail_.term_at(meta.index) == meta.term,
+            "a snapshot's term does not match the Raft log");
     require(decode_configuration(meta.configuration).has_value(),
-            "a snapshot's configuration");
+            "a snapshot has a malformed configuration");
     absorb(engine_.compact(meta, trailing, now_), {}, out);
     trail_.compact(meta.index, trailing);
     snapshot_ = meta;
@@ -277,7 +285,7 @@ output raft_peer::snapshot_taken(const snapshot_meta& meta,
 
 output raft_peer::cut_log(log_index through, mono_ms now) {
   require(!installing_ && through < snapshot_.index,
-          "a cut of entries that no snapshot covers");
+          "log compaction would remove entries that no snapshot covers");
   output out;
   // The same snapshot again, with fewer entries behind it.
   const auto trailing = snapshot_.index.value() - through.value();
@@ -287,7 +295,8 @@ output raft_peer::cut_log(log_index through, mono_ms now) {
 }
 
 output raft_peer::snapshot_installed(const snapshot_meta& meta, mono_ms now) {
-  require(installing_ && meta == snapshot_, "no such snapshot is coming in");
+  require(installing_ && meta == snapshot_,
+          "the installed snapshot is not the expected snapshot");
   output out;
   installing_ = false;
   durable_ = commit_ = applied_ = meta.index;
@@ -327,7 +336,7 @@ bool raft_peer::may_submit(const log_entry& entry) const {
 
 output raft_peer::submit(entry_kind kind, shared_bytes payload, mono_ms now) {
   at(now);
-  require(payload != nullptr, "an entry without a payload");
+  require(payload != nullptr, "a Raft log entry has no payload");
   log_entry entry{log_index{trail_.last().value() + 1}, engine_.state().term,
                   kind, std::move(payload)};
   const std::span one{&entry, 1};
@@ -452,8 +461,9 @@ output raft_peer::receive(replica_id from, std::string_view bytes,
                   : engine_.receive(from, *message, now_);
   absorb(update, {}, out);
   if (update.install) {
-    require(message->index > std::max(commit_, applied_),
-            "a snapshot below the commit replaces the log");
+    require(
+      message->index > std::max(commit_, applied_),
+      "a snapshot at or below the commit index would replace the Raft log");
     installing_ = true;
     snapshot_ = snapshot_in(*message);
     trail_.restart(snapshot_.index, snapshot_.term);
@@ -483,7 +493,7 @@ std::vector<log_entry> raft_peer::read(log_index from, log_index to) const {
       require(entry.index.value() == next && next <= to.value()
                 && entry.term == trail_.term_at(entry.index)
                 && entry.payload != nullptr,
-              "the log's reader gave another log");
+              "entries read from disk do not match the Raft log");
       ++next;
       result.push_back(std::move(entry));
     }
@@ -540,7 +550,8 @@ void raft_peer::send_entries(const engine_update::addressed& one, output& out) {
 
 void raft_peer::offer_snapshot(message& message) const {
   auto meta = source_ ? source_() : snapshot_;
-  require(meta.index >= message.index, "no snapshot to offer");
+  require(meta.index >= message.index,
+          "no sufficiently recent snapshot is available to send");
   message.index = meta.index;
   message.index_term = meta.term;
   message.configuration = meta.configuration;

@@ -18,7 +18,7 @@ public:
   /// Forgets everything. The log now starts after a snapshot (0, 0: none).
   void restart(log_index snapshot, log_term snapshot_term) {
     require((snapshot.value() == 0) == (snapshot_term.value() == 0),
-            "a snapshot without a term");
+            "a snapshot must have both an index and a term");
     runs_.clear();
     offset_ = last_ = snapshot_ = snapshot.value();
     snapshot_term_ = snapshot_term;
@@ -29,15 +29,15 @@ public:
   void begin_at(log_index first) {
     require(runs_.empty() && first.value() > 0
               && first.value() <= snapshot_ + 1,
-            "a hole between the snapshot and the log");
+            "there is a gap between the snapshot and the Raft log");
     offset_ = last_ = first.value() - 1;
   }
 
   /// Appends one entry. Its term must not be lower than the last one's.
   void append(log_term term) {
-    require(term.value() > 0, "an entry without a term");
+    require(term.value() > 0, "a Raft log entry has no term");
     require(runs_.empty() || term >= runs_.back().term,
-            "terms fall along the log");
+            "terms decrease within the Raft log");
     ++last_;
     if (runs_.empty() || term != runs_.back().term)
       runs_.push_back({last_, term});
@@ -46,7 +46,7 @@ public:
   /// Drops the entries from `from` on.
   void truncate(log_index from) {
     require(from.value() > offset_ && from.value() <= last_,
-            "truncation outside the log");
+            "the truncation index is outside the Raft log");
     last_ = from.value() - 1;
     while (!runs_.empty() && runs_.back().first > last_)
       runs_.pop_back();
@@ -56,7 +56,7 @@ public:
   /// entries up to `index`. Returns the index of the first entry that is left.
   log_index compact(log_index index, std::uint64_t trailing) {
     auto term = term_at(index);
-    require(term.value() > 0, "a snapshot outside the log");
+    require(term.value() > 0, "the snapshot index is outside the Raft log");
     snapshot_ = index.value();
     snapshot_term_ = term;
     if (snapshot_ > trailing && snapshot_ - trailing > offset_) {

@@ -15,8 +15,9 @@ namespace caucus::cluster {
 namespace {
 
 constexpr const char* advice_after_lost_commits
-  = "keep all data folders, stop all nodes, and run `caucus admin recover` "
-    "with the folder whose messages you want to keep (docs/guides/recover.md)";
+  = "keep all data directories, stop all nodes, and run `caucus admin recover` "
+    "with the directory whose messages you want to keep "
+    "(docs/guides/recover.md)";
 
 /// The run that has written `sequence`. 0: it is too old to be known.
 std::uint64_t find_writing_run(const disk_history& history,
@@ -109,13 +110,14 @@ node_problem describe_quarantine(node_id node, quarantine_cause cause) {
               + " has committed data that the other nodes have lost, so it is "
                 "quarantined to keep that data",
             advice_after_lost_commits};
-  return {name
-            + " was rolled back to an older copy of its disk, so it is "
-              "quarantined and does not vote",
-          "if the other nodes have a quorum, stop " + name
-            + ", move its data folder aside, and start it again: it rejoins as "
-              "a new node. If they cannot get one, keep all data folders, and "
-              "run `caucus admin recover` (docs/guides/recover.md)"};
+  return {
+    name
+      + " was rolled back to an older copy of its disk, so it is "
+        "quarantined and does not vote",
+    "if the other nodes have a quorum, stop " + name
+      + ", move its data directory aside, and start it again: it rejoins as a "
+        "new node. If they cannot reach a quorum, keep all data directories, "
+        "and run `caucus admin recover` (docs/guides/recover.md)"};
 }
 
 void rollback_detector::start(disk_report stored, disk_run run,

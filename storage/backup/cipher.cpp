@@ -41,8 +41,8 @@ cipher::cipher(std::string_view secret)
   : key_(blake2b("caucus backup key 1", blake2b(secret))),
     hash_key_(blake2b("caucus backup names 1", blake2b(secret))) {
   if (!is_strong_secret(secret))
-    throw std::runtime_error{"the key of the backups cannot be read, or is too "
-                             "weak: `caucus admin secret` prints one"};
+    throw std::runtime_error{"the backup encryption key is unreadable or too "
+                             "weak: generate one with `caucus admin secret`"};
 }
 
 cipher cipher::from_file(const std::string& path) {

@@ -48,7 +48,7 @@ void unpack_tables(repository& from, shard_id shard, const shard_index& index,
 std::string unpack_file(repository& from, shard_id shard,
                         const stored_file& file, const std::string& uploads) {
   if (file.name.find('/') != file.name.npos) // anybody can forge a plain backup
-    throw damage{"the name of a file", false};
+    throw damage{"a file name in the backup", false};
   const auto path = uploads + '/' + file.name;
   std::ofstream out{path, std::ios::binary};
   try {
@@ -69,7 +69,7 @@ void unpack(repository& from, const manifest& backup, storage::database& db,
             const std::string& uploads, const damage_handlers& on_damage) {
   if (auto why = find_incompatibility(this_program(), backup.format);
       !why.empty())
-    throw std::runtime_error{"this program " + why};
+    throw std::runtime_error{"this binary " + why};
   stop_if(storage::save_format(db.node(), backup.format).error);
   std::filesystem::create_directory(uploads);
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)

@@ -36,7 +36,7 @@ template <class Row>
 Row decode_row(std::string_view value) {
   Row row;
   if (!storage::decode(value, row))
-    throw std::runtime_error{"a row of a node's tables is damaged"};
+    throw std::runtime_error{"a row in a node's database is damaged"};
   return row;
 }
 
@@ -76,7 +76,7 @@ public:
     if (!run_.absent.contains(shard_))
       update(std::ranges::count(draft.behind, shard_) > 0);
     else if (earlier.number == 0 && shard_ != control_shard)
-      throw std::runtime_error{"no node in reach has shard "
+      throw std::runtime_error{"no reachable node has shard "
                                + std::to_string(shard_.value())};
     draft.shards.push_back(put(to_bytes(index_)));
     draft.missing_files += index_.missing_files.size();
@@ -360,8 +360,9 @@ written_backup write_backup(repository& target, const source& from,
                  !target.has_erasures(),
                  from.freeze(draft)};
   if (run.needs_all_erasures && !names.empty() && !draft.behind.empty())
-    throw std::runtime_error{"the list of erasures is lost, and a new one "
-                             "needs the leaders of all shards"};
+    throw std::runtime_error{
+      "the backup's list of deleted accounts is lost, and rebuilding it "
+      "requires a leader for every shard"};
   // Pruning protects only the objects of the newest manifest for a writer.
   if (names.empty() || parent.name() != names.back())
     parent.shards.assign(limits::raft_group_count, {});

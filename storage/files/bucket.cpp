@@ -89,7 +89,7 @@ public:
     if (call.status == 416) // the object ends before `offset`
       return {};
     if (found.ok() && call.status != 206 && offset != 0)
-      return failure(url() + ": the server ignores ranges");
+      return failure(url() + ": the server does not support range requests");
     found.bytes.resize(std::min(found.bytes.size(), length));
     return found;
   }
@@ -113,7 +113,7 @@ public:
       if (!page.ok())
         return failure(page.problem);
       if (!read_s3_listing(page.bytes, path, names, next))
-        return failure(url() + ": the server's list of objects is malformed");
+        return failure(url() + ": the server's object listing is malformed");
     } while (!next.empty());
     return {};
   }
@@ -137,7 +137,7 @@ private:
       curl_slist_append(nullptr,
                         ("x-amz-content-sha256: " + call.sha256).c_str())};
     if (!curl || !headers)
-      return failure("libcurl has no memory");
+      return failure("libcurl is out of memory");
     curl_easy_setopt(curl.get(), CURLOPT_HTTPHEADER, headers.get());
     set_connection(curl.get());
     set_request(curl.get(), call);

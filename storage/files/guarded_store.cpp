@@ -10,8 +10,9 @@ namespace {
 result not_ready(const store_view& view) {
   if (!view.report.problem.empty())
     return failure(view.report.problem);
-  return failure(view.why_off.empty() ? "the file store is not ready here"
-                                      : view.why_off);
+  return failure(view.why_off.empty()
+                   ? "the file store is not ready on this node"
+                   : view.why_off);
 }
 
 result check_ownership(const store_view& view) {
@@ -22,7 +23,8 @@ result check_ownership(const store_view& view) {
   if (auto read = read_marker(*objects, found); read.code == outcome::failed)
     return read;
   if (found != marker{row.id, view.owner})
-    return failure(objects->url() + ": this cluster does not own that store");
+    return failure(objects->url()
+                   + ": this cluster does not own this file store");
   return {};
 }
 
@@ -67,7 +69,8 @@ result guarded_store::read(const std::string& name, std::uint64_t offset,
 result guarded_store::remove(const std::string& name) {
   const auto now = checked_view();
   if (now->stores.size() > 1)
-    return failure("no file is deleted until the move of files has ended");
+    return failure(
+      "files cannot be deleted until the file migration has finished");
   // Deleting in a mere copy would leave the file in the real store for ever.
   const bool is_local = !now->stores.empty() && now->stores[0].row.is_local();
   if (!is_local && (!now->is_confirmed || !now->why_off.empty()))

@@ -66,7 +66,7 @@ result read_s3_answer(long status, std::string body) {
   if (!code.empty())
     problem.append(" ").append(code);
   if (status == 403)
-    problem += " (check the key, its rights and the clock)";
+    problem += " (check the access key, its permissions and the system clock)";
   if (status == 301 || code == "AuthorizationHeaderMalformed")
     problem += " (check the region)";
   return {status == 404 && code == "NoSuchKey" ? outcome::missing

@@ -15,8 +15,8 @@ namespace caucus::files {
 namespace {
 
 constexpr const char* off_without_store
-  = "this cluster has no file store: its operator must give it a bucket "
-    "or a shared folder (--files)";
+  = "this cluster has no file store: an operator must configure a bucket or a "
+    "shared directory (--files)";
 constexpr const char* off_while_different
   = "the nodes of this cluster do not see the same file store";
 constexpr const char* off_while_foreign
@@ -24,8 +24,8 @@ constexpr const char* off_while_foreign
 
 std::string foreign_problem(const std::string& url) {
   return url
-         + " belongs to another cluster. If that one is gone for good: "
-           "caucus admin files move --take-over '"
+         + " belongs to another cluster. If that cluster no longer exists, "
+           "run: caucus admin files move --take-over '"
          + url + "'";
 }
 
@@ -44,19 +44,23 @@ std::string validate_move(const move_files& request, const store_layout& layout,
   const auto known = std::ranges::find(layout, found.id, &store_row::id);
   const bool is_last = !layout.empty() && known == layout.end() - 1;
   if (found.owner == no_owner || (known != layout.end() && !is_last))
-    return url + " is a backup or an earlier store: choose an empty one";
+    return url
+           + " is a backup or a previous file store: choose an empty location";
   if (found.owner != owner && !request.takes_over)
     return foreign_problem(url);
   if (is_last && known->access.url != url && !request.takes_over)
     return url
-           + " is the store under another address, or a copy of it. If it "
-             "has all files, add --take-over";
+           + " is the current file store under another URL, or a copy of it. "
+             "If it contains all files, add --take-over";
   if (is_last || layout.empty())
     return {};
   if (is_bucket(layout.back().access.url))
-    return "files move only out of a folder, and they are in a bucket";
-  return layout.size() < limits::stores_max ? ""
-                                            : "too many moves are unfinished";
+    return "files can be migrated only from a directory, but the current file "
+           "store is a bucket";
+  return layout.size() < limits::stores_max
+           ? ""
+           : "too many file migrations are in progress; wait for them to "
+             "finish";
 }
 
 } // namespace
@@ -188,12 +192,14 @@ void store_manager::check_last(const result& read, const marker& found) {
   if (!read.ok()) {
     view_.report.differs = true;
     view_.report.probe.clear(); // it may be lost with the marker
-    return turn_off(off_while_different,
-                    row.access.url + " has no file " + marker_name + " with `"
-                      + row.id + ' ' + view_.owner + "`: is it mounted?");
+    return turn_off(off_while_different, row.access.url + " has no file "
+                                           + marker_name + " containing `"
+                                           + row.id + ' ' + view_.owner
+                                           + "`: check that it is mounted");
   }
   if (found.owner == no_owner) // a newer layout is on its way
-    return note(failure(objects->url() + ": its files have moved"));
+    return note(failure(objects->url()
+                        + ": the files have been migrated to another store"));
   if (found.owner != view_.owner)
     return turn_off(off_while_foreign, foreign_problem(objects->url()));
   if (!view_.report.probe.empty())
@@ -227,9 +233,10 @@ bool store_manager::compare_with(node_id node, const store_report& theirs) {
   } else {
     probes_.erase(node);
     view_.report.differs = true;
-    turn_off(off_while_different, objects.url() + " lacks what node "
-                                    + std::to_string(node.value())
-                                    + " has written: is it only a copy?");
+    turn_off(off_while_different,
+             objects.url() + " does not contain the test file that node "
+               + std::to_string(node.value())
+               + " wrote: check that all nodes share the same storage");
   }
   return false;
 }
@@ -271,7 +278,8 @@ void store_manager::choose_store(const cluster_facts& facts,
   else if (layout.empty() && facts.others.empty())
     layout.push_back({random_hex(), {}, options_.self});
   if (layout.empty() && !view_.report.problem.empty())
-    view_.why_off = "the file store cannot be used: the server's log says why";
+    view_.why_off
+      = "the file store is unavailable: see the server log for details";
 }
 
 result store_manager::prepare_move(const move_files& request,
@@ -285,7 +293,8 @@ result store_manager::prepare_move(const move_files& request,
     // A second marker there would hide the files of a share that is unmounted.
     for (const auto& row : layout)
       if (row.access.url == request.to.url)
-        return failure(row.access.url + " has lost its file " + marker_name);
+        return failure(row.access.url + " is missing its marker file "
+                       + marker_name);
     found = {random_hex(), view_.owner};
   }
   if (auto why = validate_move(request, layout, found, view_.owner);
@@ -328,11 +337,12 @@ void store_manager::advance_move(const cluster_facts& facts,
              && !facts.others.contains(row.node)) {
     is_empty = true; // the node was removed, and its files with it
   } else if (std::ranges::none_of(*facts.reports, sees_it)) {
-    note(
-      failure(row.is_local()
-                ? "the move waits for node " + std::to_string(row.node.value())
-                : "the move waits: no node finds " + row.access.url + '/'
-                    + marker_name + " with `" + row.id + '`'));
+    note(failure(row.is_local()
+                   ? "the file migration is waiting for node "
+                       + std::to_string(row.node.value())
+                   : "the file migration is blocked: no node can find "
+                       + row.access.url + '/' + marker_name + " containing `"
+                       + row.id + '`'));
   }
   if (is_empty)
     layout.erase(layout.begin());

@@ -33,7 +33,7 @@ struct bucket_url {
 [[nodiscard]] std::optional<std::string> complete_url(std::string_view url);
 
 inline constexpr const char* url_advice
-  = "not a folder, and not s3://BUCKET[/PREFIX][?endpoint=URL&region=NAME]";
+  = "not a directory path or s3://BUCKET[/PREFIX][?endpoint=URL&region=NAME]";
 
 /// With the key from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, for a bucket.
 [[nodiscard]] store_access access_from_environment(std::string url);

@@ -109,7 +109,8 @@ constexpr bool has_all_rules(const ownership& owners,
 #define CAUCUS_TABLE(number, name, row, key, ...)                              \
   static_assert(                                                               \
     has_all_rules(owners_of(data_table::name), key_layout<void key>{}),        \
-    "the table " #name " must say what happens when its owners go");
+    "the table " #name                                                         \
+    " must declare what happens when its owners are deleted");
 #include "storage/format/table_list.hpp"
 
 } // namespace caucus::storage

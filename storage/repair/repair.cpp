@@ -151,7 +151,7 @@ std::string location_of(const std::string& key, bool of_data) {
 
 std::string lost_rows(const std::string& after, const std::string& before,
                       bool of_data) {
-  return std::string{of_data ? "rows of a damaged table" : "rows of Raft logs"}
+  return std::string{of_data ? "rows of a damaged table" : "Raft log rows"}
          + ", between "
          + (after.empty() ? "the beginning" : location_of(after, of_data))
          + " and "
@@ -217,11 +217,11 @@ private:
     if (!newest.empty()) {
       std::ofstream{copy_ / "CURRENT"} << newest.filename().string() << '\n';
       if (auto status = open(); status.ok()) {
-        report.mended.push_back("the name of the database's list of tables");
+        report.mended.push_back("the database's CURRENT file");
         return status;
       }
     }
-    losses_.push_back({"a file of the database: " + first_try.ToString(), 0,
+    losses_.push_back({"a database file: " + first_try.ToString(), 0,
                        limits::raft_group_count - 1});
     const auto status = list_tables(options, family);
     options.wal_filter = nullptr; // its numbers would be wrong now
@@ -249,8 +249,8 @@ private:
     const auto synced = sync_mark{}.open(from_);
     if (synced >= end)
       report.gone.push_back("the last " + std::to_string(synced + 1 - end)
-                            + " changes of the database's own log: the newest "
-                              "messages may be among them");
+                            + " changes in the write-ahead log, which may "
+                              "include the newest messages");
   }
 
   void copy_rows(const rocks_handles& fresh, repair_report& report) {
@@ -260,7 +260,7 @@ private:
                 });
     copy_family(old_.node, fresh, fresh.node,
                 [&](const std::string&, const std::string&) {
-                  add_once(report.mended, "what the node stores about itself");
+                  add_once(report.mended, "the node's metadata");
                 });
     copy_family(old_.data, fresh, fresh.data,
                 [&](const std::string& after, const std::string& before) {
@@ -311,8 +311,9 @@ private:
       stop_if(status_of(fresh.db->Put({}, fresh.node, schema_key(),
                                       encode_fact(schema_version))));
     else if (version != schema_version)
-      stop_if({"it was written by another version of Caucus (schema " + version
-               + ", this program needs " + std::string{schema_version} + ")"});
+      stop_if({"the database was written by another version of Caucus (schema "
+               + version + ", this binary requires "
+               + std::string{schema_version} + ")"});
   }
 
   /// Lost rows of the tables of some shards.

@@ -205,7 +205,7 @@ void apply_again(const rocks_handles& handles, shard_id shard,
   if (!status.ok())
     report_entries(report, shard, now.applied.value() + 1,
                    next.applied.value() - 1,
-                   "cannot be applied again: " + status.error);
+                   "cannot be replayed: " + status.error);
 }
 
 } // namespace
@@ -254,9 +254,9 @@ void replay_rocks_logs(const rocks_handles& handles,
   }
   if (missing > 0)
     report.mended.push_back(
-      "the database's own log is damaged in the middle: "
-      + std::to_string(missing) + " changes cannot be read, "
-      + std::to_string(batches.size()) + " writes before and behind them can");
+      "the write-ahead log is damaged in the middle: " + std::to_string(missing)
+      + " changes cannot be read, " + std::to_string(batches.size())
+      + " writes before and after them are intact");
 }
 
 bool build_tables(const rocks_handles& handles, shard_id shard) {
@@ -275,7 +275,7 @@ bool build_tables(const rocks_handles& handles, shard_id shard) {
   for (const auto& one : log.entries) {
     auto entry = read_entry(handles, shard, one.index);
     if (!entry)
-      stop_if({"an entry of a log can no longer be read"});
+      stop_if({"a Raft log entry can no longer be read"});
     const apply_request work{shard, {std::move(*entry)}};
     stop_if(writer.apply({&work, 1}, done));
   }

@@ -82,10 +82,9 @@ void restore_state(const rocks_handles& handles, shard_id shard,
   if (now.applied == log_index{})
     return;
   if (generation)
-    report.mended.push_back(in_shard(shard, "its applied index"));
+    report.mended.push_back(in_shard(shard, "the applied index"));
   else
-    report.gone.push_back(
-      in_shard(shard, "all rows of its tables, if it had any"));
+    report.gone.push_back(in_shard(shard, "all table rows, if there were any"));
   stop_if(status_of(
     handles.db->Put({}, handles.data, shard_state_key(shard), encode(now))));
 }
@@ -202,7 +201,7 @@ private:
       report_.gone.push_back(in_shard(
         shard_, "row \"" + name + "\" of table "
                   + std::to_string(static_cast<unsigned>(table))
-                  + " (storage_format.md) was damaged and is removed"));
+                  + " (storage_format.md) was damaged and has been removed"));
     }
   }
 
@@ -213,7 +212,7 @@ private:
       erase_entries(conv, message_seq{UINT64_MAX});
     else
       report_.gone.push_back(
-        in_shard(shard_, "conversation " + conv.value() + " itself"));
+        in_shard(shard_, "conversation " + conv.value() + " (metadata)"));
   }
 
   void erase_entries(const conv_id& conv, message_seq before) {
@@ -331,7 +330,7 @@ std::optional<data_generation> newest_generation(const rocks_handles& handles,
 void report_entries(repair_report& report, shard_id shard, std::uint64_t first,
                     std::uint64_t last, const std::string& problem) {
   report.gone.push_back(in_shard(shard, "entries " + span_text(first, last)
-                                          + " of its log " + problem));
+                                          + " of the Raft log " + problem));
 }
 
 std::optional<snapshot_meta> find_snapshot(const rocks_handles& handles,

@@ -72,7 +72,7 @@ void refuse_if(const rocksdb::Status& status) {
     throw refusal{"no space left on the disk"};
   // We hold our own lock, so only a RocksDB tool can hold RocksDB's.
   if (status.IsIOError() && text.find("lock") != std::string::npos)
-    throw refusal{"another program uses it: " + text};
+    throw refusal{"is in use by another process: " + text};
   if (status.IsIOError() && !status.IsPathNotFound())
     throw refusal{"cannot be used: " + text};
   refuse_damaged(text);
@@ -118,12 +118,13 @@ bool check_versions(const rocks_handles& handles) {
     return false;
   if (leading_number(*schema) > leading_number(schema_version))
     throw wrong_version{"was written by a newer Caucus (schema " + *schema
-                        + ", this program knows " + std::string{schema_version}
-                        + ")"};
+                        + ", this binary supports "
+                        + std::string{schema_version} + ")"};
   if (*schema != schema_version)
     throw wrong_version{"was written by an older Caucus (schema " + *schema
-                        + ", this program needs " + std::string{schema_version}
-                        + "): start with a new folder"};
+                        + ", this binary requires "
+                        + std::string{schema_version}
+                        + "): start with an empty data directory"};
   const auto number = [&handles](std::string_view name) {
     return leading_number(
       read_fact(handles, fact_key(name), std::string{name}).value_or(""));
@@ -132,7 +133,7 @@ bool check_versions(const rocks_handles& handles) {
     static_cast<version_number>(number(setting_cluster_version)),
     static_cast<std::uint16_t>(number(setting_shards))};
   if (auto why = find_incompatibility(this_program(), format); !why.empty())
-    throw wrong_version{"this program " + why};
+    throw wrong_version{"this binary " + why};
   return true;
 }
 
@@ -162,7 +163,7 @@ void check_synced(const rocksdb::DBOptions& options,
     return; // the real attempt to open it reports why
   if (const auto last = found.db->GetLatestSequenceNumber(); last < synced)
     refuse_damaged("the disk has lost the last " + std::to_string(synced - last)
-                   + " changes that it had kept");
+                   + " changes that it had reported as synced");
 }
 
 void open_stores(const database_options& options, rocksdb::Env* env,
@@ -209,7 +210,7 @@ public:
       return std::nullopt;
     std::string bytes;
     if (!status.ok() || !decode_fact(value, bytes))
-      fatal("a fact about the node cannot be read");
+      fatal("the node's metadata cannot be read");
     return bytes;
   }
 
@@ -322,7 +323,7 @@ database::result database::open(const database_options& options,
     opened->open(options, env);
     return {.db = std::unique_ptr<database>{new database{std::move(opened)}}};
   } catch (const std::exception& e) { // std::filesystem throws too
-    auto text = "data folder " + options.dir.string() + ": " + e.what();
+    auto text = "data directory " + options.dir.string() + ": " + e.what();
     if (options.read_only && text.ends_with(damage_advice)) // it is for nodes
       text.resize(text.size() - damage_advice.size() - 1);
     // The text must be one line, even if RocksDB's message has several.
@@ -343,7 +344,7 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
     switch (needs_lock ? lock.take(dir, why) : folder_lock::outcome::taken) {
       case folder_lock::outcome::taken: break;
       case folder_lock::outcome::held_by_another:
-        throw refusal{"another node uses it (process " + why + ")"};
+        throw refusal{"is in use by another node (process " + why + ")"};
       case folder_lock::outcome::unwritable:
         throw refusal{"cannot be written: " + why};
     }
@@ -419,7 +420,7 @@ std::string database::sizes() {
     const std::string& property;
   };
   const gauge per_family[]
-    = {{"caucus_rocksdb_sst_bytes", "Bytes in table files",
+    = {{"caucus_rocksdb_sst_bytes", "Bytes in SST files",
         properties::kTotalSstFilesSize},
        {"caucus_rocksdb_memtable_bytes", "Bytes in memtables",
         properties::kCurSizeAllMemTables},
@@ -451,20 +452,19 @@ std::string database::counters() {
   const auto& rows = parts_->handles.counts;
   append_numbers(
     out,
-    {{"caucus_rows_read_total", "Rows of the tables that were read.",
-      rows.rows_read},
-     {"caucus_row_bytes_read_total", "Bytes of these rows.", rows.bytes_read},
-     {"caucus_rows_written_total", "Rows that commands wrote or deleted.",
+    {{"caucus_rows_read_total", "Database rows read.", rows.rows_read},
+     {"caucus_row_bytes_read_total",
+      "Bytes of database rows written or deleted.", rows.bytes_read},
+     {"caucus_rows_written_total", "Database rows written or deleted.",
       rows.rows_written},
-     {"caucus_row_bytes_written_total", "Bytes of these rows.",
-      rows.bytes_written},
+     {"caucus_row_bytes_written_total",
+      "Bytes of database rows written or deleted.", rows.bytes_written},
      {"caucus_snapshots_begun_total",
-      "Copies of other nodes' tables begun here, anew ones too", counts.begun},
+      "Incoming snapshot transfers started, including restarts.", counts.begun},
      {"caucus_snapshot_chunks_sent_total",
-      "Chunks of tables read for nodes that need a replica",
-      counts.chunks_read},
+      "Snapshot chunks sent to other nodes.", counts.chunks_read},
      {"caucus_snapshot_chunks_received_total",
-      "Chunks of other nodes' tables written here", counts.chunks_staged}});
+      "Snapshot chunks received from other nodes.", counts.chunks_staged}});
   return out;
 }
 

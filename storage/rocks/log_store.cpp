@@ -21,7 +21,7 @@ namespace caucus::storage {
 namespace {
 
 io_status damaged(shard_id shard, std::string_view problem) {
-  return {"the log of shard " + std::to_string(shard.value())
+  return {"the Raft log of shard " + std::to_string(shard.value())
             + " is damaged: " + std::string{problem},
           true};
 }
@@ -104,7 +104,8 @@ io_status add_write(const rocks_handles& handles, shard_table& table,
                     const log_write& write, rocksdb::WriteBatch& batch,
                     std::set<shard_id>& dropped) {
   if (!contiguous(write))
-    return refused(write.shard, "refused to write a log with a hole");
+    return refused(write.shard,
+                   "refused a write that would leave a gap in the Raft log");
   if (write.drop) {
     for (auto* family : {handles.raft, handles.data})
       batch.DeleteRange(family, shard_begin(write.shard),
@@ -123,7 +124,7 @@ io_status add_write(const rocks_handles& handles, shard_table& table,
           !status.ok())
         return status;
     if (before)
-      return refused(write.shard, "it was created before, as replica "
+      return refused(write.shard, "already exists as replica "
                                     + std::to_string(before->value()));
     batch.Put(handles.raft, keys.replica(), encode(*write.create));
   }

@@ -27,10 +27,10 @@ struct [[nodiscard]] io_status {
 
 /// Advice for the operator of a node whose data is damaged.
 inline constexpr std::string_view damage_advice
-  = "In a cluster, move this folder aside and start the node again: it joins "
-    "as a new one and gets everything from the others. A single node: 'caucusd "
-    "--repair' with the same --data keeps all that is intact and lists the "
-    "rest; or restore a backup";
+  = "In a cluster, move the data directory aside and start the node again: it "
+    "joins as a new node and replicates all data from the others. On a single "
+    "node, restore a backup, or run 'caucusd --repair' with the same --data to "
+    "keep the intact data and list what is lost";
 
 /// The logs of all shards of this node, in one column family. Tests override
 /// the virtual functions.

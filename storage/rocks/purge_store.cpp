@@ -99,7 +99,8 @@ public:
         break;
       case phase::compact: return compact_erased(stop);
       case phase::rewrite:
-        return stop ? io_status{"the node stops"} : rewrite_next(out);
+        return stop ? io_status{"this node is shutting down"}
+                    : rewrite_next(out);
       case phase::await_deletion:
         if (has_obsolete_files())
           break;

@@ -130,7 +130,7 @@ io_status visit_rows(const rocks_handles& handles,
 template <class Row>
 void decode_or_end(std::string_view value, Row& row) {
   if (!decode(value, row))
-    fatal("a row of the tables is damaged");
+    fatal("a database row is damaged");
 }
 
 template <class Row>

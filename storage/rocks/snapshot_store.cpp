@@ -208,7 +208,7 @@ io_status snapshot_store::find_leftovers() {
   for (at->SeekToFirst(); at->Valid();) {
     const auto position = generation_of(at->key().ToStringView());
     if (!position || position->first.value() >= limits::raft_group_count)
-      return {"a row of the tables belongs to no shard"};
+      return {"a database row belongs to no shard"};
     const auto& [shard, generation] = *position;
     if (generation != data_generation{}
         && generation != table_.state(shard).generation)

@@ -94,7 +94,7 @@ private:
       if (entry.index <= state.applied)
         continue;
       if (entry.index.value() != state.applied.value() + 1)
-        return broken(request, entry.index, "entries before it are missing");
+        return broken(request, entry.index, "earlier entries are missing");
       if (entry.kind == entry_kind::command) {
         const auto version = version_of_batch(*entry.payload);
         auto commands = decode_batch(*entry.payload);
@@ -142,7 +142,7 @@ private:
                               version_number version) {
     if (version <= this_program().highest)
       return broken(request, index, "its payload cannot be read");
-    return {"this program " + find_incompatibility(this_program(), {version})};
+    return {"this binary " + find_incompatibility(this_program(), {version})};
   }
 
   io_status write(const std::map<shard_id, shard_state>& states) {

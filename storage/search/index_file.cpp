@@ -79,7 +79,8 @@ sqlite_connection& index_file::open() {
     // An upgrade is no failure. The rescan after each start fills the new file.
     if (remove())
       return open();
-    db_.emplace(path_).fail("it has the format of another version");
+    db_.emplace(path_).fail(
+      "the index was written by another version of Caucus");
   }
   return *db_;
 }
@@ -166,7 +167,7 @@ void index_file::add(const std::map<conv_id, additions>& batch) {
     const auto key
       = db.run("SELECT key FROM conversations WHERE conv = ?", {conv.value()});
     if (key.empty())
-      return db.fail("it has lost a row");
+      return db.fail("a row is missing from the index");
     for (const auto& [after, last] : added.gaps)
       db.run(after < last
                ? "REPLACE INTO gaps VALUES (?, ?, ?)"
@@ -259,7 +260,7 @@ std::set<std::string> index_file::drop_part(std::int64_t part) {
 void index_file::empty_log() {
   const auto result = open().run("PRAGMA wal_checkpoint (TRUNCATE)");
   if (result.empty() || result[0] != 0)
-    fail("its write-ahead log cannot be emptied");
+    fail("the index's write-ahead log cannot be truncated");
 }
 
 void index_file::close() {

@@ -43,12 +43,12 @@ TEST_CASE_FIXTURE(trio, "the weakest group says what the cluster survives") {
   CHECK(judge().level == health_level::ok);
   CHECK(judge().summary == "survives the failure of 1 node");
   groups[7].voters[2].state = voter_state::behind;
-  CHECK(judge().summary == "survives no failure");
+  CHECK(judge().summary == "has no fault tolerance");
   CHECK(judge().problems == phrases{"node 3 is catching up"});
   groups[7].voters.pop_back();
   CHECK(judge().survives.nodes == 0);
   CHECK(judge().level == health_level::warning);
-  CHECK(judge().problems == phrases{"only two copies of 1 shard"});
+  CHECK(judge().problems == phrases{"only two replicas of 1 shard"});
 }
 
 TEST_CASE_FIXTURE(trio, "a single node is ok, and a pair is a warning") {
@@ -59,7 +59,7 @@ TEST_CASE_FIXTURE(trio, "a single node is ok, and a pair is a warning") {
   nodes.pop_back();
   groups[0].voters.pop_back();
   lacks_backups = true;
-  CHECK(judge().advice.at(0).starts_with("to survive a dead disk"));
+  CHECK(judge().advice.at(0).starts_with("to survive a disk failure"));
   CHECK(judge().level == health_level::ok);
 }
 
@@ -88,9 +88,9 @@ TEST_CASE_FIXTURE(trio, "the advice for a dead node says whether it heals") {
   set_state(0, voter_state::down);
   CHECK(judge().level == health_level::warning);
   CHECK(judge().advice
-        == phrases{"start node 1, or a new node to take its place"});
+        == phrases{"start node 1, or add a new node to replace it"});
   nodes.push_back({four});
-  CHECK(judge().advice.at(0).ends_with("away for 10 minutes"));
+  CHECK(judge().advice.at(0).ends_with("down for 10 minutes"));
   nodes[0].is_superseded = true;
   CHECK(judge().problems.at(0) == "node 1 is being replaced");
   replace_after = {};
@@ -117,7 +117,7 @@ TEST_CASE_FIXTURE(
   trio, "moves, files and backups warn, and a second cluster is critical") {
   lacks_shared_files = true;
   CHECK(judge().level == health_level::ok);
-  CHECK(judge().advice.at(0).starts_with("files need a bucket"));
+  CHECK(judge().advice.at(0).starts_with("file uploads need a bucket"));
   nodes[2].files_problem = "it belongs to another cluster";
   nodes[2].backup_problem = "the last backup has failed";
   unsettled = 1;

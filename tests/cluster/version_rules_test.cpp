@@ -43,9 +43,10 @@ struct three_nodes {
 
 TEST_CASE("two nodes need one version in common") {
   CHECK(refusal_between({1, 2, 64}, {2, 3, 64}).empty());
-  CHECK(refusal_between({1, 1, 64}, {2, 3, 64})
-        == "node 0 knows version 1, but node 1 knows versions 2 to 3: they "
-           "have none in common");
+  CHECK(
+    refusal_between({1, 1, 64}, {2, 3, 64})
+    == "node 0 supports version 1, but node 1 supports versions 2 to 3: they "
+       "have no version in common");
 }
 
 TEST_CASE("both nodes must know the cluster version, whoever has heard of it") {
@@ -70,7 +71,8 @@ TEST_CASE_FIXTURE(three_nodes, "the version rises only if all nodes know it") {
   programs[node_id{1}].highest = 1;
   CHECK(highest_version(programs) == 2);
   CHECK(verdict().code == errc::conflict);
-  CHECK(verdict().text == "node 1 does not know version 2: upgrade it first");
+  CHECK(verdict().text
+        == "node 1 does not support version 2: upgrade it first");
 }
 
 TEST_CASE_FIXTURE(three_nodes,

@@ -95,7 +95,7 @@ private:
         = find_incompatibility(deps_.services->settings.program, heard.format);
         !why.empty()) {
       ended_ = true;
-      return deps_.on_incompatible("this program " + why);
+      return deps_.on_incompatible("this binary " + why);
     }
     if (map_.format.version != 0 && heard.format.version > map_.format.version)
       deps_.services->events.add(log_level::info, "cluster_version_raised",
@@ -200,7 +200,8 @@ private:
       if (!before.contains(node))
         deps_.services->events.add(
           log_level::info, "node_overdue", {"node", node.value()},
-          "its replicas go to other nodes, if there are enough");
+          "the node has been down too long; its shards are re-replicated to "
+          "other nodes, if enough are available");
   }
 
   void forget(node_id node) {
@@ -208,7 +209,8 @@ private:
     absences_.forget(node);
     deps_.services->events.add(
       log_level::info, "node_forgotten", {"node", node.value()},
-      "other nodes have all its replicas; it may return at any time");
+      "the node was dropped from the cluster map after its shards were "
+      "re-replicated; it can rejoin at any time");
   }
 
   // -- reports of nodes -------------------------------------------------------
@@ -382,8 +384,8 @@ private:
     caught_up_ = result.error == errc::none && term == term_;
     if (result.error == errc::conflict) {
       ended_ = true;
-      deps_.fatal("msg=foreign_folder reason=\"the control group on this "
-                  "disk is of another cluster\"",
+      deps_.fatal("msg=foreign_folder reason=\"the control group in this data "
+                  "directory belongs to another cluster\"",
                   false);
     }
     plan_soon();
@@ -464,8 +466,9 @@ private:
   caf::result<R> pass_on(const Request& request) {
     const auto links = leading_links();
     if (request.forwarded || links.empty())
-      return caf::make_error(errc::unavailable,
-                             std::string{"no leader of the control group"});
+      return caf::make_error(
+        errc::unavailable,
+        std::string{"the control group has no leader; try again"});
     auto copy = request;
     copy.forwarded = true;
     return self_->delegate(links[turn_++ % links.size()], std::move(copy));
@@ -473,18 +476,21 @@ private:
 
   caf::result<join_answer> on_join(const join_request& request) {
     if (request.cluster_name != deps_.cluster_name)
-      return admission_.reject(request, errc::forbidden,
-                               "this is cluster " + deps_.cluster_name);
+      return admission_.reject(
+        request, errc::forbidden,
+        "cluster name mismatch: the peer's --cluster-name is "
+          + deps_.cluster_name);
     if (auto why = find_incompatibility(request.program, map_.format);
         !why.empty())
       return admission_.reject(request, errc::incompatible,
-                               "this program " + why);
+                               "this binary " + why);
     if (request.wanted)
       addresses_.claim_address(*request.wanted, request.cluster_address);
     if (!ready())
       return pass_on<join_answer>(request);
     if (operators_.raises_version()) // the check above is soon out of date
-      return error_with(errc::unavailable, "the cluster version is rising");
+      return error_with(errc::unavailable,
+                        "a cluster version upgrade is in progress; try again");
     return respond_with(self_, admission_.admit(request));
   }
 

@@ -47,8 +47,8 @@ task<> check_key_name(key_tracer job) {
   if (!row && code_of(row) != errc::user_not_found)
     AWAIT(failed_task(row.error()));
   if (!row || row->tokens.issuer != key_issuer())
-    AWAIT(failed_task(
-      error_with(errc::user_not_found, "there never was a key " + job.key)));
+    AWAIT(failed_task(error_with(errc::user_not_found,
+                                 "no API key has ever been named " + job.key)));
 }
 
 /// The key goes first, because that works even while a shard has no leader.

@@ -30,7 +30,7 @@ task<join_answer> node_admission::admit(join_request request) {
   // The first node's number counts as free until the node is in the map.
   if (cluster::find_node(core_.map(), core_.services().actors.node) == nullptr)
     co_return error_with(errc::unavailable,
-                         "the cluster is only just beginning");
+                         "the cluster is still bootstrapping; try again");
   // Apply knows a member by its attempt. For an unknown one, a number that is
   // taken makes it refuse.
   if (request.is_member)
@@ -48,8 +48,8 @@ task<join_answer> node_admission::admit(join_request request) {
   if (request.is_member && outcome == errc::node_taken
       && core_.map().nodes.size() == 1)
     core_.deps().fatal(
-      "msg=outdated_folder reason=\"this folder is a copy from before its "
-      "cluster grew: move it aside\"",
+      "msg=outdated_folder reason=\"this data directory is an outdated copy "
+      "from before other nodes joined the cluster: move it aside and restart\"",
       false);
   if (result->fresh)
     core_.plan_soon();            // a new node for replicas
@@ -61,7 +61,8 @@ task<join_answer> node_admission::admit(join_request request) {
   // A start takes a member that the map on disk lacks as proof of an old copy.
   const auto node = result->as<admission_result>()->node;
   if (cluster::find_node(core_.map(), node) == nullptr)
-    co_return error_with(errc::unavailable, "the new map is not stored yet");
+    co_return error_with(errc::unavailable,
+                         "the new cluster map is not stored yet; try again");
   if (!request.is_member) // members ask again and again while a peer is down
     core_.services().audit.add(
       make_join_event("op=node.join node=" + std::to_string(node.value()),

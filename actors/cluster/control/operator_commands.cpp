@@ -45,7 +45,8 @@ task<admin_answer> operator_commands::run(admin_call call) {
 task<admin_answer> operator_commands::change_node(admin_call call) {
   // One at a time: its checks depend on the result of the last one.
   if (changes_node_)
-    co_return error_with(errc::unavailable, "another operation is under way");
+    co_return error_with(errc::unavailable,
+                         "another node operation is in progress; try again");
   cluster::operator_facts known{core_.map(), call.node, core_.is_up(call.node)};
   known.reachable = [this](node_id node) { return core_.is_up(node); };
   known.led = [this](shard_id shard) { return is_led(shard, core_.reports()); };
@@ -80,7 +81,8 @@ task<admin_answer> operator_commands::change_key(admin_call call) {
   }
   const auto outcome = AWAIT(make_key_user(call.key));
   if (outcome == errc::user_exists)
-    co_return error_with(outcome, "there is already a user " + call.key.name);
+    co_return error_with(outcome,
+                         "there is already a user named " + call.key.name);
   if (outcome != errc::none)
     co_return error_with(outcome, describe(outcome));
   co_return AWAIT(commit(cluster::store_key(call.key)));
@@ -120,7 +122,8 @@ task<errc> operator_commands::make_key_user(service_key key) {
 
 task<admin_answer> operator_commands::finish_upgrade() {
   if (raises_version_)
-    co_return error_with(errc::unavailable, "the cluster version is rising");
+    co_return error_with(errc::unavailable,
+                         "a cluster version upgrade is in progress; try again");
   const auto programs = core_.reported_programs();
   const auto no = cluster::validate_upgrade(
     core_.map(), programs, [this](node_id node) { return core_.is_up(node); });

@@ -228,7 +228,7 @@ private:
     if (const auto to = cluster::successor(view(work), known);
         to != replica_id{} && node_of(to) == preferred)
       hand_over({work.seen.shard, work.seen.term}, to,
-                "the placement prefers another node");
+                "another node is the preferred leader");
     return true;
   }
 
@@ -367,7 +367,7 @@ private:
         break;
       case step_kind::transfer:
         hand_over(here, step.to,
-                  "the placement has changed, or this node drains");
+                  "the shard placement has changed, or this node is draining");
         break;
     }
   }
@@ -473,9 +473,9 @@ private:
       return;
     work->awaited.extract(node); // only one
     work->not_before = mono_now(self_) + work->delay.next(rng_).count();
-    services_->events.add(
-      log_level::info, "move_delayed", {"shard", where.shard.value()},
-      "a step towards their placement failed; it is tried again");
+    services_->events.add(log_level::info, "move_delayed",
+                          {"shard", where.shard.value()},
+                          "a rebalancing step failed and will be retried");
   }
 
   // -- replicas that no group needs any more ----------------------------------

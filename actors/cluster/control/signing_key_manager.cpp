@@ -19,8 +19,9 @@ task<std::vector<node_id>> signing_key_manager::rotate(bool ends_older) {
   const auto file = ring_.with_new_key(
     core_.services().now(), ends_older ? std::chrono::seconds{0} : overlap);
   if (!file)
-    co_return error_with(errc::too_large, "there are too many keys of tokens "
-                                          "(docs/guides/secrets.md)");
+    co_return error_with(
+      errc::too_large,
+      "there are too many signing keys (see docs/guides/secrets.md)");
   // The disk comes first: a crash must not lose a key that has encrypted a row.
   if (auto why = store(*file))
     co_return why;

@@ -44,7 +44,7 @@ public:
       next_epoch_(deps_.boot.value()) {
     self_->set_down_handler([this](const caf::down_msg& message) {
       if (session_ && message.source == remote_)
-        down("the connection is gone", true);
+        down("the connection was lost", true);
     });
     // One handler serves all messages of link_actor: it sends them to the peer.
     handle_all_of<link_actor>(self_, [this] { carry(); });
@@ -62,7 +62,7 @@ public:
       [this](const link_ping& ping) { (void)note_sign_of_life(ping.epoch); },
       [this](const link_bye& bye) {
         if (is_current(bye.epoch))
-          down("the peer ended it");
+          down("the peer closed the link");
       },
       [this](const link_forward& relayed) { on_relay(relayed); },
       [this](const link_hello& hello, const link_peer_actor& peer) {
@@ -84,7 +84,7 @@ public:
   void end() {
     ended_ = true;
     deps_.services->actors.links.remove_link(peer_.node, self_as<link_actor>());
-    down("this node ends it");
+    down("this node closed the link");
     if (deps_.dialer)
       caf::anon_send_exit(deps_.dialer, caf::exit_reason::user_shutdown);
   }
@@ -147,7 +147,8 @@ private:
     if (bytes == 0)
       deps_.services->events.add(
         log_level::error, "link_item_refused", {"node", peer_.node.value()},
-        "a message cannot cross the link (" + to_string(writer_.refusal())
+        "a message cannot be sent over the cluster link ("
+          + to_string(writer_.refusal())
           + "), which is a bug: " + caf::to_string(message));
     return bytes;
   }
@@ -178,7 +179,7 @@ private:
   void count_item(std::size_t bytes) {
     session_->add(bytes);
     if (session_->overrun())
-      return down("too slow");
+      return down("the peer is too slow: the send queue overflowed");
     if (session_->batch_full())
       send_batch();
     else
@@ -248,7 +249,7 @@ private:
       return false;
     const auto now = mono_now(self_);
     if (session_->dead(now)) {
-      down("the peer said nothing for too long");
+      down("the peer stopped responding");
       return false;
     }
     session_->heard(now);
@@ -285,7 +286,7 @@ private:
     if (!note_sign_of_life(ack.epoch))
       return;
     if (!session_->taken(ack.seq))
-      return down("an acknowledgement was wrong");
+      return down("an acknowledgement was invalid");
     if (session_->batch_due())
       send_batch();
     if ((must_resync_ || !heads_.empty()) && session_->has_credit())
@@ -295,10 +296,10 @@ private:
   /// The link stays up, because the item would come again after a restart. But
   /// whoever waits for the item gets an error.
   void refuse_unknown(const link_item& item) {
-    deps_.services->events.add(
-      log_level::error, "link_item_unknown", {"node", peer_.node.value()},
-      "the node has sent something that this program does not know; it was "
-      "not used");
+    deps_.services->events.add(log_level::error, "link_item_unknown",
+                               {"node", peer_.node.value()},
+                               "ignored a message from the peer that this "
+                               "version of Caucus does not support");
     if (item.kind == link_item_kind::request)
       answer_error(item.number, errc::upgrade_pending, {});
     else if (item.kind == link_item_kind::answer
@@ -335,10 +336,11 @@ private:
 
   void hand_on_request(link_item& item) {
     if (item.number == 0 || item.number > number_mask)
-      return down("a request had no number");
+      return down("a request had no valid id");
     const auto to = target_of(deps_.services->actors, item.message);
     if (!to.one)
-      return answer_error(item.number, errc::unavailable, "nobody is there");
+      return answer_error(item.number, errc::unavailable,
+                          "the target actor is not available on the peer");
     request_numbered(self_, to.one, (tag_ << number_bits) | item.number,
                      std::move(item.message));
   }
@@ -358,10 +360,11 @@ private:
       return answer_error(number,
                           writer_.refusal() == errc::too_large ? errc::too_large
                                                                : errc::internal,
-                          "the answer cannot cross the link");
+                          "the response cannot be sent over the cluster link");
     if (!had_credit && bytes > limits::link_small_answer_bytes) {
       writer_.remove_last(bytes);
-      return answer_error(number, errc::unavailable, "too much is on its way");
+      return answer_error(number, errc::unavailable,
+                          "too much data is in flight on the cluster link");
     }
     count_item(bytes);
   }
@@ -405,7 +408,7 @@ private:
             report(why);
             return dial_later();
           }
-          down("there is a direct way again");
+          down("switching from a relayed link back to a direct connection");
           up(remote, welcome, epoch);
         },
         [this](const caf::error& why) {
@@ -428,15 +431,18 @@ private:
   caf::result<link_welcome, link_peer_actor>
   accept(const link_hello& hello, const link_peer_actor& peer) {
     if (is_dialer())
-      return caf::make_error(errc::forbidden, std::string{"we dial you"});
+      return caf::make_error(
+        errc::forbidden,
+        std::string{"the link must be opened in the opposite direction"});
     if (auto why = find_refusal(hello.program, hello.format); !why.empty()) {
       report(why);
       return caf::make_error(errc::incompatible, std::move(why));
     }
     // A peer of 1.0.0 would take any welcome for a link.
     if (!hello.disks && deps_.services->status.rollback.is_quarantined())
-      return caf::make_error(errc::forbidden, std::string{"it is quarantined"});
-    down("the peer begins anew");
+      return caf::make_error(errc::forbidden,
+                             std::string{"the peer is quarantined"});
+    down("the peer opened a new link");
     // The peer needs the welcome in any case, to reach the same decision.
     if (auto why = rollback_.find_refusal(hello.disks); !why.empty())
       report(why);
@@ -537,7 +543,8 @@ private:
       return;
     if (session_->dead(now)
         || (via_ && !deps_.services->actors.links.find(*via_))) {
-      down(via_ ? "the node between says nothing" : "the peer says nothing");
+      down(via_ ? "the relaying node stopped responding"
+                : "the peer stopped responding");
       seek_third_node();
       return;
     }
@@ -645,7 +652,7 @@ private:
       on_relayed_hello(relayed.via, said.get_as<link_hello>(0));
     else if (said.match_elements<link_bye>()
              && is_current(said.get_as<link_bye>(0).epoch)) {
-      down("the peer ended it");
+      down("the peer closed the link");
       seek_third_node();
     }
   }
@@ -657,7 +664,7 @@ private:
     if (!is_current(ping.epoch) || !pulse_.steady(mono_now(self_)))
       return;
     send_via(via, caf::make_message(link_bye{ping.epoch}));
-    down("the way to it is broken");
+    down("the relayed route to the peer failed");
     seek_third_node();
   }
 
@@ -683,7 +690,7 @@ private:
     if (session_ && greeting.boot == peer_boot_
         && greeting.epoch <= session_->epoch())
       return; // arrived through another node before
-    down("the peer begins anew");
+    down("the peer opened a new link");
     up({}, greeting, greeting.epoch, via);
     send_to_peer(caf::make_message(hello(greeting.epoch)));
   }

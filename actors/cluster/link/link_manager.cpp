@@ -120,18 +120,20 @@ private:
       return caf::make_error(code, std::move(text));
     };
     if (hello.cluster != deps_.cluster)
-      return no("this node belongs to another cluster");
+      return no("the peer belongs to another cluster");
     if (removed_.contains(hello.from))
       return no("node " + std::to_string(hello.from.value()) + " was removed",
                 errc::node_removed);
     if (const auto i = links_.find(hello.from);
         i != links_.end() && hello.since_ms != 0
         && hello.since_ms < i->second.row.since_ms)
-      return no("a newer node has this number", errc::node_removed);
+      return no("a newer node has taken over this node number",
+                errc::node_removed);
     if (hello.to != deps_.self)
-      return no("this is node " + std::to_string(deps_.self.value()));
+      return no("this address belongs to node "
+                + std::to_string(deps_.self.value()));
     if (hello.from == deps_.self)
-      return no("this node has the same number");
+      return no("the peer has the same node number");
     return {};
   }
 
@@ -143,7 +145,7 @@ private:
     if (i == links_.end())
       return caf::make_error(errc::unavailable,
                              "node " + std::to_string(hello.from.value())
-                               + " is not in the map yet");
+                               + " is not in the cluster map yet");
     return self_->delegate(i->second.link, hello, peer);
   }
 
@@ -174,21 +176,21 @@ public:
         -> caf::result<link_welcome, link_peer_actor> {
         if (const auto keeper = find_parts_().keeper)
           return self_->delegate(keeper, hello, peer);
-        return refuse(errc::unavailable, "this node is starting");
+        return refuse(errc::unavailable, "the peer is still starting");
       },
       [this](
         const cluster::greeting& visitor) -> caf::result<cluster::greeting> {
         if (auto own = find_parts_().greet(visitor))
           return std::move(*own);
-        return refuse(errc::forbidden, "it has another --cluster-name");
+        return refuse(errc::forbidden,
+                      "the peer has a different --cluster-name");
       },
       [this](const join_request& request) -> caf::result<join_answer> {
         const auto parts = find_parts_();
         if (!parts.join)
-          return refuse(errc::unavailable, "this node is starting");
+          return refuse(errc::unavailable, "the peer is still starting");
         if (request.cluster != parts.member_of)
-          return refuse(errc::forbidden,
-                        "this node belongs to another cluster");
+          return refuse(errc::forbidden, "the peer belongs to another cluster");
         return self_->delegate(parts.join, request);
       },
     };

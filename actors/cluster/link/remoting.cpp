@@ -39,7 +39,7 @@ std::variant<gate_actor, dial_problem>
 to_gate(const std::string& address, caf::strong_actor_ptr found,
         const std::set<std::string>& speaks) {
   if (!found || !speaks.contains(gate_name))
-    return dial_problem{errc::forbidden, address + " is not a node of Caucus"};
+    return dial_problem{errc::forbidden, address + " is not a Caucus node"};
   return caf::actor_cast<gate_actor>(std::move(found));
 }
 
@@ -86,10 +86,10 @@ std::string problem_of(const remoting_options& options) {
   const auto& tls = options.tls;
   if (tls.has_certificates()
       && (tls.ca.empty() || tls.certificate.empty() || tls.key.empty()))
-    return "TLS between nodes needs all three: CA, certificate and key";
+    return "TLS between nodes requires --tls-ca, --tls-cert and --tls-key";
   if (!tls.any() && !net::is_loopback(options.host))
-    return "without TLS the cluster port is for this machine only: listen on "
-           "127.0.0.1, or give --cluster-secret-file";
+    return "without TLS, the cluster port must be on loopback: listen on "
+           "127.0.0.1, or set --cluster-secret-file";
   return {};
 }
 
@@ -154,7 +154,7 @@ std::variant<gate_actor, dial_problem> dial(caf::actor_system& system,
   if (!over_tls && !net::is_loopback(where->host))
     return dial_problem{errc::forbidden,
                         address
-                          + " is not this machine: a link without TLS "
+                          + " is a remote address: a cluster link without TLS "
                             "is for loopback only"};
   auto socket
     = net::tcp_connect(where->host, where->port, limits::link_connect_timeout);
@@ -174,9 +174,10 @@ std::variant<gate_actor, dial_problem> dial(caf::actor_system& system,
       },
       [&, tls = over_tls](const caf::error& why) {
         // Only CAF experts know CAF's error texts.
-        const auto* hint = why == caf::sec::request_timeout ? " in time"
-                           : tls ? " (another secret or CA?)"
-                                 : "";
+        const auto* hint
+          = why == caf::sec::request_timeout ? " in time"
+            : tls ? " (check that both nodes use the same cluster secret or CA)"
+                  : "";
         result = dial_problem{errc::unavailable,
                               "no handshake with " + address + hint};
       });

@@ -7,15 +7,18 @@
 namespace caucus {
 
 void describe(auto& d, const service_key& key) {
-  d.object("ServiceKey", "The key of a program, without its secret.");
+  d.object("ServiceKey", "An API key, without its secret.");
   d.required("name", key.name);
   d.required("role", key.role, api::all_but({user_role::member}));
   d.required("created", key.created_ms, api::time);
-  d.optional("expires", key.expires_ms, api::time, "Absent: never.");
+  d.optional("expires", key.expires_ms, api::time,
+             "When the key expires. Absent if it never expires.");
   d.optional("used", key.used_ms, api::time,
-             "The day (UTC) of the last use. Absent: never used.");
-  d.optional("old_secrets", static_cast<std::uint32_t>(key.old_secrets.size()),
-             "How many secrets wait for `key.retire`.");
+             "The day (UTC) on which the key was last used. Absent if it was "
+             "never used.");
+  d.optional(
+    "old_secrets", static_cast<std::uint32_t>(key.old_secrets.size()),
+    "The number of previous secrets that stay valid until `key.retire`.");
 }
 
 void describe(auto& d, const traced_account& account) {
@@ -32,20 +35,24 @@ void describe(auto& d, const traced_account& account) {
     else
       add_once(made, grant.kind);
   }
-  d.object("TracedAccount", "The ways into an account that a key has made.");
+  d.object(
+    "TracedAccount",
+    "An account for which the API key created credentials or other access.");
   d.required("user", account.user);
   d.required("made", made, api::all_but({grant_kind::device}));
   d.required("devices", devices);
 }
 
 void describe(auto& d, const webhook& definition) {
-  d.object("TracedWebhook", "A webhook that a key has made or redirected.");
+  d.object("TracedWebhook",
+           "A webhook that the API key created, or whose URL it changed.");
   d.required("name", definition.name);
   d.required("url", definition.url);
 }
 
 void describe(auto& d, const check_policy& policy) {
-  d.object("Check", "The webhook decides about messages, and gets no events.");
+  d.object("Check", "The policy of a moderation webhook, which reviews "
+                    "messages before they are stored and receives no events.");
   d.required("timeout_ms", policy.timeout_ms);
   d.required("on_failure", policy.on_failure,
              api::all_but({check_action::replace}));
@@ -53,19 +60,24 @@ void describe(auto& d, const check_policy& policy) {
 
 void describe(auto& d, const webhook_status& status) {
   const auto& definition = status.definition;
-  d.object("Webhook", "A program that gets events, or checks messages.");
+  d.object("Webhook",
+           "An HTTP endpoint that receives events or moderates messages.");
   d.include(definition);
   d.required("types", definition.types);
   d.required("conversations", definition.conversations);
   d.optional("check", definition.check);
   d.optional("caught_up", api::when(!definition.check, status.caught_up_ms),
-             "When the webhook last had everything. A check has none.");
-  d.optional("error", status.error,
-             "Why the last request failed. Names that request's first event.");
+             "When the webhook was last up to date with the event feed. Absent "
+             "for moderation webhooks.");
+  d.optional(
+    "error", status.error,
+    "Why the last request failed, including the first event in that request.");
   d.optional("secret", definition.secret, api::by_type.matching("^whsec_"),
-             "Signs the requests. It is shown only when it is new.");
-  d.optional("old_secrets", status.old_secrets,
-             "How many secrets wait for `webhook.retire`.");
+             "The secret that signs webhook requests. Returned only when it is "
+             "created or rotated.");
+  d.optional(
+    "old_secrets", status.old_secrets,
+    "The number of previous secrets that stay in use until `webhook.retire`.");
 }
 
 } // namespace caucus
@@ -74,7 +86,7 @@ namespace caucus::http_ops {
 
 struct shown_keys : admin_answer {
   void describe(auto& d) const {
-    d.object("ServiceKeys", "All keys after the request, by name.");
+    d.object("ServiceKeys", "All API keys after the request, sorted by name.");
     d.required("keys", keys, api::list(0, limits::keys_max));
   }
 };
@@ -84,10 +96,10 @@ struct new_key {
   std::string text;
 
   void describe(auto& d) const {
-    d.object("NewServiceKey", "A key with its secret.");
+    d.object("NewServiceKey", "An API key, including its secret.");
     d.include(key);
     d.required("key", text, api::by_type.matching("^ck_[A-Za-z0-9_-]{43}$"),
-               "The token of the program.");
+               "The secret, which the API client sends as its token.");
   }
 };
 
@@ -97,16 +109,18 @@ struct new_token_key : admin_answer {
     for (const auto& node : nodes)
       if (!node.up && node.row.state != node_state::removed)
         missing.push_back(node.row.node);
-    d.object("NewTokenKey", "The key itself never leaves the nodes.");
-    d.required(
-      "missing", missing,
-      "Nodes that have not stored the key. They get it when they are back.");
+    d.object("NewTokenKey", "The result of a signing key rotation. The key "
+                            "itself is never returned.");
+    d.required("missing", missing,
+               "Nodes that have not stored the new key yet. They receive it "
+               "when they reconnect.");
   }
 };
 
 struct trace_page : caucus::key_trace {
   void describe(auto& d) const {
-    d.object("KeyTrace", "One page. Only the first has webhooks.");
+    d.object("KeyTrace", "One page of what an API key has created. Only the "
+                         "first page lists webhooks.");
     d.required("webhooks", webhooks);
     d.required("accounts", accounts);
     d.optional("next", next, api::next);
@@ -120,7 +134,8 @@ struct new_reset_link {
   std::string page_url;
 
   void describe(auto& d) const {
-    d.object("ResetLink", "As `user.reset`, and the link to this node's page.");
+    d.object("ResetLink", "The response of `user.reset`, plus a password reset "
+                          "link to this node's web client.");
     d.required("user", user);
     d.required("code", code);
     d.required("expires", expires_ms, api::time);

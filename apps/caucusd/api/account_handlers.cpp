@@ -80,7 +80,7 @@ task<net::account_answer> serve(const api_context& at,
   return failed_task<net::account_answer>(
     at.services().status.stopping
       ? error_with(errc::shutting_down)
-      : error_with(errc::forbidden, "This server has no single sign-on."));
+      : error_with(errc::forbidden, "SSO is not configured on this server."));
 }
 
 net::account_answer serve(const api_context& at, const node_route& op) {
@@ -88,7 +88,7 @@ net::account_answer serve(const api_context& at, const node_route& op) {
   const auto is_up = [&at](node_id node) { return at.actors().reaches(node); };
   const auto* best = map ? route_user(*map, op.user, is_up) : nullptr;
   if (best == nullptr)
-    return {errc::unavailable, "no node is known to be up"};
+    return {errc::unavailable, "no node is known to be up; try again"};
   return {.url = best->client_url};
 }
 

@@ -9,57 +9,68 @@
 namespace caucus {
 
 void describe(auto& d, const program_format& program) {
-  d.object("Versions", "The cluster versions that a node's program knows.");
+  d.object("Versions",
+           "The range of cluster versions that a node's binary supports.");
   d.required("lowest", program.lowest);
   d.required("highest", program.highest);
 }
 
 void describe(auto& d, const admin_node& node) {
-  d.object("Node", "A node, as the leading controller sees it.");
+  d.object("Node",
+           "The state of a node, as reported by the cluster controller.");
   d.required("node", node.row.node, http_ops::node_number);
   d.required("state", node.row.state, api::all_but({node_state{}}));
   d.optional("zone", node.row.zone);
   d.required("cluster_address", node.row.cluster_address);
   d.required("client_url", node.row.client_url);
   d.required("since", node.row.since_ms);
-  d.required("up", node.up, "Whether the controller has a link to the node.");
+  d.required("up", node.up,
+             "Whether the cluster controller is connected to the node.");
   d.required("connections", node.connections);
   d.required("leaders", node.leaders);
-  d.required("replicas", node.replicas, "Replicas that the node has.");
-  d.required("placed", node.placed, "Replicas that the node should have.");
+  d.required("replicas", node.replicas, "The number of replicas on the node.");
+  d.required(
+    "placed", node.placed,
+    "The number of replicas that the shard placement assigns to the node.");
   d.required("lag", node.lag,
-             "Committed entries that the node's replicas lack or have not "
-             "applied, without the newest ones.");
-  d.required("purging", node.purging, "Shards that the node has yet to purge.");
+             "Replication lag: committed Raft log entries that the node has "
+             "not received or applied, excluding the most recent entries.");
+  d.required(
+    "purging", node.purging,
+    "The number of shards from which the node has yet to purge deleted data.");
   d.optional("versions", api::when(node.program.highest != 0, node.program),
-             "Missing while the node is down.");
+             "Absent while the node is down.");
   d.optional("files_problem", node.files ? node.files->problem : "",
-             "What the node finds wrong with the file store.");
+             "The file store error that the node reports.");
 }
 
 void describe(auto& d, const job_brief& job) {
-  d.object("Job", "A shard's oldest long job, or other background work.");
+  d.object("Job",
+           "A shard's oldest long-running job, or other background work.");
   d.required("shard", job.shard);
   d.required("kind", job.kind,
-             "Such as `conv.delete`, `purge`, `removal` or `retention`.");
+             "The type of job, such as `conv.delete`, `purge`, `removal` "
+             "(account deletion) or `retention`.");
   d.required("done", job.done);
-  d.required("total", job.total, "0: unknown.");
-  d.required("waiting", job.waiting, "Jobs behind it.");
+  d.required("total", job.total, "The total amount of work, or 0 if unknown.");
+  d.required("waiting", job.waiting,
+             "The number of jobs queued behind this job.");
 }
 
 /// Never shows the key of a bucket.
 void describe(auto& d, const store_row& store) {
-  d.object("FileStore", "A folder or a bucket with files.");
+  d.object("FileStore", "A directory or S3 bucket that holds uploaded files.");
   d.optional("url", store.access.url);
   d.optional("node", api::when(store.is_local(), store.node),
-             "Without `url`: the files are in this node's data folder.");
+             "The node whose data directory holds the files. Present only if "
+             "there is no `url`.");
 }
 
 void describe(auto& d, const node_purge& node) {
-  d.object("NodePurge", "How far a node is.");
+  d.object("NodePurge", "The progress of a purge on one node.");
   d.required("node", node.node);
   d.required("state", node.outcome);
-  d.optional("problem", node.problem, "Why it has failed.");
+  d.optional("problem", node.problem, "Why the purge failed on this node.");
 }
 
 } // namespace caucus
@@ -73,22 +84,23 @@ struct file_stores {
   std::uint64_t moved = 0;
 
   void describe(auto& d) const {
-    d.object("FileStores", "Where the uploaded files are.");
+    d.object("FileStores", "Where uploaded files are stored.");
     d.required("stores", stores,
-               "New files go to the last one. The files of the others are "
-               "moving there.");
+               "New uploads go to the last store in the list. Files in the "
+               "other stores are being migrated there.");
     d.required("moved", moved,
-               "Files that the running nodes have moved to the last store.");
+               "The number of files that the running nodes have migrated to "
+               "the last store.");
   }
 };
 
 struct survived_failures : cluster::failure_margin {
   void describe(auto& d) const {
     d.object("Survives",
-             "How many more may fail now, whichever they are, while every "
-             "shard keeps a majority that is up to date.");
+             "Fault tolerance: how many more nodes or zones can fail, in the "
+             "worst case, while every shard keeps an up-to-date quorum.");
     d.required("nodes", nodes);
-    d.optional("zones", zones, "Missing if no node has a zone.");
+    d.optional("zones", zones, "Absent if no node has a zone.");
   }
 };
 
@@ -102,28 +114,33 @@ struct cluster_state : admin_answer {
   void describe(auto& d) const {
     d.object("Cluster", "The state of the cluster after the request.");
     d.required("cluster", hex_id, api::hex(1, 16));
-    d.required(
-      "health", health.level,
-      "`critical`: some people cannot send, or may be in another cluster.");
+    d.required("health", health.level,
+               "`critical` means that some users cannot send messages, or may "
+               "be connected to a second cluster with the same name.");
     d.required("survives", survived_failures{health.survives});
-    d.required("summary", health.summary, "The same for people.");
-    d.required("problems", health.problems, "For people, the worst first.");
-    d.required("advice", health.advice, "What to do, the most urgent first.");
+    d.required("summary", health.summary,
+               "A human-readable summary of the cluster's fault tolerance.");
+    d.required("problems", health.problems,
+               "Human-readable problems, most severe first.");
+    d.required("advice", health.advice,
+               "Recommended actions, most urgent first.");
     d.required("cluster_version", format.version,
-               "Says which commands and fields the nodes may use.");
+               "The active cluster version, which determines the commands and "
+               "fields that nodes may use.");
     d.required("shards", format.shards);
-    d.required("map_version", version, "Rises with each change of the map.");
+    d.required("map_version", version,
+               "Increases with each change to the cluster map.");
     d.optional("controller", api::when(has_controller, controller),
-               "The node that leads the control group. If it is missing, the "
-               "answer has the asked node's view: all groups count as "
-               "unsettled, and clients, lag and jobs are unknown.");
+               "The node that leads the control group. If absent, the response "
+               "shows only the responding node's view: all Raft groups count "
+               "as `unsettled`, and clients, lag and jobs are unknown.");
     d.required("unsettled", unsettled,
-               "Groups with replicas that are not where they should be.");
+               "The number of Raft groups that are still rebalancing.");
     d.required("nodes", nodes);
     d.required("jobs", jobs);
     d.required("files", file_stores{files, files_moved});
     d.optional("last_backup", api::when(last_backup_ms != 0, last_backup_ms),
-               "When the newest complete backup began.");
+               "When the latest complete backup started.");
   }
 };
 
@@ -131,12 +148,13 @@ struct stop_check {
   std::vector<std::string> obstacles;
 
   void describe(auto& d) const {
-    d.object("StopCheck", "A node may be stopped if every shard keeps a "
-                          "majority of replicas that are up to date.");
+    d.object("StopCheck", "Whether a node can be stopped safely: every shard "
+                          "must keep a quorum of up-to-date replicas.");
     d.required("may_stop", obstacles.empty());
-    d.required("obstacles", obstacles, "For people.");
+    d.required("obstacles", obstacles,
+               "Human-readable reasons why stopping the node is unsafe.");
     d.optional("probed", true,
-               "Only replicas that synced a probe write were counted. Missing "
+               "Only replicas that synced a probe write were counted. Absent "
                "if the node runs 1.0.0.");
   }
 };
@@ -160,7 +178,8 @@ struct node_option {
   std::string value;
 
   void describe(auto& d) const {
-    d.object("NodeOption", "The value that a node's options give a setting.");
+    d.object("NodeOption",
+             "The value of a setting in one node's startup options.");
     d.required("node", node);
     d.required("value", value);
   }
@@ -178,7 +197,7 @@ struct shown_setting {
   std::string problem{};
 
   void describe(auto& d) const {
-    d.object("Setting", "A setting of the whole server.");
+    d.object("Setting", "A cluster-wide setting.");
     d.required("name", name);
     d.required("value", value);
     d.required("source", source);
@@ -187,8 +206,8 @@ struct shown_setting {
     d.required("choices", choices);
     d.required("takes_files", takes_files);
     d.required("options", options,
-               "The nodes that ignore their option, or all if the setting is "
-               "undecided.");
+               "The nodes whose startup option differs from the setting and is "
+               "ignored. Lists all nodes if the setting is `undecided`.");
     d.optional("problem", problem, "Why this node cannot use the value.");
   }
 };
@@ -207,19 +226,21 @@ struct shown_settings {
 struct backup_result : backup_report {
   void describe(auto& d) const {
     d.object("Backup", "A backup that can be restored.");
-    d.required("to", to, "The folder or bucket.");
+    d.required("to", to, "The destination directory or bucket.");
     d.required("name", name);
     d.required("complete", is_complete,
-               "Whether it has all that was confirmed before it began.");
+               "Whether the backup contains every write that was acknowledged "
+               "before it started.");
     d.required("sent_bytes", sent_bytes);
-    d.optional("problem", problem,
-               "What it lacks, or what is wrong with older ones.");
+    d.optional(
+      "problem", problem,
+      "What is missing from the backup, or what is wrong with older backups.");
   }
 };
 
 struct shown_purge : purge_report {
   void describe(auto& d) const {
-    d.object("Purge", "How far the nodes are.");
+    d.object("Purge", "The progress of a purge of deleted data on each node.");
     d.required("nodes", nodes);
     d.required("missing", missing, "Shards whose purge could not be started.");
   }
@@ -230,7 +251,7 @@ struct erasure {
   user_removal removal;
 
   void describe(auto& d) const {
-    d.object("Erasure", "A person who was removed.");
+    d.object("Erasure", "A deleted account.");
     d.required("user", user);
     d.include(removal);
   }
@@ -241,8 +262,8 @@ struct erasure_page {
   std::string next;
 
   void describe(auto& d) const {
-    d.object("ErasurePage",
-             "By id. A page may be empty and still have a `next`.");
+    d.object("ErasurePage", "A page of deleted accounts, sorted by user id. An "
+                            "empty page can still have a `next` cursor.");
     d.required("erasures", erasures, api::rows);
     d.optional("next", next, api::next);
   }

@@ -133,7 +133,7 @@ task<explained_delivery> serve(api_context at, msg_explain op) {
     = AWAIT_RESULT(explain_delivery(at.self, at.actors(), query));
   const auto code = code_of(report);
   if (code == errc::message_not_found)
-    co_return error_with(code, "the conversation has never had this seq");
+    co_return error_with(code, "this seq does not exist in the conversation");
   if (code == errc::conv_not_found)
     co_return error_with(code, "there is no such conversation");
   if (!report)

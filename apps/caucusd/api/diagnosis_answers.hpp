@@ -13,7 +13,7 @@
 namespace caucus {
 
 void describe(auto& d, const dead_push& push) {
-  d.object("DeadPush", "A push that was given up.");
+  d.object("DeadPush", "A push notification that failed permanently.");
   d.required("ts", push.at_ms);
   d.required("user", push.user);
   d.required("conv", push.conv.value());
@@ -22,7 +22,8 @@ void describe(auto& d, const dead_push& push) {
 }
 
 void describe(auto& d, const failed_push& push) {
-  d.object("FailedPush", "A push about the message that was given up.");
+  d.object("FailedPush",
+           "A push notification for the message that failed permanently.");
   d.required("ts", push.at_ms, api::time);
   d.required("device", push.device);
   d.required("reason", push.reason);
@@ -33,7 +34,7 @@ void describe(auto& d, const failed_push& push) {
 namespace caucus::cluster {
 
 void describe(auto& d, const voter_condition& voter) {
-  d.object("Replica", "A copy of the conversation's shard.");
+  d.object("Replica", "A replica of the conversation's shard.");
   d.required("node", voter.node);
   d.required("state", voter.state);
 }
@@ -43,8 +44,7 @@ struct delivery_times {
   std::optional<double> tail_ms;
 
   void describe(auto& d) const {
-    d.object("DeliveryTimes",
-             "Estimated milliseconds from a send to its delivery.");
+    d.object("DeliveryTimes", "Estimated delivery latency, in milliseconds.");
     d.required("p50", std::round(median_ms.value_or(0) * 10) / 10);
     d.required("p99", std::round(tail_ms.value_or(0) * 10) / 10);
   }
@@ -52,19 +52,22 @@ struct delivery_times {
 
 void describe(auto& d, const activity_point& point) {
   const delivery_times times{point.delivery_ms(0.5), point.delivery_ms(0.99)};
-  d.object("ActivityPoint", "What all nodes have done in one step.");
+  d.object("ActivityPoint", "Cluster-wide activity during one interval.");
   d.required("ts", point.begin_ms, api::time);
-  d.required("duration_s", point.duration_ms / 1000, api::number(1),
-             "Seconds of the step after `ts` that were measured.");
-  d.required("nodes", point.nodes, "The fewest nodes that were up.");
+  d.required(
+    "duration_s", point.duration_ms / 1000, api::number(1),
+    "How many seconds of the interval starting at `ts` were measured.");
+  d.required("nodes", point.nodes, "The minimum number of nodes that were up.");
   d.required("messages", point.messages, "Messages stored.");
-  d.required("errors", point.errors,
-             "Commands that got `internal`, `timeout` or `unavailable`.");
-  d.required("connections", point.connections, "The most open connections.");
+  d.required(
+    "errors", point.errors,
+    "Commands that failed with `internal`, `timeout` or `unavailable`.");
+  d.required("connections", point.connections,
+             "The peak number of open connections.");
   d.required("free_bytes", point.free_bytes,
-             "The least free disk space of any node.");
+             "The minimum free disk space on any node.");
   d.optional("delivery_ms", api::when(times.median_ms && times.tail_ms, times),
-             "Absent without deliveries.");
+             "Absent if no message was delivered.");
 }
 
 } // namespace caucus::cluster
@@ -77,9 +80,9 @@ struct activity_curves {
   std::vector<cluster::activity_point> points;
 
   void describe(auto& d) const {
-    d.object("Activity",
-             "The oldest point first. A time without samples has no point.");
-    d.required("node", node, "The node that answers.");
+    d.object("Activity", "A time series of cluster activity, oldest point "
+                         "first. Intervals without samples are omitted.");
+    d.required("node", node, "The responding node.");
     d.required("step_s", period.count() / limits::activity_points,
                "Seconds from one point to the next.");
     d.required("points", points, api::list(0, limits::activity_points));
@@ -90,8 +93,8 @@ struct dead_pushes {
   std::vector<dead_push> given_up;
 
   void describe(auto& d) const {
-    d.object("DeadPushes",
-             "The latest since the node started, the newest last.");
+    d.object("DeadPushes", "The most recent push notifications that failed "
+                           "permanently since the node started, newest last.");
     d.required("given_up", given_up, api::list(0, limits::push_dead_max));
   }
 };
@@ -121,31 +124,36 @@ struct member_delivery {
 
   void describe(auto& d) const {
     const bool is_known = push != push_state::unknown;
-    d.object("MemberDelivery",
-             "If the member's shard does not answer, `push` is `unknown` and "
-             "the optional fields are missing.");
+    d.object(
+      "MemberDelivery",
+      "The delivery status for one member. If the member's shard does not "
+      "respond, `push` is `unknown` and the optional fields are absent.");
     d.required("user", member.user);
     // A new member's marks begin at the head.
     d.required("delivered", !facts.joined_later && member.delivered >= seq);
     d.required("read", !facts.joined_later && verdict.is_read);
-    d.required("hidden", seq < member.first_seq,
-               "The message is in the member's hidden history.");
+    d.required(
+      "hidden", seq < member.first_seq,
+      "The message is older than the history that the member can read.");
     d.required("notify", level_at(member.notify, now), api::level);
     d.required("muted", member.muted_until_ms > now,
-               "The member cannot write.");
+               "The member is timed out and cannot send messages.");
     d.required("attention",
                facts.blocks_author || facts.joined_later ? attention::none
                                                          : verdict.reason,
-               "Why the message is meant for the member.");
+               "Why the message should notify the member.");
     d.required(
       "push", push,
-      "`sent`: it is unread, and a push has named it or a later message.");
+      "The push notification status. `sent` means that the message is unread, "
+      "and a notification was sent for it or for a later message.");
     d.optional("active", facts.is_active,
-               "Pushes wait until the member leaves.");
+               "The member is active, so push notifications are deferred.");
     d.optional("paused", facts.is_paused,
-               "Pushes wait for the end of `busy` or of quiet hours.");
+               "Push notifications are paused until the `busy` status or quiet "
+               "hours end.");
     d.optional("joined_later", api::when(is_known, facts.joined_later),
-               "Marks then say nothing, so `delivered` and `read` are false.");
+               "The member joined after the message was sent, so `delivered` "
+               "and `read` are always false.");
     d.optional("blocks_author", api::when(is_known, facts.blocks_author));
     d.optional("connected", api::when(is_known, facts.is_connected));
     d.optional("disabled", api::when(is_known, facts.is_disabled));
@@ -162,12 +170,14 @@ struct explained_delivery {
 
   void describe(auto& d) const {
     const bool is_kept = page.state != entry_state::expired;
-    d.object("Delivery", "A message, and a page of up to 100 members, by id.");
+    d.object("Delivery", "The delivery status of a message, for a page of up "
+                         "to 100 members sorted by user id.");
     d.required("conv", query.conv);
     d.required("seq", query.seq);
     d.required("state", page.state,
-               "`no_message`: a notice or a change. An `expired` message has "
-               "no `from` and no `ts`.");
+               "`no_message` means that the seq belongs to a system message or "
+               "to a change such as an edit. An `expired` message has no "
+               "`from` and no `ts`.");
     d.required("shard", shard_of(query.conv));
     d.required("leader", leader);
     d.required("replicas", replicas);

@@ -42,8 +42,8 @@ task<net::account_answer> serve(const api_context& at,
                                 const second_factor_remove& op) {
   if (op.user == at.sender.user)
     return failed_task<net::account_answer>(
-      error_with(errc::forbidden, "To turn your own second factor off, give "
-                                  "your password and a code."));
+      error_with(errc::forbidden, "To turn off 2FA for your own account, enter "
+                                  "your password and a one-time code."));
   return ask(at.self, at.parts->accounts, remove_users_second_factor{op.user});
 }
 

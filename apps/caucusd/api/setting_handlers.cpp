@@ -15,8 +15,8 @@ using namespace caucus::node;
 namespace {
 
 constexpr const char* no_settings_text
-  = "the cluster has no settings yet, and removes no old messages: every node "
-    "must be up, and run this release";
+  = "the cluster has no settings yet, so message retention is paused: start "
+    "every node and upgrade it to this release";
 
 /// The controller's settings, which may be newer than those of this node.
 cluster_settings newest_settings(const node_settings::state& here,
@@ -67,7 +67,7 @@ std::optional<count_expired> find_removal(const server_settings& before,
 
 std::string describe_removal(expiring_kind kind, const expired_count& found) {
   return fmt::format(
-    "This removes {} {} now, and more as they grow old. It cannot be undone.",
+    "This deletes {} {} now, and more as they expire. It cannot be undone.",
     found.is_partial ? "at least" : "about",
     kind == expiring_kind::events
       ? counted_noun(found.items, "event") + " from the feed"
@@ -89,7 +89,7 @@ caf::expected<checked_change> check_change(const node_settings& settings,
   for (const auto& file : op.files) {
     auto bytes = from_base64(file.base64);
     if (!bytes)
-      return error_with(errc::bad_request, "`base64` must be base64");
+      return error_with(errc::bad_request, "`base64` is not valid Base64");
     input.files.push_back(std::move(*bytes));
   }
   const auto& declared = *find_setting(op.name);
@@ -154,10 +154,10 @@ task<shown_settings> serve(api_context at, setting_put op) {
   if (cluster.format.version < find_setting(op.name)->added_in)
     co_return error_with(errc::upgrade_pending);
   if (source_of(op.name, here, stored) == setting_source::option)
-    co_return error_with(
-      errc::forbidden,
-      "the node's option --" + op.name
-        + " fixes this value: change or remove it, and restart");
+    co_return error_with(errc::forbidden,
+                         "the node's option --" + op.name
+                           + " overrides this setting: change or remove the "
+                             "option, and restart the node");
   const auto change = check_change(*at.parts->settings, op, stored);
   if (!change)
     co_return change.error();
@@ -170,14 +170,15 @@ task<shown_settings> serve(api_context at, setting_put op) {
   const auto bytes = encode_settings(with_choices(*stored, {change->row}));
   if (bytes.size() > limits::setting_value_bytes_max)
     co_return error_with(errc::too_large,
-                         "the settings are too large together");
+                         "the combined size of all settings is too large");
   at.audit(fmt::format("op=setting.put name={} value={} before={}", op.name,
                        quote_setting(change->row.text), change->text_before));
   const auto result = AWAIT_RESULT(at.ask_controller(
     {admin_op::change_settings, {}, false, {}, cluster.settings, bytes}));
   if (code_of(result) == errc::conflict)
-    co_return error_with(errc::unavailable,
-                         "somebody else has just changed a setting; try again");
+    co_return error_with(
+      errc::unavailable,
+      "another request changed a setting at the same time; try again");
   if (!result)
     co_return result.error();
   // This node's controller takes the new map before it answers again. So the
@@ -196,9 +197,10 @@ find_settings_problems(const node_settings::state& here,
   if (!stored && cluster.format.version != 0)
     problems.emplace_back(no_settings_text);
   for (const auto& name : stored.value_or(stored_settings{}).undecided)
-    problems.push_back(fmt::format("the nodes disagree about --{0}: choose "
-                                   "with `caucus admin settings {0} VALUE`",
-                                   name));
+    problems.push_back(
+      fmt::format("the nodes disagree about --{0}: set the value with `caucus "
+                  "admin settings {0} VALUE`",
+                  name));
   for (const auto& [name, why] : here.problems)
     problems.push_back(
       fmt::format("the setting {} is unusable: {}", name, why));

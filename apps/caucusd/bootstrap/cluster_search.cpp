@@ -41,18 +41,19 @@ greeting_round greet_or_stop(neighbours& others,
 void refuse_rival(const identity& self, const cluster::greeting& other) {
   if (other.cluster == self.cluster
       && cluster::find_node(self.map, other.row.node) == nullptr)
-    stop_with("the data folder is an old copy: it does not know "
+    stop_with("the data directory is an outdated copy: it has no record of "
               + other.row.cluster_address
-              + ", which has joined its cluster since. Move the folder aside, "
-                "and start again");
+              + ", which joined the cluster later. Move the directory aside "
+                "and restart the node");
   if (was_single(self) && other.cluster != cluster_id{}
       && other.cluster != self.cluster)
-    stop_with(
-      "the data folder has data of its own, but " + other.row.cluster_address
-      + " belongs to another cluster of this name, and clusters cannot merge. "
-        "To join that one, move this folder away. To keep this data instead, "
-        "stop the other nodes, move their folders away, and start this node "
-        "first. To keep both, change --cluster-name");
+    stop_with("the data directory already contains data, but "
+              + other.row.cluster_address
+              + " belongs to another cluster with the same name, and clusters "
+                "cannot merge. To join that cluster, move this data directory "
+                "aside. To keep this node's data instead, stop the other "
+                "nodes, move their data directories aside, and start this node "
+                "first. To keep both clusters, change --cluster-name");
 }
 
 std::string describe_round(const greeting_round& round) {

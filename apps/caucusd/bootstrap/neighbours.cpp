@@ -33,9 +33,9 @@ auto start_order(const node_row& row) {
 
 std::string describe_duplicate(const node_row& duplicate) {
   return "the node at " + duplicate.cluster_address
-         + " runs with a copy of this data folder. Keep the folder on one "
-           "machine, and move it aside on the others: they get all data from "
-           "it";
+         + " is running with a copy of this data directory. Keep the directory "
+           "on one machine and move it aside on the others, which then "
+           "replicate all data from that machine";
 }
 
 neighbours::neighbours(caf::actor_system& system, net::discovery& discovery,

@@ -81,7 +81,7 @@ void check_tls(const cluster_config& cluster) {
   if (given == 0 && cluster.secret_file.empty() && cluster.listen
       && !net::is_loopback(cluster.listen->host))
     refuse_option("cluster-listen",
-                  "links to other machines need TLS: give "
+                  "cluster links to other machines need TLS: set "
                   "--cluster-secret-file, or listen on 127.0.0.1");
   for (const auto& [option, is_given] : files)
     if (given > 0 && !is_given)
@@ -101,7 +101,7 @@ void choose_multicast(cluster_config& cluster, const std::string& text) {
   if (!cluster.multicast || cluster.multicast->port == 0
       || !is_multicast_group(cluster.multicast->host))
     refuse_option("discovery-multicast",
-                  text + " is not off, auto, or GROUP:PORT of IPv4 multicast");
+                  text + " is not off, auto, or an IPv4 multicast GROUP:PORT");
 }
 
 /// The IPv4 address of the only interface that accepts links, or empty.
@@ -169,9 +169,9 @@ void check_cluster(cluster_config& cluster, const std::string& multicast) {
 std::string problem_of_fresh(const cluster_config& in) {
   if (!in.listen || in.bootstrap_expect != 0 || in.has_discovery())
     return {};
-  return "this node has no cluster yet: found one with --bootstrap-expect, or "
-         "find one with --discovery-seed, --discovery-dns or "
-         "--discovery-multicast";
+  return "this node has no cluster yet: bootstrap a new cluster with "
+         "--bootstrap-expect, or join an existing one with --discovery-seed, "
+         "--discovery-dns or --discovery-multicast";
 }
 
 } // namespace caucus::node

@@ -50,15 +50,19 @@ found_address find_address(const std::filesystem::path& data) {
   const auto path = file_in(data);
   const auto file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0)
-    return {{}, failure(path) + "; a running node leaves its address there"};
+    return {{},
+            failure(path)
+              + "; check that a node is running with this data directory"};
   const auto dead = ::flock(file, LOCK_SH | LOCK_NB) == 0;
   char bytes[512];
   const auto size = ::pread(file, bytes, sizeof bytes, 0);
   ::close(file);
   if (dead)
-    return {{}, "no node runs with the data folder " + data.string()};
+    return {{}, "no node is running with the data directory " + data.string()};
   if (size <= 0)
-    return {{}, "the node of " + data.string() + " is only starting"};
+    return {{},
+            "the node with the data directory " + data.string()
+              + " is still starting"};
   return {{bytes, static_cast<std::size_t>(size)}, {}};
 }
 

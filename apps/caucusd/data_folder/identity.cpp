@@ -62,18 +62,18 @@ std::string load_identity(storage::node_store& facts, identity& out) {
   if (const auto kept = facts.get(node_key)) {
     const auto number = parse_number<std::uint16_t>(*kept);
     if (!number || *number >= limits::node_count_max)
-      return "its node number is damaged";
+      return "the stored node number is damaged";
     out.node = node_id{*number};
   }
   if (const auto kept = facts.get(cluster_key)) {
     const auto number = parse_number<std::uint64_t>(*kept);
     if (!number)
-      return "its cluster id is damaged";
+      return "the stored cluster id is damaged";
     out.cluster = cluster_id{*number};
   }
   if (const auto kept = facts.get(map_key)) {
     if (!from_bytes(*kept, out.map))
-      return "its cluster map is damaged";
+      return "the stored cluster map is damaged";
   }
   return {};
 }
@@ -116,7 +116,7 @@ cluster::disk_report load_disk_report(storage::node_store& facts) {
   cluster::disk_report report;
   if (const auto kept = facts.get(disk_report_key);
       kept && !from_bytes(*kept, report))
-    stop_with("the data folder's record of synced writes is damaged");
+    stop_with("the data directory's record of synced writes is damaged");
   return report;
 }
 
@@ -139,7 +139,7 @@ std::string forget_groups(storage::log_store& log) {
     if (found.snapshot
         || found.entries.size() > (shard_id{i} == control_shard ? 2U : 1U))
       return "shard " + std::to_string(i)
-             + " has a log, but there is no node number";
+             + " has a Raft log, but no node number is stored";
     jobs.push_back({.shard = shard_id{i}, .drop = true});
   }
   if (jobs.empty())
@@ -206,8 +206,8 @@ cluster::founding_vote load_vote(const std::filesystem::path& data,
   if (std::filesystem::exists(file)
       && !from_bytes(read_whole_file(file.string()), vote))
     stop_with(file.string()
-              + " cannot be read. If the node has been in a cluster, remove "
-                "this file; else remove the whole folder");
+              + " cannot be read. If the node has already joined a cluster, "
+                "delete this file; otherwise delete the whole data directory");
   return vote.folder == folder ? vote : cluster::founding_vote{folder};
 }
 

@@ -107,8 +107,9 @@ void set_store_aside(const std::filesystem::path& data) {
   for (const auto name : names)
     if (std::filesystem::exists(data / name))
       std::filesystem::rename(data / name, aside / name);
-  spdlog::info("msg=folder_set_aside to={} reason=\"it has no user, "
-               "conversation, key or changed setting\"",
+  spdlog::info("msg=folder_set_aside to={} reason=\"moved the unused database "
+               "aside to join a cluster; it has no users, conversations, API "
+               "keys or changed settings\"",
                aside.string());
 }
 
@@ -136,7 +137,8 @@ open_data_folder(const storage::database_options& options,
   try {
     set_store_aside(options.dir);
   } catch (const std::exception& why) {
-    return {nullptr, "data folder " + options.dir.string() + ": " + why.what()};
+    return {nullptr,
+            "data directory " + options.dir.string() + ": " + why.what()};
   }
   return storage::database::open(options);
 }

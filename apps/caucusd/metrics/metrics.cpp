@@ -94,8 +94,7 @@ void append_token_metrics(std::string& out,
   std::vector<metric> numbers;
   for (std::size_t i = 0; i < auth::token_fault_names.size(); ++i)
     numbers.push_back(
-      {"caucus_tokens_refused_total",
-       "Tokens refused, by the claim that was wrong.",
+      {"caucus_tokens_refused_total", "Rejected tokens, by the invalid claim.",
        refusals.count(static_cast<auth::token_fault>(i)),
        fmt::format("{{reason=\"{}\"}}", auth::token_fault_names[i])});
   append_numbers(out, numbers);
@@ -107,22 +106,24 @@ void append_server_metrics(std::string& out, const net::server_counts& counts) {
     {{"caucus_connections", "Open connections.", counts.open},
      {"caucus_connections_accepted_total", "TCP connections accepted.",
       counts.accepted},
-     {"caucus_connections_refused_total", "TCP connections beyond the limit.",
+     {"caucus_connections_refused_total",
+      "TCP connections rejected because of the connection limit.",
       counts.refused},
      {"caucus_connections_evicted_total",
-      "Connections closed because the buffer budget ran out.", counts.evicted},
+      "Connections closed because client buffers reached their memory limit.",
+      counts.evicted},
      {"caucus_client_buffer_bytes", "Bytes buffered or reserved for clients.",
       counts.buffered_bytes},
      {"caucus_client_buffer_max_bytes",
-      "The budget for bytes buffered for clients.", counts.buffered_bytes_max},
+      "Memory limit for client buffers, in bytes.", counts.buffered_bytes_max},
      {"caucus_address_limited_total",
-      "Connections and logins beyond an address's limits.", counts.limited},
-     {"caucus_tls_handshakes_total", "TLS connections of clients.",
+      "Connections and logins rejected by per-IP limits.", counts.limited},
+     {"caucus_tls_handshakes_total", "TLS handshakes with clients.",
       counts.tls_handshakes},
      {"caucus_tls_failed_total", "TLS handshakes that failed.",
       counts.tls_failed},
      {"caucus_http_requests_total", "HTTP requests.", counts.http_requests},
-     {"caucus_sessions_opened_total", "WebSocket sessions opened.",
+     {"caucus_sessions_opened_total", "WebSocket connections opened.",
       counts.upgrades},
      {"caucus_client_messages_in_total", "WebSocket messages received.",
       counts.messages_in},
@@ -133,60 +134,65 @@ void append_server_metrics(std::string& out, const net::server_counts& counts) {
      {"caucus_client_bytes_out_total", "Payload bytes sent.", counts.bytes_out},
      {"caucus_client_writes_total", "Socket writes.", counts.writes},
      {"caucus_write_queue_degraded_total",
-      "Times a slow reader fell back to heads.", counts.degraded},
+      "Times that a slow client was sent only each conversation's latest seq "
+      "instead of its events.",
+      counts.degraded},
      {"caucus_write_queue_dropped_total",
-      "Ephemeral frames that a slow reader missed.", counts.dropped}});
+      "Ephemeral frames dropped for slow clients.", counts.dropped}});
 }
 
 void append_transfer_metrics(std::string& out, const transfer_counts& counts) {
   append_numbers(
-    out, {{"caucus_uploaded_bytes_total",
-           "Bytes of uploads that this node has written to its disk.",
-           counts.uploaded_bytes},
-          {"caucus_downloaded_bytes_total",
-           "Bytes that this node has read from the file store for clients.",
-           counts.downloaded_bytes},
-          {"caucus_transfer_failures_total",
-           "Uploads and downloads that the disk or the file store has failed.",
-           counts.failures}});
+    out,
+    {{"caucus_uploaded_bytes_total",
+      "Uploaded bytes written to this node's disk.", counts.uploaded_bytes},
+     {"caucus_downloaded_bytes_total",
+      "Bytes that this node has read from the file store for clients.",
+      counts.downloaded_bytes},
+     {"caucus_transfer_failures_total",
+      "Uploads and downloads that failed because of a disk or file store "
+      "error.",
+      counts.failures}});
 }
 
 void append_frame_metrics(std::string& out, const frame_counts& counts) {
   append_numbers(
     out, {{"caucus_link_frames_received_total",
-           "Frames and revocations for clients that came from other nodes.",
+           "Client frames and revocations received from other nodes.",
            counts.from_links},
           {"caucus_messages_stored_total",
            "Messages that this node has committed as a leader.",
            counts.messages_stored},
           {"caucus_sends_delayed_total",
-           "Commands that waited because of overload.", counts.sends_delayed},
+           "Commands delayed because of overload.", counts.sends_delayed},
           {"caucus_stream_appends_total",
            "Appends to streamed messages that this node has committed.",
            counts.appends},
           {"caucus_streams_timed_out_total",
-           "Streamed messages that this node closed for a silent writer.",
+           "Streamed messages closed because the sender stopped appending.",
            counts.silent_streams},
           {"caucus_sends_refused_total",
-           "Commands that got rate_limited because of overload.",
+           "Commands rejected with rate_limited because of overload.",
            counts.sends_refused},
           {"caucus_read_pauses_total",
-           "Pauses in reading clients that ignore retry_after_ms.",
+           "Times that the node paused reading from a client that ignored "
+           "retry_after_ms.",
            counts.read_pauses},
           {"caucus_invariant_failures_total",
            "Failed assertions. Each one is a bug, or damaged data.",
            count_broken_invariants()}});
   append_histogram(out, "caucus_fan_out_delay_seconds",
-                   "Time that a frame waited for its conversation's turn.",
+                   "Time that a frame spent in the fan-out queue.",
                    counts.delay_ms, ms_as_seconds);
   append_histogram(out, "caucus_delivery_duration_seconds",
-                   "Time from a send to each receiver's connection here.",
+                   "Latency from sending a message to each recipient's "
+                   "connection on this node.",
                    counts.delivery_ms, ms_as_seconds);
 }
 
 void append_command_metrics(std::string& out, const command_stats& stats) {
   constexpr std::string_view duration = "caucus_command_duration_seconds";
-  describe_histogram(out, duration, "Time from a command to its answer.");
+  describe_histogram(out, duration, "Latency from a command to its response.");
   std::vector<metric> errors;
   for (const auto& row : stats.rows()) {
     if (row.duration_us.count() == 0
@@ -199,8 +205,8 @@ void append_command_metrics(std::string& out, const command_stats& stats) {
       if (const auto code = static_cast<errc>(i);
           row.errors[i] > 0 || is_server_error(code))
         errors.push_back(
-          {"caucus_command_errors_total", "Commands that got an error.",
-           row.errors[i],
+          {"caucus_command_errors_total",
+           "Commands that failed, by operation and error code.", row.errors[i],
            fmt::format("{{{},code=\"{}\"}}", label, to_string(code))});
   }
   append_numbers(out, errors);
@@ -208,7 +214,7 @@ void append_command_metrics(std::string& out, const command_stats& stats) {
 
 void append_hook_metrics(std::string& out, const hook_post_counts& counts) {
   constexpr std::string_view name = "caucus_hook_posts_total";
-  constexpr std::string_view help = "Posts to incoming hooks, by result.";
+  constexpr std::string_view help = "Requests to incoming webhooks, by result.";
   append_numbers(out, {{name, help, counts.stored, "{result=\"stored\"}"},
                        {name, help, counts.refused, "{result=\"refused\"}"},
                        {name, help, counts.failed, "{result=\"failed\"}"}});
@@ -217,21 +223,21 @@ void append_hook_metrics(std::string& out, const hook_post_counts& counts) {
 void append_push_metrics(std::string& out, const push_stats& stats) {
   append_numbers(
     out,
-    {{"caucus_pushes_sent_total", "Push requests that the services accepted.",
+    {{"caucus_pushes_sent_total", "Push requests accepted by push services.",
       stats.sent},
      {"caucus_pushes_failed_total", "Push requests that failed.", stats.failed},
      {"caucus_pushes_given_up_total",
-      "Pushes to a device that failed for good.", stats.dropped()},
+      "Push notifications that failed permanently.", stats.dropped()},
      {"caucus_push_devices_gone_total",
-      "Devices that their services no longer know.", stats.gone},
+      "Devices that a push service reported as unregistered.", stats.gone},
      {"caucus_pushes_waiting",
-      "Pushes under way, or waiting for another attempt.", stats.waiting}});
+      "Push notifications in flight or waiting for a retry.", stats.waiting}});
 }
 
 void append_webhook_metrics(std::string& out, const webhook_counts& counts,
                             unix_ms now) {
   constexpr std::string_view failures = "caucus_webhook_failures_total";
-  constexpr std::string_view help = "Failures of webhooks, by reason.";
+  constexpr std::string_view help = "Webhook failures, by reason.";
   const unix_ms since = counts.caught_up_ms;
   const auto lag_ms = since == 0 ? 0 : std::max<unix_ms>(now - since, 0);
   append_numbers(out,
@@ -241,13 +247,14 @@ void append_webhook_metrics(std::string& out, const webhook_counts& counts,
                   {failures, help, counts.unanswered, "{reason=\"no_answer\"}"},
                   {failures, help, counts.expired, "{reason=\"events_lost\"}"},
                   {"caucus_webhook_lag_seconds",
-                   "Time since the slowest webhook had all events.",
+                   "Time since the slowest webhook was last up to date.",
                    static_cast<std::uint64_t>(lag_ms / 1000)}});
 }
 
 void append_check_metrics(std::string& out, const check_counts& counts) {
   constexpr std::string_view name = "caucus_checks_total";
-  constexpr std::string_view help = "Checks of messages, by result.";
+  constexpr std::string_view help
+    = "Messages submitted to moderation webhooks, by result.";
   append_numbers(out, {{name, help, counts.allowed, "{result=\"allowed\"}"},
                        {name, help, counts.refused, "{result=\"refused\"}"},
                        {name, help, counts.replaced, "{result=\"replaced\"}"},
@@ -257,28 +264,29 @@ void append_check_metrics(std::string& out, const check_counts& counts) {
 void append_job_metrics(std::string& out, const maintenance_counts& counts) {
   append_numbers(
     out,
-    {{"caucus_jobs", "Unfinished long jobs of the replicas here.",
+    {{"caucus_jobs", "Unfinished background jobs in this node's replicas.",
       counts.long_jobs},
      {"caucus_purge_pending_shards",
-      "Shards whose purge has started, and has not ended on this node.",
+      "Shards with an unfinished purge of deleted data on this node.",
       counts.purges_pending},
-     {"caucus_purges_total", "Purges of this node's files.",
+     {"caucus_purges_total", "Completed purges of deleted data on this node.",
       counts.purges_done},
-     {"caucus_purge_failures_total", "Purges of this node's files that failed.",
-      counts.purges_failed},
+     {"caucus_purge_failures_total",
+      "Failed purges of deleted data on this node.", counts.purges_failed},
      {"caucus_files_collected_total",
-      "Deleted or expired files that this node took out of the file store.",
+      "Deleted or expired files that this node removed from the file store.",
       counts.files_collected},
      {"caucus_file_delete_failures_total",
-      "Deletes in the file store that failed.", counts.file_deletes_failed}});
+      "Failed delete requests to the file store.",
+      counts.file_deletes_failed}});
 }
 
 void append_disk_metrics(std::string& out, const std::string& prefix,
                          const disk_stats& stats) {
-  append_histogram(out, prefix + "_jobs_per_batch", "Jobs that shared a batch.",
+  append_histogram(out, prefix + "_jobs_per_batch", "Write jobs per batch.",
                    stats.jobs_per_batch);
   append_histogram(out, prefix + "_entries_per_batch",
-                   "Log entries that shared a batch.", stats.entries_per_batch);
+                   "Raft log entries per batch.", stats.entries_per_batch);
   append_histogram(out, prefix + "_batch_duration_seconds",
                    "Time to write one batch.", stats.batch_us, us_as_seconds);
 }
@@ -299,7 +307,7 @@ void certificate_gauges::append(std::string& out) const {
   std::lock_guard guard{mutex_};
   for (const auto& [label, expiry_ms] : expiries_)
     numbers.push_back({"caucus_certificate_expiry_timestamp_seconds",
-                       "When a certificate that is in use expires.",
+                       "Expiry time of a loaded certificate, in Unix time.",
                        static_cast<std::uint64_t>(expiry_ms / 1000),
                        fmt::format("{{certificate=\"{}\"}}", label)});
   append_numbers(out, numbers);
@@ -315,15 +323,15 @@ void cluster_gauges::update(const node_report& mine, const cluster_map& map) {
     lag += one.commit.value() - one.applied.value();
   }
   std::lock_guard guard{mutex_};
-  numbers_ = {
-    {"caucus_map_version", "Version of the cluster's map here.", map.version},
-    {"caucus_replicas", "Replicas on this node.", mine.replicas.size()},
-    {"caucus_raft_groups_led", "Groups that are led here.", led},
-    {"caucus_raft_groups_unsettled",
-     "Groups led here whose replicas are not all where they shall be.",
-     unsettled},
-    {"caucus_apply_lag_entries",
-     "Committed entries that replicas here have not applied.", lag}};
+  numbers_
+    = {{"caucus_map_version", "Version of the cluster map on this node.",
+        map.version},
+       {"caucus_replicas", "Replicas on this node.", mine.replicas.size()},
+       {"caucus_raft_groups_led", "Raft groups that this node leads.", led},
+       {"caucus_raft_groups_unsettled",
+        "Raft groups led by this node that are still rebalancing.", unsettled},
+       {"caucus_apply_lag_entries",
+        "Committed Raft log entries that this node has not applied yet.", lag}};
   peers_.clear();
   for (const auto& row : map.nodes)
     if (row.state != node_state::removed && row.node != mine.node)

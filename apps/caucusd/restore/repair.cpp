@@ -141,7 +141,7 @@ private:
       return db_.log().create(shard, self->id, nullptr);
     if (!members.empty() || !alone())
       return {};
-    gone_.push_back(shard_label(shard.value()) + "all of it");
+    gone_.push_back(shard_label(shard.value()) + "all data");
     return db_.log().drop(shard);
   }
 
@@ -167,9 +167,9 @@ void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
   // The file store's marker names the old cluster. The node writes a new one.
   if (fs::remove(data / files::local_folder / files::marker_name))
     files::sync_path(data / files::local_folder);
-  std::cout << "The node begins a new cluster, as after a recovery. Uploads in "
-               "a bucket or a shared folder need `caucus admin files move "
-               "--take-over`.\n";
+  std::cout << "The node will start a new cluster, as after a recovery. If "
+               "uploads are in a bucket or a shared directory, run `caucus "
+               "admin files move --take-over`.\n";
 }
 
 /// Whether the store has all synced writes, valid checksums and complete Raft
@@ -207,12 +207,12 @@ bool finish_fresh_store(const fs::path& data, const fs::path& fresh,
     stop_with("cannot repair " + data.string() + ": " + why.what()
               + ". Restore a backup (caucus admin restore)");
   }
-  list("Damaged, and restored from a second copy:", report.mended);
+  list("Damaged, but recovered from redundant data:", report.mended);
   list("Lost:", report.gone);
   std::cout << (report.gone.empty() ? "No loss was found"
                                     : "No other loss was found")
-            << ", but recent changes can be lost without a trace. Check the "
-               "settings, the service keys and the disabled users.\n";
+            << ", but the loss of recent changes cannot always be detected. "
+               "Check the settings, the API keys and the disabled users.\n";
   return alone;
 }
 
@@ -223,10 +223,10 @@ fs::path replace_store(const fs::path& data, const fs::path& fresh) {
   if (::renameat2(AT_FDCWD, (fresh / "db").c_str(), AT_FDCWD, store.c_str(),
                   RENAME_EXCHANGE)
       != 0)
-    stop_with("the repaired store is in " + (fresh / "db").string()
+    stop_with("the repaired database is in " + (fresh / "db").string()
               + " but could not replace " + store.string() + " ("
               + std::generic_category().message(errno)
-              + "): exchange the two folders yourself");
+              + "): swap the two directories manually");
   int number = 1;
   while (fs::exists(data / ("db.damaged-" + std::to_string(number))))
     ++number;
@@ -244,7 +244,7 @@ void lock_for_repair(storage::folder_lock& lock, const fs::path& data) {
   switch (lock.take(data, holder)) {
     case storage::folder_lock::outcome::taken: break;
     case storage::folder_lock::outcome::held_by_another:
-      stop_with("process " + holder + " uses " + data.string()
+      stop_with("process " + holder + " is using " + data.string()
                 + ": stop it first");
     case storage::folder_lock::outcome::unwritable:
       stop_with(data.string() + " cannot be written: " + holder);
@@ -254,7 +254,7 @@ void lock_for_repair(storage::folder_lock& lock, const fs::path& data) {
 void repair(const fs::path& data) {
   std::error_code error;
   if (!fs::is_directory(data / "db", error))
-    stop_with(data.string() + " has no store to repair");
+    stop_with(data.string() + " has no database to repair");
   // Rows of a newer version would look damaged.
   stop_if(storage::find_version_problem(data), data.string() + ": ");
   std::cout << "Reading " << (data / "db").string()
@@ -265,29 +265,29 @@ void repair(const fs::path& data) {
   const auto fresh = data / "repaired";
   if (fs::exists(fresh, error))
     stop_with(fresh.string()
-              + " is left from an earlier repair: remove it first");
+              + " is left over from an earlier repair: remove it first");
   const auto report = storage::repair(data, fresh);
   if (has_passed && report.error.empty() && report.gone.empty()
       && report.mended.empty()) {
     fs::remove_all(fresh);
-    std::cout << "The store is intact. Nothing was changed.\n";
+    std::cout << "The database is intact. Nothing was changed.\n";
     return;
   }
   if (finish_fresh_store(data, fresh, report)) {
     fs::remove_all(data / search::folder_name); // it has words of lost rows
     const auto kept = replace_store(data, fresh);
     std::cout
-      << "Repaired. Start the node as usual. The damaged store is now in "
+      << "Repaired. Start the node as usual. The damaged database is now in "
       << kept.string() << ": remove it when you no longer need it.\n";
     return;
   }
-  std::cout
-    << "This node belongs to a cluster with other nodes, and must not return "
-       "with an incomplete store. Move "
-    << data.string()
-    << " aside and start the node again: the others send it all data. Only if "
-       "all other nodes are lost, run: caucus admin restore --from "
-    << fresh.string() << " --data NEWDIR\n";
+  std::cout << "This node belongs to a cluster with other nodes, and must not "
+               "rejoin with an incomplete database. Move "
+            << data.string()
+            << " aside and start the node again: it replicates all data from "
+               "the other nodes. Only if all other nodes are lost, run: caucus "
+               "admin restore --from "
+            << fresh.string() << " --data NEWDIR\n";
 }
 
 } // namespace

@@ -24,7 +24,7 @@ public:
     // A sweep also finds messages that a long job has yet to delete.
     if (const auto error = store_.commit(shard, change).error;
         error != errc::none && error != errc::message_not_found)
-      throw std::runtime_error{"an erasure has failed: "
+      throw std::runtime_error{"cannot replay an account deletion: "
                                + std::string{to_string(error)}};
   }
 

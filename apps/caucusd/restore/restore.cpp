@@ -78,7 +78,7 @@ void find_copies(const fs::path& from, const restore_progress& progress,
       progress(i->path().string() + " is incomplete and cannot be used");
   }
   if (error || found.empty())
-    stop_with(from.string() + " is no backup"
+    stop_with(from.string() + " is not a backup"
               + (error ? ": " + error.message() : std::string{}));
   std::sort(found.begin(), found.end());
   out.insert(out.end(), found.begin(), found.end());
@@ -86,7 +86,7 @@ void find_copies(const fs::path& from, const restore_progress& progress,
 
 void check_survivor(const fs::path& dir) {
   if (!is_copy(dir))
-    stop_with(dir.string() + " is not the data folder of a node");
+    stop_with(dir.string() + " is not a Caucus data directory");
   refuse_special_files(dir);
 }
 
@@ -101,12 +101,13 @@ restore_plan plan_restore(const recovery& request) {
   restore_plan plan{std::move(sources)};
   if (const auto lost = plan.lost_shards();
       !lost.empty() && !request.gives_up_shards)
-    stop_with("no copy contains these shards: " + lost
-              + (request.survivors.empty()
-                   ? ""
-                   : "\n" + plan.describe_absent_nodes()
-                       + "Add another --survivor, or a backup with --from. If "
-                         "there is none, --give-up-shards starts them empty"));
+    stop_with(
+      "no restore source contains these shards: " + lost
+      + (request.survivors.empty()
+           ? ""
+           : "\n" + plan.describe_absent_nodes()
+               + "Add another --survivor, or a backup with --from. If you have "
+                 "neither, --give-up-shards recreates these shards empty"));
   return plan;
 }
 
@@ -134,25 +135,26 @@ public:
   [[nodiscard]] std::string describe() const {
     auto text = plan_.describe();
     if (!control_.map.files.empty() && !has_file_store())
-      text += request_.backups.empty()
-                ? "Uploaded files: LOST, because there is no copy\n"
-                : "Uploaded files: from the backup; later ones are missing\n";
+      text
+        += request_.backups.empty()
+             ? "Uploaded files: LOST, because no restore source contains them\n"
+             : "Uploaded files: from the backup; later uploads are missing\n";
     if (token_key_.empty())
-      text += "No survivor has token.key: everybody must log in again\n";
+      text += "No surviving node has token.key: all users must log in again\n";
     return text;
   }
 
   /// Fills the empty folder `dir`, and syncs it.
   void write(const fs::path& dir) {
     if (plan_.source_of(control_shard) == nullptr)
-      request_.progress("no copy contains the webhooks");
+      request_.progress("no restore source contains the webhooks");
     write_files(dir);
     if (token_key_.empty())
       request_.progress(
         "warning: token.key is not restored, so all users are logged out and "
         "2FA accepts only recovery codes. To avoid that, copy your newest "
-        "token.key into the new folder before you start the node. An older "
-        "copy makes revoked signing keys valid again");
+        "token.key into the new data directory before you start the node. An "
+        "older copy makes revoked signing keys valid again");
     else
       stop_if(auth::store_secret(token_key_file(dir), token_key_));
     const auto db = open(dir);
@@ -201,10 +203,10 @@ private:
       std::ranges::copy_if(before, std::back_inserter(layout), is_shared);
     }
     if (layout.empty())
-      request_.progress("no copy contains the uploaded files");
+      request_.progress("no restore source contains the uploaded files");
     else if (const auto& url = layout.back().access.url; !url.empty())
       request_.progress(
-        "the new cluster only reads the files in " + url
+        "the new cluster has read-only access to the files in " + url
         + ", until you run `caucus admin files move --take-over`");
   }
 
@@ -248,7 +250,7 @@ private:
     }
     if (removals.empty())
       return horizon_ms;
-    request_.progress("repeating the erasures, which reads all messages");
+    request_.progress("replaying account deletions, which scans all messages");
     return replay_erasures(store, self_, horizon_ms, removals);
   }
 
@@ -275,8 +277,9 @@ std::vector<fs::path> find_backup_copies(const std::vector<fs::path>& from,
   for (const auto& dir : from)
     find_copies(dir, on_skipped, copies);
   if (copies.size() > limits::restore_copies_max)
-    stop_with("these are more than "
-              + std::to_string(limits::restore_copies_max) + " copies");
+    stop_with("too many restore sources: specify at most "
+              + std::to_string(limits::restore_copies_max)
+              + " backups or data directories");
   for (const auto& dir : copies)
     refuse_special_files(dir);
   return copies;
@@ -305,14 +308,15 @@ void recover(const recovery& request) {
   const auto part = to.string() + ".part";
   std::error_code error;
   if (fs::exists(to, error))
-    stop_with(to.string() + ": this folder exists already");
+    stop_with(to.string()
+              + ": this directory already exists; choose a new path");
   if (request.confirm)
     request.confirm(builder.describe());
   if (!fs::create_directory(part, error))
-    stop_with(
-      part + ": "
-      + (error ? error.message()
-               : "this folder is left from an interrupted restore: remove it"));
+    stop_with(part + ": "
+              + (error ? error.message()
+                       : "this directory is left over from an interrupted "
+                         "restore: remove it"));
   // As a node does: messages and password hashes are for one user only.
   fs::permissions(part, fs::perms::owner_all, error);
   try {
@@ -329,7 +333,7 @@ void recover(const recovery& request) {
     "disabled users, revoked API keys and webhooks, old passwords, and "
     "sessions that were logged out. Before clients connect, check `caucus "
     "admin key list`, and repeat these changes from the audit log. `caucus "
-    "admin token-key rotate --now` logs everybody out");
+    "admin token-key rotate --now` logs out all users");
 }
 
 std::string restore(const std::vector<std::filesystem::path>& from,

@@ -45,7 +45,7 @@ std::string describe_source(const source_store& source) {
   return fmt::format(
     "{}: {}\n",
     source.is_survivor
-      ? fmt::format("Survivor, node {}", source.owner.node->value())
+      ? fmt::format("Surviving node {}", source.owner.node->value())
       : "Backup",
     newest == 0 ? "no messages"
                 : fmt::format("messages up to {:%Y-%m-%d %H:%M:%S} UTC",
@@ -60,10 +60,10 @@ source_store read_source(const std::filesystem::path& dir, bool is_survivor) {
   source_store source{dir, is_survivor};
   stop_if(load_identity(db->node(), source.owner), where);
   if (!source.owner.node)
-    stop_with(where + "it belongs to a node that never started");
+    stop_with(where + "the data belongs to a node that never started");
   const auto horizon = load_high_water_mark(db->node());
   if (!horizon)
-    stop_with(where + "the sequencer's mark is damaged");
+    stop_with(where + "the high-water mark for message ids is damaged");
   source.horizon_ms = *horizon;
   source.cluster_version = storage::load_cluster_version(db->node());
   if (is_survivor)
@@ -84,7 +84,7 @@ source_store read_source(const std::filesystem::path& dir, bool is_survivor) {
 restore_plan::restore_plan(std::vector<source_store> sources)
   : sources_(std::move(sources)) {
   if (sources_.empty())
-    stop_with("there is no copy");
+    stop_with("there is no backup or data directory to restore from");
   for (const auto& source : sources_)
     if (source.owner.cluster != sources_.front().owner.cluster)
       stop_with(source.dir.string() + " and " + sources_.front().dir.string()
@@ -109,10 +109,11 @@ void restore_plan::refuse_diverged_survivors() const {
       if (first.is_survivor && second.is_survivor
           && (cluster::find_fork(first.disks, second.disks)
               || is_contradicted(first) != is_contradicted(second)))
-        stop_with(first.dir.string() + " and " + second.dir.string()
-                  + " have diverged after a rollback, and cannot be merged. "
-                    "Name only the one whose messages you want to keep:\n"
-                  + describe_source(first) + describe_source(second));
+        stop_with(
+          first.dir.string() + " and " + second.dir.string()
+          + " have diverged after a rollback, and cannot be merged. Specify "
+            "only the directory whose messages you want to keep:\n"
+          + describe_source(first) + describe_source(second));
 }
 
 const source_store* restore_plan::source_of(shard_id shard) const {
@@ -170,20 +171,20 @@ std::string restore_plan::describe_absent_nodes() const {
   for (const auto& row : map.nodes)
     if (counts.contains(row.node))
       text += fmt::format(
-        "Node {} at {} had {} of the shards that the survivors lack\n",
+        "Node {} at {} had {} of the shards that the surviving nodes lack\n",
         row.node.value(), row.cluster_address, counts[row.node]);
   return text;
 }
 
 std::string restore_plan::describe() const {
   constexpr std::pair<loss, const char*> texts[]{
-    {loss::none, "complete, because a majority has survived"},
-    {loss::newest, "from a survivor; changes that had not reached it yet may "
-                   "be missing"},
-    {loss::unfinished, "from a copy that was being made or given up; much may "
-                       "be missing"},
+    {loss::none, "complete, because a quorum has survived"},
+    {loss::newest, "from a surviving node; changes that were not yet "
+                   "replicated to it may be missing"},
+    {loss::unfinished, "from a replica that was being added or removed; much "
+                       "data may be missing"},
     {loss::since_backup, "from the backup; all later changes are missing"},
-    {loss::all, "LOST, because there is no copy"}};
+    {loss::all, "LOST, because no replica or backup is available"}};
   std::string text;
   for (const auto& source : sources_)
     text += describe_source(source);
@@ -193,14 +194,14 @@ std::string restore_plan::describe() const {
       text += fmt::format("{} of {} shards: {}\n", count, limits::shard_count,
                           meaning);
     if (kind == control) // every node keeps the settings and keys in its map
-      text += fmt::format("{}: {}\n",
-                          kind <= loss::newest ? "Settings, keys and webhooks"
-                                               : "Webhooks",
-                          meaning);
+      text += fmt::format(
+        "{}: {}\n",
+        kind <= loss::newest ? "Settings, API keys and webhooks" : "Webhooks",
+        meaning);
   }
   if (control == loss::none
       && shards_with(loss::none).size() == limits::shard_count)
-    text += "You need no recovery: start these nodes again.\n";
+    text += "No recovery is needed: start these nodes again.\n";
   return text + describe_absent_nodes();
 }
 

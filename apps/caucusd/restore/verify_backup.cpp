@@ -34,7 +34,7 @@ struct restored_rows {
   void read(std::string_view key, std::string_view value) {
     using storage::data_table;
     if (!storage::unseal(value))
-      stop_with("a row of the backup is damaged");
+      stop_with("a row in the backup is damaged");
     const auto table = storage::table_of(key);
     ++contents.rows;
     contents.users += table == data_table::user ? 1 : 0;
@@ -55,7 +55,7 @@ struct restored_rows {
     else if (has_bucket)
       ++contents.files_in_bucket;
     else
-      stop_with("no copy contains the uploaded file " + name);
+      stop_with("the backup does not contain the uploaded file " + name);
   }
 };
 
@@ -66,7 +66,7 @@ backup_contents verify_backup(const std::vector<fs::path>& from,
                               const restore_progress& progress) {
   restored_rows rows{to};
   for (const auto& copy : find_backup_copies(from, stop_with)) {
-    progress("reading all files of " + copy.string());
+    progress("reading all files in " + copy.string());
     if (!storage::folder_lock::was_taken(copy)) // a backup of 1.0.0-rc.1
       stop_if(files::verify_checksums(copy).problem);
     const auto db = open_backup_copy(copy);

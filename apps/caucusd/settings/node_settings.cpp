@@ -34,9 +34,10 @@ void log_settings(const node_settings::state& before,
                  quote_setting(find_row(after.obeyed, row.name)->text));
   if (after.stored && after.stored != before.stored)
     for (const auto& name : after.stored->undecided)
-      spdlog::warn("msg=setting_undecided name={} reason=\"the options of the "
-                   "nodes disagree: choose with `caucus admin settings`\"",
-                   name);
+      spdlog::warn(
+        "msg=setting_undecided name={} reason=\"the nodes were started with "
+        "different values: set the value with `caucus admin settings`\"",
+        name);
   for (const auto& [name, why] : after.problems)
     if (!before.problems.contains(name))
       spdlog::error("msg=setting_unusable name={} reason={}", name,
@@ -97,7 +98,8 @@ void node_settings::reload() {
     = decode_settings(map_.settings).value_or(stored_settings{});
   if (encode_settings(with_choices(stored, rows)).size()
       > limits::setting_value_bytes_max)
-    throw bad_setting{"the key files of all settings are too large together"};
+    throw bad_setting{
+      "the combined size of the key files in all settings is too large"};
   options_ = std::move(rows);
   update();
 }
@@ -121,7 +123,8 @@ void node_settings::read_row(const setting_row& row,
   if (!row.files.empty()
       && !from_bytes(here_.tokens->decrypt(row.files).value_or(""),
                      input.files))
-    throw bad_setting{"another token.key has encrypted its keys; set it again"};
+    throw bad_setting{"the stored keys were encrypted with a different "
+                      "token.key; set the value again"};
   read_setting_value(*find_setting(row.name), input, here_.is_loopback, into);
 }
 

@@ -41,11 +41,12 @@ std::string read_key_file(const file_field& field) {
   struct stat info {};
   if (::stat(path.c_str(), &info) != 0 || !S_ISREG(info.st_mode))
     throw bad_setting{std::string{field.name} + "= must name a file"
-                      + (may_show ? ", but " + path + " is none" : "")};
+                      + (may_show ? ", but " + path + " is not a file" : "")};
   if (is_secret && (info.st_mode & 077) != 0)
-    throw bad_setting{"others may read " + path + "; chmod 600 it"};
+    throw bad_setting{"other users can access " + path
+                      + "; restrict it with chmod 600"};
   if (static_cast<std::size_t>(info.st_size) > limits::setting_value_bytes_max)
-    throw bad_setting{path + " is too large for keys"};
+    throw bad_setting{path + " is too large for a key file"};
   auto bytes = read_whole_file(path);
   if (bytes.empty())
     throw bad_setting{path + " is empty or unreadable"};
@@ -64,8 +65,8 @@ setting_input load_setting_files(std::string text) {
 std::string hide_paths(const setting_input& input) {
   const auto fields = find_file_fields(input.text);
   if (fields.size() != input.files.size())
-    throw bad_setting{"needs one file for each key=, jwks=, secret= and "
-                      "secret64=, and no others"};
+    throw bad_setting{"needs exactly one file for each key=, jwks=, secret= "
+                      "and secret64= field"};
   auto text = input.text;
   for (const auto& [name, path] : fields | std::views::reverse)
     text.replace(static_cast<std::size_t>(path.data() - input.text.data()),

@@ -57,7 +57,8 @@ std::string with_unit(std::uint64_t count, std::span<const unit> units) {
 std::uint32_t parse_count(const std::string& text, std::uint32_t max) {
   const auto count = parse_number<std::uint32_t>(text);
   if (!count || *count > max)
-    throw bad_setting{fmt::format("{} is no number from 0 to {}", text, max)};
+    throw bad_setting{
+      fmt::format("{} is not a number from 0 to {}", text, max)};
   return *count;
 }
 
@@ -111,7 +112,7 @@ setting_type size_type(std::uint64_t Part::*member) {
     // Clients hear of sizes, and JSON has no larger whole numbers.
     if (const auto size = size_of(text); size && *size < 1ULL << 53)
       return *size;
-    throw bad_setting{text + " is no size such as 500M or 2G"};
+    throw bad_setting{text + " is not a size such as 500M or 2G"};
   };
   return scalar_type(member, parse,
                      [](auto size) { return with_unit(size, size_units); });
@@ -205,7 +206,7 @@ std::string read_origins(const setting_input& input, parsed_settings& into) {
 std::string read_server_name(const setting_input& input,
                              parsed_settings& into) {
   if (make_display_name(input.text) != input.text)
-    throw bad_setting{fmt::format("needs a plain name of at most {} characters",
+    throw bad_setting{fmt::format("must be plain text of at most {} characters",
                                   limits::name_characters_max)};
   into.welcome.server_name = input.text == no_value ? "" : input.text;
   return input.text;
@@ -216,11 +217,11 @@ std::string read_default_groups(const setting_input& input,
   const auto ids = split_list(input.text);
   if (ids.size() > limits::default_groups_max)
     throw bad_setting{
-      fmt::format("takes at most {} groups", limits::default_groups_max)};
+      fmt::format("accepts at most {} groups", limits::default_groups_max)};
   into.welcome.default_groups.clear();
   for (const auto& id : ids) {
     if (!valid_conv_id(id) || is_direct(conv_id{id}))
-      throw bad_setting{id + " is no id of a group, such as a:general"};
+      throw bad_setting{id + " is not a group id such as a:general"};
     into.welcome.default_groups.emplace_back(id);
   }
   return list_text(ids);
@@ -252,7 +253,7 @@ void read_issuers(const setting_input& input, parsed_settings& into) {
     const auto [options, error] = auth::parse_issuer(take_part(rest, '\n'));
     refuse_value_if(error);
     if (std::ranges::count(into.issuers, options.issuer, &auth::issuer::name))
-      throw bad_setting{options.issuer + " is there twice"};
+      throw bad_setting{options.issuer + " is listed twice"};
     auto loaded
       = auth::load_issuer(options, input.files.at(into.issuers.size()));
     refuse_value_if(loaded.error);
@@ -267,7 +268,7 @@ void read_oidc(const setting_input& input, parsed_settings& into) {
   for (const auto& file : input.files) {
     options.secret = file.substr(0, file.find_last_not_of("\r\n") + 1);
     if (options.secret.empty())
-      throw bad_setting{"the file of secret= is empty"};
+      throw bad_setting{"the secret= file is empty"};
   }
   into.invites.sign_on_needs_invite = options.needs_invite;
   into.oidc = std::move(options);
@@ -275,7 +276,7 @@ void read_oidc(const setting_input& input, parsed_settings& into) {
 
 void read_contact(const setting_input& input, parsed_settings& into) {
   if (!input.text.starts_with("mailto:") && !input.text.starts_with("https://"))
-    throw bad_setting{input.text + " is no mailto: or https: address"};
+    throw bad_setting{input.text + " is not a mailto: or https: URL"};
   into.push_accounts.contact = input.text;
 }
 
@@ -288,7 +289,7 @@ account_fields(std::string_view text, const std::set<std::string>& needed) {
     const std::string name{take_part(value, '=')};
     if ((name != "url" && !needed.contains(name))
         || !fields.emplace(name, value).second)
-      throw bad_setting{name + "= is unknown or there twice"};
+      throw bad_setting{name + "= is an unknown or duplicate field"};
   }
   for (const auto& name : needed)
     if (fields[name].empty())
@@ -301,7 +302,8 @@ void read_fcm(const setting_input& input, parsed_settings& into) {
   into.push_accounts.fcm
     = outbound::read_fcm_account(input.files.at(0), fields["url"]);
   if (!into.push_accounts.fcm)
-    throw bad_setting{"the file has no key of a Firebase service account"};
+    throw bad_setting{
+      "the file does not contain a Firebase service account key"};
   into.has_fcm = true;
 }
 
@@ -309,7 +311,7 @@ void read_apns(const setting_input& input, parsed_settings& into) {
   auto fields = account_fields(input.text, {"key", "id", "team", "topic"});
   auto key = outbound::signing_key::read(input.files.at(0));
   if (!key || key->algorithm() != "ES256")
-    throw bad_setting{"the file has no key for APNs"};
+    throw bad_setting{"the file does not contain an APNs key (ES256)"};
   auto& account = into.push_accounts.apns.emplace(outbound::apns_account{
     std::move(*key), fields["id"], fields["team"], fields["topic"]});
   if (!fields["url"].empty())
@@ -321,135 +323,149 @@ void read_apns(const setting_input& input, parsed_settings& into) {
 
 const std::vector<setting> setting_table = {
   {"registration",
-   "who may register with a password: open (everybody), invite (with an invite "
-   "link, or `caucus admin invite`) or closed (nobody); if nobody has chosen, "
-   "jwt-issuer and oidc set it to closed",
+   "Who can register with a password: open (anyone), invite (requires an "
+   "invite link or `caucus admin invite`) or closed (no one). If no value was "
+   "ever set, configuring jwt-issuer or oidc sets it to closed",
    choice_type(&invite_policy::mode,
                {registration_names.begin(), registration_names.end()},
                strictest::last)},
   {"second-factor",
-   "who must give a one-time code with the password: optional (those who "
-   "choose to), admins or all; whoever lacks a second factor is logged out at "
-   "once, and sets one up at the next login",
+   "Who must use two-factor authentication (2FA) for password logins: optional "
+   "(no one), admins or all. Affected users without 2FA are logged out "
+   "immediately and enrol at their next login",
    choice_type(&server_settings::second_factor, {"optional", "admins", "all"},
                strictest::last)},
   {.name = "session-lifetime",
    .help
-   = "a password login ends after this time without use, such as 12h or 90d",
+   = "Idle time after which a password session expires, such as 12h or 90d",
    .type
    = time_type(&server_settings::session_lifetime, limits::session_lifetime_min,
                limits::session_lifetime_max),
    .added_in = version_1_1},
   {"server-name",
-   "the name that the page shows, also before a login",
+   "Name shown in the web client, including on the login screen",
    {.read = read_server_name}},
   {"default-groups",
-   "ids of the groups that new people join, even closed ones; restricted users "
-   "join none",
+   "Ids of public or private groups that new users join automatically. Does "
+   "not apply to restricted users",
    {.read = read_default_groups, .form = setting_form::list}},
-  {"invites", "who may make invite links that create accounts",
+  {"invites", "Who can create invite links that allow new users to register",
    choice_type(&invite_policy::members_invite, {"admins", "members"},
                strictest::first)},
   {"directory",
-   "whom members can find: all (everybody, and open groups), shared (people in "
-   "their conversations) or off",
+   "What users can find in the user directory: all (all users and public "
+   "groups), shared (only users in their conversations) or off",
    choice_type(&server_settings::directory,
                {directory_mode_names.begin(), directory_mode_names.end()},
                strictest::last)},
   {"deny",
-   "rights that members lack by default, such as edit,delete; see "
+   "Permissions that members are denied by default, such as edit,delete. See "
    "docs/reference/permissions.md",
    {.read = read_denied, .form = setting_form::list, .stricter = unite_lists}},
   {"oidc",
-   "issuer=URL,client_id=ID: single sign-on with this provider; see "
-   "docs/guides/single_sign_on.md",
+   "OpenID Connect provider for single sign-on (SSO), as "
+   "issuer=URL,client_id=ID. See docs/guides/single_sign_on.md",
    optional_type(read_oidc, setting_form::fields)},
   {"jwt-issuer",
-   "issuer=NAME,key=FILE: also accept the tokens of this identity provider; "
-   "there can be several; see docs/guides/accounts.md",
+   "Identity providers whose JWTs are also accepted, each as "
+   "issuer=NAME,key=FILE. See docs/guides/accounts.md",
    optional_type(read_issuers, setting_form::field_lines)},
   {"provider-users",
-   "new users of jwt-issuer and oidc: ordinary, or restricted to the "
-   "conversations that they are put into",
+   "Access for new users from jwt-issuer and oidc: ordinary, or restricted to "
+   "the conversations that they are added to",
    choice_type(&server_settings::restricts_provider_users,
                {"ordinary", "restricted"}, strictest::last)},
   {"allow-origin",
-   "https://app.example, https://*.app.example or capacitor://localhost: pages "
-   "of these origins may use the server, and show conversations in a frame; * "
-   "allows all, but only if the node listens on loopback",
+   "Origins that may call the server (CORS) and embed conversations in an "
+   "iframe, such as https://app.example, https://*.app.example or "
+   "capacitor://localhost. * allows any origin, but only if the node listens "
+   "on loopback",
    {.read = read_origins, .form = setting_form::list}},
 
   {"keep-messages",
-   "removes older messages and their files for good, such as 24h or 365d",
+   "Message retention period, such as 24h or 365d. Older messages and their "
+   "files are deleted permanently",
    keep_messages_type(), "forever"},
   {"feed-days",
-   "how long back ends can read an event from the feed; 0: no feed",
+   "Number of days that events stay in the event feed for backends. 0 disables "
+   "the feed",
    feed_days_type(), std::to_string(limits::feed_days_max)},
   {"purge-interval",
-   "deleted text leaves the files of all nodes within this time, such as 30m, "
-   "12h or 7d",
+   "Maximum time until deleted text is purged from the disks of all nodes, "
+   "such as 30m, 12h or 7d",
    time_type(&server_settings::purge_interval, limits::purge_interval_min,
              limits::purge_interval_max)},
-  {"search", "keep an index, so that people can search their messages",
+  {"search",
+   "Maintain a full-text index so that users can search their messages",
    switch_type(&server_settings::has_search, setting_form::word)},
   {"link-previews",
-   "for whom the node fetches the title and picture of a link from the "
-   "internet: off, people, or all (also services and keys)",
+   "Who gets link previews, which the node fetches from the internet: off, "
+   "people (human users) or all (also backends and bots)",
    choice_type(&server_settings::link_previews, {"off", "people", "all"},
                strictest::first)},
   {"push-text",
-   "show the beginning of a message in its Web Push, which is encrypted",
+   "Include the start of the message in Web Push notifications, which are "
+   "encrypted",
    switch_type(&server_settings::has_push_text, setting_form::word)},
-  {"max-file", "the largest file that people may upload; 0 turns uploads off",
+  {"max-file", "Maximum size of an uploaded file. 0 disables uploads",
    size_type(&server_settings::max_file)},
-  {"file-quota", "space for the files of one user; 0: no limit",
+  {"file-quota", "File storage quota per user. 0 means unlimited",
    size_type(&server_settings::file_quota)},
   // The client packages keep a message open with an append every 2 s.
   {"stream-silence",
-   "a streamed message fails after this time without an append",
+   "Idle timeout for streamed messages: a stream fails if nothing is appended "
+   "for this long",
    time_type(&server_settings::stream_silence, 5s, limits::stream_silence_max)},
   {"replace-after",
-   "the replicas of a node that is away for this long are made again on other "
-   "nodes; off pauses that",
+   "How long a node can be down before its shards are re-replicated to other "
+   "nodes. The value off pauses self-healing",
    replace_after_type()},
 
-  {"commands-per-second", "commands of one connection; 0: no limit",
+  {"commands-per-second",
+   "Maximum commands per second per connection. 0 means unlimited",
    limit_type(&client_limits::commands_per_second)},
   {"user-commands-per-second",
-   "units of work that one user may cause on each node: a small command is 1 "
-   "unit, a group with 5000 people is 5000; 0: no limit",
+   "Rate limit per user on each node, in cost units per second: a small "
+   "command costs 1, and creating a group of 5000 members costs 5000. 0 means "
+   "unlimited",
    limit_type(&client_limits::user_commands_per_second)},
   {"user-bytes-per-day",
-   "what one user may write in a day (UTC) on all nodes together, such as 500M "
-   "or 2G; 0: no limit",
+   "Cluster-wide write quota per user per day (UTC), such as 500M or 2G. 0 "
+   "means unlimited",
    size_type(&client_limits::user_bytes_per_day)},
-  {"connections-per-user", "connections of one user to each node; 0: no limit",
+  {"connections-per-user",
+   "Maximum connections per user on each node. 0 means unlimited",
    limit_type(&client_limits::connections_per_user)},
   {"connections-per-address",
-   "connections from one IPv4 address or IPv6 /64; 0: no limit",
+   "Maximum connections per IPv4 address or IPv6 /64. 0 means unlimited",
    limit_type(&client_limits::connections_per_address)},
-  {"connects-per-second", "new connections from one address; 0: no limit",
+  {"connects-per-second",
+   "Maximum new connections per second per IP address. 0 means unlimited",
    limit_type(&client_limits::connects_per_second)},
   {"logins-per-minute",
-   "logins, registrations and new passwords from one address; 0: no limit",
+   "Maximum logins, registrations and password changes per minute per IP "
+   "address. 0 means unlimited",
    limit_type(&client_limits::logins_per_minute)},
 
   {"push-contact",
-   "mailto:... or https://... where the push services of browsers can reach "
-   "you; by default, the host of --client-url",
+   "Contact URL (mailto: or https:) sent to Web Push services. If none is set, "
+   "the host of --client-url is used",
    optional_type(read_contact, setting_form::word)},
   {"push-fcm",
-   "key=FILE of a Firebase service account, to notify phones through FCM",
+   "Firebase service account for mobile push notifications through FCM, as "
+   "key=FILE",
    optional_type(read_fcm, setting_form::fields)},
   {"push-apns",
-   "key=FILE,id=ID,team=ID,topic=BUNDLE, to notify phones through APNs",
+   "Apple credentials for mobile push notifications through APNs, as "
+   "key=FILE,id=ID,team=ID,topic=BUNDLE",
    optional_type(read_apns, setting_form::fields)},
   {"webhook-private",
-   "allow webhooks and checks at private addresses and without TLS",
+   "Allow webhooks, including moderation webhooks, to use private IP addresses "
+   "and plain HTTP",
    switch_type(&server_settings::webhook_private, setting_form::flag)},
   {"push-private",
-   "like webhook-private, and also for the devices of all users, who can then "
-   "reach your private network",
+   "Like webhook-private, but also for push endpoints. Any user can then make "
+   "the node send requests into your private network",
    switch_type(&server_settings::push_private, setting_form::flag)},
 };
 
@@ -473,14 +489,14 @@ std::string read_setting_value(const setting& declared,
   if (std::ranges::any_of(input.text, [=](unsigned char c) {
         return std::iscntrl(c) != 0 && !(has_lines && c == '\n');
       }))
-    throw bad_setting{"has a control character"};
+    throw bad_setting{"must not contain control characters"};
   auto changed = into;
   auto text = declared.type.read({hide_paths(input), input.files}, changed);
   // Other nodes read this text, so it must name the same number of files.
   (void)hide_paths({text, input.files});
   if (changed.origins.has_all() && !is_loopback)
-    throw bad_setting{"* is only for a node that listens on loopback: name the "
-                      "origins, such as https://app.example"};
+    throw bad_setting{"* is allowed only if the node listens on loopback: list "
+                      "the origins instead, such as https://app.example"};
   into = std::move(changed);
   return text;
 }

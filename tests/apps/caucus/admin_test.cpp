@@ -304,7 +304,7 @@ TEST_CASE("a folder that is not a backup is not restored") {
     program.run({"admin", "restore", "--from", "/no/such", "--data", "/no/new"})
     == 1);
   CHECK(program.text()
-        == "caucus: /no/such is no backup: No such file or directory\n");
+        == "caucus: /no/such is not a backup: No such file or directory\n");
 }
 
 TEST_CASE_FIXTURE(port, "a refusal is printed in the node's words") {

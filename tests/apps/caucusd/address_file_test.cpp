@@ -25,7 +25,7 @@ TEST_CASE("the address of a stopped node is ignored") {
   const auto found = find_address(dir.path());
   CHECK(found.url.empty());
   CHECK(found.error
-        == "no node runs with the data folder " + dir.path().string());
+        == "no node is running with the data directory " + dir.path().string());
 }
 
 TEST_CASE("if a folder has no address, the missing file is named") {

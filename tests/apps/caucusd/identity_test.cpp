@@ -43,15 +43,18 @@ TEST_CASE("a damaged identity is reported with the damaged part") {
   identity found;
   SUBCASE("number") {
     REQUIRE(db->node().put("node_id", "1024").ok());
-    CHECK(load_identity(db->node(), found) == "its node number is damaged");
+    CHECK(load_identity(db->node(), found)
+          == "the stored node number is damaged");
   }
   SUBCASE("cluster") {
     REQUIRE(db->node().put("cluster_id", "x").ok());
-    CHECK(load_identity(db->node(), found) == "its cluster id is damaged");
+    CHECK(load_identity(db->node(), found)
+          == "the stored cluster id is damaged");
   }
   SUBCASE("map") {
     REQUIRE(db->node().put("cluster_map", "x").ok());
-    CHECK(load_identity(db->node(), found) == "its cluster map is damaged");
+    CHECK(load_identity(db->node(), found)
+          == "the stored cluster map is damaged");
   }
 }
 
@@ -101,7 +104,7 @@ TEST_CASE("groups that were in use are kept") {
                           std::make_shared<const std::string>()});
   REQUIRE(db->log().write(std::span{&used, 1}).ok());
   CHECK(forget_groups(db->log())
-        == "shard 3 has a log, but there is no node number");
+        == "shard 3 has a Raft log, but no node number is stored");
   shard_log found;
   REQUIRE(db->log().load(shard_id{3}, found).ok());
   CHECK(found.entries.size() == 2);

@@ -248,7 +248,7 @@ TEST_CASE_FIXTURE(
   most.erase(most.begin() + 7);
   most.pop_back(); // without the control group, which is made again
   const auto one = make(1, most, 0, "1");
-  CHECK(run({one}) == "no copy contains these shards: 7");
+  CHECK(run({one}) == "no restore source contains these shards: 7");
   check_nothing();
   { // a replica without its tables does not count
     const auto db = open(one);
@@ -257,7 +257,7 @@ TEST_CASE_FIXTURE(
               .ok());
     db->snapshots().begin(shard_id{7}, {log_index{9}, log_term{1}});
   }
-  CHECK(run({one}) == "no copy contains these shards: 7");
+  CHECK(run({one}) == "no restore source contains these shards: 7");
   check_nothing();
   recover_with({.survivors = {one}, .gives_up_shards = true});
   CHECK(reports("1 of 64 shards: LOST"));
@@ -293,17 +293,19 @@ TEST_CASE_FIXTURE(
   old_node,
   "an existing folder is not overwritten, and an invalid backup is refused") {
   std::filesystem::create_directory(fresh);
-  CHECK(run({backup}) == fresh.string() + ": this folder exists already");
+  CHECK(run({backup})
+        == fresh.string()
+             + ": this directory already exists; choose a new path");
   CHECK(std::filesystem::is_empty(fresh));
   std::filesystem::remove(fresh);
   std::filesystem::create_directory(fresh.string() + ".part");
-  CHECK(run({backup}).find("left from an interrupted restore")
+  CHECK(run({backup}).find("left over from an interrupted restore")
         != std::string::npos);
   const auto nowhere = root.path() / "nowhere";
-  CHECK(run({nowhere}).starts_with(nowhere.string() + " is no backup"));
+  CHECK(run({nowhere}).starts_with(nowhere.string() + " is not a backup"));
   const auto empty = root.path() / "empty";
   std::filesystem::create_directory(empty);
-  CHECK(run({empty}) == empty.string() + " is no backup");
+  CHECK(run({empty}) == empty.string() + " is not a backup");
 }
 
 TEST_CASE_FIXTURE(old_node, "entries that a survivor has not applied count") {
@@ -322,7 +324,7 @@ TEST_CASE_FIXTURE(old_node, "entries that a survivor has not applied count") {
     REQUIRE(db->log().write(std::vector{messages, settings}).ok());
   }
   recover_with({.survivors = {survivor}, .backups = {backup}});
-  CHECK(reports("64 of 64 shards: from a survivor"));
+  CHECK(reports("64 of 64 shards: from a surviving node"));
   CHECK(messages_in_fresh() == 2);
   identity self;
   REQUIRE(load_identity(open(fresh)->node(), self).empty());
@@ -341,8 +343,8 @@ TEST_CASE_FIXTURE(old_node, "a recovery says where each shard comes from") {
   recover_with({.survivors = {one, one, two, learner}, .backups = {backup}});
   CAPTURE(report);
   CHECK(reports("\n2 of 64 shards: complete"));
-  CHECK(reports("\n1 of 64 shards: from a survivor"));
-  CHECK(reports("\n1 of 64 shards: from a copy that was being made"));
+  CHECK(reports("\n1 of 64 shards: from a surviving node"));
+  CHECK(reports("\n1 of 64 shards: from a replica that was being added"));
   CHECK(reports("\n60 of 64 shards: from the backup"));
   CHECK(reports("Node 3 at c:1 had 2 of the shards"));
   identity self; // a survivor's map beats the backup's control group

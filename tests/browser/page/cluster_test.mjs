@@ -52,9 +52,9 @@ function cluster(nodes, unsettled = 0) {
     controller: 0,
     unsettled,
     health: unsettled ? "warning" : "ok",
-    summary: "survives no failure",
+    summary: "has no fault tolerance",
     advice: unsettled ? ["start node 2, or run `caucus admin remove 2`"] : [],
-    problems: unsettled ? [`${unsettled} groups on the move`] : [],
+    problems: unsettled ? [`rebalancing ${unsettled} Raft groups`] : [],
     nodes,
   };
 }
@@ -96,7 +96,7 @@ describe("the status page", {
     await page.locator(".problem", { hasText: /\w/ }).waitFor();
     await checkScreen(page, "cluster_token");
     await enter(await adminToken());
-    await sees("OK: survives no failure, as a single node");
+    await sees("OK: has no fault tolerance (single node)");
     await card(0).getByText("65 of 65").waitFor();
     await page.reload();
     await card(0).getByText("controller").waitFor();
@@ -117,7 +117,7 @@ describe("the status page", {
     await card(2).getByText("link down").waitFor();
     await card(1).getByText("draining").waitFor();
     await card(1).getByText("3 clients, lag 7").waitFor();
-    await sees("12 groups on the move");
+    await sees("rebalancing 12 Raft groups");
     await sees("start node 2, or run caucus admin remove 2");
     await card(2).getByText("zone c").waitFor();
     await checkScreen(page, "cluster");
@@ -132,7 +132,7 @@ describe("the status page", {
     let answer = { status: 200, json: cluster([row(0)]) };
     await page.route(PATH, route => route.fulfill(answer));
     await enter("any");
-    await sees("OK: survives no failure");
+    await sees("OK: has no fault tolerance");
     answer = { status: 401, json: { code: "token_expired", detail: "the token is old" } };
     await sees("the token is old");
     await page.reload();

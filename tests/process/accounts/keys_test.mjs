@@ -141,12 +141,12 @@ describe("a key on one node", () => {
     await (await Client.open(node, account)).close();
     const again = await adminAt(node, "key", "add", "shop");
     assert.equal(again.code, 1);
-    assert.match(again.text, /there is already a key shop: rotate or remove it/);
+    assert.match(again.text, /there is already an API key named shop: rotate or remove it/);
     assert.match((await adminAt(node, "key", "list")).text, /^shop +service +\d{4}-\d\d-\d\d +\d{4}-\d\d-\d\d /m);
     assert.equal((await adminAt(node, "key", "remove", "shop")).code, 0);
     await isRefused(node, account);
     const gone = await adminAt(node, "key", "remove", "shop");
-    assert.match(gone.text, /there is no such key/);
+    assert.match(gone.text, /there is no such API key/);
     const next = await adminAt(node, "key", "add", "shop");
     assert.equal(next.code, 0, next.text);
     const renewed = { user: "shop", token: next.text.split("\n")[0] };

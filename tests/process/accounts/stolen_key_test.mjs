@@ -124,7 +124,7 @@ describe("on one node", () => {
     ]) {
       const { code, text } = await adminAt(node, "key", verb, name);
       assert.equal(code, 1);
-      assert.match(text, /there never was a key/);
+      assert.match(text, /no API key has ever been named/);
     }
   });
 
@@ -158,7 +158,7 @@ describe("on one node", () => {
     const { bavail, bsize } = statfsSync(node.data);
     node.args = ["--min-free", `${Math.ceil((1.3 * bavail * bsize) / 2 ** 20)}M`];
     await node.up();
-    await until("writes to be refused", async () => /refused/.test(await (await fetch(`${node.http}/readyz`)).text()));
+    await until("writes to be refused", async () => /rejected/.test(await (await fetch(`${node.http}/readyz`)).text()));
     assert.deepEqual(await listed(node, "revoke", "late"), [`webhook spy: "${url}"`, "user kim: role, claim, tokens"]);
     for (const lost of [key, token]) assert.equal(await statusOf(node, lost), 401);
   });

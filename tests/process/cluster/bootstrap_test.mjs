@@ -69,7 +69,7 @@ describe("founding", { concurrency: true }, () => {
     assert(existsSync(join(unused.data, "unused-1/db")));
 
     const rival = await launch(folders[2]);
-    await says(rival, /has data of its own.*move this folder away/);
+    await says(rival, /already contains data.*move this data directory aside/);
     await until("it to end", () => !rival.alive);
     rival.args = [];
     await rival.up();
@@ -77,7 +77,7 @@ describe("founding", { concurrency: true }, () => {
 
     await used.kill();
     const stale = await launch(snapshot);
-    await says(stale, /the data folder is an old copy/);
+    await says(stale, /the data directory is an outdated copy/);
     await until("it to end", () => !stale.alive);
   });
 
@@ -111,7 +111,7 @@ describe("founding", { concurrency: true }, () => {
     assert.match(copy.said, /msg=duplicate_node/);
     copy.args.push("--discovery-seed", /address=(\S+)/.exec(original.said)[1]);
     copy.launch();
-    await says(copy, /caucusd: the node at \S+ runs with a copy/);
+    await says(copy, /caucusd: the node at \S+ is running with a copy/);
     await until("it to end", () => !copy.alive);
     await original.login("ann");
   });

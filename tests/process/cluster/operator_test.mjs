@@ -104,11 +104,11 @@ describe("caucus admin with only --data", () => {
       await node.kill();
       const dead = await status(data);
       assert.equal(dead.code, 2);
-      assert.match(dead.text, new RegExp(`^CRITICAL: no node runs with the data folder ${data}: start it`));
+      assert.match(dead.text, new RegExp(`^CRITICAL: no node is running with the data directory ${data}: start it`));
       await node.up();
       await works(data);
       await node.stop();
-      assert.match((await status(data)).text, /no node runs with/);
+      assert.match((await status(data)).text, /no node is running with/);
     } finally {
       await node.remove();
     }

@@ -38,7 +38,7 @@ test("a survivor has all confirmed messages, refuses the old nodes, and grows", 
   const feed = await readEvents(survivor, key);
   const { cursor } = await album.ask(survivor, "sync", {});
   const running = await caucus("admin", ...argumentsOf("recover", [survivor.data, aside]));
-  assert.match(running.text, /another node uses it/);
+  assert.match(running.text, /in use by another node/);
 
   await lost[0].kill(); // so that a confirmation needs the survivor
   const last = await album.send(lost[1], {});

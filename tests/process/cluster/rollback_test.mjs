@@ -60,7 +60,7 @@ test("a rolled-back node stays quarantined, and rejoins with an empty folder", a
   await c.stop();
   rollBack();
   c.launch();
-  const advice = /node 2 was rolled back[^]*move its data folder aside/;
+  const advice = /node 2 was rolled back[^]*move its data directory aside/;
   await logShows(c, advice);
   for (const node of [a, c]) await statusShows(node, advice);
   assert.equal((await adminAt(a, "upgrade", "check")).code, 1);

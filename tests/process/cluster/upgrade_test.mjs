@@ -51,7 +51,7 @@ test("the upgrade cannot be finished while a node is older", async () => {
   await cluster.balanced();
   const { code, text } = await finish();
   assert.notEqual(code, 0);
-  assert.match(text, RegExp(`node ${cluster.nodes[2].number} does not know version ${newer}`));
+  assert.match(text, RegExp(`node ${cluster.nodes[2].number} does not support version ${newer}`));
   const status = await adminAt(cluster.nodes[0], "status");
   assert.match(status.text, RegExp(`, version ${older},[^]* 2-${older} [^]*upgrade finish`));
   assert.match(status.text, RegExp(` 2-${newer} `));

@@ -69,7 +69,11 @@ describe("a frozen disk", { concurrency: true }, () => {
     assert.match((await adminAt(b, "upgrade", "check")).text, /^no: /);
     await Promise.all(
       [a, b].flatMap(node => [
-        untilSays(node, "status", /^WARNING: node 0 \(127.0.0.1:\d+\) has a stalled or slow disk.*survives no failure/),
+        untilSays(
+          node,
+          "status",
+          /^WARNING: node 0 \(127.0.0.1:\d+\) has a stalled or slow disk.*has no fault tolerance/,
+        ),
         untilSays(node, "upgrade check", /^no: node 0 has a stalled or slow disk\n/),
         untilSays(node, "upgrade check 0", /^yes/),
       ]),

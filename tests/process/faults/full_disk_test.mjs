@@ -52,7 +52,7 @@ function leave(bytes) {
 /// Frees the disk again.
 const makeRoom = () => rmSync(filler(), { force: true });
 
-/// Waits until /metrics reports whether writes are refused: 0 or 1.
+/// Waits until /metrics reports whether writes are rejected: 0 or 1.
 const reports = (node, refused) =>
   until(`writes_refused ${refused}`, async () =>
     new RegExp(`^caucus_writes_refused ${refused}$`, "m").test(await node.metrics()),
@@ -87,7 +87,7 @@ test("a single node refuses writes before its disk is full", async t => {
     assert(acked.length > 100);
     const ready = await fetch(`${node.http}/readyz`);
     assert.equal(ready.status, 200); // it still serves reads
-    assert.match(await ready.text(), /writes are refused/);
+    assert.match(await ready.text(), /writes are rejected/);
     await reports(node, 1);
     await until("a line in the log", () => /msg=disk_low/.test(node.said));
     assert.equal((await readAll(ann, conv)).size, acked.length);

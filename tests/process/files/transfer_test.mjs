@@ -225,7 +225,7 @@ test("a restart drops the parts, and below --min-free only downloads work", asyn
   await node.stop();
   node.args = ["--min-free", "1000T"];
   await node.up();
-  await until("a full disk", async () => /refused/.test(await (await fetch(`${node.http}/readyz`)).text()));
+  await until("a full disk", async () => /rejected/.test(await (await fetch(`${node.http}/readyz`)).text()));
   assert.equal(await offsetOf(url), 0);
   assert.equal((await ask("PATCH", url, at(0), "abcd")).status, 503);
   assert.throws(parts, { code: "ENOENT" });

@@ -106,5 +106,5 @@ test("with too few files, a node refuses to start and says why", async () => {
   const [code] = await within(longMs, "caucusd to end", once(child, "close"));
   rmSync(data, { recursive: true, force: true });
   assert.equal(code, 2);
-  assert.match(said, /at most 100 files may be open \(ulimit -n\)/);
+  assert.match(said, /open file limit \(ulimit -n\) is 100;/);
 });

@@ -137,7 +137,7 @@ test("the next node may be stopped only when the last one is back", async () => 
     ["status"],
     1,
     RegExp(
-      `^WARNING: node ${number} \\(127.0.0.1:\\d+\\) is down; only two copies .*survives no failure\nto do: start node ${number}`,
+      `^WARNING: node ${number} \\(127.0.0.1:\\d+\\) is down; only two replicas .*has no fault tolerance\nto do: start node ${number}`,
     ),
   );
   assert.match(await node.readiness(), /^ready/);
@@ -195,6 +195,6 @@ test("the status does not wait for a node that refuses and then hangs", async ()
 
 test("without a majority, the status still shows the nodes and what to do", async () => {
   await Promise.all(cluster.others(node).map(other => other.kill()));
-  await untilSays(["status"], 2, /^CRITICAL: no majority [^]*admin recover[^]* active +down /);
-  assert.match(await node.readiness(), /^not ready; cut off/);
+  await untilSays(["status"], 2, /^CRITICAL: no quorum [^]*admin recover[^]* active +down /);
+  assert.match(await node.readiness(), /^not ready; partitioned/);
 });

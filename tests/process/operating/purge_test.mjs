@@ -166,7 +166,7 @@ test("a purge works below --min-free", () =>
     const { bavail, bsize } = statfsSync(node.data);
     node.args = ["--min-free", `${Math.ceil((bavail * bsize * 1.3) / 2 ** 20)}M`];
     await node.up();
-    assert.match(await (await fetch(`${node.http}/readyz`)).text(), /writes are refused/);
+    assert.match(await (await fetch(`${node.http}/readyz`)).text(), /writes are rejected/);
     await purge(node);
     await story.isGoneFrom(node.data);
   }));

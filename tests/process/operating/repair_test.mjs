@@ -162,7 +162,7 @@ test("a loss that leaves no trace ends old cursors, and the used setup link stay
   await node.kill();
   damage(node, end - begin, begin);
 
-  assert.match(await repair(node), /lost without a trace/);
+  assert.match(await repair(node), /cannot always be detected/);
   await assert.rejects(album.ask(node, "sync", { cursor }), { code: "cursor_expired" });
   assert.equal((await node.post("/api/v1/register", { user: "eve", password, setup })).status, 403);
 });

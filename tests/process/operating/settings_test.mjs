@@ -199,7 +199,7 @@ test("a single node obeys its options, and no default replaces a stored value", 
   const [ann] = await node.accounts("ann");
   const put = (name, body, token) => request(node, "PUT", `admin/settings/${name}`, body, token);
   await set(node, "registration", "closed");
-  assert.match((await put("max-file", { value: "2K" })).detail, /--max-file fixes this value/);
+  assert.match((await put("max-file", { value: "2K" })).detail, /--max-file overrides this setting/);
   assert.equal((await put("search", { value: "off" }, ann.token)).status, 403);
   assert.equal((await put("listen", { value: "a:1" })).status, 400);
   assert.match(

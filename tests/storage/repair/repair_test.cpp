@@ -301,7 +301,7 @@ TEST_CASE_FIXTURE(damaged_node,
       std::filesystem::remove(file);
   const auto report = repair(dir.path(), dir.path() / "new");
   CHECK_MESSAGE(report.error.empty(), report.error);
-  CHECK(says(report.gone, "the newest messages may be among them"));
+  CHECK(says(report.gone, "may include the newest messages"));
 }
 
 TEST_CASE_FIXTURE(damaged_node, "a lost state row is created again") {
@@ -315,7 +315,7 @@ TEST_CASE_FIXTURE(damaged_node, "a lost state row is created again") {
   const auto db = repaired(report);
   CHECK(db->state().applied(shard) == log_index{count + 2});
   CHECK(intact(messages(*db)) == count);
-  CHECK(says(report.mended, "its applied index"));
+  CHECK(says(report.mended, "the applied index"));
   CHECK(report.gone.empty());
 }
 

@@ -67,7 +67,7 @@ TEST_CASE_FIXTURE(folder, "a missing folder is created") {
 
 TEST_CASE_FIXTURE(folder, "two nodes cannot use the same folder") {
   auto db = open_good();
-  refuses("another node uses it");
+  refuses("in use by another node");
   db.reset();
   CHECK(open_good());
 }

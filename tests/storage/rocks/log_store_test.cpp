@@ -152,7 +152,7 @@ TEST_CASE_FIXTURE(log_fixture,
   shard_log found;
   auto status = log.load(shard, found);
   CHECK(status.error
-        == "the log of shard 7 is damaged: an entry is missing before 5");
+        == "the Raft log of shard 7 is damaged: an entry is missing before 5");
 }
 
 TEST_CASE_FIXTURE(log_fixture, "an empty replica has only its id") {
@@ -222,8 +222,7 @@ TEST_CASE_FIXTURE(log_fixture,
   CHECK(load().entries.empty());
   // The replica exists now.
   all = {{.shard = shard_id{8}, .create = replica_id{45}}};
-  CHECK(log.write(all).error
-        == "shard 8: it was created before, as replica 44");
+  CHECK(log.write(all).error == "shard 8: already exists as replica 44");
 }
 
 TEST_CASE_FIXTURE(log_fixture, "a snapshot that was not staged is refused") {

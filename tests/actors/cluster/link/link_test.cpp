@@ -258,7 +258,7 @@ TEST_CASE_FIXTURE(two_nodes, "a node can be removed only by its own cluster") {
   const auto rows
     = ask<std::vector<link_report>>(keeper_b, read_links_status{});
   REQUIRE(rows);
-  CHECK(rows->at(0).problem == "this node belongs to another cluster");
+  CHECK(rows->at(0).problem == "the peer belongs to another cluster");
   CHECK(*b.removals == 0);
 }
 
@@ -282,19 +282,19 @@ TEST_CASE_FIXTURE(two_nodes, "a refused hello gives the reason") {
   };
   auto bad = good;
   bad.cluster = cluster_id{1};
-  CHECK(refused(bad) == "this node belongs to another cluster");
+  CHECK(refused(bad) == "the peer belongs to another cluster");
   bad = good;
   bad.program.shards = 7;
   CHECK(refused(bad) == "node 0 has 64 shards, but node 1 has 7");
   bad = good;
   bad.to = node_id{5};
-  CHECK(refused(bad) == "this is node 0");
+  CHECK(refused(bad) == "this address belongs to node 0");
   bad = good;
   bad.from = node_id{0};
-  CHECK(refused(bad) == "this node has the same number");
+  CHECK(refused(bad) == "the peer has the same node number");
   bad = good;
   bad.from = node_id{9};
-  CHECK(refused(bad) == "node 9 is not in the map yet");
+  CHECK(refused(bad) == "node 9 is not in the cluster map yet");
   CHECK(to_b()); // none of this has changed the real link
 }
 

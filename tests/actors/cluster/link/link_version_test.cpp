@@ -76,7 +76,8 @@ TEST_CASE_FIXTURE(two_nodes,
   connect();
   CHECK_FALSE(to_a());
   CHECK_FALSE(to_b());
-  CHECK(problem_at(*this, keeper_a).ends_with("they have none in common"));
+  CHECK(
+    problem_at(*this, keeper_a).ends_with("they have no version in common"));
   CHECK(problem_at(*this, keeper_b) == problem_at(*this, keeper_a));
 }
 
