@@ -23,7 +23,7 @@ std::string refusal_of_domain(const claim_rules& rules,
     if (take_part(rest, ' ') == domain && !domain.empty())
       return {};
   return "The claim `" + name
-         + "` has a domain that this server does not admit.";
+         + "` has a domain that is not allowed on this server.";
 }
 
 } // namespace
@@ -42,9 +42,9 @@ std::string read_option_fields(std::string_view text, option_fields fields,
     auto value = take_part(text, ',');
     const std::string name{take_part(value, '=')};
     if (!fields.contains(name) || value.empty())
-      return name + " is not NAME=VALUE of " + names;
+      return name + " must be NAME=VALUE, where NAME is one of " + names;
     if (unused.erase(name) == 0)
-      return name + "= is there twice";
+      return name + "= is specified twice";
     if (auto* const* target = std::get_if<std::string*>(&fields.at(name)))
       **target = value;
     else if (value == "true" || value == "false")
@@ -56,14 +56,14 @@ std::string read_option_fields(std::string_view text, option_fields fields,
   // Half a rule would admit everybody.
   const claim_rules defaults;
   if (rules.domains.empty() && rules.domain_claim != defaults.domain_claim)
-    return "domain_claim= needs domain=";
+    return "domain_claim= requires domain=";
   if (rules.group.empty() && rules.group_claim != defaults.group_claim)
-    return "group_claim= needs group=";
+    return "group_claim= requires group=";
   return {};
 }
 
 std::string describe_missing_claim(const std::string& name) {
-  return "The identity provider has not sent the claim `" + name + "`.";
+  return "The identity provider did not send the claim `" + name + "`.";
 }
 
 std::string refusal_of_address(const claim_rules& rules,
@@ -75,10 +75,11 @@ std::string refusal_of_address(const claim_rules& rules,
   if (has_verdict ? claims.has_value("email_verified", "true")
                   : rules.trusts_email)
     return {};
-  return "The identity provider has not verified the address in `" + name
-         + (has_verdict ? "`: `email_verified` is false."
-                        : "`: it has no `email_verified`. The operator can "
-                          "trust its addresses with trust_email=true.");
+  return "The identity provider has not verified the email address in `" + name
+         + (has_verdict
+              ? "`: `email_verified` is false."
+              : "`: `email_verified` is missing. The operator can trust this "
+                "provider's email addresses with trust_email=true.");
 }
 
 std::string refusal_of_claims(const claim_rules& rules,
@@ -87,7 +88,7 @@ std::string refusal_of_claims(const claim_rules& rules,
     return !claims.has(rules.group_claim)
              ? describe_missing_claim(rules.group_claim)
              : "The claim `" + rules.group_claim
-                 + "` lacks the group that this server admits.";
+                 + "` does not contain the group that this server requires.";
   return rules.domains.empty() ? "" : refusal_of_domain(rules, claims);
 }
 

@@ -60,10 +60,10 @@ bool is_for(const jwt_ptr& token, const std::string& audience) {
 /// Returns the token if one of the issuer's keys has signed it, else null.
 jwt_ptr open_with(const issuer& who, std::string_view token,
                   const jwt_ptr& unchecked, token_refusal& refusal) {
-  refusal
-    = {token_fault::signature,
-       "no key of " + who.name
-         + " is for the token's `alg` and `kid`; are its keys up to date?"};
+  refusal = {token_fault::signature,
+             "no key of issuer " + who.name
+               + " matches the token's `alg` and `kid`; check that the "
+                 "issuer's keys are up to date"};
   // libjwt does not report the algorithm of a token that it has not checked.
   const auto kind = kind_named(jwt_get_header(unchecked.get(), "alg"));
   const char* header = jwt_get_header(unchecked.get(), "kid");
@@ -74,7 +74,8 @@ jwt_ptr open_with(const issuer& who, std::string_view token,
     auto found = decode_jwt(token, key.bytes, token.size());
     if (found && kind_named(jwt_alg_str(jwt_get_alg(found.get()))) == key.kind)
       return found;
-    refusal.why = "the key of " + who.name + " did not sign it";
+    refusal.why = "the key of issuer " + who.name
+                  + " does not match the token's signature";
   }
   return nullptr;
 }
@@ -90,12 +91,13 @@ unix_ms time_in(const jwt_ptr& token, const char* claim) {
 /// Checks the audience and the times. `why` is empty if they are good.
 token_refusal refusal_of_signed(const jwt_ptr& token, const issuer& who,
                                 unix_ms now) {
-  const auto its_token = "a token of " + who.name;
+  const auto its_token = "a token from " + who.name;
   if (!is_for(token, who.audience))
-    return {token_fault::audience, its_token + " is not for " + who.audience};
+    return {token_fault::audience,
+            its_token + " does not have the audience " + who.audience};
   if (time_in(token, "nbf") > now + in_ms(limits::jwt_clock_skew))
     return {token_fault::not_before,
-            its_token + " is not good yet; do the clocks agree?"};
+            its_token + " is not valid yet (`nbf`); check for clock skew"};
   // A revocation ends only the tokens that were issued before it.
   if (time_in(token, "iat") > now + in_ms(limits::jwt_clock_skew))
     return {token_fault::not_before, its_token + " has an `iat` in the future"};
@@ -119,20 +121,23 @@ opened_token open_external(std::span<const issuer> issuers,
   };
   const auto unchecked = decode_jwt(token, {}, bytes_max);
   if (!unchecked)
-    return refuse(token_fault::malformed, "it is no JWT");
+    return refuse(token_fault::malformed, "the token is not a JWT");
   if (const auto claim = find_mistyped(unchecked); !claim.empty())
     return refuse(token_fault::malformed,
-                  "its `" + claim + "` has a wrong type");
+                  "the token's `" + claim + "` claim has the wrong type");
   const auto name = text_in(unchecked, "iss");
   if (name == own_issuer)
-    return refuse(token_fault::signature,
-                  "this cluster's secret (token.key) did not sign it");
+    return refuse(
+      token_fault::signature,
+      "the token was not signed with this cluster's signing key (token.key)");
   const auto who = std::ranges::find(issuers, name, &issuer::name);
   if (who == issuers.end())
-    return refuse(token_fault::issuer, "no --jwt-issuer has its `iss`");
+    return refuse(token_fault::issuer,
+                  "no --jwt-issuer matches the token's `iss`");
   // The issuer demands checks that we do not know (RFC 7515, section 4.1.11).
   if (!json_in(&jwt_get_headers_json, unchecked, "crit").is_null())
-    return refuse(token_fault::malformed, "its header has `crit`");
+    return refuse(token_fault::malformed,
+                  "the token has an unsupported `crit` header");
   auto found = open_with(*who, token, unchecked, refusal);
   if (!found)
     return {};
@@ -265,7 +270,7 @@ std::string read_public(const std::string& text,
   const pkey_ptr key{PEM_read_bio_PUBKEY(in.get(), nullptr, never, nullptr)};
   auto made = key_of(key.get(), {});
   if (!made)
-    return "is no public key of RSA (2048 bits at least) or EC P-256";
+    return "is not an RSA (at least 2048 bits) or EC P-256 public key";
   keys.push_back(std::move(*made));
   return {};
 }
@@ -273,7 +278,7 @@ std::string read_public(const std::string& text,
 std::string read_set(const std::string& text, std::vector<issuer_key>& keys) {
   keys = read_jwks(text);
   if (keys.empty())
-    return "is no JWK set with a key for RS256, ES256 or HS256";
+    return "is not a JWK set with a key for RS256, ES256 or HS256";
   return keys.size() > limits::jwt_keys_max ? "has too many keys" : "";
 }
 
@@ -281,7 +286,7 @@ std::string read_secret(std::string text, bool base64,
                         std::vector<issuer_key>& keys) {
   // Public keys are known to everybody, so they must never serve as secrets.
   if (text.starts_with("-----BEGIN"))
-    return "is a key in PEM, not a secret";
+    return "is a PEM key, not a shared secret";
   if (text.ends_with('\n'))
     text.pop_back();
   if (base64) { // tools break long lines
@@ -291,7 +296,7 @@ std::string read_secret(std::string text, bool base64,
     text = from_base64(text).value_or("");
   }
   if (text.size() < secret_bytes_min)
-    return "is no secret of 32 bytes at least";
+    return "must contain a secret of at least 32 bytes";
   keys.push_back({{}, signature_kind::hs256, std::move(text)});
   return {};
 }
@@ -336,10 +341,10 @@ errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
                                                  : errc::bad_token;
   const auto user = text_in(found, who->user_claim.c_str());
   if (!valid_user_id(user)) {
-    refusal = {token_fault::user,
-               '`' + who->user_claim + "` of a token of " + who->name
-                 + " is missing or no user id: 1 to 64 letters, digits and "
-                   "._@|+=~-"};
+    refusal = {token_fault::user, '`' + who->user_claim + "` in a token from "
+                                    + who->name
+                                    + " is missing or is not a valid user id: "
+                                      "1 to 64 letters, digits and ._@|+=~-"};
     return errc::bad_token;
   }
   const claim_set fields{json_in(&jwt_get_grants_json, found, nullptr).dump()};
@@ -347,7 +352,7 @@ errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
   if (why.empty() && who->user_claim == "email")
     why = refusal_of_address(who->rules, fields, who->user_claim);
   if (!why.empty()) {
-    refusal = {token_fault::user, "a token of " + who->name + ": " + why};
+    refusal = {token_fault::user, "a token from " + who->name + ": " + why};
     return errc::bad_token;
   }
   out = {user_id{user},
@@ -386,7 +391,7 @@ loaded_issuer load_issuer(const issuer_options& options,
   out.value
     = {options.issuer, options.audience, options.user_claim, {}, options.rules};
   if (auto error = read_keys(options, file, out.value.keys); !error.empty())
-    out.error = "the file of " + options.issuer + ' ' + error;
+    out.error = "the key file for " + options.issuer + ' ' + error;
   return out;
 }
 
@@ -409,9 +414,11 @@ parsed_issuer parse_issuer(std::string_view text) {
   const auto files = !to.key.empty() + !to.jwks.empty() + !to.secret.empty()
                      + !to.secret64.empty();
   if (to.issuer.empty() || to.issuer == own_issuer)
-    out.error = "needs issuer=, as its tokens have it in `iss`, and not caucus";
+    out.error = "requires issuer=, which must match the tokens' `iss` claim "
+                "and must not be caucus";
   else if (files != 1)
-    out.error = "needs one of key=, jwks=, secret= and secret64=, a file";
+    out.error
+      = "requires exactly one key file: key=, jwks=, secret= or secret64=";
   return out;
 }
 

@@ -135,7 +135,7 @@ std::string_view find_password_problem(std::string_view password,
                         : normalise(password);
   if (normal.size() < limits::password_bytes_min
       || normal.size() > limits::password_bytes_max)
-    return "The password must have 8 to 256 bytes.";
+    return "The password must be 8 to 256 bytes long.";
   auto names = fold_words(std::string{user} + ' ' + std::string{display_name});
   names.push_back(fold_password(user));
   names.push_back(fold_password(user.substr(0, user.find('@'))));

@@ -168,10 +168,11 @@ errc token_authority::verify(std::string_view token, unix_ms now,
     return verify_other(token, now, out);
   if (code != errc::none)
     return note(code, token_fault::expired,
-                "a token of this cluster has expired");
+                "a token issued by this cluster has expired");
   if (!found.role.empty() || !valid_user_id(found.user))
     return note(errc::bad_token, token_fault::role,
-                "an operator's token or an activation link opens no session");
+                "an operator token or an activation link cannot authenticate a "
+                "user connection");
   out = claims{user_id{found.user},
                found.expires_ms,
                {found.serial != 0 ? found.login_id : hash_of(token),
@@ -198,11 +199,11 @@ errc token_authority::verify_key(std::string_view text, unix_ms now,
   service_key key;
   const auto code = keys_ ? keys_->find(text, now, key) : errc::bad_token;
   if (code == errc::token_expired)
-    return note(code, token_fault::expired, "a service key has expired");
+    return note(code, token_fault::expired, "an API key has expired");
   if (code != errc::none)
-    return note(code, token_fault::key,
-                "this cluster has no such service key: was it removed? "
-                "(caucus admin key list)");
+    return note(
+      code, token_fault::key,
+      "unknown API key: it may have been removed (caucus admin key list)");
   out
     = {user_id{key.name},
        key.expires_ms != 0 ? key.expires_ms : now + in_ms(limits::key_life_max),
@@ -232,22 +233,22 @@ errc token_authority::verify_admin(std::string_view token, unix_ms now) const {
     if (code != errc::none || who.role == user_role::admin)
       return code;
     return note(errc::forbidden, token_fault::role,
-                "this takes a service key with the role admin");
+                "this request requires an API key with the admin role");
   }
   grants found;
   const auto code = open(token, now, found);
   if (code == errc::unavailable)
     return code;
   if (code == errc::token_expired)
-    return note(code, token_fault::expired, "an operator's token has expired");
+    return note(code, token_fault::expired, "an operator token has expired");
   if (code != errc::none)
-    return note(
-      code, token_fault::signature,
-      "this cluster's secret (token.key) did not sign an operator's token");
+    return note(code, token_fault::signature,
+                "an operator token was not signed with this cluster's signing "
+                "key (token.key)");
   if (found.user.empty() && found.role == admin_role)
     return errc::none;
   return note(errc::forbidden, token_fault::role,
-              "a user's token is not an operator's");
+              "a user token was sent where an operator token is required");
 }
 
 bool token_authority::is_login(std::string_view token, unix_ms now) const {
@@ -328,10 +329,10 @@ token_authority::decrypt(std::string_view box) const {
 errc token_authority::refuse(errc verdict) const {
   if (without_reason(verdict) == errc::bad_token)
     return note(verdict, token_fault::ended,
-                "it was logged out, or the password was changed");
+                "the token was revoked by a logout or a password change");
   if (verdict == errc::forbidden)
     return note(errc::bad_token, token_fault::owner,
-                "the account belongs to another issuer, or to a password "
+                "the account belongs to another issuer, or uses password login "
                 "(docs/guides/accounts.md)");
   if (verdict == errc::user_not_found)
     return note(errc::bad_token, token_fault::user,
@@ -447,7 +448,7 @@ bool replace_private_file(const std::filesystem::path& file,
 std::string store_secret(const std::filesystem::path& file,
                          std::string_view bytes) {
   if (!key_ring::has_valid_size(bytes.size()))
-    return failure(file, "the new content has a wrong size");
+    return failure(file, "the new content has an invalid size");
   return replace_private_file(file, bytes)
            ? std::string{}
            : failure(file, std::strerror(errno));
@@ -462,11 +463,11 @@ secret load_secret(const std::filesystem::path& file) {
   if (in.raw() < 0 || ::fstat(in.raw(), &info) != 0)
     return refuse(std::strerror(errno));
   if ((info.st_mode & 077) != 0)
-    return refuse("others may read it; chmod 600 it");
+    return refuse("is accessible to other users; run chmod 600 on it");
   const auto size = static_cast<std::size_t>(info.st_size);
   if (!key_ring::has_valid_size(size))
-    return refuse("is not 32 bytes long, plus 48 for each rotation; it was "
-                  "made by someone else or is damaged");
+    return refuse("has an invalid size (expected 32 bytes, plus 48 per "
+                  "rotation); it is damaged or was not created by Caucus");
   std::string bytes(size, '\0');
   if (::read(in.raw(), bytes.data(), size) != info.st_size
       || !key_ring{}.merge(bytes))

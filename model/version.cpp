@@ -25,7 +25,7 @@ std::string find_incompatibility(const program_format& program,
   const bool is_old = program.highest < cluster.version;
   if (cluster.version == 0 || (!is_old && program.lowest <= cluster.version))
     return {};
-  return "knows " + describe_versions(program)
+  return "supports " + describe_versions(program)
          + ", but the cluster is at version " + std::to_string(cluster.version)
          + (is_old ? ": run a newer Caucus"
                    : ": upgrade the cluster with an earlier Caucus first");

@@ -185,7 +185,8 @@ private:
 
   template <std::size_t First = 0, class T>
   void put_fields(const T& x) {
-    static_assert(std::is_aggregate_v<T>, "the codec does not know this type");
+    static_assert(std::is_aggregate_v<T>,
+                  "the codec does not support this type");
     note_version_of_struct(x);
     boost::pfr::for_each_field(x, [this](const auto& field, auto index) {
       using field_type = std::remove_cvref_t<decltype(field)>;

@@ -27,9 +27,10 @@ namespace {
 std::string_view credentials_fault(const net::credentials& who,
                                    bool is_invited) {
   if (!(is_invited ? valid_user_id(who.user) : valid_own_name(who.user)))
-    return "user: 1 to 64 of a-z 0-9 _ . -, the first a letter or a digit";
+    return "`user` must be 1 to 64 characters from a-z 0-9 _ . - and start "
+           "with a letter or digit";
   if (who.name.size() > limits::name_bytes_max)
-    return "name: at most 64 characters";
+    return "`name` must be at most 64 characters";
   return auth::find_password_problem(who.password, who.user, who.name);
 }
 
@@ -54,8 +55,8 @@ public:
 net::account_answer refuse_password(password_queue::verdict checked) {
   if (checked.wait_ms == 0)
     return account_refusal(errc::bad_credentials);
-  auto result = account_refusal(errc::rate_limited,
-                                "Too many wrong passwords; wait a moment.");
+  auto result = account_refusal(
+    errc::rate_limited, "Too many incorrect passwords. Try again in a moment.");
   result.retry_after_ms = static_cast<std::uint32_t>(checked.wait_ms);
   return result;
 }
@@ -119,11 +120,12 @@ private:
       co_return error_with(errc::bad_request, fault);
     if (services_->settings.get().invites.mode == registration::invite
         && !row.claims)
-      co_return error_with(errc::forbidden,
-                           who.activation.empty()
-                             ? "Registration here needs an activation link."
-                             : "This activation link has expired, or it is for "
-                               "another user name.");
+      co_return error_with(
+        errc::forbidden,
+        who.activation.empty()
+          ? "Registration on this server requires an activation link."
+          : "This activation link has expired, or is for a different "
+            "username.");
     // Looks for a taken name before the slow hash. Apply makes the final check.
     const auto owner = AWAIT(steps_.find_credentials(user));
     if (owner && !(row.claims && owner->password_hash.empty()))
@@ -223,8 +225,9 @@ private:
         code != errc::none)
       co_return error_with(code);
     if (who.role != user_role::member)
-      co_return error_with(errc::forbidden,
-                           "A service key is no login: operators remove it.");
+      co_return error_with(
+        errc::forbidden,
+        "An API key has no session. Only an operator can remove the key.");
     const auto credentials = AWAIT_RESULT(steps_.require_credentials(who.user));
     if (!credentials)
       co_return error_with(tokens.refuse(code_of(credentials)));
@@ -273,7 +276,8 @@ private:
     // or the external issuer decides how long its users stay logged in.
     if (who.token.issuer != 0 || who.credentials.password_hash.empty())
       co_return error_with(errc::forbidden,
-                           "ask whoever made this token for the next one");
+                           "this token cannot be renewed here: request a new "
+                           "token from its issuer");
     const auto check = second_factor_check::of_token(who.credentials, who);
     auto answer
       = AWAIT(steps_.issue_token(who.credentials, check, request.from, who));
@@ -286,8 +290,9 @@ private:
   account_task on(change_password request) {
     const auto who = AWAIT(authenticate(request.token));
     if (who.token.issuer != 0)
-      co_return error_with(errc::forbidden,
-                           "the issuer of this token has the password");
+      co_return error_with(
+        errc::forbidden,
+        "your password is managed by the external issuer of this token");
     const password_queue::requester user{request.from, who.user.value(), true};
     const auto checked = AWAIT(steps_.passwords().check(
       user, who.credentials.password_hash, request.password));

@@ -6,7 +6,7 @@
 namespace caucus {
 
 inline constexpr std::string_view invite_needs_account_text
-  = "This invite link is only for people who already have an account.";
+  = "This invite link is only for users who already have an account.";
 
 /// Otherwise a second account would be the way out of a restriction.
 [[nodiscard]] inline bool passes_on_restriction(const user_row& creator) {

@@ -69,8 +69,8 @@ task<> require_listed(account_steps& steps, auth::claims who,
                       storage::credentials_row row, net::caller from) {
   if (row.password_hash.empty() && row.identity.empty())
     AWAIT(failed_task(error_with(
-      errc::forbidden, "this user has no logins here: a back end or another "
-                       "issuer makes the tokens")));
+      errc::forbidden, "this user has no sessions on this server: their tokens "
+                       "come from a backend or an external issuer")));
   if (!row.tokens.lists(who.token))
     AWAIT(put_into_list(steps, who, from, who.token));
 }

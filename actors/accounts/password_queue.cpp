@@ -13,7 +13,8 @@ task<std::string> password_queue::hash(requester who, std::string password) {
   if (!made)
     co_return error_with(errc::internal);
   if (made->empty())
-    co_return error_with(errc::unavailable, "no memory to hash a password");
+    co_return error_with(errc::unavailable,
+                         "not enough memory to hash the password");
   co_return *made;
 }
 

@@ -74,10 +74,11 @@ account_task follow_reset_link(account_steps& steps,
   const auto verdict = auth::verify_reset_code(steps.tokens(), request.code,
                                                steps.services().now(), link);
   if (verdict != errc::none)
-    co_return error_with(errc::forbidden,
-                         verdict == errc::token_expired
-                           ? "This link has expired. Ask for a new one."
-                           : "This link is not valid. Did you copy all of it?");
+    co_return error_with(
+      errc::forbidden,
+      verdict == errc::token_expired
+        ? "This link has expired. Ask for a new one."
+        : "This link is not valid. Check that you copied the whole link.");
   const auto credentials = AWAIT(steps.require_credentials(link.user));
   const bool by_operator = AWAIT(check_reset_maker(steps, link, credentials));
   const auto row = AWAIT(steps.read_user(link.user));

@@ -73,7 +73,8 @@ account_task register_first_operator(account_steps& steps,
                                       auth::setup_source::terminal);
   if (verdict == errc::bad_token)
     co_return error_with(
-      errc::forbidden, "This setup link is not valid. Did you copy all of it?");
+      errc::forbidden,
+      "This setup link is not valid. Check that you copied the whole link.");
   const auto map = services.settings.map.get();
   const auto state = map ? map->setup : std::string{};
   if (state == setup_finished)
@@ -82,15 +83,16 @@ account_task register_first_operator(account_steps& steps,
       || (is_from_log && map
           && !logs_setup_links(*map, services.settings.get().has_issuers)))
     co_return error_with(errc::forbidden,
-                         "This setup link has expired. `caucus "
-                         "admin setup-link` makes a new one.");
+                         "This setup link has expired. Run `caucus admin "
+                         "setup-link` to create a new one.");
   if (!state.empty() && state != setup_on_demand && state != who.user) {
     // Goes on only if this reservation can no longer lead to an operator.
     const auto holder = AWAIT(steps.find_credentials(user_id{state}));
     if (!holder)
-      co_return error_with(errc::forbidden,
-                           "This setup link is being used for the name " + state
-                             + ". If that was you, use that name again.");
+      co_return error_with(
+        errc::forbidden, "This setup link is already reserved for the username "
+                           + state
+                           + ". If that was you, use the same username again.");
     if (holder->used_setup) {
       AWAIT(finish_setup(steps, state));
       co_return setup_is_used();

@@ -90,7 +90,7 @@ public:
     if (error)
       throw std::runtime_error{
         "node " + std::to_string(node.value()) + ": "
-        + (text_of(error).empty() ? "it does not answer" : text_of(error))};
+        + (text_of(error).empty() ? "no response" : text_of(error))};
     return page;
   }
 
@@ -108,22 +108,23 @@ private:
 std::string describe_gaps(const backups::written_backup& backup) {
   const auto& written = backup.written;
   if (!written.behind.empty())
-    return "the backup may lack the newest changes of "
+    return "the backup may be missing the latest changes to "
            + std::to_string(written.behind.size())
-           + " shards, which had no leader in reach";
+           + " shards, which had no reachable leader";
   if (!backup.found_damage.empty())
-    return "only the newest backup is whole: " + backup.found_damage;
+    return "only the latest backup is intact: " + backup.found_damage;
   for (const auto& older : written.kept)
     if (older.precedes_rollback
         && written.began_ms() - older.began_ms < in_ms(std::chrono::days{1}))
-      return "this cluster has gone back in time: backup " + older.name
-             + " has data that it lacks";
+      return "this cluster has been rolled back: backup " + older.name
+             + " contains data that the cluster no longer has";
   if (written.missing_files == 0)
     return {};
-  return "the backup lacks " + std::to_string(written.missing_files)
+  return "the backup is missing " + std::to_string(written.missing_files)
          + " uploaded files: "
-         + (backup.file_problem.empty() ? "the next one goes on with them"
-                                        : backup.file_problem);
+         + (backup.file_problem.empty()
+              ? "the next backup will continue copying them"
+              : backup.file_problem);
 }
 
 bool is_on_same_disk(const std::string& first, const std::string& second) {
@@ -168,8 +169,9 @@ private:
     const auto store
       = request.dir.empty() ? deps_.target : files::open_folder(request.dir);
     if (!store)
-      return error_with(errc::conflict, "this node has no --backup-to: give it "
-                                        "one, or name a folder with --dir");
+      return error_with(errc::conflict,
+                        "this node has no backup destination: set --backup-to, "
+                        "or specify a directory with --dir");
     const auto report = run(store);
     if (report.name.empty())
       return error_with(errc::conflict, report.problem);
@@ -299,7 +301,8 @@ private:
       return;
     if (!services_.status.has_room_for_uploads
         && is_on_same_disk(deps_.target->url(), deps_.token_key))
-      throw std::runtime_error{"it would fill the disk of the data folder"};
+      throw std::runtime_error{
+        "the backup would fill the disk that holds the data directory"};
     // The first claim waits, or a node that fails at once would keep the others
     // from backing up.
     if (services_.now() - claimed_ms_ > deps_.rules.grace_ms({}) / 10) {
@@ -311,7 +314,7 @@ private:
 
   void throw_if_stopping() const {
     if (services_.status.stopping)
-      throw std::runtime_error{"the node stops"};
+      throw std::runtime_error{"the node is shutting down"};
   }
 
   void note_complete(unix_ms began_ms) {
@@ -329,9 +332,10 @@ private:
   std::string note_failure(const std::exception& why,
                            bool was_pruning = false) {
     ++status_.failures;
-    auto problem = std::string{was_pruning ? "the check of the kept backups"
-                                           : "the backup"}
-                   + " has failed: " + why.what();
+    auto problem
+      = std::string{was_pruning ? "verification of the retained backups"
+                                : "the backup"}
+        + " failed: " + why.what();
     if (!services_.status.stopping && problem != status_.problem)
       services_.events.add(log_level::warning, "backup_failed", {}, problem);
     return problem;

@@ -78,7 +78,8 @@ private:
   caf::result<storage::frozen_page> read(const read_frozen& request) {
     const auto held = leases_.find(request.reader);
     if (held == leases_.end() || !held->second.store)
-      return error_with(errc::conflict, "it was away during the backup");
+      return error_with(errc::conflict,
+                        "the node was unavailable during the backup");
     held->second.used = mono_now(self_);
     storage::frozen_page page;
     if (const auto status = held->second.store->read(request.query, page);

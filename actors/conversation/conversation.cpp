@@ -62,8 +62,8 @@ private:
       return answer;
     }
     if (context_.phase == load_phase::loaded && !lacks_rows(call)) {
-      check_invariant(queued_.empty(),
-                      "no call overtakes one that waits for a load");
+      check_invariant(queued_.empty(), "no call overtakes a call that is "
+                                       "waiting for the conversation to load");
       run_command(call, promise);
     } else {
       queued_.emplace_back(call, promise);
@@ -110,7 +110,7 @@ private:
   /// `found` has the rows for the first `calls` of those that wait.
   void on_loaded(const conv_snapshot& found, std::size_t calls) {
     check_invariant(context_.phase == load_phase::loading,
-                    "one load of a conversation is in flight");
+                    "one load per conversation is in flight");
     check_invariant(calls <= queued_.size(),
                     "calls wait until their rows are loaded");
     auto& cached = context_.cached;
@@ -223,7 +223,8 @@ private:
           const reply_promise& promise) {
     if (context_.cached->is_direct())
       context_.refuse(promise, errc::bad_request,
-                      "watch the other one by name");
+                      "a direct conversation cannot be watched: pass the other "
+                      "user in `users`");
     else
       context_.finish(promise, frame::done{});
   }

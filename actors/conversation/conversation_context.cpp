@@ -25,7 +25,8 @@ void conversation_context::refuse(const reply_promise& promise, errc why,
 void conversation_context::refuse_for_overload(const reply_promise& promise) {
   ++services->metrics.frames.sends_refused;
   refuse(promise, errc::rate_limited,
-         "this conversation gets more than can be delivered");
+         "this conversation is receiving messages faster than they can be "
+         "delivered");
 }
 
 void conversation_context::start_deadline(const reply_promise& promise) {
@@ -48,8 +49,9 @@ void conversation_context::retire_if_quiet() {
     .then(
       [this](bool granted) {
         retiring_ = false;
-        check_invariant(!granted || calls.size() == 0,
-                        "a conversation retires without open calls");
+        check_invariant(
+          !granted || calls.size() == 0,
+          "a conversation actor stops only when no calls are in flight");
         if (granted)
           self->quit();
       },

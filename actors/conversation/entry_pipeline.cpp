@@ -94,7 +94,7 @@ void entry_pipeline::propose_drafts() {
       return;
     }
     check_invariant(*id > context_.cached->floor(),
-                    "ids rise within a conversation");
+                    "ids increase within a conversation");
     context_.cached->issued(*id);
     auto* imported = std::get_if<import_messages>(&drafts_.front()->command);
     if (imported != nullptr && !number_next(*imported, *id))

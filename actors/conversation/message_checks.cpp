@@ -99,9 +99,9 @@ void message_checks::ask_checker(const user_id& sender,
 void message_checks::finish_check(const user_id& sender,
                                   sender_queue::item item) {
   if (!item.verdict)
-    return context_.refuse(
-      item.caller, item.error,
-      "this conversation's check cannot take the message just now");
+    return context_.refuse(item.caller, item.error,
+                           "this conversation's moderation webhook is "
+                           "temporarily unable to process the message");
   if (item.error != errc::none)
     return context_.refuse(item.caller, item.error, item.verdict->reason);
   std::visit(

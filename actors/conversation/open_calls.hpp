@@ -35,7 +35,7 @@ public:
     void release() noexcept {
       if (const auto held = std::move(counts_)) {
         check_invariant(user_->second > 0 && user_->second <= held->all,
-                        "a user's open calls are part of the total");
+                        "a user's in-flight calls are included in the total");
         --held->all;
         if (--user_->second == 0)
           held->by_user.erase(user_);

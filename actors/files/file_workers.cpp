@@ -20,7 +20,7 @@ struct file_worker_state {
 } // namespace
 
 net::file_answer too_many_transfers() {
-  return {errc::unavailable, "too many transfers at a time"};
+  return {errc::unavailable, "too many concurrent file transfers"};
 }
 
 file_workers::file_workers(transfers_actor::pointer self,

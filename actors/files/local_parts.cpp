@@ -33,8 +33,8 @@ struct local_parts::part {
 namespace {
 
 net::file_answer wrong_part_offset() {
-  return {errc::conflict,
-          "the offset is wrong, or another request continues this upload"};
+  return {errc::conflict, "the upload offset does not match, or another "
+                          "request is writing to this upload"};
 }
 
 read_list make_upload_query(const file_id& id, const user_id& user) {
@@ -69,9 +69,10 @@ void local_parts::run(const part_call& call, const on_answer& done) {
   if (upload && upload->written == upload->size)
     return done({.offset = offset});
   if (!services_->status.has_room_for_uploads)
-    return done(report("the disk is almost full: the rest is for messages"));
+    return done(report(
+      "the disk is almost full: the remaining space is reserved for messages"));
   if (!upload && !make_room(call.user))
-    return done({errc::unavailable, "too many unfinished uploads"});
+    return done({errc::unavailable, "too many incomplete uploads"});
   append(upload ? upload : create(call), call, done);
 }
 
@@ -238,7 +239,7 @@ void local_parts::end_finish(const part_ptr& upload, net::file_answer answer) {
 net::file_answer local_parts::report(const std::string& problem) {
   ++services_->metrics.transferred.failures;
   services_->events.add(log_level::warning, "upload_failed", {}, problem);
-  return {errc::unavailable, "the file cannot be stored now"};
+  return {errc::unavailable, "file storage is temporarily unavailable"};
 }
 
 // -- the end of a part --------------------------------------------------------

@@ -117,12 +117,13 @@ private:
                  now.why_off);
     const auto url = url_in_use(now);
     if (before.stores.size() > 1 && now.stores.size() == 1)
-      events.add(log_level::info, "files_moved", {}, "all are in " + url);
+      events.add(log_level::info, "files_moved", {},
+                 "all files are now stored in " + url);
     if (!url.empty() && url != url_in_use(before) && !option_url_.empty()
         && url != option_url_ && !now.stores.back().row.is_local())
       events.add(log_level::info, "files_option_ignored", {},
-                 "the cluster keeps its files in " + url
-                   + ", and only `caucus admin files move` changes that");
+                 "the cluster stores its files in " + url
+                   + "; use `caucus admin files move` to change the location");
   }
 
   caf::result<admin_answer> begin_move(move_files request) {

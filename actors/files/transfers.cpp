@@ -29,9 +29,9 @@ net::file_answer read_from_store(node_services& services,
   }
   ++services.metrics.transferred.failures;
   services.events.add(log_level::warning, "download_failed", {},
-                      read.ok() ? request.object + " is too short"
+                      read.ok() ? request.object + " is truncated"
                                 : read.problem);
-  return {errc::unavailable, "the file cannot be read now"};
+  return {errc::unavailable, "the file is temporarily unavailable"};
 }
 
 class transfers_state {

@@ -23,7 +23,7 @@ concept own_message = caf::type_id<T>::value >= wire_ids_begin
                       && !caf::is_actor_handle<T>::value && !std::is_enum_v<T>;
 
 [[gnu::noinline]] static bool refuse(caf::load_inspector& f) {
-  f.emplace_error(caf::sec::invalid_argument, "a message is malformed");
+  f.emplace_error(caf::sec::invalid_argument, "malformed message");
   return false;
 }
 

@@ -51,7 +51,7 @@ caf::error no_room_for(const user_id& user, const user_id& adder) {
     errc::too_large, user == adder
                        ? "the limit is "
                            + std::to_string(limits::own_conversations_max)
-                           + " conversations of a user; leave some groups first"
+                           + " conversations per user; leave some groups first"
                        : user.value()
                            + " was added to too many groups, and must leave "
                              "some or add you as a contact");
@@ -146,11 +146,11 @@ caf::error refuse_removed_user(const user_removal& removal) {
   if (percent < 100)
     return caf::make_error(
       errc::removal_pending,
-      "Your account is being removed: " + std::to_string(percent) + "% done.");
+      "Your account is being deleted: " + std::to_string(percent) + "% done.");
   const std::string fate
     = removal.mode == removal_mode::erase ? "erased." : "kept.";
   return caf::make_error(errc::account_removed,
-                         "Your account was removed, and your messages were "
+                         "Your account was deleted, and your messages were "
                            + fate);
 }
 

@@ -24,8 +24,8 @@ namespace {
 
 caf::error expired_cursor() {
   return error_with(errc::cursor_expired,
-                    "This cursor is from before a restore or an upgrade. "
-                    "Forget what you have, and begin again without it.");
+                    "This cursor predates a restore or an upgrade. Discard all "
+                    "cached state, and sync again without a cursor.");
 }
 
 /// 0: the node has just started.
@@ -178,8 +178,9 @@ private:
 task<list_choice> choose_newest(list_owner owner, frame::conv_list request) {
   newest_conversations newest{page_rows(request.limit)};
   if (!newest.begin_after(request.after))
-    co_return error_with(errc::bad_request,
-                         "`after` must be the `next` of a page");
+    co_return error_with(
+      errc::bad_request,
+      "`after` must be the `next` value from a previous page");
   sync_cursor cursor;
   if (request.after.empty())
     begin_round(owner, cursor);
@@ -395,7 +396,8 @@ task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
     if (why == errc::none)
       why = cluster::check_stamp(owner.services->status.rollback, stamp);
     if (why == errc::bad_request)
-      co_return error_with(why, "`cursor` is damaged, or is another user's");
+      co_return error_with(why,
+                           "`cursor` is invalid, or belongs to another user");
     if (why != errc::none)
       co_return expired_cursor();
   }

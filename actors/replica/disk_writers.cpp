@@ -124,7 +124,7 @@ private:
       return;
     }
     replication::require(out.size() == requests.size(),
-                         "apply answers each request");
+                         "the state machine returns one result per request");
     timer.written(jobs, entries);
     for (std::size_t i = 0; i < from.size(); ++i)
       self_->send(from[i], entries_applied{std::move(out[i])});
@@ -184,16 +184,17 @@ private:
     auto& events = deps_.services->events;
     if (now == lead_obstacle::none)
       events.add(log_level::info, "disk_well", {},
-                 "writes are taken, and this node may lead again");
+                 "the disk has recovered: this node accepts writes and can "
+                 "lead shards again");
     if (now == lead_obstacle::slow_disk)
-      events.add(log_level::warning, "disk_slow", {},
-                 "a write takes longer than a second: other nodes, if there "
-                 "are any, lead in this node's place until it is well; check "
-                 "the disk");
+      events.add(
+        log_level::warning, "disk_slow", {},
+        "a disk write is taking more than a second: leadership moves to other "
+        "nodes, if any, until the disk recovers; check the disk");
     if (now == lead_obstacle::low_disk)
       events.add(log_level::error, "disk_low", {},
-                 "less than --min-free is free: this node refuses writes until "
-                 "there is room; free some, or add some");
+                 "free disk space is below --min-free: this node rejects "
+                 "writes until you free up or add space");
   }
 
   const disk_guard_deps deps_;

@@ -21,7 +21,7 @@ public:
     replication::require(entries_.empty()
                            || entry.index.value()
                                 == entries_.back().index.value() + 1,
-                         "the window is contiguous");
+                         "cached log entries are contiguous");
     entries_.push_back(entry);
     bytes_ += memory_of(entry);
   }
@@ -59,7 +59,8 @@ public:
   /// bytes but at least one. `from` must be here.
   [[nodiscard]] std::vector<log_entry> range(log_index from, log_index to,
                                              std::size_t bytes_max) const {
-    replication::require(holds(from), "the window holds the range's begin");
+    replication::require(holds(from),
+                         "the first requested log entry is cached");
     std::vector<log_entry> out;
     std::size_t bytes = 0;
     auto at = from.value() - entries_.front().index.value();

@@ -200,8 +200,7 @@ void live_replica::follow_role(const replication::output& output) {
   if (lost && !stopped_)
     services_->events.add(
       log_level::info, "leader_lost", {"shard", shard_.value()},
-      "another node leads them, or will; what was under way "
-      "is tried again");
+      "this node is no longer the leader; in-flight commands will be retried");
   if (leads_)
     ready_at_ = raft_.last_index();
   if (leads_ || lost)
@@ -311,7 +310,7 @@ void live_replica::submit_write(log_write write, std::function<void()> then) {
 void live_replica::written(const log_written& result) {
   replication::require(!writes_.empty()
                          && writes_.front().ticket == result.ticket,
-                       "the log writer answers in order");
+                       "log writes complete in order");
   const auto flight = std::move(writes_.front());
   writes_.pop_front();
   durable_ticket_ = result.ticket;
@@ -665,8 +664,8 @@ void live_replica::consider_offer(const raft_mail& message,
         here->tables_.fetch_failed();
         here->services_->events.add(
           log_level::warning, "copy_given_up", {"shard", here->shard_.value()},
-          "a copy from the leader did not come to its end, and begins anew "
-          "with its next offer: "
+          "a snapshot transfer from the leader was interrupted, and restarts "
+          "when the leader next offers a snapshot: "
             + caf::to_string(why));
       });
 }

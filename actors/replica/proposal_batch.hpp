@@ -35,7 +35,7 @@ public:
 
   /// Call this only if not `full`. `command` has the bytes of one command.
   void add(shared_bytes command, Promise promise) {
-    replication::require(!full(), "a full batch takes no command");
+    replication::require(!full(), "no command is added to a full batch");
     waiting_bytes_ += command->size();
     waiting_.push_back({std::move(command), std::move(promise)});
     ++size_;
@@ -44,7 +44,7 @@ public:
   /// Call this only if not `full`. The barrier waits for the next entry, which
   /// may have no commands. It is answered with the position `no_command`.
   void add_barrier(Promise promise) {
-    replication::require(!full(), "a full batch takes no barrier");
+    replication::require(!full(), "no barrier is added to a full batch");
     barriers_.push_back(std::move(promise));
     ++size_;
   }
@@ -106,7 +106,7 @@ public:
 
   /// Leadership is lost: forgets everything. Returns who must be told.
   [[nodiscard]] leftovers abandon() {
-    replication::require(taken_.empty(), "an entry is submitted just now");
+    replication::require(taken_.empty(), "no log entry is being submitted");
     leftovers out{.submitted = {}, .waiting = std::move(barriers_)};
     for (auto& flight : flights_)
       std::ranges::move(flight.whom, std::back_inserter(out.submitted));

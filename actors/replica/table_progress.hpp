@@ -71,7 +71,7 @@ public:
   /// The applier has finished the entry.
   flight finish(log_index index) {
     replication::require(!flights_.empty() && flights_.front().index == index,
-                         "the applier answers in order");
+                         "state machine results arrive in log order");
     auto done = std::move(flights_.front());
     flights_.pop_front();
     flight_bytes_ -= done.bytes;

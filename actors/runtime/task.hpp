@@ -231,9 +231,10 @@ inline constexpr bool survives_wait<Parameter> = std::is_base_of_v<
 
 template <class T, class... Parameters>
 struct std::coroutine_traits<caucus::task<T>, Parameters...> {
-  static_assert((caucus::tasks::survives_wait<Parameters> && ...),
-                "a coroutine takes values, not references or views. It is no "
-                "lambda, and a method only of an `actor_scoped` class");
+  static_assert(
+    (caucus::tasks::survives_wait<Parameters> && ...),
+    "coroutine parameters must be values, not references or views. A coroutine "
+    "cannot be a lambda, and can be a method only of an `actor_scoped` class");
   using promise_type = caucus::tasks::promise<T>;
 };
 

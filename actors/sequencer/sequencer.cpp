@@ -109,11 +109,10 @@ private:
     deps_.events->add(
       log_level::warning, "clock_behind_ids", {},
       "this node's clock is " + std::to_string(ahead / 1000)
-        + " s behind its newest message ids: it was set back, or the clock of "
-          "another node is ahead. Messages are dated by this clock. Compare "
-          "the "
-          "nodes' clocks (timedatectl) and have them set by NTP; if they are "
-          "right now, there is nothing to do");
+        + " s behind its latest message ids: either the clock was set back, or "
+          "another node's clock is ahead. Message timestamps come from this "
+          "clock. Compare the nodes' clocks (timedatectl) and synchronise them "
+          "with NTP; if they are already correct, no action is needed");
   }
 
   void arm_timer() {
@@ -134,8 +133,7 @@ private:
     self_->request(deps_.keeper, caf::infinite, std::int64_t{*due})
       .then(
         [this](std::int64_t horizon_ms) {
-          check_invariant(extending_,
-                          "one write of the high-water mark is in flight");
+          check_invariant(extending_, "one high-water mark write is in flight");
           extending_ = false;
           logic_.high_water_mark_persisted(horizon_ms);
           // If the clock has passed it during a slow sync, it would pass the

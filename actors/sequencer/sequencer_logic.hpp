@@ -55,11 +55,13 @@ public:
       return std::nullopt;
     }
     const auto first = snowflake::make(ms, node_, next);
-    check_invariant(first > floor, "a lease is above its conversation's ids");
+    check_invariant(
+      first > floor,
+      "leased ids are greater than the conversation's existing ids");
     check_invariant(ms > ms_ || (ms == ms_ && next >= next_),
                     "leases never overlap");
     check_invariant(next + count <= snowflake::ids_per_ms,
-                    "a lease never reaches another node's ids");
+                    "a lease stays within this node's id range");
     check_invariant(snowflake::time_of(first) < horizon_ms_,
                     "ids stay below the durable high-water mark");
     fresh_ = false;

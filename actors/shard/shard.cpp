@@ -99,11 +99,11 @@ private:
   /// starts a new one. CAF answers the calls in its mailbox with an error.
   void on_down(const caf::down_msg& down) {
     if (down.reason && down.reason != caf::exit_reason::user_shutdown)
-      services_->events.add(
-        log_level::warning, "actor_failed", {"shard", shard_.value()},
-        "a conversation or a user's presence ended and is made "
-        "anew at the next call: "
-          + caf::to_string(down.reason));
+      services_->events.add(log_level::warning, "actor_failed",
+                            {"shard", shard_.value()},
+                            "a conversation or presence actor failed, and "
+                            "restarts on the next request: "
+                              + caf::to_string(down.reason));
     if (!conversations_.forget(down.source.id()))
       users_.fallen(down.source.id());
   }
@@ -221,10 +221,11 @@ private:
   /// nobody serves the shard until its leader changes.
   void take_over_failed(const caf::error& why) {
     if (!services_->status.stopping)
-      services_->events.add(log_level::error, "takeover_failed",
-                            {"shard", shard_.value()},
-                            "they are not served here: " + caf::to_string(why)
-                              + ". Restart this node if it stays so");
+      services_->events.add(
+        log_level::error, "takeover_failed", {"shard", shard_.value()},
+        "this node became the leader but cannot serve requests: "
+          + caf::to_string(why)
+          + ". Restart this node if the problem persists");
   }
 
   /// Starts to take calls. The router now announces the new leader, and the
@@ -238,7 +239,7 @@ private:
     told_by_ = mono_now(self_) + in_ms(limits::presence_recovery);
     services_->events.add(log_level::info, "leader_gained",
                           {"shard", shard_.value()},
-                          "this node serves them now");
+                          "this node is now the leader");
     self_->send(services_->actors.router,
                 leadership{shard_, true, true, term_});
     if (shard_ == control_shard)

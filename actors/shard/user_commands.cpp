@@ -87,7 +87,7 @@ user_commands::read_presence(user_id viewer, std::vector<user_id> users) {
 task<> user_commands::check_contact(caller call, user_id contact) {
   if (contact == call.user)
     AWAIT(failed_task(
-      error_with(errc::bad_request, "nobody is their own contact")));
+      error_with(errc::bad_request, "you cannot add yourself as a contact")));
   if (call.hides_strangers) // only removals, which then change nothing
     co_return;
   const auto missing
@@ -122,7 +122,7 @@ task<frame::reply> user_commands::on(caller call,
   if ((kind == push_kind::fcm && !settings.has_fcm)
       || (kind == push_kind::apns && !settings.has_apns))
     co_return error_with(errc::forbidden,
-                         "this server has no account for such devices");
+                         "this push service is not configured on the server");
   if (kind == push_kind::webhook || kind == push_kind::webpush)
     if (const auto fault
         = outbound::url_fault(request.device.target, settings.push_private);

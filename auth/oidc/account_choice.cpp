@@ -48,7 +48,7 @@ std::string refusal_of_new_account(const newcomer& person,
     for (const auto& alias : person.aliases)
       if ((row.unclaimed || row.disabled) && !row.removal
           && resembles(row.user.value(), alias))
-        return "An account like " + local_part(alias)
+        return "An account with a username similar to " + local_part(alias)
                + (row.disabled
                     ? " is disabled. If it is not yours, ask the operator for "
                       "an activation link."

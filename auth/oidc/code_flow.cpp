@@ -69,8 +69,8 @@ parsed<std::string> read_trusted_id(const options& settings,
   }
   if (!valid_user_id(id))
     return {.error = "The claim `" + name
-                     + "` cannot be a user name here. Ask the operator for an "
-                       "activation link."};
+                     + "` is not a valid username on this server. Ask the "
+                       "operator for an activation link."};
   return {.value = std::move(id)};
 }
 
@@ -108,7 +108,7 @@ parsed<provider> read_discovery(const options& settings,
   const claim_set fields{text};
   if (fields.text("issuer") != settings.issuer)
     return {.error = "`issuer` in " + discovery_url(settings)
-                     + " must equal issuer=, also in a final slash"};
+                     + " must equal issuer=, including any trailing slash"};
   constexpr auto methods = "token_endpoint_auth_methods_supported";
   provider found{fields.text("authorization_endpoint"),
                  fields.text("token_endpoint"), fields.text("jwks_uri"),
@@ -175,13 +175,13 @@ parsed<provider_tokens> read_tokens(std::string_view text) {
   const claim_set fields{text};
   if (const auto error = fields.text("error").substr(0, 64);
       !error.empty() && is_plain_name(error))
-    return {.error = "the token endpoint answers " + error};
+    return {.error = "the token endpoint returned " + error};
   provider_tokens tokens{fields.text("id_token"), fields.text("access_token")};
   // The access token becomes part of a header.
   const auto is_printable = [](char c) { return c >= ' ' && c <= '~'; };
   if (tokens.id_token.empty()
       || !std::ranges::all_of(tokens.access_token, is_printable))
-    return {.error = "the token endpoint has sent no usable tokens"};
+    return {.error = "the token endpoint returned no usable tokens"};
   return {.value = std::move(tokens)};
 }
 
@@ -196,14 +196,14 @@ checked_id_token check_id_token(const options& settings,
     return {.error = "no RS256 or ES256 key at jwks_uri signed the ID token",
             .needs_other_key = true};
   if (!text && refusal.fault == token_fault::issuer)
-    return {.error = "the ID token has the `iss` of another provider"};
+    return {.error = "the ID token's `iss` does not match the provider"};
   if (!text)
-    return {.error = "the ID token is refused: " + refusal.why};
+    return {.error = "the ID token was rejected: " + refusal.why};
   const claim_set fields{*text};
   if (fields.text("nonce") != nonce_of(login))
-    return {.error = "the ID token has the `nonce` of another login"};
+    return {.error = "the ID token's `nonce` does not match this login"};
   if (fields.has("azp") && fields.text("azp") != settings.client_id)
-    return {.error = "the ID token has the `azp` of another client"};
+    return {.error = "the ID token's `azp` does not match the client id"};
   person known{fields.text("sub")};
   if (known.subject.empty())
     return {.error = "the ID token has no `sub`"};
@@ -222,7 +222,8 @@ parsed<person> add_userinfo(const options& settings, person known,
                             std::string_view text) {
   const claim_set fields{text};
   if (fields.text("sub") != known.subject)
-    return {.error = "UserInfo is no JSON with the `sub` of the ID token"};
+    return {.error = "the UserInfo response is not JSON, or its `sub` does not "
+                     "match the ID token"};
   add_claims(settings, fields, known);
   return {.value = std::move(known)};
 }

@@ -26,10 +26,10 @@ parsed_options parse_options(std::string_view text) {
       !error.empty())
     return {{}, std::move(error)};
   if (settings.issuer.empty() || settings.client_id.empty())
-    return {{}, "needs issuer=URL and client_id="};
+    return {{}, "requires issuer=URL and client_id="};
   // The issuer appears in the log, and in the list of settings.
   if (settings.issuer.find('@') != std::string::npos)
-    return {{}, "issuer= must have no @, so no user and no password"};
+    return {{}, "issuer= must not contain @, a username or a password"};
   if (!is_secure_url(settings.issuer))
     return {{}, "issuer= must begin with https://, unless it is on loopback"};
   if ((' ' + settings.scope + ' ').find(" openid ") == std::string::npos)
@@ -40,7 +40,8 @@ parsed_options parse_options(std::string_view text) {
       && (!settings.trusts_user || domains.empty()
           || domains.find(' ') != std::string::npos))
     return {{},
-            "strip_domain= needs trust_user=true, and one domain in domain="};
+            "strip_domain= requires trust_user=true, and exactly one domain in "
+            "domain="};
   return {std::move(settings), {}};
 }
 

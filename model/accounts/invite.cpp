@@ -47,7 +47,7 @@ shard_id shard_of_invite(std::string_view code) noexcept {
 
 std::string describe(invite_state state) {
   return std::string{
-    name_in({"This invite link works.",
+    name_in({"This invite link is valid.",
              "This invite link has been used. Ask for a new one.",
              "This invite link has expired. Ask for a new one.",
              "This invite link was revoked. Ask for a new one."},

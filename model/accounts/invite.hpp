@@ -42,7 +42,7 @@ to_string(invite_state state) noexcept {
 [[nodiscard]] std::string describe(invite_state state);
 
 inline constexpr const char* unknown_invite_text
-  = "This invite link does not exist. Check that you have all of it.";
+  = "This invite link does not exist. Check that you copied the whole link.";
 
 /// A use that is counted already, while another shard creates the account.
 struct invite_reservation {

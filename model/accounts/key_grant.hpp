@@ -26,7 +26,7 @@ struct key_ref {
 using key_list = std::vector<key_ref>;
 
 inline constexpr const char* revoked_key_text
-  = "this access came from a service key that is revoked";
+  = "this access was granted by an API key that has been revoked";
 
 /// What a key can do to an account. Numbers are on disk: never renumber.
 enum class grant_kind : std::uint8_t {

@@ -13,9 +13,10 @@ namespace caucus {
 template <class Row>
 requires std::same_as<const Row, const button>
 void describe(auto& d, Row& row) {
-  d.object("Action", "A button of a message.");
+  d.object("Action", "A button attached to a message.");
   d.required("id", row.id, api::text(1, limits::action_id_bytes_max),
-             "Clicks keep it even after the message is deleted.");
+             "Identifies the button. Click entries retain this id even after "
+             "the message is deleted.");
   d.required("label", row.label,
              api::line(1, limits::action_label_characters_max));
 }
@@ -24,38 +25,44 @@ void describe(auto& d, Row& row) {
 void describe_click_record(auto& d, auto& click) {
   d.optional("credential", click.credential, api::credential);
   d.optional("key", click.key,
-             "The API key or service that sent the deciding click, or created "
-             "its token.");
-  d.optional("edited", click.edited_ms, api::sent_time,
-             "The message's `edited` at the deciding click.");
+             "The API key or service that sent the deciding click, or that "
+             "issued the token used for the click.");
+  d.optional(
+    "edited", click.edited_ms, api::sent_time,
+    "The message's `edited` timestamp at the time of the deciding click.");
 }
 
 template <class Row>
 requires std::same_as<const Row, const button_decision>
 void describe(auto& d, Row& row) {
-  d.object("Decision", "The click that has won.");
+  d.object("Decision", "The first click on an approval (a message with "
+                       "`once`), which decides the outcome.");
   d.required("by", row.by);
   d.required("action", row.action, api::clicked_action);
   d.required("ts", row.at_ms, api::sent_time);
   describe_click_record(d, row);
-  d.optional(
-    "body", row.body, api::stored_body,
-    "The body that was decided on, if the message was edited afterwards.");
+  d.optional("body", row.body, api::stored_body,
+             "The message body at the time of the decision. Present only if "
+             "the message was edited afterwards.");
 }
 
 /// The fields that the author sets.
 void describe_buttons(auto& d, auto& buttons) {
   d.optional("actions", buttons.actions, api::list(1, limits::actions_max),
-             "Buttons for `msg.act`. Without `once`, they are a poll.");
-  d.optional("once", buttons.is_once, "Only the first click succeeds.");
+             "Buttons that users can click with `msg.act`. Without `once`, the "
+             "buttons form a poll.");
+  d.optional(
+    "once", buttons.is_once,
+    "If true, the message is an approval: only the first click succeeds.");
   d.optional("for", buttons.allowed, api::list(1, limits::action_users_max),
-             "Who may click. Absent: every member.");
+             "The users who may click a button. Defaults to all members.");
 }
 
 /// The fields that clicks set.
 void describe_clicks(auto& d, auto& buttons) {
   d.optional("counts", buttons.counts, api::vote_counts,
-             "The votes for each of `actions`. Absent before the first one.");
+             "The vote count for each button in `actions`. Omitted until the "
+             "first vote.");
   d.optional("decided", buttons.decision);
 }
 
@@ -64,23 +71,24 @@ void describe(auto& d, const button_set& buttons) {
   describe_buttons(d, buttons);
   describe_clicks(d, buttons);
   d.optional("chosen", buttons.chosen, api::clicked_action,
-             "The caller's vote. Lists of search results, mentions and reports "
-             "leave it out.");
+             "The button that the caller voted for. Omitted in search results, "
+             "mention lists and reports.");
 }
 
 /// Checks the buttons that a command has. Empty: it has none.
 std::optional<button_set> take_buttons(auto& d, button_set buttons) {
   const auto& actions = buttons.actions;
   d.check(!actions.empty() || buttons == button_set{},
-          "`once`, `for`, `counts` and `decided` need `actions`");
+          "`once`, `for`, `counts` and `decided` require `actions`");
   for (std::uint32_t i = 0; i < actions.size(); ++i)
     d.check(buttons.find(actions[i].id) == i, "two actions have the same `id`");
   d.check(buttons.counts.empty()
             || (!buttons.is_once && buttons.counts.size() == actions.size()),
-          "`counts` needs a number for each action, and excludes `once`");
+          "`counts` must have one number per action, and cannot be combined "
+          "with `once`");
   d.check(!buttons.decision
             || (buttons.is_once && buttons.find(buttons.decision->action)),
-          "`decided` needs `once`, and one of the actions");
+          "`decided` requires `once`, and must refer to one of the actions");
   if (actions.empty())
     return std::nullopt;
   return buttons;

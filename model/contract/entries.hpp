@@ -27,7 +27,8 @@ struct entry_header {
 void describe(auto& d, const conv_entry& entry) {
   const message_entry message;
   const thread_place thread;
-  d.object("Message", "A message as it is now.");
+  d.object("Message",
+           "A message in its current state, with all edits applied.");
   d.include(entry_header{{}, entry});
   d.required("cid", message.cid, api::cid);
   d.optional("body", message.body, api::body);
@@ -36,35 +37,38 @@ void describe(auto& d, const conv_entry& entry) {
   d.optional("files", message.files, api::files);
   d.optional("link_preview", message.card);
   d.optional("hook", message.hook,
-             "An incoming hook has posted the message, under this name. Show "
-             "it as a program.");
+             "The name of the incoming webhook that posted the message. "
+             "Display the sender as a bot.");
   d.optional("hook_creator", message.hook_creator);
   d.optional("imported", message.imported,
-             "From `msg.import`. Such a message is never unread.");
-  d.optional(
-    "stream", stream_status{},
-    api::by_type.named("StreamStatus", "Only streamed messages have it."));
+             "True if the message was added by `msg.import`. Imported messages "
+             "never count as unread.");
+  d.optional("stream", stream_status{},
+             api::by_type.named(
+               "StreamStatus",
+               "The state of a streamed message. Omitted for other messages."));
   d.optional("edited", message.edited_ms, api::sent_time);
   d.optional("deleted", unix_ms{}, api::sent_time,
-             "A deleted message has no body, mentions, reactions, pin, buttons "
-             "or card.");
-  d.optional(
-    "reactions", std::vector<std::pair<std::string, std::vector<user_id>>>{},
-    api::list(1),
-    "Who put each reaction on the message. At most 20 different ones.");
+             "When the message was deleted. A deleted message has no body, "
+             "mentions, reactions, pin, buttons or link preview.");
+  d.optional("reactions",
+             std::vector<std::pair<std::string, std::vector<user_id>>>{},
+             api::list(1),
+             "Maps each reaction to the users who added it. A message has at "
+             "most 20 distinct reactions.");
   d.optional("pinned", message.pinned);
   d.include(button_set{});
   d.optional("reply_to", thread.reply_to);
-  d.optional(
-    "reply_to_user", message.reply_to_user,
-    "Who wrote `reply_to`, unless it was `from`. It counts as a mention.");
-  d.optional("thread", thread.root, "The thread's first message.");
+  d.optional("reply_to_user", message.reply_to_user,
+             "The author of the `reply_to` message. The reply counts as a "
+             "mention of that user. Omitted if the author is `from`.");
+  d.optional("thread", thread.root, "The seq of the thread's root message.");
   d.optional("reply_number", thread.reply_number, api::number(1));
   d.optional("thread_only", thread.is_thread_only,
-             "Show the reply only in its thread.");
-  d.optional(
-    "participants", thread.participants,
-    "With `thread_only`: who took part in the thread when this reply came.");
+             "If true, display the reply only in its thread.");
+  d.optional("participants", thread.participants,
+             "The thread's participants at the time of this reply. Present "
+             "only with `thread_only`.");
   d.optional("replies", thread.replies, api::number(1));
   d.either({"deleted"}, {"body"});
   d.either({"deleted"}, {"body", "edited", "mentions", "reactions", "pinned"});
@@ -77,16 +81,18 @@ void describe_entry(auto& d, entry_header header, const edit_entry& edit) {
     d.event("message.edited", "A message was edited.");
   d.include(header);
   d.required("target", edit.target);
-  d.optional("body", edit.body, api::body,
-             "The message's body now. Absent if it was deleted since.");
+  d.optional(
+    "body", edit.body, api::body,
+    "The current message body. Omitted if the message has since been deleted.");
   if (edit.stream)
     d.required("stream", edit.stream->status, api::closed_status);
-  d.optional(
-    "mentions", edit.mentions, api::mentions,
-    "If present, this and `mentions_all` replace those of the message.");
+  d.optional("mentions", edit.mentions, api::mentions,
+             "If present, `mentions` and `mentions_all` replace the message's "
+             "previous values.");
   d.optional("mentions_all", edit.mentions_all, api::mentions_all);
   d.optional("link_preview_removed", edit.removes_card,
-             "The message has lost its card, because its link has gone.");
+             "True if the edit removed the previewed URL, and therefore the "
+             "link preview.");
 }
 
 void describe_entry(auto& d, entry_header header,
@@ -98,7 +104,8 @@ void describe_entry(auto& d, entry_header header,
 
 void describe_entry(auto& d, entry_header header,
                     const reaction_entry& reaction) {
-  d.event("message.reaction", "A reaction was put on a message, or taken off.");
+  d.event("message.reaction",
+          "A reaction was added to or removed from a message.");
   d.include(header);
   d.required("target", reaction.target);
   d.required("reaction", reaction.text, api::reaction);
@@ -106,44 +113,48 @@ void describe_entry(auto& d, entry_header header,
 }
 
 void describe_entry(auto& d, entry_header header, const pin_entry& pin) {
-  d.event("message.pinned", "A message was pinned, or its pin taken off.");
+  d.event("message.pinned", "A message was pinned or unpinned.");
   d.include(header);
   d.required("target", pin.target);
   d.required("on", pin.pinned);
 }
 
 void describe_entry(auto& d, entry_header header, const click_entry& click) {
-  d.event("message.acted", "Somebody has clicked a button of a message.");
+  d.event("message.acted", "A user clicked a button on a message.");
   d.include(header);
   d.required("target", click.target);
   d.required("action", click.action, api::clicked_action);
-  d.optional("once", click.is_once, "This click has decided.");
+  d.optional("once", click.is_once,
+             "True if this click decided an approval (a message with `once`).");
   describe_click_record(d, click);
-  d.optional("counts", click.counts, api::vote_counts,
-             "The counts that the poll has now. Absent if it is gone.");
+  d.optional(
+    "counts", click.counts, api::vote_counts,
+    "The poll's current vote counts. Omitted if the poll no longer exists.");
 }
 
 void describe_entry(auto& d, entry_header header,
                     const members_added_entry& added) {
-  d.event("conv.member_added", "Members were added.",
-          "If the only member is `from`, that user joined. A group that has "
-          "more than 100 members gets no such entry.");
+  d.event("conv.member_added", "Members were added to a group.",
+          "If `members` contains only `from`, that user joined the group. Not "
+          "emitted in groups of more than 100 members.");
   d.include(header);
   d.required("members", added.users, api::list(1));
 }
 
 void describe_entry(auto& d, entry_header header,
                     const members_removed_entry& removed) {
-  d.event("conv.member_removed", "Members were removed.",
-          "The removed people get this event too.");
+  d.event("conv.member_removed", "Members were removed from a group.",
+          "The removed users also receive this event.");
   d.include(header);
   d.required("members", removed.users, api::list(1));
   d.optional("remaining", removed.remaining,
-             "How many members stay, if the group had more than 100.");
+             "The number of remaining members. Present only if the group had "
+             "more than 100.");
 }
 
 void describe_entry(auto& d, entry_header header, const mute_entry& mute) {
-  d.event("conv.member_muted", "A member was muted or unmuted.");
+  d.event("conv.member_muted",
+          "A member was timed out, or their timeout was lifted.");
   d.include(header);
   d.required("members", std::vector{mute.user}, api::list(1, 1));
   d.required("until", mute.until_ms, api::mute_end);
@@ -151,8 +162,9 @@ void describe_entry(auto& d, entry_header header, const mute_entry& mute) {
 
 /// Two kinds share this event.
 void describe_conv_updated(auto& d, entry_header header) {
-  d.event("conv.updated", "The group has changed, or its members' roles.",
-          "It has either `members` and `role`, or all settings.");
+  d.event("conv.updated", "A group's settings or member roles changed.",
+          "The event contains either `members` and `role`, or all of the "
+          "group's settings.");
   d.include(header);
 }
 
@@ -182,9 +194,10 @@ template <class Visitor>
 void describe_entry_events(auto take) {
   const conv_entry entry;
   Visitor message;
-  message.event("message", "A message.",
-                "If it directly follows its author's read mark and is not "
-                "`thread_only`, the mark moves to it.");
+  message.event(
+    "message", "A message was sent.",
+    "If the author had read everything before this message, the author's read "
+    "position advances to it, unless the message is `thread_only`.");
   message.include(entry);
   take(message);
   const auto describe_kind = [&](const auto& kind) {

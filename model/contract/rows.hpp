@@ -16,50 +16,56 @@ void describe_picture(auto& d, auto& file) {
   d.optional("width", file.width, side, "In pixels.");
   d.optional("height", file.height, side, "In pixels.");
   d.optional("preview", file.preview, api::text(0, limits::preview_bytes_max),
-             "A ThumbHash in base64.");
-  d.optional("thumbnail", file.thumbnail,
-             "Another upload: a small picture of this file.");
+             "A blurred placeholder image, as a base64-encoded ThumbHash.");
+  d.optional(
+    "thumbnail", file.thumbnail,
+    "The id of a separate upload that contains a thumbnail of this file.");
 }
 
 void describe(auto& d, file_ref& file) {
-  d.object("FileRef", "What the sender says about a file.");
+  d.object(
+    "FileRef",
+    "A reference to an uploaded file, with metadata supplied by the sender.");
   d.required("id", file.id);
   describe_picture(d, file);
 }
 
 void describe(auto& d, reaction_row& row) {
-  d.object("ImportedReaction", "Who put one reaction on an imported message.");
+  d.object("ImportedReaction",
+           "A reaction to an imported message, and the users who added it.");
   d.required("reaction", row.text, api::reaction);
   d.required("users", row.users, api::list(1, limits::reaction_users_max));
 }
 
 void describe(auto& d, imported_message& message) {
-  d.object("ImportedMessage",
-           "A message of the past. Its author need not be a member.");
+  d.object(
+    "ImportedMessage",
+    "A historical message to import. Its author does not have to be a member.");
   d.required("from", message.from);
   d.required("cid", message.cid, api::cid);
   d.required("body", message.body, api::stored_body);
   d.optional("mentions", message.mentions, api::mentions);
   d.optional("mentions_all", message.mentions_all, api::mentions_all);
   d.required("ts", message.ts, api::sent_time,
-             "When it was written, in ms since 1970.");
+             "When the message was originally sent, in Unix milliseconds.");
   d.optional("reply_to", message.reply_to);
   d.optional("thread_only", message.is_thread_only,
-             "Ignored without `reply_to`.");
+             "If true, the reply appears only in its thread. Ignored without "
+             "`reply_to`.");
   d.optional("reactions", message.reactions,
              api::list(1, limits::reactions_max));
   d.optional("pinned", message.pinned);
   d.optional("edited", message.edited_ms, api::sent_time);
   d.optional("deleted", message.deleted_ms, api::sent_time,
-             "The body must then be `{}`.");
+             "When the message was deleted. If set, `body` must be `{}`.");
   // The content would stay in the log, with no purge to follow.
   d.check(message.deleted_ms == 0
             || (message.body == "{}" && !d.has("files") && !d.has("reactions")
                 && !d.has("mentions") && !d.has("pinned") && !d.has("actions")),
-          "a deleted message has only the body {}");
+          "a deleted message must have the body {} and no other content");
   d.optional("files", message.files, api::files);
   d.optional("hook", message.hook, api::display_name,
-             "The name of the incoming hook that has posted it.");
+             "The name of the incoming webhook that posted the message.");
   d.optional("stream", message.stream, api::closed_status);
   d.optional("hook_creator", message.hook_creator);
   button_set buttons;
@@ -71,24 +77,29 @@ void describe(auto& d, imported_message& message) {
 // -- in answers and events ----------------------------------------------------
 
 void describe(auto& d, const attachment& file) {
-  d.object("UploadedFile", "A file of a message.");
+  d.object("UploadedFile", "A file attached to a message.");
   d.required("id", file.id);
   d.required("name", file.name, api::opaque(0, limits::file_name_bytes_max),
-             "Never use it as a path.");
+             "The file name supplied by the sender. Never use it as a file "
+             "system path.");
   d.required("type", file.type, api::opaque(0, limits::file_type_bytes_max));
-  d.required("size", file.size, "In bytes.");
+  d.required("size", file.size, "The file size in bytes.");
   d.required("sha256", file.sha256, api::by_type.matching("^[0-9a-f]{64}$"));
   describe_picture(d, file);
 }
 
 void describe(auto& d, const link_card& card) {
-  d.object("LinkCard", "What a node has read from the page of a link.");
+  d.object("LinkCard",
+           "A link preview: metadata that the server fetched from a URL.");
   d.required("url", card.url, api::url(1, limits::link_url_bytes_max));
-  d.required("host", card.host,
-             "Where the page was, after all redirects. Always show it.");
+  d.required(
+    "host", card.host,
+    "The host that served the page, after all redirects. Always display it.");
   d.required("title", card.title);
   d.optional("description", card.description);
-  d.optional("picture", card.picture, "A file, for `file.link`.");
+  d.optional("picture", card.picture,
+             "The file id of the preview image. Pass it to `file.link` to get "
+             "a download URL.");
 }
 
 void describe(auto& d, const conv_policy& policy) {
@@ -99,8 +110,8 @@ void describe(auto& d, const conv_policy& policy) {
 }
 
 void describe(auto& d, const notify_rule& rule) {
-  d.object("Notify",
-           "The level is `level` before `until`, and `then` afterwards.");
+  d.object("Notify", "A conversation's notification setting. `level` applies "
+                     "until the time `until`, and `then` applies afterwards.");
   d.required("level", rule.level, api::level);
   d.optional("until", rule.until_ms, api::time);
   d.optional("then", api::when(rule.until_ms != 0, rule.then), api::level);
@@ -111,51 +122,59 @@ void describe(auto& d, const authored_seq& mention) {
   d.required("seq", mention.seq);
   d.required("from", mention.from);
   d.optional("target", mention.target,
-             "The message, if `seq` is an edit that has added the mention.");
+             "The seq of the edited message, if `seq` refers to an edit that "
+             "added the mention.");
 }
 
 void describe(auto& d, const unread_reply& reply) {
   d.object("UnreadReply",
-           "An unread reply in a thread in which the caller takes part.");
+           "An unread reply in a thread that the caller participates in.");
   d.required("thread", reply.thread);
   d.required("seq", reply.message.seq);
   d.required("from", reply.message.from);
   d.optional("target", reply.message.target,
-             "The reply, if `seq` is an edit that has added the mention.");
-  d.optional("mention", reply.is_mention, "It mentions the caller.");
+             "The seq of the edited reply, if `seq` refers to an edit that "
+             "added the mention.");
+  d.optional("mention", reply.is_mention,
+             "True if the reply mentions the caller.");
 }
 
 void describe(auto& d, const password_reset& reset) {
-  d.object("PasswordReset", "A reset link has replaced the password in the "
-                            "last 30 days. Show it to the user.");
+  d.object("PasswordReset", "Present if the password was changed through a "
+                            "reset link in the last 30 days. Inform the user.");
   d.optional("by", reset.by,
-             "Who made the link. Absent: an operator at a terminal.");
+             "The user who created the reset link. Omitted if an operator "
+             "created it on the command line.");
   d.required("ts", reset.at_ms, api::time);
 }
 
 void describe(auto& d, const user_removal& removal) {
-  d.object("Removal", "The user was removed.");
+  d.object("Removal", "The progress of an account deletion.");
   d.required("ts", removal.at_ms, api::time);
   d.required("messages", removal.mode, api::removal);
-  d.required("done", removal.shards_done(), "Shards that have finished.");
+  d.required(
+    "done", removal.shards_done(),
+    "The number of shards that have finished processing the deletion.");
   d.required("total", limits::shard_count,
-             "The removal has ended when `done` reaches this.");
+             "The total number of shards. The deletion is complete when `done` "
+             "equals `total`.");
 }
 
 void describe(auto& d, const user_row& row) {
-  d.object("User", "A user, as services and admins see it.");
+  d.object("User", "A user account, as returned to services and admins.");
   d.required("user", row.user);
   d.required("name", row.name, api::display_name);
   d.optional("about", row.about, api::about);
   d.optional("avatar", row.avatar, api::avatar);
   d.required("role", row.role, api::server_role);
-  d.optional("operator", row.is_operator, "This admin is also an operator.");
-  d.required("disabled", row.disabled, "The user cannot log in.");
+  d.optional("operator", row.is_operator,
+             "True if the user is an operator as well as an admin.");
+  d.required("disabled", row.disabled, "If true, the user cannot log in.");
   d.required("claimed", !row.unclaimed,
-             "The account has been given a way to log in.");
+             "True once a login method has been set up for the account.");
   d.optional("second_factor", row.has_second_factor,
-             "The user has two-factor authentication (2FA). Always absent "
-             "until an upgrade from 1.0 is finished.");
+             "True if the user has enabled two-factor authentication (2FA). "
+             "Omitted until an upgrade from 1.0 is finished.");
   d.optional("restricted", row.restricted, api::restricted);
   d.optional("right_overrides", row.rights.value_or(right_overrides{}));
   d.optional("origin", row.origin, api::origin);

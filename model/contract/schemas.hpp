@@ -18,46 +18,47 @@ inline constexpr auto user
   = text(1, limits::user_bytes_max)
       .matching(R"(^(?!\.{1,2}$)[A-Za-z0-9._@|+=~-]+$)")
       .named("UserId",
-             "A user's id. Case matters. `.` and `..` are not allowed.");
+             "A case-sensitive user id. `.` and `..` are not allowed.");
 inline constexpr auto conv
   = opaque(1, limits::conv_bytes_max)
-      .named("ConvId", "A conversation's id, opaque to clients.");
+      .named("ConvId", "A conversation id. Clients must treat it as opaque.");
 inline constexpr auto seq
-  = number(1).named("Seq", "An entry's position in its conversation's log.");
+  = number(1).named("Seq", "A sequence number: the position of an entry, such "
+                           "as a message or an edit, in its conversation.");
 inline constexpr auto id
   = by_type.matching("^[1-9][0-9]{0,19}$")
-      .named("Id", "A 64-bit number as a decimal string. That of a message "
-                   "rises with `seq`.");
+      .named("Id", "A 64-bit id as a decimal string. Within a conversation, "
+                   "message ids increase with `seq`.");
 inline constexpr const char* expected_id
-  = "A precondition: the `id` of the message at that seq. If it differs, the "
-    "error is `message_not_found`. Needs cluster version 4.";
+  = "The expected `id` of the referenced message. If the id differs, the "
+    "command fails with `message_not_found`. Requires cluster version 4.";
 inline constexpr auto file
   = text(file_id_size, file_id_size)
       .matching("^[0-9a-f]+$")
-      .named("FileId", "The last segment of an upload's address.");
+      .named("FileId", "A file id: the last path segment of the upload URL.");
 
 // -- times --------------------------------------------------------------------
 
 inline constexpr auto time
-  = number(snowflake::epoch_ms)
-      .named("Time", "Milliseconds since 1970-01-01 UTC.");
+  = number(snowflake::epoch_ms).named("Time", "Unix time in milliseconds.");
 inline constexpr auto sent_time
   = number(1, limits::import_time_max)
-      .refused_with("must be a time in ms since 1970")
-      .named("SentTime", "Milliseconds since 1970-01-01 UTC. An imported "
-                         "message keeps its old time.");
+      .refused_with("must be a Unix time in milliseconds")
+      .named("SentTime", "Unix time in milliseconds. Imported messages keep "
+                         "their original timestamps.");
 /// A time in seconds would be in 1970, and so be over at once.
 inline constexpr auto until
   = number(snowflake::epoch_ms, limits::import_time_max)
       .refused_with(sent_time.refusal);
 inline constexpr auto mute_end = until.or_zero().named(
-  "MuteEnd", "The end of the mute, in ms since 1970. 0 ends it now.");
+  "MuteEnd", "When the member's timeout ends, in Unix milliseconds. 0 lifts "
+             "the timeout immediately.");
 inline constexpr auto last_seen = number(0).named(
-  "LastSeen",
-  "Milliseconds since 1970-01-01 UTC; 0 for someone who was never online.");
+  "LastSeen", "When the user was last online, in Unix milliseconds. 0 if the "
+              "user has never been online.");
 inline constexpr auto token_time = number(0).named(
-  "TokenTime",
-  "Seconds until the session's token expires, and the session with it.");
+  "TokenTime", "Seconds until the access token expires, at which point the "
+               "server closes the connection.");
 
 // -- pages --------------------------------------------------------------------
 
@@ -65,162 +66,178 @@ inline constexpr auto token_time = number(0).named(
 constexpr schema after(std::uint64_t bytes_max) {
   return {.kind = form::text,
           .max = bytes_max,
-          .about = "The `next` of the previous page."};
+          .about
+          = "The pagination cursor: the `next` value from the previous page."};
 }
 
 inline constexpr auto list_after = after(limits::list_cursor_bytes_max);
 inline constexpr auto limit
   = clamped(0, limits::list_page_max)
-      .named("Limit", "Rows of a page. 0 means the default.");
+      .named("Limit",
+             "The maximum number of results per page. 0 selects the default.");
 inline constexpr auto rows = list(0, limits::list_page_max);
 inline constexpr auto next
   = opaque(1, unbounded)
-      .named("Next", "Present if more rows follow. Pass it as `after`.");
+      .named("Next", "The cursor for the next page, to pass as `after`. "
+                     "Omitted on the last page.");
 inline constexpr auto cursor
   = text(0, limits::cursor_bytes_max)
-      .named("Cursor", "A position in the event feed. Events that come from "
-                       "there have it, others do not.");
+      .named("Cursor", "A position in the event feed. Only events delivered "
+                       "through the feed have a cursor.");
 inline constexpr auto resume_cursor
   = text(0, limits::cursor_bytes_max)
-      .named("SyncCursor", "What a client knows of all its conversations. Pass "
-                           "the newest one to `sync`.");
+      .named(
+        "SyncCursor",
+        "An opaque cursor that records which changes a client has received, "
+        "across all conversations. Pass the most recent cursor to `sync`.");
 inline constexpr auto event_types
   = schema{form::event_name, 1}.list(0, limits::event_types_max);
 
 // -- messages -----------------------------------------------------------------
 
-inline constexpr auto head = number(0).named("Head", "A seq, or 0 for none.");
+inline constexpr auto head
+  = number(0).named("Head", "A sequence number, or 0 for none.");
 inline constexpr auto first_seq = number(1).named(
-  "FirstSeq", "The conversation has no entry before this seq.");
+  "FirstSeq", "The oldest seq that is still available in the conversation.");
 inline constexpr auto seen = number(0).named(
-  "Seen", "The answer comes from a replica that has at least this seq.");
+  "Seen", "The highest seq that the client has seen. The read is served by a "
+          "replica that has reached at least this seq.");
 inline constexpr auto since = head.list(0, limits::since_max);
 inline constexpr auto cid
   = text(1, limits::cid_bytes_max)
-      .named("Cid", "The client's own id of a message.");
+      .named("Cid", "A client-generated idempotency key for a message.");
 inline constexpr auto retry_cid
   = text(0, limits::cid_bytes_max)
-      .named(
-        "RetryCid",
-        "An idempotency key: a retry with the same one gets the first answer.");
+      .named("RetryCid", "An idempotency key. A retry with the same key "
+                         "returns the original response.");
 inline constexpr auto body
   = json_object(limits::body_bytes_max)
-      .named("Body", "Any object of at most 16 KiB, or 64 KiB if it was "
-                     "streamed or imported. The node keeps it byte for byte.");
+      .named(
+        "Body",
+        "The message content: any JSON object of at most 16 KiB, or 64 KiB if "
+        "streamed or imported. The server stores it byte for byte.");
 inline constexpr auto stored_body
   = json_object(limits::stream_body_bytes_max).named(body.name, body.about);
 inline constexpr auto author
-  = user.named("Author", "In whose name a service writes. The user need not be "
-                         "a member. Others may not use it.");
+  = user.named("Author", "The user to record as the author, who does not have "
+                         "to be a member. Only services may set this field.");
 inline constexpr auto mentions = list(0, limits::mentions_max);
 inline constexpr auto mentions_all = by_type.named(
-  "MentionScope", "The message mentions all members. `here` causes no push.");
+  "MentionScope",
+  "Mentions all members. `here` does not trigger push notifications.");
 inline constexpr auto files = list(0, limits::message_files_max);
 inline constexpr auto reaction
   = label(1, limits::reaction_bytes_max)
-      .named("Reaction",
-             "Usually an emoji. A text that shows nothing is refused.");
+      .named("Reaction", "A reaction, usually an emoji. Strings without "
+                         "visible characters are rejected.");
 inline constexpr auto clicked_action
   = text(0, limits::action_id_bytes_max)
-      .named("ActionId", "The `id` of a button. An empty one takes the vote "
-                         "back.");
+      .named("ActionId",
+             "The `id` of a button. An empty string retracts the vote.");
 inline constexpr auto credential = by_type.named(
   "CredentialKind",
   "How the deciding click was authenticated: a password or SSO `login`, a "
-  "`token` from a back end or an external issuer, or an API `key`.");
+  "`token` from a backend or an external issuer, or an API `key`.");
 inline constexpr auto vote_counts = number(0).list(1, limits::actions_max);
 inline constexpr auto closed_status
   = all_but({stream_status::open})
-      .named("ClosedStatus", "How a streamed message has ended.");
+      .named("ClosedStatus", "The final status of a streamed message.");
 inline constexpr auto entries = reference("Entry");
 
 // -- conversations ------------------------------------------------------------
 
-inline constexpr auto kind
-  = by_type.named("Kind", "The kind of a conversation.");
+inline constexpr auto kind = by_type.named("Kind", "The conversation type.");
 inline constexpr auto title
   = label(0, limits::title_bytes_max).named("Title", "A group's title.");
 inline constexpr auto topic
   = line(0, limits::topic_characters_max)
-      .named("Topic", "What a group is about. In a command or in "
-                      "`conv.updated`, an empty one removes the topic.");
-inline constexpr schema open{.about
-                             = "Everyone who knows the group's id may join."};
+      .named("Topic", "A group's topic. In a command or in `conv.updated`, an "
+                      "empty string clears the topic.");
+inline constexpr schema open{
+  .about = "If true, any user who knows the group's id may join."};
 inline constexpr auto role
-  = by_type.named("MemberRole", "What a member may do in a group.");
+  = by_type.named("MemberRole", "A member's role in a group.");
 inline constexpr auto members
   = list(0, limits::people_list_max, errc::too_many_members);
 inline constexpr auto people_change = list(1, limits::people_change_max);
 inline constexpr auto data
   = json_object(limits::data_bytes_max)
-      .named("Data", "The product's own object, of at most 4 KiB.");
+      .named("Data",
+             "Custom application data: a JSON object of at most 4 KiB.");
 inline constexpr auto new_data = schema{form::data}.named(
-  "NewData",
-  "The product's own object, of at most 4 KiB. `{}` and `null` remove it.");
+  "NewData", "Custom application data: a JSON object of at most 4 KiB. Pass "
+             "`{}` or `null` to clear it.");
 inline constexpr auto avatar
   = text(0, file_id_size)
       .matching("^([0-9a-f]{32})?$")
-      .named("Avatar", "The id of a picture. In a command or in "
-                       "`conv.updated`, an empty one removes the picture.");
+      .named("Avatar", "The file id of an avatar image. In a command or in "
+                       "`conv.updated`, an empty string removes the avatar.");
 inline constexpr auto keep_messages
   = number(limits::keep_messages_min.count(), limits::keep_messages_max.count())
       .or_zero()
       .refused_with("must be 0, or from 10 seconds to 100 years")
-      .named("KeepMessages", "Older messages are removed, in seconds. 0 in "
-                             "`conv.update` ends the group's own limit.");
+      .named(
+        "KeepMessages",
+        "The message retention period in seconds. Older messages are deleted. "
+        "In `conv.update`, 0 removes the group's own retention period.");
 inline constexpr auto read_only
-  = by_type.named("ReadOnly", "Who cannot write. Services always can.");
+  = by_type.named("ReadOnly", "Which members the conversation is read-only "
+                              "for. Services can always write.");
 inline constexpr auto history = by_type.named(
-  "HistoryMode", "Whether new members can read earlier messages.");
+  "HistoryMode",
+  "Whether new members can read messages sent before they joined.");
 inline constexpr auto check
   = text(0, limits::user_bytes_max)
       .named("CheckName",
-             "The webhook that checks messages. Empty removes it.");
-inline constexpr auto folder = by_type.named(
-  "Folder", "Where the user keeps a conversation. The default is `main`.");
+             "The name of the conversation's moderation webhook. An empty "
+             "string removes the webhook from the conversation.");
+inline constexpr auto folder
+  = by_type.named("Folder", "The folder that contains the conversation in the "
+                            "user's conversation list. Defaults to `main`.");
 inline constexpr auto draft
   = json_object(limits::draft_bytes_max)
       .named("Draft",
-             "What the user has begun to write: any object of at most 8 KiB.");
-inline constexpr auto level
-  = by_type.named("NotifyLevel", "Which messages notify the user.");
+             "The user's unsent draft: any JSON object of at most 8 KiB.");
+inline constexpr auto level = by_type.named(
+  "NotifyLevel", "Which messages trigger a notification for the user.");
 
 // -- users --------------------------------------------------------------------
 
 inline constexpr auto token
   = opaque(1, limits::token_bytes_max)
-      .named("AccessToken",
-             "From `POST /api/v1/login`, or from a trusted issuer.");
+      .named("AccessToken", "An access token from `POST /api/v1/login` or from "
+                            "a trusted JWT issuer.");
 inline constexpr auto display_name
   = line(0, limits::name_characters_max).named("Name", "A display name.");
 inline constexpr auto about
   = line(0, limits::about_characters_max)
-      .named("About", "A line that users write about themselves.");
+      .named("About", "A one-line bio in the user's profile.");
 inline constexpr auto search_text
   = prose(0, limits::name_bytes_max)
-      .named("SearchText", "The beginning of an id, or of a word of a name. "
-                           "Case and accents do not matter.");
+      .named("SearchText", "A prefix of an id, or of any word in a name. "
+                           "Matching ignores case and accents.");
 inline constexpr auto server_role = by_type.named(
-  "UserRole",
-  "What a user may do on the server. `admin`: what an owner may do, in every "
-  "group. `service`: a program, which may also act for others.");
-inline constexpr schema restricted{.about
-                                   = "The user has only the right `send` by "
-                                     "default, and is not in the directory."};
+  "UserRole", "A user's server-wide role. An `admin` has owner permissions in "
+              "every group. A `service` is a bot or backend, and may also act "
+              "on behalf of other users.");
+inline constexpr schema restricted{
+  .about = "If true, the user has only the `send` permission by default, and "
+           "is hidden from the user directory."};
 inline constexpr auto origin
   = text(1, limits::origin_bytes_max)
-      .named("Origin", "Who created the account. With it, `user.put` changes "
-                       "no account of another origin or none.");
+      .named(
+        "Origin",
+        "A label for the system that created the account. If set, `user.put` "
+        "updates an existing account only if its origin matches.");
 inline constexpr auto removal = by_type.named(
-  "RemovalMode", "What becomes of the messages of a removed person.");
+  "RemovalMode", "Whether a deleted user's messages are kept or erased.");
 inline constexpr auto status
   = all_but({presence_status::invisible})
-      .named("Status", "A user's status as others see it.");
+      .named("Status", "A user's presence status, as shown to other users.");
 inline constexpr auto own_status
   = all_but({presence_status::offline})
-      .named(
-        "OwnStatus",
-        "The status that a user chooses. Others see `invisible` as `offline`.");
+      .named("OwnStatus", "The presence status that a user sets. Other users "
+                          "see `invisible` as `offline`.");
 inline constexpr auto watched = list(1, limits::watches_max, errc::too_large);
 
 // -- errors -------------------------------------------------------------------
@@ -229,12 +246,13 @@ inline constexpr auto token_reason
   = one_of({errc::password_reset, errc::removal_pending, errc::account_removed,
             errc::login_too_old})
       .named("TokenReason",
-             "Why the token is not accepted. `login_too_old` comes with "
-             "`forbidden`, the others with `bad_token`.");
+             "A machine-readable refinement of the error code. `login_too_old` "
+             "and `muted` refine `forbidden`, `bad_new_otp` refines `bad_otp`, "
+             "and the others refine `bad_token`. Ignore unknown values.");
 inline constexpr auto error_code
   = all_but({errc::none, errc::not_leader, errc::node_taken, errc::node_removed,
              errc::overloaded, errc::incompatible, errc::password_reset,
              errc::removal_pending, errc::account_removed, errc::login_too_old})
-      .named("ErrorCode", "Why a request was refused.");
+      .named("ErrorCode", "A machine-readable error code.");
 
 } // namespace caucus::api

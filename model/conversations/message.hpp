@@ -33,7 +33,7 @@ name_in(const std::string_view (&names)[Count], Enum value) noexcept {
     return std::size_t{0};
   }();
   static_assert(static_cast<std::size_t>(Enum::last) - first + 1 == Count,
-                "each value has a name");
+                "every enum value must have a name");
   const auto i = static_cast<std::size_t>(value) - first;
   return i < Count ? names[i] : "unknown";
 }

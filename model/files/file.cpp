@@ -21,7 +21,8 @@ std::uint16_t read_id_digits(std::string_view id, std::size_t begin,
 } // namespace
 
 file_id make_file_id(shard_id shard, node_id node, std::string_view random) {
-  static_assert(limits::shard_count <= 256, "the shard has one byte");
+  static_assert(limits::shard_count <= 256,
+                "a shard number must fit in one byte");
   std::string place;
   append_big_endian(place, shard.value(), 1);
   append_big_endian(place, node.value(), 2);

@@ -102,8 +102,8 @@ struct file_row {
 [[nodiscard]] bool is_avatar_type(std::string_view type) noexcept;
 
 inline constexpr const char* avatar_types_text
-  = "an avatar must be a PNG, JPEG, WebP or GIF picture";
+  = "an avatar must be a PNG, JPEG, WebP or GIF image";
 inline constexpr const char* unknown_file_text
-  = "there is no such upload, or it has expired";
+  = "the upload does not exist, or has expired";
 
 } // namespace caucus

@@ -41,27 +41,30 @@ struct user_put {
   using answer = struct user_reply;
 
   void describe(auto& d) {
-    d.about("Creates a user, or changes the fields that are set.",
-            "Nobody has to log in first. `data` replaces all of it; `{}` and "
-            "`null` remove it. Another `password_hash` ends all tokens and "
-            "sessions of the user.");
+    d.about(
+      "Creates a user, or updates the specified fields of an existing user.",
+      "The user does not have to log in first. `data` is replaced as a whole; "
+      "pass `{}` or `null` to clear it. Changing `password_hash` revokes all "
+      "of the user's tokens and closes their connections.");
     d.method("putUser(user)");
     d.route("PUT", "/api/v1/users/{user}", "putUser");
     d.required("user", user);
     d.optional("data", data, api::new_data);
     d.optional("name", name, api::display_name);
     d.optional("role", role, api::server_role);
-    d.optional("disabled", disabled, "The user cannot log in.");
+    d.optional("disabled", disabled, "If true, the user cannot log in.");
     d.optional("restricted", restricted, api::restricted);
     d.optional("rights", rights);
     d.optional("operator", is_operator,
-               "Only operators may set it. True also gives the role admin.");
+               "Whether the user is an operator. True also assigns the `admin` "
+               "role. Only operators may set this field.");
     d.optional("password_hash", password_hash,
                api::text(0, limits::hash_bytes_max),
                "An Argon2id hash such as `$argon2id$v=19$m=65536,t=2,p=1$...`. "
-               "Empty: the user has no password.");
+               "An empty string removes the password.");
     d.optional("origin", origin, api::origin);
-    d.error(errc::conflict, "The user was removed, or has another origin.");
+    d.error(errc::conflict,
+            "The user was deleted, or has a different `origin`.");
   }
 
   [[nodiscard]] quota_cost cost() const {
@@ -98,11 +101,11 @@ struct user_info {
   using answer = struct user_reply;
 
   void describe(auto& d) {
-    d.about("Returns one user.");
+    d.about("Retrieves a user.");
     d.method("user(user)");
     d.route("GET", "/api/v1/users/{user}", "user");
     d.required("user", user);
-    d.error(errc::user_not_found, "There is no such user.");
+    d.error(errc::user_not_found, "The user does not exist.");
   }
 
   [[nodiscard]] static quota_cost cost() { return {}; }
@@ -126,7 +129,7 @@ struct user_list {
   using answer = struct user_page;
 
   void describe(auto& d) {
-    d.about("Returns a page of all users.", "Ordered by `user`.");
+    d.about("Lists all users.", "Results are sorted by user id.");
     d.method("users()");
     d.route("GET", "/api/v1/users", "users");
     d.optional("after", after, api::list_after);
@@ -154,18 +157,19 @@ struct user_token {
   using answer = struct token_made;
 
   void describe(auto& d) {
-    d.about("Makes a token with which a front end logs in.",
-            "The front end cannot renew it.");
+    d.about(
+      "Issues an access token that a client can use to connect as the user.",
+      "The client cannot renew the token itself.");
     d.method("token(user)");
     d.route("POST", "/api/v1/users/{user}/token", "userToken");
     d.required("user", user);
     d.optional(
       "ttl_s", ttl_s,
       api::clamped(1, std::chrono::seconds{limits::token_lifetime}.count()),
-      "How many seconds the token and its session are valid; a week by "
-      "default.");
-    d.error(errc::user_not_found, "There is no such user.");
-    d.error(errc::forbidden, "The user is disabled, or logs in another way.");
+      "The token's lifetime in seconds. Defaults to one week.");
+    d.error(errc::user_not_found, "The user does not exist.");
+    d.error(errc::forbidden,
+            "The user is disabled, or uses a different login method.");
   }
 
   [[nodiscard]] static quota_cost cost() { return {}; }
@@ -191,11 +195,12 @@ struct user_reset {
   using answer = struct reset_made;
 
   void describe(auto& d) {
-    d.about("Makes a link with which the user chooses a new password.",
-            "It works once, for a day. Only operators may name an admin.");
+    d.about("Creates a password reset link for a user.",
+            "The link can be used once, and expires after one day. Only "
+            "operators may reset an admin's password.");
     d.method("createReset(user)");
     d.required("user", user);
-    d.error(errc::user_not_found, "There is no such user.");
+    d.error(errc::user_not_found, "The user does not exist.");
   }
 
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
@@ -218,11 +223,11 @@ struct user_logout {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Ends all tokens and sessions of a user.",
-            "Only operators may name an operator.");
+    d.about("Revokes all of a user's tokens and closes their connections.",
+            "Only operators may log out an operator.");
     d.method("logOutUser(user)");
     d.required("user", user);
-    d.error(errc::user_not_found, "There is no such user.");
+    d.error(errc::user_not_found, "The user does not exist.");
   }
 
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
@@ -252,39 +257,41 @@ struct conv_put {
   using answer = struct conv_created;
 
   void describe(auto& d) {
-    d.about("Creates the group with this id, or changes what is set.",
-            "Only ids that begin with `a:` can be new. Everyone in `members` "
-            "becomes a member, and nobody is removed. The same command again "
-            "changes nothing.");
+    d.about(
+      "Creates a group with the given id, or updates the specified fields of "
+      "an existing group.",
+      "The id of a new group must start with `a:`. All users in `members` are "
+      "added, and no existing member is removed. The command is idempotent.");
     d.method("putConversation(conv)");
     d.route("PUT", "/api/v1/conversations/{conv}", "putConversation");
-    d.required("conv", conv,
-               "A new one begins with `a:`, such as `a:order-1234`. Without "
-               "other fields, a service can also create a direct conversation "
-               "such as `d:ann:bob`.");
+    d.required(
+      "conv", conv,
+      "The conversation id. The id of a new group starts with `a:`, such as "
+      "`a:order-1234`. A service can also create a direct conversation, such "
+      "as `d:ann:bob`, by sending no other fields.");
     d.optional("members", members, api::members);
     d.optional("data", data, api::new_data);
-    d.optional(
-      "public", is_public,
-      "Only for a new group: everybody can find and join it while it is open.");
+    d.optional("public", is_public,
+               "If true, any user can find and join the group while `open` is "
+               "set. Applies only when the group is created.");
     d.optional("restore", restore,
-               "Also creates a group with an id `g:...` from an export. Only "
-               "for services.");
+               "Allows creating a group with a `g:...` id, to restore an "
+               "export. Only services may set this field.");
     d.optional("title", title, api::title);
     d.optional("topic", topic, api::topic);
     d.optional("open", open, api::open);
     policy_patch patch;
-    d.optional(
-      "rights", patch.rights,
-      api::schema{.choices = conversation_rights.value()},
-      "A conversation cannot set `start`, `find`, `profile` or `account`.");
+    d.optional("rights", patch.rights,
+               api::schema{.choices = conversation_rights.value()},
+               "Permission overrides for the conversation. `start`, `find`, "
+               "`profile` and `account` cannot be set per conversation.");
     d.optional("check", patch.check, api::check);
     d.optional("read_only", patch.read_only, api::read_only);
     d.optional("history", patch.history, api::history);
     if (patch != policy_patch{})
       policy = patch;
-    d.error(errc::user_not_found, "A member does not exist.");
-    d.error(errc::too_many_members, "The group would be too large.");
+    d.error(errc::user_not_found, "A user in `members` does not exist.");
+    d.error(errc::too_many_members, "The group would exceed the member limit.");
   }
   static constexpr bool is_compound = true;
 
@@ -316,7 +323,7 @@ struct conv_delete {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Deletes a conversation with all its messages.");
+    d.about("Deletes a conversation and all its messages.");
     d.method("deleteConversation(conv)");
     d.route("DELETE", "/api/v1/conversations/{conv}", "deleteConversation");
     d.required("conv", conv);
@@ -344,18 +351,22 @@ struct event_list {
   using answer = struct event_page;
 
   void describe(auto& d) {
-    d.about("Returns a page of the event feed.");
+    d.about("Lists events from the event feed.");
     d.route("GET", "/api/v1/events", "events");
     d.optional("after", after, api::cursor,
-               "Without it, the feed begins now. `@1790000000000` begins at "
-               "that time, and `@0` at the oldest event.");
-    d.optional("limit", limit, api::clamped(0, api::unbounded),
-               "Events of a page: at most 500, and 100 by default.");
+               "The cursor to resume from. Defaults to the current end of the "
+               "feed. `@1790000000000` starts at that Unix time in "
+               "milliseconds, and `@0` at the oldest event.");
+    d.optional(
+      "limit", limit, api::clamped(0, api::unbounded),
+      "The maximum number of events to return, up to 500. Defaults to 100.");
     d.optional("types", types, api::event_types,
-               "Only events with these names.");
-    d.optional("wait_s", wait_s, api::clamped(0, limits::http_wait_max.count()),
-               "How many seconds to wait for an event.");
-    d.error(errc::cursor_expired, "The cursor is older than the feed.");
+               "Returns only events of these types.");
+    d.optional(
+      "wait_s", wait_s, api::clamped(0, limits::http_wait_max.count()),
+      "The long-polling timeout: how many seconds to wait for an event.");
+    d.error(errc::cursor_expired,
+            "The cursor is older than the oldest retained event.");
   }
 
   /// Every shard reads a page of its feed, whose rows lie side by side.
@@ -383,16 +394,17 @@ struct msg_import {
   using answer = struct import_done;
 
   void describe(auto& d) {
-    d.about("Adds messages of the past.",
-            "They keep their authors and times. Messages whose `cid` is known "
-            "are skipped, so a retry is safe.");
+    d.about(
+      "Imports historical messages.",
+      "Messages keep their original authors and timestamps. A message whose "
+      "`cid` was already imported is skipped, so retries are safe.");
     d.method("importMessages(conv, messages)");
     d.required("conv", conv);
     d.required("messages", messages, api::list(1, limits::import_messages_max));
-    d.error(errc::message_not_found, "`reply_to` or a file is unknown.");
-    d.error(
-      errc::conflict,
-      "A `cid` was used for other content, or a file is unfinished or in use.");
+    d.error(errc::message_not_found,
+            "The `reply_to` message or an attached file does not exist.");
+    d.error(errc::conflict, "A `cid` was already used with different content, "
+                            "or an upload is incomplete or already attached.");
   }
 
   [[nodiscard]] quota_cost cost() const {

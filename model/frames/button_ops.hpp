@@ -37,10 +37,10 @@ struct msg_act {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about("Clicks a button of a message.",
-            "With `once`, only the first click succeeds. Otherwise the click "
-            "replaces the caller's vote. A retry with the same `cid` gets the "
-            "first answer.");
+    d.about("Clicks a button on a message.",
+            "If the message has `once`, only the first click succeeds. "
+            "Otherwise the click replaces the caller's previous vote. A retry "
+            "with the same `cid` returns the original response.");
     d.method("act(conv, seq, action)");
     d.required("conv", conv);
     d.required("seq", seq);
@@ -48,12 +48,12 @@ struct msg_act {
     d.required("action", action, api::clicked_action);
     d.required("cid", cid, api::cid);
     d.optional("edited", edited_ms, api::sent_time,
-               "The `edited` of the message that the caller saw. Absent: it "
-               "had none.");
-    d.error(errc::message_not_found, "There is no such message.");
-    d.error(errc::conflict,
-            "Another click has won, the message was edited since, its stream "
-            "is not `done`, or the `cid` was used for something else.");
+               "The `edited` timestamp of the message version that the caller "
+               "saw. Omit it if that version was unedited.");
+    d.error(errc::message_not_found, "The message does not exist.");
+    d.error(errc::conflict, "The approval was already decided, the message has "
+                            "since been edited, its stream is not `done`, or "
+                            "the `cid` was used for a different request.");
   }
 
   /// None: restricted users must be able to answer an assistant.

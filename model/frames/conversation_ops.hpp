@@ -34,10 +34,11 @@ struct conv_create {
   using answer = struct conv_created;
 
   void describe(auto& d) {
-    d.about("Creates a conversation.",
-            "The caller is always a member. A direct conversation exists once "
-            "for each pair of users. A group is new each time. Only a group "
-            "may have `title`, `topic`, `open` and `data`.");
+    d.about(
+      "Creates a conversation.",
+      "The caller always becomes a member. Each pair of users has only one "
+      "direct conversation, whereas each call for a group creates a new group. "
+      "`title`, `topic`, `open` and `data` are valid only for groups.");
     d.method("create()");
     d.required("kind", kind, api::kind);
     d.optional("members", members, api::members);
@@ -49,16 +50,17 @@ struct conv_create {
     // The other person could neither change nor report them.
     d.check(kind == conv_kind::group
               || (title.empty() && topic.empty() && data.empty() && !open),
-            "only a group has `title`, `topic`, `data` or `open`");
-    d.error(errc::user_not_found, "A member does not exist.");
-    d.error(errc::too_many_members, "The group would be too large.");
-    d.error(errc::too_large, "A member is in too many conversations.");
+            "`title`, `topic`, `data` and `open` are valid only for groups");
+    d.error(errc::user_not_found, "A user in `members` does not exist.");
+    d.error(errc::too_many_members, "The group would exceed the member limit.");
+    d.error(errc::too_large,
+            "A user in `members` has reached the conversation limit.");
   }
 
   void named_rights(auto& need) const {
     need.own(right::start);
-    need.own(right::send, kind == conv_kind::group, "of a group");
-    need.own(right::invite, open, "that opens a group");
+    need.own(right::send, kind == conv_kind::group, "when creating a group");
+    need.own(right::invite, open, "when setting `open`");
     need.own(right::custom, !data.empty(), "with `data`");
   }
 
@@ -86,16 +88,18 @@ struct conv_add {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about("Adds people to a group.",
-            "Owners and admins may do this; in an open group every member.");
+    d.about("Adds users to a group.",
+            "Requires the owner or admin role. In a public (`open`) group, any "
+            "member may add users.");
     d.method("addMembers(conv, members)");
     d.route("PUT", "/api/v1/conversations/{conv}/members/{user:members}",
             "addMember");
     d.required("conv", conv);
     d.required("members", members, api::people_change);
-    d.error(errc::user_not_found, "A member does not exist.");
-    d.error(errc::too_many_members, "The group would be too large.");
-    d.error(errc::too_large, "A member is in too many conversations.");
+    d.error(errc::user_not_found, "A user in `members` does not exist.");
+    d.error(errc::too_many_members, "The group would exceed the member limit.");
+    d.error(errc::too_large,
+            "A user in `members` has reached the conversation limit.");
   }
 
   void named_rights(auto& need) const {
@@ -126,23 +130,25 @@ struct conv_remove {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about(
-      "Removes people from a group.",
-      "Owners and admins may do this. Only owners remove owners and admins.");
+    d.about("Removes members from a group.",
+            "Requires the owner or admin role. Only owners may remove owners "
+            "and admins.");
     d.method("removeMembers(conv, members)");
     d.route("DELETE", "/api/v1/conversations/{conv}/members/{user:members}",
             "removeMember");
     d.required("conv", conv);
     d.required("members", members, api::people_change);
-    d.error(errc::conflict, "The group would have no owner.");
-    d.error(errc::not_member, "The group knows none of `members`.");
+    d.error(errc::conflict, "The group would be left without an owner.");
+    d.error(errc::not_member,
+            "The group has no record of any user in `members`.");
   }
 
   void named_rights(auto& need) const {
     bool leaves = false;
     for (const auto& member : members)
       leaves = leaves || member == need.sender;
-    need.in_conversation(right::leave, leaves, "of oneself");
+    need.in_conversation(right::leave, leaves,
+                         "when callers remove themselves");
   }
 
   [[nodiscard]] quota_cost cost() const { return {2 + members.size(), 0}; }
@@ -165,11 +171,11 @@ struct conv_join {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about("Joins an open group.");
+    d.about("Joins a public (`open`) group.");
     d.method("join(conv)");
     d.required("conv", conv);
     d.error(errc::too_many_members, "The group is full.");
-    d.error(errc::too_large, "The caller is in too many conversations.");
+    d.error(errc::too_large, "The caller has reached the conversation limit.");
   }
 
   void named_rights(auto& need) const { need.own(right::start); }
@@ -198,8 +204,8 @@ struct conv_leave {
     d.about("Leaves a group.");
     d.method("leave(conv)");
     d.required("conv", conv);
-    d.error(errc::conflict,
-            "The last owner must give the role to another member first.");
+    d.error(errc::conflict, "The caller is the last owner, and must first make "
+                            "another member an owner.");
   }
 
   void named_rights(auto& need) const { need.in_conversation(right::leave); }
@@ -231,9 +237,9 @@ struct conv_update {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about("Changes a group.",
-            "Owners and admins may change its settings. With `members` and "
-            "`role` instead, an owner gives roles.");
+    d.about("Updates a group.",
+            "Owners and admins may update the settings. Owners may instead "
+            "pass `members` and `role` to assign a role.");
     d.method("update(conv)");
     d.required("conv", conv);
     d.optional("title", title, api::title);
@@ -249,19 +255,22 @@ struct conv_update {
       policy = patch;
     d.either({"role"}, {"title", "topic", "open", "data", "keep_messages_s",
                         "avatar", "read_only", "history"});
-    d.error(errc::message_not_found, "`avatar` is no upload of the caller.");
-    d.error(errc::conflict, "`avatar` is unfinished or in use.");
-    d.error(errc::refused, "The conversation's check refuses it.");
+    d.error(errc::message_not_found,
+            "`avatar` is not one of the caller's uploads.");
+    d.error(errc::conflict,
+            "The `avatar` upload is incomplete or already in use.");
+    d.error(errc::refused,
+            "The conversation's moderation webhook rejected the content.");
   }
 
   void named_rights(auto& need) const {
-    need.in_conversation(right::invite, open == true, "that opens a group");
+    need.in_conversation(right::invite, open == true, "when setting `open`");
     need.in_conversation(right::delete_message, keep_messages_s.value_or(0) > 0,
-                         "that makes messages expire");
+                         "when setting a retention period");
     need.in_conversation(right::custom, data.has_value(), "with `data`");
     need.in_conversation(right::send, title || topic || data || avatar,
                          "with `title`, `topic`, `data` or `avatar`");
-    need.not_denied(right::send, open == true, "that opens a group");
+    need.not_denied(right::send, open == true, "when setting `open`");
   }
 
   /// The entry repeats the group's title and data, even if the command does
@@ -297,14 +306,14 @@ struct conv_roles {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about("Gives members of a group a role.");
+    d.about("Assigns a role to group members.");
     d.method("setRole(conv, members, role)");
     d.required("conv", conv);
     d.required("members", members, api::people_change);
     d.required("role", role, api::role);
     d.present_if("role", {"owner", "admin", "member"}, {"members"});
-    d.error(errc::not_member, "One of `members` is not in the group.");
-    d.error(errc::conflict, "The group would have no owner.");
+    d.error(errc::not_member, "A user in `members` is not in the group.");
+    d.error(errc::conflict, "The group would be left without an owner.");
   }
 
   void named_rights(auto&) const {}
@@ -333,7 +342,7 @@ struct conv_info {
   using answer = struct conv_summary;
 
   void describe(auto& d) {
-    d.about("Returns one conversation.");
+    d.about("Retrieves a conversation.");
     d.method("conversation(conv)");
     d.route("GET", "/api/v1/conversations/{conv}", "conversation");
     d.required("conv", conv);
@@ -366,20 +375,22 @@ struct conv_list {
   using answer = struct conv_page;
 
   void describe(auto& d) {
-    d.about("Reads a page of the caller's conversations.");
+    d.about("Lists the caller's conversations.");
     d.method("listConversations()");
     d.optional("after", after, api::list_after);
     d.optional("limit", limit, api::limit);
     d.optional(
       "order", order,
-      api::by_type.named("ListOrder",
-                         "`id` is the default. `recent` begins with the newest "
-                         "message, and its first page has a `cursor`."));
+      api::by_type.named(
+        "ListOrder",
+        "The sort order. Defaults to `id`. `recent` sorts by latest message, "
+        "newest first, and its first page includes a `cursor` for `sync`."));
     d.optional("important", only_important,
-               "Only favourites, and those with a draft or with unread "
-               "messages that are meant for the caller.");
+               "If true, returns only favourites, conversations with a draft, "
+               "and conversations with unread messages that match the caller's "
+               "notification level.");
     d.check(!only_important || order == list_order::recent,
-            "`important` needs the order `recent`");
+            "`important` requires the order `recent`");
   }
 
   void named_rights(auto&) const {}
@@ -406,12 +417,13 @@ struct conv_members {
   using answer = struct member_page;
 
   void describe(auto& d) {
-    d.about("Reads a page of a conversation's members.");
+    d.about("Lists a conversation's members.");
     d.method("members(conv)");
     d.required("conv", conv);
     d.optional("after", after, api::after(limits::user_bytes_max));
     d.optional("limit", limit, api::limit);
-    d.optional("users", users, api::rows, "Only the members among these.");
+    d.optional("users", users, api::rows,
+               "Returns only members with these user ids.");
   }
 
   void named_rights(auto&) const {}

@@ -26,13 +26,15 @@ struct profile_set {
   using answer = struct profile;
 
   void describe(auto& d) {
-    d.about("Changes the caller's display name, line or picture.");
+    d.about("Updates the caller's display name, bio or avatar.");
     d.method("setProfile()");
     d.optional("name", name, api::line(1, limits::name_characters_max));
     d.optional("about", about, api::about);
     d.optional("avatar", avatar, api::avatar);
-    d.error(errc::message_not_found, "`avatar` is no upload of the caller.");
-    d.error(errc::conflict, "`avatar` is unfinished or in use.");
+    d.error(errc::message_not_found,
+            "`avatar` is not one of the caller's uploads.");
+    d.error(errc::conflict,
+            "The `avatar` upload is incomplete or already in use.");
   }
 
   void named_rights(auto& need) const {
@@ -40,7 +42,7 @@ struct profile_set {
     need.not_denied(right::send,
                     name || !about.value_or("").empty()
                       || avatar.value_or(file_id{}) != file_id{},
-                    "with a new text or picture");
+                    "when setting a name or a non-empty bio or avatar");
   }
 
   /// The answer adds `presence_units`, for the event. A change adds a row to
@@ -68,7 +70,7 @@ struct profile_get {
   using answer = struct profile_page;
 
   void describe(auto& d) {
-    d.about("Returns the profiles of some users.");
+    d.about("Retrieves the profiles of the given users.");
     d.method("profiles(users)");
     d.required("users", users, api::rows);
   }
@@ -97,17 +99,19 @@ struct user_search {
   using answer = struct search_page;
 
   void describe(auto& d) {
-    d.about("Completes a name or an id.");
+    d.about("Searches for users by name or id prefix, for autocompletion.");
     d.method("searchUsers()");
     d.optional("text", text, api::search_text);
-    d.optional("conv", conv, "Finds only its members.");
+    d.optional("conv", conv,
+               "Restricts the search to members of this conversation.");
     d.optional("with_disabled", with_disabled,
-               "With `conv`: also finds disabled members.");
-    d.optional("limit", limit, api::limit, "Rows of the page; 20 by default.");
+               "If true, a search with `conv` also returns disabled members.");
+    d.optional("limit", limit, api::limit,
+               "The maximum number of results per page. Defaults to 20.");
   }
 
   void named_rights(auto& need) const {
-    need.own(right::find, conv.value().empty(), "without a conversation");
+    need.own(right::find, conv.value().empty(), "without `conv`");
   }
 
   [[nodiscard]] static quota_cost cost() { return {}; }
@@ -137,15 +141,19 @@ struct group_list {
   using answer = struct group_page;
 
   void describe(auto& d) {
-    d.about("Returns a page of the open groups.");
+    d.about("Lists public groups.");
     d.method("groups()");
     d.optional("text", text, api::prose(0, limits::title_bytes_max),
                api::search_text.about);
-    d.optional("all", all, "All groups. For services and admins.");
+    d.optional("all", all,
+               "If true, also lists private groups. Only services and admins "
+               "may set this field.");
     d.optional("after", after, api::list_after);
     d.optional("limit", limit, api::limit);
-    d.optional("with_direct", with_direct,
-               "Every conversation, by id. Only for services.");
+    d.optional(
+      "with_direct", with_direct,
+      "If true, lists all conversations, including direct conversations, "
+      "sorted by id. Only services may set this field.");
   }
 
   void named_rights(auto& need) const { need.own(right::find); }
@@ -169,13 +177,16 @@ struct profile {
   bool disabled = false;
 
   void describe(auto& d) const {
-    d.object("Profile", "What everybody may know about a user.");
+    d.object("Profile", "A user's public profile.");
     d.required("user", user);
     d.required("name", name, api::display_name);
     d.required("about", about, api::about);
     d.optional("avatar", avatar, api::avatar);
-    d.optional("removed", removed, "Show this person as a former member.");
-    d.optional("disabled", disabled, "This person cannot log in.");
+    d.optional(
+      "removed", removed,
+      "True if the account was deleted. Display the user as a former member.");
+    d.optional("disabled", disabled,
+               "True if the account is disabled and cannot log in.");
   }
 };
 
@@ -192,7 +203,7 @@ struct profile_page {
   std::string next{}; // always empty, because all profiles fit
 
   void describe(auto& d) const {
-    d.object("ProfileList", "The answer to `profile.get`.");
+    d.object("ProfileList", "The response to `profile.get`.");
     d.required("profiles", profiles, api::rows);
   }
 };
@@ -204,7 +215,7 @@ struct search_page {
   std::string next{}; // clients only learn whether there is one
 
   void describe(auto& d) const {
-    d.object("ProfilePage", "The answer to `user.search`.");
+    d.object("ProfilePage", "The response to `user.search`.");
     d.required("profiles", profiles, api::rows);
     d.required("more", !next.empty());
   }
@@ -219,7 +230,7 @@ struct group_brief {
   std::string topic{};
 
   void describe(auto& d) const {
-    d.object("ListedGroup", "A group in the directory.");
+    d.object("ListedGroup", "A group in the group directory.");
     d.required("conv", conv);
     d.required("title", title, api::title);
     d.optional("topic", topic, api::topic);
@@ -236,7 +247,7 @@ struct group_page {
   std::string next{};
 
   void describe(auto& d) const {
-    d.object("GroupPage", "The answer to `group.list`.");
+    d.object("GroupPage", "The response to `group.list`.");
     d.required("groups", groups, api::rows);
     d.optional("next", next, api::next);
   }
@@ -246,8 +257,8 @@ struct profile_event {
   profile changed{};
 
   void describe(auto& d) const {
-    d.event("profile", "A profile has changed.",
-            "Never stored, and may come twice.");
+    d.event("profile", "A user's profile changed.",
+            "This event is not stored, and may be delivered twice.");
     d.include(changed);
   }
 };

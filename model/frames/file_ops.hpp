@@ -31,22 +31,27 @@ struct file_begin {
   using answer = struct file_status;
 
   void describe(auto& d) {
-    d.about("Begins an upload, as the POST of tus does.");
+    d.about("Starts an upload. Equivalent to the POST request of the tus "
+            "resumable upload protocol.");
     d.method("beginUpload()");
-    d.optional("conv", conv, "Absent: the file is the caller's picture.");
-    d.required("size", size, "In bytes.");
+    d.optional("conv", conv,
+               "The conversation that the file is for. Omit it to upload the "
+               "caller's avatar.");
+    d.required("size", size, "The file size in bytes.");
     d.optional("name", name, api::opaque(0, limits::file_label_bytes_max));
     d.optional("type", type, api::opaque(0, limits::file_label_bytes_max),
-               "The media type.");
+               "The file's MIME type.");
     d.optional("cid", cid, api::retry_cid);
     d.error(errc::too_large, "The file is too large.");
-    d.error(errc::quota_exceeded, "The caller's space for files is full.");
-    d.error(errc::conflict, "The `cid` belongs to another upload.");
+    d.error(errc::quota_exceeded,
+            "The caller's file storage quota is exhausted.");
+    d.error(errc::conflict,
+            "The `cid` was already used for a different upload.");
   }
 
   void named_rights(auto& need) const {
     const bool is_avatar = conv.value().empty();
-    need.own(right::profile, is_avatar, "for the caller's picture");
+    need.own(right::profile, is_avatar, "for the caller's avatar");
     need.in_conversation(right::upload, !is_avatar, "for a conversation");
   }
   static constexpr bool is_compound = true;
@@ -75,7 +80,7 @@ struct file_info {
   using answer = struct file_status;
 
   void describe(auto& d) {
-    d.about("Returns the state of an own upload.");
+    d.about("Retrieves the state of one of the caller's uploads.");
     d.method("uploadInfo(id)");
     d.required("id", id);
     d.error(errc::message_not_found, "The caller has no such upload.");
@@ -103,10 +108,11 @@ struct file_cancel {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Deletes an own upload that is not in use.");
+    d.about("Deletes one of the caller's uploads, unless it is in use.");
     d.method("cancelUpload(id)");
     d.required("id", id);
-    d.error(errc::conflict, "The file is in use.");
+    d.error(errc::conflict,
+            "The file is attached to a message or used as an avatar.");
   }
 
   void named_rights(auto&) const {}
@@ -133,8 +139,8 @@ struct file_list {
   using answer = struct file_page;
 
   void describe(auto& d) {
-    d.about("Returns a page of the caller's files, by id.",
-            "Includes those in groups that the caller has left.");
+    d.about("Lists the caller's files, sorted by id.",
+            "Includes files in groups that the caller has left.");
     d.method("listUploads()");
     d.optional("after", after, api::list_after);
     d.optional("limit", limit, api::limit);
@@ -163,8 +169,8 @@ struct file_link {
 
   void describe(auto& d) {
     d.about(
-      "Returns signed addresses of files.",
-      "Leaves out the files that the caller may not read, like unknown ones.");
+      "Returns signed download URLs for files.",
+      "Files that do not exist, or that the caller may not read, are omitted.");
     d.method("fileLinks(ids)");
     d.required("ids", ids, api::list(1, limits::file_links_max));
   }
@@ -192,11 +198,13 @@ struct upload_terms {
     added_field{&upload_terms::thumbnails, 3}};
 
   void describe(auto& d) const {
-    d.object("UploadTerms", "Either `off`, or the limits of uploads.");
-    d.optional("off", off, "Why there are no uploads.");
-    d.optional("max_file", api::when(off.empty(), max_file), "In bytes.");
+    d.object("UploadTerms",
+             "The server's upload limits, or `off` if uploads are disabled.");
+    d.optional("off", off, "The reason why uploads are disabled.");
+    d.optional("max_file", api::when(off.empty(), max_file),
+               "The file size in bytes.");
     d.optional("quota", api::when(off.empty(), quota),
-               "In bytes. 0 is no limit.");
+               "The per-user file storage quota in bytes. 0 means unlimited.");
     d.optional("thumbnails", api::when(off.empty() && thumbnails, thumbnails),
                "Whether a file may have a `thumbnail`.");
   }
@@ -211,13 +219,17 @@ struct file_status {
   std::optional<user_role> readable_as{};
 
   void describe(auto& d) const {
-    d.object("UploadState", "A file, as its owner sees it.");
+    d.object("UploadState",
+             "The state of an upload, as returned to its owner.");
     d.required("id", file.id);
     d.required("user", file.owner);
-    d.optional("conv", file.conv, "Absent: the file is the owner's picture.");
-    d.optional("seq", file.seq, "The entry that has the file.");
+    d.optional("conv", file.conv,
+               "The conversation that the file was uploaded to. Omitted for "
+               "the owner's avatar.");
+    d.optional("seq", file.seq,
+               "The seq of the entry that the file is attached to.");
     d.optional("name", file.name, api::opaque(0, limits::file_label_bytes_max));
-    d.required("size", file.size, "In bytes.");
+    d.required("size", file.size, "The file size in bytes.");
     d.required("stored", file.state != file_state::begun);
     d.optional("expires",
                api::when(file.state != file_state::attached, file.expires_ms),
@@ -232,7 +244,7 @@ struct file_page {
   std::string next{};
 
   void describe(auto& d) const {
-    d.object("UploadPage", "The answer to `file.list`.");
+    d.object("UploadPage", "The response to `file.list`.");
     d.required("files", files, api::rows);
     d.optional("next", next, api::next);
   }
@@ -244,7 +256,8 @@ struct signed_url {
   unix_ms expires_ms = 0;
 
   void describe(auto& d) const {
-    d.object("FileLink", "An address that needs no token.");
+    d.object("FileLink",
+             "A signed download URL, which works without an access token.");
     d.required("id", id);
     d.required("path", path);
     d.required("expires", expires_ms, api::time);
@@ -257,7 +270,7 @@ struct file_links {
   std::vector<signed_url> links{};
 
   void describe(auto& d) const {
-    d.object("FileLinkList", "The answer to `file.link`.");
+    d.object("FileLinkList", "The response to `file.link`.");
     d.required("links", links, api::list(0, limits::file_links_max));
   }
 };

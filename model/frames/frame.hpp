@@ -22,10 +22,12 @@ struct mark_event {
   message_seq read;
 
   void describe(auto& d) const {
-    d.event("mark", "A member's marks have moved.",
-            "It goes to the member's other sessions, and to the authors whom "
-            "it concerns. The node does not send this for marks that `message` "
-            "implies.");
+    d.event("mark",
+            "A read or delivery receipt: a member's read or delivery position "
+            "advanced.",
+            "Sent to the member's other connections, and to the authors of the "
+            "affected messages. Not sent when a `message` event already "
+            "implies the new position.");
     d.required("conv", conv);
     d.required("user", user);
     d.required("delivered", delivered, api::head);
@@ -46,7 +48,8 @@ struct preferences_event {
 
   void describe(auto& d) const {
     d.event("conv.preferences",
-            "The user's own level, folder, draft or unread mark has changed.");
+            "The user changed a conversation's notification level, folder, "
+            "draft or unread marker.");
     d.required("conv", conv);
     d.optional("folder", folder, api::folder);
     d.optional("draft", draft, api::draft);
@@ -64,7 +67,7 @@ struct block_event {
   bool on = false;
 
   void describe(auto& d) const {
-    d.event("block", "The user has started or ended a block.");
+    d.event("block", "The user blocked or unblocked another user.");
     d.required("user", user);
     d.required("on", on);
   }
@@ -74,9 +77,9 @@ struct presence_event {
   presence_row row;
 
   void describe(auto& d) const {
-    d.event("presence", "A user's presence.",
-            "Also the user's own, for other devices. Only there the status can "
-            "be `invisible`.");
+    d.event("presence", "A user's presence status.",
+            "Also sent to the user's own other devices, which are the only "
+            "recipients that can see the status `invisible`.");
     d.required("user", row.user);
     d.required("status", row.status);
     d.required("last_seen", row.last_seen_ms, api::last_seen);
@@ -88,11 +91,12 @@ struct presence_batch_event {
   std::vector<presence_row> rows;
 
   void describe(auto& d) const {
-    d.event("presence.batch", "Changes of presence in a watched group.",
-            "Changes in a group that is watched with `presence.watch`, at most "
-            "once a second for each group.");
+    d.event("presence.batch", "Presence changes in a watched group.",
+            "Sent at most once per second for each group that the connection "
+            "subscribed to with `presence.watch`.");
     d.required("conv", conv);
-    d.required("presence", rows, api::list(1), "At most 500 rows.");
+    d.required("presence", rows, api::list(1),
+               "The changed statuses, at most 500.");
   }
 };
 
@@ -102,10 +106,11 @@ struct typing_event {
   bool on = false;
 
   void describe(auto& d) const {
-    d.event(
-      "typing", "A member is typing, or has stopped.",
-      "Never stored, may be lost, and not sent to the user's own sessions. In "
-      "a group, only its watchers get it. An `on` holds for 7 s.");
+    d.event("typing", "A member started or stopped typing.",
+            "Typing indicators are not stored, may be lost, and are not sent "
+            "to the typing user's own connections. In a group, they require a "
+            "`presence.watch` subscription. An indicator with `on` expires "
+            "after 7 s.");
     d.required("conv", conv);
     d.required("user", user);
     d.required("on", on);
@@ -118,9 +123,10 @@ struct conv_added_event {
   std::vector<user_id> members;
 
   void describe(auto& d) const {
-    d.event("conv.added", "The caller is in a new conversation.",
-            "May come twice: at once, and when `conv.list` has the row. Large "
-            "groups have no `members`.");
+    d.event(
+      "conv.added", "The user became a member of a conversation.",
+      "May be delivered twice: immediately, and again when the conversation "
+      "appears in `conv.list`. `members` is omitted for large groups.");
     d.required("conv", conv.conv);
     d.required("kind", conv.kind, api::kind);
     d.required("title", conv.title, api::title);
@@ -131,7 +137,8 @@ struct conv_added_event {
     d.include(conv.policy.value_or(conv_policy{}));
     d.optional("open", api::when(conv.kind == conv_kind::group, conv.open),
                api::open);
-    d.optional("public", conv.is_public, "As in `conv.put`.");
+    d.optional("public", conv.is_public,
+               "True if the group was created with `public`. See `conv.put`.");
     d.optional("members", members, api::list(1));
     d.optional("avatar", conv.avatar, api::avatar);
     d.optional("data", conv.data, api::data);
@@ -143,8 +150,8 @@ struct conv_removed_event {
   conv_id conv;
 
   void describe(auto& d) const {
-    d.event("conv.removed", "The caller is no longer in a conversation.",
-            "May come twice.");
+    d.event("conv.removed", "The user is no longer a member of a conversation.",
+            "This event may be delivered twice.");
     d.required("conv", conv);
   }
 };
@@ -155,9 +162,9 @@ struct conv_joined_event {
   std::vector<user_id> members;
 
   void describe(auto& d) const {
-    d.event("conv.joined", "A large group has new members.",
-            "Only in the event feed. Replaces `conv.member_added` in a group "
-            "that has more than 100 members.");
+    d.event("conv.joined", "Members joined a large group.",
+            "Appears only in the event feed. Replaces `conv.member_added` in "
+            "groups of more than 100 members.");
     d.required("conv", conv);
     d.required("from", from);
     d.required("members", members, api::list(1));
@@ -168,8 +175,8 @@ struct user_changed_event {
   user_row row;
 
   void describe(auto& d) const {
-    d.event("user.changed", "A user is new or has changed.",
-            "Only in the event feed.");
+    d.event("user.changed", "A user was created or updated.",
+            "Appears only in the event feed.");
     d.include(row);
   }
 };
@@ -178,8 +185,8 @@ struct rights_event {
   right_set rights;
 
   void describe(auto& d) const {
-    d.event("rights.changed", "The user's rights have changed.",
-            "Ask `conv.info` again for those in a conversation.");
+    d.event("rights.changed", "The user's permissions changed.",
+            "Call `conv.info` to refresh the permissions in a conversation.");
     d.required("rights", rights);
   }
 };
@@ -189,11 +196,12 @@ struct heads_event {
 
   void describe(auto& d) const {
     d.event("heads",
-            "The newest seq of conversations whose messages were left out.",
-            "The client read too slowly, a leader has changed, or a back end "
-            "has imported messages. Marks may be missing too, so call `sync`. "
-            "An unknown conversation is new. One that answers `conv_not_found` "
-            "is gone.");
+            "Reports the latest seq of each conversation for which the server "
+            "skipped events.",
+            "Sent when the client reads too slowly, after a leader change, or "
+            "after a backend imports messages. Receipts may also have been "
+            "skipped, so call `sync`. Treat an unknown conversation as new, "
+            "and drop a conversation that returns `conv_not_found`.");
     d.required("heads", heads, api::head.list(1, api::unbounded));
   }
 };
@@ -202,8 +210,9 @@ struct resync_event {
   std::uint32_t within_ms = 0;
 
   void describe(auto& d) const {
-    d.event("resync", "Something may have been missed.",
-            "Call `sync` at a random moment within that time.");
+    d.event(
+      "resync", "The client may have missed events.",
+      "Call `sync` after a random delay, up to the time given in the event.");
     d.required("within_ms", within_ms);
   }
 };
@@ -213,10 +222,10 @@ struct goaway_event {
   std::string url;
 
   void describe(auto& d) const {
-    d.event(
-      "goaway", "The node is stopping.",
-      "Reconnect after the delay. If `url` is there, connect to it: it is "
-      "another node's address, as in the answer of `GET /api/v1/route`.");
+    d.event("goaway", "The node is shutting down.",
+            "Reconnect after the given delay. If `url` is present, connect to "
+            "that node. The URL has the same format as in the response to `GET "
+            "/api/v1/route`.");
     d.required("delay_ms", delay_ms);
     d.optional("url", url);
   }
@@ -226,7 +235,7 @@ struct error_event {
   failure why;
 
   void describe(auto& d) const {
-    d.event("error", "A command without `rid` was refused.");
+    d.event("error", "A command without a request id (`rid`) was rejected.");
     d.include(why);
   }
 };
@@ -236,8 +245,9 @@ struct conv_expired_event {
   message_seq first_seq;
 
   void describe(auto& d) const {
-    d.event("conv.expired", "Old entries were removed.",
-            "May get lost. Rows and pages have `first_seq` too.");
+    d.event("conv.expired", "Old entries were deleted by the retention policy.",
+            "This event may be lost. Conversation objects and history pages "
+            "also contain `first_seq`.");
     d.required("conv", conv);
     d.required("first_seq", first_seq, api::first_seq);
   }

@@ -26,13 +26,16 @@ struct hook_create {
   using answer = struct hook_info;
 
   void describe(auto& d) {
-    d.about("Creates an incoming hook.");
+    d.about("Creates an incoming webhook.");
     d.method("createHook(conv, name)");
     d.required("conv", conv);
     d.required("name", name, api::line(1, limits::name_characters_max),
-               "Unique in the group, so a retry gets the same hook.");
-    d.error(errc::conflict, "Somebody else's hook has this name.");
-    d.error(errc::too_large, "The group has too many hooks.");
+               "The webhook's name. Names are unique within a group, so a "
+               "retry returns the same webhook.");
+    d.error(errc::conflict,
+            "Another user's incoming webhook already has this name.");
+    d.error(errc::too_large,
+            "The group has reached the incoming webhook limit.");
   }
 
   void named_rights(auto& need) const {
@@ -63,7 +66,7 @@ struct hook_list {
   using answer = struct hook_page;
 
   void describe(auto& d) {
-    d.about("Reads the incoming hooks of a group.");
+    d.about("Lists a group's incoming webhooks.");
     d.method("hooks(conv)");
     d.required("conv", conv);
   }
@@ -90,7 +93,7 @@ struct hook_revoke {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Revokes an incoming hook.");
+    d.about("Revokes an incoming webhook.");
     d.method("revokeHook(conv, id)");
     d.required("conv", conv);
     d.required("id", id, api::text(1, limits::cid_bytes_max));
@@ -113,20 +116,25 @@ struct hook_info {
   bool is_active = false;
 
   void describe(auto& d) const {
-    d.object("Hook", "An incoming hook.");
+    d.object(
+      "Hook",
+      "An incoming webhook: a secret URL for posting messages to a group.");
     d.required("id", hook.id());
     d.required("name", hook.name);
     d.optional("path",
                api::when(hook.token.size() > hook_id_size,
                          std::string{hooks_prefix} + hook.token),
-               "`/hooks/TOKEN`. Only the creator gets it.");
+               "The secret URL path, `/hooks/TOKEN`. Returned only to the "
+               "webhook's creator.");
     d.required("creator", hook.creator);
     d.required("created", hook.created_ms, api::time);
     d.required("active", is_active,
-               "False if the creator has lost the right to it.");
+               "False if the creator no longer has the permissions that the "
+               "webhook requires.");
     d.optional("refused", hook.refused_ms, api::time);
     d.optional("refusal", api::when(hook.refused_ms != 0, hook.refusal),
-               "Why a post was last refused, at the time `refused`.");
+               "The error message of the most recently rejected post. "
+               "`refused` holds its timestamp.");
   }
 };
 
@@ -137,7 +145,7 @@ struct hook_page {
   std::string next{}; // always empty: all hooks of a group fit into one page
 
   void describe(auto& d) const {
-    d.object("HookList", "The answer to `hook.list`.");
+    d.object("HookList", "The response to `hook.list`.");
     d.required("hooks", hooks);
   }
 };

@@ -30,23 +30,27 @@ struct invite_create {
   using answer = struct invite_info;
 
   void describe(auto& d) {
-    d.about("Makes an invite link to the server or to a group.");
+    d.about("Creates an invite link to the server or to a group.");
     d.method("createInvite()");
-    d.optional("conv", conv, "Absent: a link to the server.");
-    d.optional("expires_s", expires_s,
-               api::number(1, limits::invite_life_max.count()),
-               "Seconds until the link ends. Absent: never.");
+    d.optional(
+      "conv", conv,
+      "The group to invite users to. Omit it to invite users to the server.");
+    d.optional(
+      "expires_s", expires_s, api::number(1, limits::invite_life_max.count()),
+      "Seconds until the link expires. By default, the link never expires.");
     d.optional("max_uses", max_uses, api::number(1, limits::invite_uses_max));
     d.optional("cid", cid, api::retry_cid);
-    d.error(errc::conflict, "Another link has the same id. Try another `cid`.");
+    d.error(
+      errc::conflict,
+      "Another link already has the same id. Retry with a different `cid`.");
   }
 
   void named_rights(auto& need) const {
     const bool to_server = conv.value().empty();
-    need.own(right::invite, to_server, "to the server");
-    need.in_conversation(right::invite, !to_server, "to a group");
+    need.own(right::invite, to_server, "for a server invite");
+    need.in_conversation(right::invite, !to_server, "for a group invite");
     // The link shows the group's title to non-members.
-    need.not_denied(right::send, !to_server, "to a group");
+    need.not_denied(right::send, !to_server, "for a group invite");
   }
   static constexpr bool is_compound = true;
 
@@ -71,9 +75,10 @@ struct invite_list {
   using answer = struct invite_page;
 
   void describe(auto& d) {
-    d.about("Reads a page of invite links.",
-            "Admins and services get all links, and others their own. With "
-            "`conv`, the group's admins get all of its links.");
+    d.about(
+      "Lists invite links.",
+      "Server admins and services see all links, and other users see only "
+      "their own. With `conv`, a group admin sees all links to that group.");
     d.method("invites()");
     d.optional("conv", conv);
     d.optional("after", after, api::list_after);
@@ -106,7 +111,7 @@ struct invite_revoke {
   void describe(auto& d) {
     d.about(
       "Revokes an invite link.",
-      "For the creator, the admins of the group, and those of the server.");
+      "Allowed for the link's creator, the group's admins and server admins.");
     d.method("revokeInvite(id)");
     d.required("id", id, api::text(1, limits::cid_bytes_max));
   }
@@ -134,10 +139,10 @@ struct invite_accept {
   using answer = struct invite_accepted;
 
   void describe(auto& d) {
-    d.about("Joins the group of an invite link.");
+    d.about("Accepts an invite link and joins its group.");
     d.method("acceptInvite(code)");
     d.required("code", code, api::text(1, limits::cid_bytes_max));
-    d.error(errc::forbidden, "The link is unknown or not active.");
+    d.error(errc::forbidden, "The link does not exist or is no longer active.");
     d.error(errc::too_many_members, "The group is full.");
   }
 
@@ -174,10 +179,11 @@ struct invite_info {
   void describe(auto& d) const {
     d.object("Invite", "An invite link.");
     d.required("id", invite_id(invite.code),
-               "Names the link, but lets nobody in.");
+               "The link's id. The id cannot be used to accept the invite.");
     d.optional("code",
                api::when(invite.code.size() > invite_id_size, invite.code),
-               "The link is `BASE/#i=CODE`. Only its creator gets this.");
+               "The secret code in the link `BASE/#i=CODE`. Returned only to "
+               "the link's creator.");
     d.optional("conv", api::when(invite.has_group(), invite.conv));
     d.optional("title", title, api::title);
     d.required("creator", invite.creator);
@@ -185,10 +191,12 @@ struct invite_info {
     d.optional("expires", invite.expires_ms, api::time);
     d.optional("max_uses", invite.max_uses);
     d.required("uses", invite.uses);
-    d.required("state", state,
-               api::by_type.named("InviteState",
-                                  "`revoked` also if the group is gone, "
-                                  "or the creator has lost the right."));
+    d.required(
+      "state", state,
+      api::by_type.named(
+        "InviteState",
+        "The link's state. A link also counts as `revoked` if its group was "
+        "deleted, or if its creator may no longer invite users."));
   }
 };
 
@@ -199,7 +207,7 @@ struct invite_page {
   std::string next{};
 
   void describe(auto& d) const {
-    d.object("InvitePage", "The answer to `invite.list`.");
+    d.object("InvitePage", "The response to `invite.list`.");
     d.required("invites", invites, api::rows);
     d.optional("next", next, api::next);
   }
@@ -211,8 +219,10 @@ struct invite_accepted {
   conv_id conv{}; // empty: the link leads to the server
 
   void describe(auto& d) const {
-    d.object("InviteAccepted", "The answer to `invite.accept`.");
-    d.optional("conv", conv, "Absent: the link leads to the server.");
+    d.object("InviteAccepted", "The response to `invite.accept`.");
+    d.optional(
+      "conv", conv,
+      "The group that the caller joined. Omitted for a server invite.");
   }
 };
 

@@ -31,15 +31,17 @@ struct link_preview {
   using answer = struct link_previewed;
 
   void describe(auto& d) {
-    d.about("Fetches the card of a link, for `msg.send`.",
-            "The picture becomes an upload of the caller.");
+    d.about("Fetches a link preview to attach with `msg.send`.",
+            "The preview image is stored as one of the caller's uploads.");
     d.method("previewLink(conv, url)");
-    d.required("conv", conv, "Where the message will go.");
+    d.required("conv", conv,
+               "The conversation that the message will be sent to.");
     d.required("url", url, api::url(1, limits::link_url_bytes_max));
     d.optional("cid", cid, api::text(0, limits::cid_bytes_max),
-               "A repeat with the same one stores no second picture.");
+               "An idempotency key. A retry with the same key does not store "
+               "the image again.");
     d.error(errc::forbidden,
-            "The setting `link-previews` excludes the caller.");
+            "The `link-previews` setting disables previews for the caller.");
   }
 
   void named_rights(auto& need) const { need.own(right::link_preview); }
@@ -67,10 +69,11 @@ struct link_previewed {
   std::string code{};
 
   void describe(auto& d) const {
-    d.object("LinkPreviewed",
-             "The answer to `link.preview`. Empty if the link has no card.");
+    d.object("LinkPreviewed", "The response to `link.preview`. Empty if no "
+                              "preview is available for the URL.");
     d.optional("card", card);
-    d.optional("code", code, "The signed card: `link_preview` of `msg.send`.");
+    d.optional("code", code,
+               "The signed preview. Pass it as `link_preview` to `msg.send`.");
   }
 };
 

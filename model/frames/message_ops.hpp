@@ -61,57 +61,61 @@ struct msg_send {
 
   void describe(auto& d) {
     d.about("Sends a message.",
-            "The answer comes when the message is on disk on a majority of its "
-            "replicas. A retry with the same `cid` and content gets the first "
-            "answer.");
+            "The server responds once a quorum of replicas has written the "
+            "message to disk. A retry with the same `cid` and content returns "
+            "the original response.");
     d.method("send(conv, body)");
     d.route("POST", "/api/v1/conversations/{conv}/messages", "send");
     d.required("conv", conv);
     d.required("cid", cid, api::cid);
     d.required("body", body, api::body);
     d.optional("mentions", mentions, api::mentions,
-               "Absent: the node finds them in `body.text`.");
+               "The mentioned users. If omitted, the server extracts mentions "
+               "from `body.text`.");
     mentions_nobody = mentions.empty() && d.has("mentions");
     d.optional("mentions_all", mentions_all, api::mentions_all);
     d.optional("from", from, api::author);
-    d.optional("reply_to", reply_to, "The message that this one answers.");
+    d.optional("reply_to", reply_to, "The seq of the message to reply to.");
     d.optional("reply_to_id", reply_to_id, api::expected_id);
     d.check(reply_to_id == message_id{} || reply_to != message_seq{},
-            "`reply_to_id` needs `reply_to`");
+            "`reply_to_id` requires `reply_to`");
     d.optional("thread_only", is_thread_only,
-               "The reply stays in its thread. Only those who take part have "
-               "it as unread.");
+               "If true, the reply appears only in its thread, and counts as "
+               "unread only for the thread's participants.");
     d.check(!is_thread_only || reply_to != message_seq{},
-            "`thread_only` needs `reply_to`");
+            "`thread_only` requires `reply_to`");
     d.optional("files", files, api::files,
-               "Finished uploads for this conversation.");
+               "The files to attach. Each must be a completed upload to this "
+               "conversation.");
     d.optional("link_preview", card_code,
                api::text(1, limits::card_code_bytes_max),
-               "The `code` from `link.preview`. The message gets no card if "
-               "`body.text` lacks the link, or with `stream`.");
+               "The `code` returned by `link.preview`. Ignored if `body.text` "
+               "does not contain the URL, or if `stream` is set.");
     bool is_streamed = false;
     d.optional("stream", is_streamed,
-               "The message stays open for `msg.append`.");
+               "Starts a streamed message, which stays open for `msg.append`.");
     if (is_streamed)
       stream = stream_start{};
     button_set wanted;
     describe_buttons(d, wanted);
     buttons = take_buttons(d, std::move(wanted));
-    d.error(errc::conflict, "The `cid` was used for other content, or a file "
-                            "is unfinished or in use.");
-    d.error(errc::message_not_found, "`reply_to` or a file is unknown.");
-    d.error(errc::too_large, "The body is too long.");
-    d.error(errc::refused, "The conversation's check refuses it.");
+    d.error(errc::conflict,
+            "The `cid` was already used with different content, or an upload "
+            "is incomplete or already attached.");
+    d.error(errc::message_not_found,
+            "The `reply_to` message or an attached file does not exist.");
+    d.error(errc::too_large, "The message body is too large.");
+    d.error(errc::refused,
+            "The conversation's moderation webhook rejected the content.");
   }
 
   void named_rights(auto& need) const {
     need.in_conversation(right::send);
     if (!hook.empty()) // the node has made the body
       return;
-    need.in_conversation(right::upload, !files.empty(), "with files");
+    need.in_conversation(right::upload, !files.empty(), "with `files`");
     need.in_conversation(right::custom, buttons.has_value(), "with `actions`");
-    need.in_conversation(right::stream, stream.has_value(),
-                         "that begins a stream");
+    need.in_conversation(right::stream, stream.has_value(), "with `stream`");
     need.in_conversation(right::mention_all, mentions_all.has_value(),
                          "with `mentions_all`");
     need.for_body(body);
@@ -169,7 +173,8 @@ struct msg_edit {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about("Replaces a message's body.", "Only the author may do this.");
+    d.about("Edits a message by replacing its body.",
+            "Only the author may edit a message.");
     d.method("edit(conv, seq, body)");
     d.required("conv", conv);
     d.required("seq", seq);
@@ -177,14 +182,15 @@ struct msg_edit {
     d.required("body", body, api::body);
     d.optional("cid", cid, api::retry_cid);
     d.optional("mentions", mentions, api::mentions,
-               "Absent: the node follows what has changed in `body.text`.");
+               "The mentioned users. If omitted, the server updates the "
+               "mentions according to the changes in `body.text`.");
     d.optional("mentions_all", mentions_all, api::mentions_all);
-    d.check(mentions || !mentions_all, "`mentions_all` needs `mentions`");
-    d.error(errc::message_not_found, "There is no such message.");
-    d.error(
-      errc::conflict,
-      "The `cid` was used for something else, or the message is still open.");
-    d.error(errc::refused, "The conversation's check refuses it.");
+    d.check(mentions || !mentions_all, "`mentions_all` requires `mentions`");
+    d.error(errc::message_not_found, "The message does not exist.");
+    d.error(errc::conflict, "The `cid` was already used for a different "
+                            "request, or the message is still streaming.");
+    d.error(errc::refused,
+            "The conversation's moderation webhook rejected the content.");
   }
 
   void named_rights(auto& need) const {
@@ -225,12 +231,13 @@ struct msg_delete {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about("Deletes a message.", "The author, owners and admins may do this.");
+    d.about("Deletes a message.",
+            "Allowed for the author, and for the group's owners and admins.");
     d.method("deleteMessage(conv, seq)");
     d.required("conv", conv);
     d.required("seq", seq);
     d.optional("id", target_id, api::expected_id);
-    d.error(errc::message_not_found, "There is no such message.");
+    d.error(errc::message_not_found, "The message does not exist.");
   }
 
   void named_rights(auto& need) const {
@@ -264,7 +271,7 @@ struct msg_react {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about("Puts a reaction on a message, or takes it off.");
+    d.about("Adds or removes a reaction.");
     d.method("react(conv, seq, reaction, on)");
     d.required("conv", conv);
     d.required("seq", seq);
@@ -273,16 +280,18 @@ struct msg_react {
                api::reaction.about);
     d.optional("on", on);
     d.optional("cid", cid, api::retry_cid);
-    d.error(errc::message_not_found, "There is no such message.");
+    d.error(errc::message_not_found, "The message does not exist.");
     d.error(errc::too_large, "The message has too many reactions.");
-    d.error(errc::refused, "The conversation's check refuses it.");
-    d.error(errc::conflict, "The `cid` was used for something else.");
+    d.error(errc::refused,
+            "The conversation's moderation webhook rejected the content.");
+    d.error(errc::conflict,
+            "The `cid` was already used for a different request.");
   }
 
   void named_rights(auto& need) const {
     need.in_conversation(right::react);
     need.in_conversation(right::send, on && !is_single_emoji(text),
-                         "with anything but one emoji");
+                         "unless the reaction is a single emoji");
   }
 
   /// A `cid` is stored even if there is no reaction to take off.
@@ -313,16 +322,16 @@ struct msg_pin {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about("Pins a message, or takes the pin off.",
-            "Owners and admins may do this; in an open or direct conversation "
-            "every member.");
+    d.about("Pins or unpins a message.",
+            "Requires the owner or admin role. In a public (`open`) group or a "
+            "direct conversation, any member may change pins.");
     d.method("pin(conv, seq, on)");
     d.required("conv", conv);
     d.required("seq", seq);
     d.optional("id", target_id, api::expected_id);
     d.optional("on", on);
-    d.error(errc::message_not_found, "There is no such message.");
-    d.error(errc::too_large, "The conversation has too many pins.");
+    d.error(errc::message_not_found, "The message does not exist.");
+    d.error(errc::too_large, "The conversation has reached the pin limit.");
   }
 
   void named_rights(auto& need) const { need.in_conversation(right::pin); }
@@ -356,26 +365,31 @@ struct msg_history {
   using answer = struct ranged_page;
 
   void describe(auto& d) {
-    d.about("Reads a page of messages.",
-            "Without `before` and `after`, returns the newest page.");
+    d.about("Retrieves a page of message history.",
+            "Returns the most recent page unless `before` or `after` is set.");
     d.method("history(conv)");
     d.route("GET", "/api/v1/conversations/{conv}/messages", "history");
     d.exclusive("before", "after");
     d.required("conv", conv);
-    d.optional("before", before, api::head, "Only messages before this seq.");
-    d.optional("after", after, api::head, "Only what came after this seq.");
+    d.optional("before", before, api::head,
+               "Returns only messages before this seq.");
+    d.optional("after", after, api::head,
+               "Returns only messages and changes after this seq.");
     d.optional("limit", limit, api::clamped(0, limits::history_page_max),
-               "Messages of a page; 50 by default.");
+               "The maximum number of messages per page. Defaults to 50.");
     d.optional("seen", seen, api::seen);
+    d.optional("linearizable", linearizable,
+               "If true, the page reflects every write that any node "
+               "acknowledged before this request.");
     d.optional(
-      "linearizable", linearizable,
-      "The page has everything that any node confirmed before the question.");
-    d.optional("entries", entries,
-               "Returns the log itself, with each edit, deletion, reaction, "
-               "pin and click.");
-    d.optional("thread", thread, api::head,
-               "Only the replies in the thread that begins with this message.");
-    d.check(!thread || !entries, "`thread` and `entries` exclude each other");
+      "entries", entries,
+      "If true, returns the raw conversation log, with a separate entry for "
+      "each edit, deletion, reaction, pin and button click.");
+    d.optional(
+      "thread", thread, api::head,
+      "Returns only replies in the thread whose root message has this seq.");
+    d.check(!thread || !entries,
+            "`thread` and `entries` are mutually exclusive");
   }
 
   void named_rights(auto&) const {}
@@ -401,8 +415,8 @@ struct msg_get {
   using answer = struct history_page;
 
   void describe(auto& d) {
-    d.about("Reads certain messages, in the order of `seqs`.",
-            "Leaves out a `seq` that is no message.");
+    d.about("Retrieves messages by seq, in the order given in `seqs`.",
+            "A seq that does not refer to a message is skipped.");
     d.method("getMessages(conv, seqs)");
     d.required("conv", conv);
     d.required("seqs", seqs, api::head.list(1, limits::history_page_max));
@@ -432,11 +446,12 @@ struct conv_pins {
   using answer = struct history_page;
 
   void describe(auto& d) {
-    d.about("Reads the pinned messages, the newest first.");
+    d.about("Lists pinned messages, newest first.");
     d.method("pins(conv)");
     d.required("conv", conv);
     d.optional("before", before, api::head,
-               "Only older messages than this one, which need not be pinned.");
+               "Returns only messages before this seq, which does not have to "
+               "refer to a pinned message.");
     d.optional("seen", seen, api::seen);
   }
 
@@ -463,8 +478,10 @@ struct mark_delivered {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Moves the caller's delivered mark.",
-            "Marks only move forward, and never beyond the head.");
+    d.about("Sends a delivery receipt, which advances the caller's delivery "
+            "position.",
+            "Positions only move forward, and never beyond the conversation's "
+            "latest seq.");
     d.method("markDelivered(conv, seq)");
     d.required("conv", conv);
     d.required("seq", seq, api::head);
@@ -493,8 +510,10 @@ struct mark_read {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Moves the caller's read mark, and delivered with it.",
-            "Marks only move forward, and never beyond the head.");
+    d.about("Sends a read receipt, which advances the caller's read and "
+            "delivery positions.",
+            "Positions only move forward, and never beyond the conversation's "
+            "latest seq.");
     d.method("markRead(conv, seq)");
     d.required("conv", conv);
     d.required("seq", seq, api::head);
@@ -522,8 +541,9 @@ struct typing_set {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Says that the caller is typing, or has stopped.",
-            "Never stored, and may be lost. Repeat `on` every 3 s.");
+    d.about("Starts or stops the caller's typing indicator.",
+            "Typing indicators are not stored, and may be lost. Repeat the "
+            "command with `on` every 3 s while the user is typing.");
     d.method("typing(conv, on)");
     d.required("conv", conv);
     d.required("on", on);

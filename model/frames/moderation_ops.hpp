@@ -28,8 +28,9 @@ struct conv_mute {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about("Keeps a member from writing for a time.",
-            "Admins may mute members. Owners may mute everybody else.");
+    d.about("Times out a member, who then cannot write until the given time.",
+            "Admins may time out regular members. Owners may time out any "
+            "other member.");
     d.method("mute(conv, user, until)");
     d.required("conv", conv);
     d.required("user", user);
@@ -65,8 +66,9 @@ struct conv_bans {
   using answer = struct ban_page;
 
   void describe(auto& d) {
-    d.about("Reads a page of the people who are kept out of a group.",
-            "They were removed, or are muted and not in the group.");
+    d.about("Lists the users who are banned from a group.",
+            "A user is banned if they were removed from the group, or if they "
+            "are timed out and no longer a member.");
     d.method("bans(conv)");
     d.required("conv", conv);
     d.optional("after", after, api::list_after);
@@ -86,11 +88,13 @@ struct ban_info {
   unix_ms muted_until_ms = 0;
 
   void describe(auto& d) const {
-    d.object("Ban",
-             "Somebody who cannot join a group, unless an admin adds them.");
+    d.object(
+      "Ban",
+      "A banned user, who cannot rejoin the group unless an admin adds them.");
     d.required("user", user);
     d.optional("removed", was_removed,
-               "An admin has removed them. That outlasts a mute.");
+               "True if an admin removed the user. Such a ban remains after a "
+               "timeout ends.");
     d.optional("muted_until", muted_until_ms, api::time);
   }
 };
@@ -103,7 +107,7 @@ struct ban_page {
   std::string next{};
 
   void describe(auto& d) const {
-    d.object("BanPage", "The answer to `conv.bans`.");
+    d.object("BanPage", "The response to `conv.bans`.");
     d.required("bans", bans, api::rows);
     d.optional("next", next, api::next);
   }

@@ -25,10 +25,10 @@ struct block_add {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Blocks a person.");
+    d.about("Blocks a user.");
     d.method("block(user)");
     d.required("user", user);
-    d.error(errc::user_not_found, "There is no such user.");
+    d.error(errc::user_not_found, "The user does not exist.");
   }
 
   void named_rights(auto&) const {}
@@ -53,7 +53,7 @@ struct block_remove {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Ends a block.");
+    d.about("Unblocks a user.");
     d.method("unblock(user)");
     d.required("user", user);
   }
@@ -81,7 +81,7 @@ struct block_list {
   using answer = struct block_page;
 
   void describe(auto& d) {
-    d.about("Reads a page of the people whom the caller blocks.");
+    d.about("Lists the users that the caller has blocked.");
     d.method("blocks()");
     d.optional("after", after, api::after(limits::user_bytes_max));
     d.optional("limit", limit, api::limit);
@@ -110,12 +110,12 @@ struct conv_notify {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Sets which messages notify the caller.");
+    d.about("Sets the caller's notification level for a conversation.");
     d.method("setNotify(conv, level)");
     d.required("conv", conv);
     d.required("level", level, api::level);
     d.optional("until", until_ms, api::until,
-               "When the level ends, in ms since 1970.");
+               "When the notification level expires, in Unix milliseconds.");
   }
 
   void named_rights(auto&) const {}
@@ -141,8 +141,8 @@ struct conv_move {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about(
-      "Moves a conversation to the caller's favourites or archive, or back.");
+    d.about("Moves a conversation between the caller's main list, favourites "
+            "and archive.");
     d.method("moveConversation(conv, folder)");
     d.required("conv", conv);
     d.required("folder", folder, api::folder);
@@ -171,8 +171,8 @@ struct conv_draft {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Stores the caller's draft for all devices. Without `draft`, "
-            "deletes it.");
+    d.about("Saves the caller's draft and syncs it to all their devices. Omit "
+            "`draft` to delete it.");
     d.method("setDraft(conv, draft)");
     d.required("conv", conv);
     d.optional("draft", draft, api::draft);
@@ -205,8 +205,8 @@ struct mark_unread {
     d.about("Marks messages as unread for the caller.");
     d.method("markUnread(conv, seq)");
     d.required("conv", conv);
-    d.required("seq", seq, "The first message that counts as unread.");
-    d.error(errc::message_not_found, "There is no such message.");
+    d.required("seq", seq, "The seq of the first message to mark as unread.");
+    d.error(errc::message_not_found, "The message does not exist.");
   }
 
   void named_rights(auto&) const {}
@@ -233,12 +233,14 @@ struct mark_thread {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Marks the caller's `unread_replies` as read, up to `seq`.");
+    d.about("Marks the caller's unread thread replies (`unread_replies`) as "
+            "read, up to `seq`.");
     d.method("markThread(conv, seq)");
     d.required("conv", conv);
     d.required("seq", seq, api::head);
-    d.optional("thread", thread,
-               "The thread's first message. Absent: all threads.");
+    d.optional(
+      "thread", thread,
+      "The seq of the thread's root message. Defaults to all threads.");
   }
 
   void named_rights(auto&) const {}

@@ -25,7 +25,7 @@ struct presence_set {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Chooses the caller's status.");
+    d.about("Sets the caller's presence status.");
     d.method("setStatus(status)");
     d.required("status", status, api::own_status);
   }
@@ -54,14 +54,15 @@ struct presence_get {
   using answer = struct presence_list;
 
   void describe(auto& d) {
-    d.about("Returns the presence of some users.",
-            "The answer has a row for each user that exists, ordered by name. "
-            "Without the right `find`, it has only fellow members.");
+    d.about("Retrieves the presence of the given users.",
+            "The response has one item per existing user, sorted by user id. "
+            "Without the `find` permission, it includes only users who share a "
+            "conversation with the caller.");
     d.method("presence(users)");
     d.required("users", users, api::rows);
     d.optional("unless", unless, api::status,
-               "Leaves out the users who have this status. After a reconnect, "
-               "name the status that you knew.");
+               "Omits users who have this status. After reconnecting, pass the "
+               "last known status to receive only changes.");
   }
 
   void named_rights(auto&) const {}
@@ -88,23 +89,27 @@ struct presence_watch {
   using answer = struct presence_list;
 
   void describe(auto& d) {
-    d.about("Returns the presence of users, and reports changes.",
-            "Lasts as long as the session. With `users`, at most 100 in all, "
-            "the answer has a row for each user that exists, ordered by name. "
-            "With `conv`, at most 20 groups, the answer has no rows: read "
-            "`conv.members`. Watch a group while it is open: only its watchers "
-            "get its members' presence and typing.");
+    d.about(
+      "Subscribes to presence changes of users or of a group's members.",
+      "The subscription lasts until the connection closes. A connection can "
+      "watch up to 100 users and 20 groups. With `users`, the response has the "
+      "current presence of each existing user, sorted by user id. With `conv`, "
+      "the response is empty: call `conv.members` for the current presence. "
+      "Watch a group while it is on screen, because only subscribers receive "
+      "its presence and typing events.");
     d.check(d.has("users") || d.has("conv"), "`users` or `conv` is missing");
     d.exclusive("users", "conv");
     d.either({"users"}, {"conv"});
     d.optional("users", users, api::watched);
     d.optional("conv", conv);
-    d.error(errc::too_large, "The session would watch too many.");
+    d.error(
+      errc::too_large,
+      "The connection would exceed the limit on watched users or groups.");
   }
 
   void named_rights(auto& need) const {
     // Even for a fellow member, because the watch would outlast the membership.
-    need.own(right::find, !users.empty(), "of users");
+    need.own(right::find, !users.empty(), "with `users`");
   }
 
   [[nodiscard]] quota_cost cost() const {
@@ -129,8 +134,9 @@ struct presence_unwatch {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Stops watching users or a group.",
-            "Without `users` and `conv`, stops watching everyone.");
+    d.about(
+      "Unsubscribes from the presence of users or of a group.",
+      "Omit both `users` and `conv` to cancel all presence subscriptions.");
     d.exclusive("users", "conv");
     d.optional("users", users, api::watched);
     d.optional("conv", conv);
@@ -159,12 +165,13 @@ struct contact_add {
   using answer = struct presence_row;
 
   void describe(auto& d) {
-    d.about("Adds a contact.",
-            "Applies to all devices of the caller. The contact is not told. "
-            "The answer has the contact's presence.");
+    d.about(
+      "Adds a contact.",
+      "The contact list is shared by all of the caller's devices. The added "
+      "user is not notified. The response contains the contact's presence.");
     d.method("addContact(user)");
     d.required("user", user);
-    d.error(errc::user_not_found, "There is no such user.");
+    d.error(errc::user_not_found, "The user does not exist.");
     d.error(errc::too_large, "The caller has too many contacts.");
   }
 
@@ -216,7 +223,7 @@ struct contact_list {
   using answer = struct contact_page;
 
   void describe(auto& d) {
-    d.about("Reads a page of the caller's contacts.");
+    d.about("Lists the caller's contacts.");
     d.method("contacts()");
     d.optional("after", after, api::after(limits::user_bytes_max));
     d.optional("limit", limit, api::limit);

@@ -29,11 +29,12 @@ struct user_remove {
   using answer = struct user_reply;
 
   void describe(auto& d) {
-    d.about("Removes a person for good.", "`user.info` shows the progress.");
+    d.about("Permanently deletes a user's account.",
+            "Call `user.info` to track the deletion's progress.");
     d.method("removeUser(user)");
     d.required("user", user);
     d.required("messages", mode, api::removal);
-    d.error(errc::user_not_found, "There is no such user.");
+    d.error(errc::user_not_found, "The user does not exist.");
   }
 
   /// The answer adds `removal_units`.
@@ -58,9 +59,10 @@ struct account_remove {
   using answer = struct user_reply;
 
   void describe(auto& d) {
-    d.about("Removes the caller for good.",
-            "Needs `as`, or a login of the last 2 minutes. All sessions of the "
-            "caller end after the answer.");
+    d.about("Permanently deletes the caller's account.",
+            "Requires a login within the last 2 minutes, unless a service "
+            "calls it with `as`. The server closes all of the user's "
+            "connections after responding.");
     d.method("removeAccount()");
     d.required("messages", mode, api::removal);
   }

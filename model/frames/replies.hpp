@@ -13,7 +13,7 @@ struct done {
   static constexpr unsigned wire_id = 0;
 
   void describe(auto& d) const {
-    d.object("Empty", "Done. There is nothing to report.");
+    d.object("Empty", "An empty response, which indicates success.");
   }
 };
 
@@ -23,8 +23,8 @@ struct announced_limits {
 
   void describe(auto& d) const {
     d.object("Limits",
-             "The limits of this node that a client needs to know. In the "
-             "rates, the burst and `user_connections`, 0 means no limit.");
+             "The limits that this node enforces on clients. For the rates, "
+             "the burst size and `user_connections`, 0 means unlimited.");
     d.required("frame_bytes", limits::frame_bytes_max);
     d.required("frame_commands", limits::frame_commands_max);
     d.required("body_bytes", limits::body_bytes_max);
@@ -81,38 +81,43 @@ struct hello_ok {
     added_field{&hello_ok::cluster_version, 4}};
 
   void describe(auto& d) const {
-    d.object("Hello", "The answer to `hello`.");
+    d.object("Hello", "The response to `hello`.");
     d.required("user", user);
     d.required("session", session);
     d.required("node", node, api::number(0, 1023));
     d.required("ping_s", ping_s, api::number(1),
-               "Seconds between two pings of the node.");
+               "The interval between the server's pings, in seconds.");
     d.required("limits", announced_limits{limits, stream_silence_s});
     d.required("token_s", token_s, api::token_time);
     d.required("status", status, api::own_status,
-               "The status that the user chose, on any device.");
-    d.optional("directory", directory,
-               api::by_type.named(
-                 "DirectoryMode",
-                 "Whom members can find. Absent: the server has no profiles."));
+               "The presence status that the user last set on any device.");
+    d.optional(
+      "directory", directory,
+      api::by_type.named("DirectoryMode",
+                         "Which users are visible in the user directory. "
+                         "Omitted if the server does not support profiles."));
     d.required("role", role, api::server_role);
     d.required("may_invite", may_invite,
-               "The user may invite people to the server.");
-    d.optional("rights", rights, "The rights that the user has now.");
+               "True if the user may invite new users to the server.");
+    d.optional("rights", rights, "The user's current permissions.");
     d.optional("keep_messages_s", keep_messages_s, api::keep_messages);
     d.optional("server_name", server_name, api::display_name);
     d.optional("default_groups", default_groups,
-               "The groups that new people join. Only with the right `find`.");
+               "The groups that new users join automatically. Present only if "
+               "the user has the `find` permission.");
     d.optional("uploads", uploads);
-    d.optional("search", has_search, "`msg.search` works.");
-    d.optional("operator", is_operator, "This admin is also an operator.");
+    d.optional("search", has_search,
+               "True if message search (`msg.search`) is enabled.");
+    d.optional("operator", is_operator,
+               "True if the user is an operator as well as an admin.");
     d.optional("password_reset", last_reset);
     d.optional("cluster_version", cluster_version,
-               "Tells which commands and fields the cluster accepts. Absent: "
-               "at most 3.");
+               "The cluster version, which determines the accepted commands "
+               "and fields. If omitted, the version is 3 or lower.");
     // caucus-redis adds this field to the JSON.
     d.optional("commands", std::vector<std::string>{},
-               "The commands that this server knows. Absent: all of them.");
+               "The commands that this server supports. If omitted, it "
+               "supports all commands.");
   }
 };
 
@@ -122,7 +127,7 @@ struct token_renewed {
   std::uint32_t token_s = 0;
 
   void describe(auto& d) const {
-    d.object("TokenRenewed", "The answer to `token.renew`.");
+    d.object("TokenRenewed", "The response to `token.renew`.");
     d.required("token_s", token_s, api::token_time);
   }
 };
@@ -134,9 +139,10 @@ struct conv_created {
   bool created = false;
 
   void describe(auto& d) const {
-    d.object("ConvCreated", "The answer to `conv.create` and `conv.put`.");
+    d.object("ConvCreated", "The response to `conv.create` and `conv.put`.");
     d.required("conv", conv);
-    d.required("created", created, "False if it existed.");
+    d.required("created", created,
+               "False if the conversation already existed.");
   }
 };
 
@@ -150,12 +156,14 @@ struct msg_sent {
   bool checked = false; // so the stored body may differ from the one sent
 
   void describe(auto& d) const {
-    d.object("Ack", "The answer to `msg.send`.");
+    d.object("Ack", "The response to `msg.send`.");
     d.required("conv", conv);
     d.required("seq", seq);
     d.required("id", id);
     d.required("ts", snowflake::display_time(id, ts), api::time);
-    d.optional("checked", checked, "A check may have replaced the body.");
+    d.optional(
+      "checked", checked,
+      "If true, a moderation webhook may have replaced the message body.");
   }
 };
 
@@ -171,15 +179,16 @@ struct entry_made {
   bool has_joins = false; // a large group has new members, but no entry
 
   void describe(auto& d) const {
-    d.object("Entered",
-             "The answer to a command that adds an entry to the conversation.");
+    d.object(
+      "Entered",
+      "The response to a command that adds an entry to the conversation.");
     const bool has_entry = seq != message_seq{};
     d.required("conv", conv);
     d.required("changed", has_entry || has_joins,
                "False if there was nothing to change.");
     d.optional("seq", seq,
-               "Absent, like `id` and `ts`, if nothing has changed or people "
-               "have come into a large group.");
+               "The seq of the new entry. `seq`, `id` and `ts` are omitted if "
+               "nothing changed, or if members were added to a large group.");
     d.optional("id", api::when(has_entry, id));
     d.optional("ts", api::when(has_entry, snowflake::display_time(id, ts)),
                api::time);
@@ -216,24 +225,24 @@ struct history_page {
     d.required("conv", conv);
     d.entries_of(conv);
     if (range) {
-      d.object("Page", "The answer to `msg.history`. It covers the entries "
+      d.object("Page", "The response to `msg.history`. It covers the entries "
                        "from `from_seq` to `to_seq`.");
-      d.required(
-        "messages", messages, api::entries,
-        "Messages as they are now, and notices, in rising seq. With "
-        "`entries`, also edits, deletions, reactions, pins and clicks.");
-      d.optional(
-        "changed", changed,
-        "Only when catching up. Messages before `from_seq` that changed in the "
-        "page's range, as they are now, in rising seq.");
+      d.required("messages", messages, api::entries,
+                 "Messages in their current state, and system messages, in "
+                 "ascending seq order. With `entries`, also includes edits, "
+                 "deletions, reactions, pins and button clicks.");
+      d.optional("changed", changed,
+                 "The current state of messages before `from_seq` that were "
+                 "changed by entries in this page's range, in ascending seq "
+                 "order. Present only when catching up.");
       d.include(*range);
       d.required("first_seq", first_seq, api::first_seq);
     } else {
-      d.object("MessageList", "The answer to `msg.get` and `conv.pins`.");
+      d.object("MessageList", "The response to `msg.get` and `conv.pins`.");
       d.required("messages", messages, api::list(0, limits::history_page_max));
     }
     d.required("more", more,
-               "There are further messages in the direction asked for.");
+               "True if more messages exist in the requested direction.");
   }
 };
 
@@ -271,21 +280,23 @@ struct conv_summary {
     added_field{&conv_summary::joined_after, 3}};
 
   void describe(auto& d) const {
-    d.object("ConversationRow", "A conversation as the caller sees it.");
+    d.object("ConversationRow",
+             "A conversation, including the caller's own state in it.");
     const bool is_group = conv.kind == conv_kind::group;
     d.required("conv", conv.conv);
     d.required("kind", conv.kind, api::kind);
     d.required("title", conv.title, api::title);
     d.optional("topic", conv.topic, api::topic);
-    d.optional("peer", peer, "The other user of a direct conversation.");
+    d.optional("peer", peer, "The other user in a direct conversation.");
     d.optional("open", api::when(is_group, conv.open), api::open);
-    d.optional("public", is_group && conv.is_public, "As in `conv.put`.");
+    d.optional("public", is_group && conv.is_public,
+               "True if the group was created with `public`. See `conv.put`.");
     d.optional("role", api::when(is_group, role), api::role);
     d.optional("start", conv.start,
-               "A deleted conversation had this id. Entries before this seq "
-               "were its own.");
+               "Present if the id was reused after a conversation was deleted. "
+               "Entries before this seq belonged to the deleted conversation.");
     d.optional("joined_after", joined_after,
-               "The caller became a member after this entry.");
+               "The seq after which the caller became a member.");
     d.required("first_seq", conv.first_seq, api::first_seq);
     d.required("head", conv.head, api::head);
     d.required("delivered", delivered, api::head);
@@ -295,23 +306,28 @@ struct conv_summary {
     d.optional("folder", folder, api::folder);
     d.optional("draft", draft, api::draft);
     d.optional("notify", notify);
-    d.optional("unread_from", unread_from, "From `mark.unread`.");
+    d.optional("unread_from", unread_from,
+               "The seq of the first message that the caller marked as unread "
+               "with `mark.unread`.");
     d.optional("mentioned", mentioned_by,
-               "The newest unread mention by each of the last few authors.");
+               "The latest unread mention from each of the last few users who "
+               "mentioned the caller.");
     d.optional("unread_replies", unread_replies,
-               "The oldest first. `unread` does not count them.");
+               "Unread thread replies, oldest first. They are not included in "
+               "`unread`.");
     d.required("members", conv.member_count);
     d.required("created", conv.created_ms, api::time);
     d.optional("keep_messages_s", conv.keep_messages_s, api::keep_messages);
     d.include(conv.policy.value_or(conv_policy{}));
     d.optional("rights", rights,
-               "Only in `conv.info`: the rights that the caller has here now.");
+               "The caller's current permissions in this conversation. "
+               "Returned only by `conv.info`.");
     d.optional("avatar", conv.avatar, api::avatar);
     d.optional("data", conv.data, api::data);
     d.entries_of(conv.conv);
     d.optional("last", last,
-               "The newest message. Only for members, and in `sync` only if "
-               "the client may lack it.");
+               "The latest message. Returned only to members. `sync` includes "
+               "it only if the client may not have it yet.");
     d.present_if("kind", {"group"}, {"open", "role"});
     d.present_if("kind", {"direct"}, {"peer"});
   }
@@ -326,12 +342,13 @@ struct conv_page {
   bool is_partial = false;
 
   void describe(auto& d) const {
-    d.object("ConversationPage", "The answer to `conv.list`.");
+    d.object("ConversationPage", "The response to `conv.list`.");
     d.required("conversations", conversations, api::rows);
     d.optional("next", next, api::next);
     d.optional("cursor", cursor, api::resume_cursor);
-    d.optional("partial", is_partial,
-               "Rows are missing, because a shard did not answer.");
+    d.optional(
+      "partial", is_partial,
+      "True if the results are incomplete because a shard did not respond.");
   }
 };
 
@@ -345,7 +362,7 @@ struct presence_row {
   bool is_active = false;
 
   void describe(auto& d) const {
-    d.object("Presence", "A user's presence.");
+    d.object("Presence", "A user's presence status.");
     d.required("user", user);
     d.required("status", status, api::status);
     d.required("last_seen", last_seen_ms, api::last_seen);
@@ -359,10 +376,10 @@ struct presence_list {
 
   void describe(auto& d) const {
     d.object("PresenceList",
-             "The answer to `presence.get` and `presence.watch`.");
+             "The response to `presence.get` and `presence.watch`.");
     // With `conv`, the command gets `done` instead.
     d.optional("presence", &rows, api::list(0, limits::watches_max),
-               "Rows for `users`.");
+               "The presence of the users requested in `users`.");
   }
 };
 
@@ -373,7 +390,7 @@ struct contact_page {
   std::string next;
 
   void describe(auto& d) const {
-    d.object("ContactPage", "The answer to `contact.list`.");
+    d.object("ContactPage", "The response to `contact.list`.");
     d.required("contacts", contacts, api::rows);
     d.optional("next", next, api::next);
   }
@@ -387,10 +404,11 @@ struct notification_state {
   bool is_paused = false;
 
   void describe(auto& d) const {
-    d.object("NotificationSettings", "The answer to `notifications.get`.");
+    d.object("NotificationSettings", "The response to `notifications.get`.");
     d.include(settings);
     d.optional("paused", is_paused,
-               "Notifications wait now, for quiet hours or the status `busy`.");
+               "True if notifications are currently paused by quiet hours or "
+               "the `busy` status.");
   }
 };
 
@@ -401,7 +419,7 @@ struct block_page {
   std::string next{};
 
   void describe(auto& d) const {
-    d.object("BlockPage", "The answer to `block.list`.");
+    d.object("BlockPage", "The response to `block.list`.");
     d.required("users", users, api::rows);
     d.optional("next", next, api::next);
   }
@@ -412,13 +430,14 @@ struct member_info {
   presence_row presence;
 
   void describe(auto& d) const {
-    d.object("Member", "A member of a conversation, with marks and presence.");
+    d.object("Member", "A conversation member, with their presence and their "
+                       "read and delivery positions.");
     d.required("role", member.role, api::role);
     d.required("delivered", member.delivered, api::head);
     d.required("read", member.read, api::head);
     d.optional("muted_until", member.muted_until_ms, api::time);
     d.optional("first_seq", member.first_seq,
-               "The member cannot read earlier entries.");
+               "The oldest seq that this member may read.");
     d.required("user", member.user);
     d.required("status", presence.status, api::status);
     d.required("last_seen", presence.last_seen_ms, api::last_seen);
@@ -433,7 +452,7 @@ struct member_page {
   std::string next;
 
   void describe(auto& d) const {
-    d.object("MemberPage", "The answer to `conv.members`.");
+    d.object("MemberPage", "The response to `conv.members`.");
     d.required("conv", conv);
     d.required("members", members, api::rows);
     d.optional("next", next, api::next);
@@ -451,20 +470,27 @@ struct sync_row {
   bool marks_changed = false;
 
   void describe(auto& d) const {
-    d.object("SyncRow", "A conversation that changed. It covers the entries "
+    d.object("SyncRow", "The changes to one conversation, covering the entries "
                         "from `from_seq` to `to_seq`.");
     d.include(summary);
-    d.required("messages", messages, api::entries, "As in `msg.history`.");
-    d.optional("changed", changed, "As in `msg.history`.");
+    d.required(
+      "messages", messages, api::entries,
+      "See the field of the same name in the response to `msg.history`.");
+    d.optional(
+      "changed", changed,
+      "See the field of the same name in the response to `msg.history`.");
     d.include(range);
     d.required("complete", complete,
-               "The row covers all entries after `since` up to `head`.");
-    d.optional(
-      "unfinished", unfinished,
-      "The open messages that are in neither list, with their text so far.");
-    d.optional("more_unfinished", more_unfinished, "Not all of them fit.");
+               "True if the result covers all entries after `since`, up to the "
+               "latest seq (`head`).");
+    d.optional("unfinished", unfinished,
+               "Messages that are still streaming and are in neither "
+               "`messages` nor `changed`, with their text so far.");
+    d.optional("more_unfinished", more_unfinished,
+               "True if `unfinished` was truncated.");
     d.optional("marks_changed", marks_changed,
-               "Marks in `conv.members` have moved since the cursor.");
+               "True if members' read or delivery positions changed since the "
+               "cursor. Call `conv.members` to refresh them.");
   }
 };
 
@@ -479,16 +505,19 @@ struct sync_page {
   bool is_partial = false;
 
   void describe(auto& d) const {
-    d.object("SyncPage", "The answer to `sync`.");
+    d.object("SyncPage", "The response to `sync`.");
     d.required("conversations", conversations);
-    d.required("more", more, "The page is full.");
+    d.required("more", more,
+               "True if the page is full, so more results may follow.");
     d.optional("next", next, api::next);
-    d.optional("gone", gone, api::list(1),
-               "Conversations that the caller has left or that were deleted: "
-               "since the cursor, or among those in `since`.");
+    d.optional(
+      "gone", gone, api::list(1),
+      "Conversations that the caller left or that were deleted. Covers changes "
+      "since the cursor, and the conversations listed in `since`.");
     d.optional("cursor", cursor, api::resume_cursor);
     d.optional("partial", is_partial,
-               "A shard did not answer. Call `sync` again soon.");
+               "True if the results are incomplete because a shard did not "
+               "respond. Call `sync` again soon.");
     d.present_if("more", {"true"}, {"next"});
   }
 };
@@ -501,9 +530,11 @@ struct user_reply {
   std::vector<conv_id> large_groups{}; // only for `check_token`
 
   void describe(auto& d) const {
-    d.object("UserInfo", "The answer to a command about one user.");
+    d.object("UserInfo",
+             "The response to a command that reads or updates one user.");
     d.include(row);
-    d.optional("is_new", created, "This `user.put` created the user.");
+    d.optional("is_new", created,
+               "True if this `user.put` call created the user.");
   }
 };
 
@@ -514,7 +545,7 @@ struct user_page {
   std::string next;
 
   void describe(auto& d) const {
-    d.object("UserPage", "The answer to `user.list`.");
+    d.object("UserPage", "The response to `user.list`.");
     d.required("users", users, api::rows);
     d.optional("next", next, api::next);
   }
@@ -530,7 +561,7 @@ struct token_made {
   std::uint64_t epoch = 0;
 
   void describe(auto& d) const {
-    d.object("Token", "A new token, and when it expires.");
+    d.object("Token", "A new access token and its expiry time.");
     d.required("user", user);
     d.required("token", token, api::token);
     d.required("expires_ms", expires_ms, api::time);
@@ -544,9 +575,11 @@ struct reset_made {
   std::string code{}; // the connection signs `link`, and fills this in
 
   void describe(auto& d) const {
-    d.object("ResetCode", "The answer to `user.reset`.");
+    d.object("ResetCode", "The response to `user.reset`.");
     d.required("user", link.user);
-    d.required("code", code, "The link is `PAGE/#reset=CODE`.");
+    d.required("code", code,
+               "The secret code in the reset link `BASE/#reset=CODE`, where "
+               "`BASE` is the web client's URL.");
     d.required("expires", link.expires_ms, api::time);
   }
 };
@@ -570,7 +603,7 @@ struct event_page {
   bool more = false; // for webhooks: the page may lack events that exist
 
   void describe(auto& d) const {
-    d.object("EventPage", "The answer to `event.list`.");
+    d.object("EventPage", "The response to `event.list`.");
     d.required("events", events,
                api::reference("Event").list(0, limits::feed_page_max));
     d.required("next", next, api::cursor);
@@ -584,10 +617,10 @@ struct import_done {
   std::uint32_t added = 0; // messages that were new
 
   void describe(auto& d) const {
-    d.object("ImportResult", "The answer to `msg.import`.");
+    d.object("ImportResult", "The response to `msg.import`.");
     d.required("conv", conv);
     d.required("added", added, api::number(0, limits::import_messages_max),
-               "How many messages were new.");
+               "The number of messages added, excluding duplicates.");
   }
 };
 
@@ -621,19 +654,22 @@ struct failure {
   std::optional<stream_state> stream{}; // with `gap` and `closed`
 
   void describe(auto& d) const {
-    d.object("Failure", "Why a command was refused.");
+    d.object("Failure", "The error returned for a failed command.");
     const auto state = stream.value_or(stream_state{});
     d.required("code", without_reason(code), api::error_code);
     d.optional("reason", api::when(without_reason(code) != code, code),
                api::token_reason);
     d.required("text",
                text.empty() ? caucus::describe(code) : std::string_view{text},
-               api::opaque(1, api::unbounded), "For people and logs.");
-    d.required("retry", retryable(code), "The same command may succeed later.");
+               api::opaque(1, api::unbounded),
+               "A human-readable message. The wording may change, so use "
+               "`code` and `reason` to handle errors.");
+    d.required("retry", retryable(code),
+               "True if retrying the same command may succeed.");
     d.required("retry_after_ms", retry_after_ms);
     d.optional("status", state.status, api::closed_status);
     d.optional("length", api::when(stream.has_value(), state.length),
-               "Of the streamed text, in bytes of UTF-8.");
+               "The length of the streamed text, in UTF-8 bytes.");
     d.present_if("code", {"closed"}, {"status"});
     d.present_if("code", {"gap", "closed"}, {"length"});
   }

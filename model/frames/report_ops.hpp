@@ -33,14 +33,14 @@ struct msg_report {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Reports a message to the admins of the server.");
+    d.about("Reports a message to the server admins.");
     d.method("report(conv, seq, reason)");
     d.required("conv", conv);
     d.required("seq", seq);
     d.optional("id", target_id, api::expected_id);
     d.optional("reason", reason,
                api::opaque(0, limits::report_reason_bytes_max));
-    d.error(errc::message_not_found, "There is no such message.");
+    d.error(errc::message_not_found, "The message does not exist.");
   }
 
   void named_rights(auto&) const {}
@@ -68,7 +68,7 @@ struct report_list {
   using answer = struct report_page;
 
   void describe(auto& d) {
-    d.about("Reads a page of open reports.");
+    d.about("Lists open message reports.");
     d.method("reports()");
     d.optional("after", after, api::list_after);
     d.optional("limit", limit, api::limit);
@@ -92,7 +92,8 @@ struct report_count {
   using answer = struct report_total;
 
   void describe(auto& d) {
-    d.about("Counts the open reports, for a badge.");
+    d.about("Returns the number of open message reports, for example to show "
+            "in a badge.");
     d.method("countReports()");
   }
 
@@ -122,14 +123,16 @@ struct report_close {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Deletes the reports of a message.");
+    d.about("Closes and deletes all reports about a message.");
     d.method("closeReport(conv, seq)");
     d.required("conv", conv);
     d.required("seq", seq);
     d.optional("id", target_id, api::expected_id);
     d.optional("delete_message", delete_message,
-               "Also deletes the message if it has an open report.");
-    d.error(errc::message_not_found, "The reported message has another `id`.");
+               "If true, also deletes the message, provided that it has an "
+               "open report.");
+    d.error(errc::message_not_found,
+            "The reported message has a different `id`.");
   }
   static constexpr bool is_compound = true;
 
@@ -152,8 +155,8 @@ struct report_info {
   conv_entry message{}; // as it was reported
 
   void describe(auto& d) const {
-    d.object("Report",
-             "One person's report, with the message as it was reported.");
+    d.object("Report", "A user's report, with a copy of the message at the "
+                       "time it was reported.");
     d.required("conv", conv);
     d.required("seq", message.seq);
     d.optional("title", title, api::title);
@@ -172,7 +175,7 @@ struct report_page {
   std::string next{};
 
   void describe(auto& d) const {
-    d.object("ReportPage", "The answer to `report.list`.");
+    d.object("ReportPage", "The response to `report.list`.");
     d.required("reports", reports, api::rows);
     d.optional("next", next, api::next);
   }
@@ -186,9 +189,11 @@ struct report_total {
   bool more = false;
 
   void describe(auto& d) const {
-    d.object("ReportCount", "The answer to `report.count`.");
+    d.object("ReportCount", "The response to `report.count`.");
     d.required("count", count);
-    d.optional("more", more, "The node has stopped counting early.");
+    d.optional("more", more,
+               "True if the server stopped counting early, so the actual "
+               "number may be higher.");
   }
 };
 

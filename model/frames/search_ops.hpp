@@ -40,20 +40,24 @@ struct msg_search {
   using answer = struct match_page;
 
   void describe(auto& d) {
-    d.about("Finds messages by their words, author, time or files.",
-            "Without any of these, it finds nothing.");
+    d.about("Searches messages by text, author, time or attachments.",
+            "A search without any of these criteria returns no results.");
     d.method("searchMessages()");
     d.optional("text", text, api::opaque(0, limits::search_text_bytes_max));
-    d.optional("conv", conv, "Absent: all conversations of the caller.");
-    d.optional("from", filter.from, "Only messages of this author.");
+    d.optional("conv", conv,
+               "The conversation to search. Defaults to all of the caller's "
+               "conversations.");
+    d.optional("from", filter.from, "Returns only messages from this author.");
     d.optional("since", filter.since_ms, api::sent_time,
-               "Only messages from this time on.");
+               "Returns only messages sent at or after this time.");
     d.optional("until", filter.until_ms, api::sent_time,
-               "Only messages before this time.");
-    d.optional("has_files", filter.has_files, "Only messages with files.");
+               "Returns only messages sent before this time.");
+    d.optional("has_files", filter.has_files,
+               "If true, returns only messages with attachments.");
     d.optional("before", before, api::list_after);
-    d.optional("limit", limit, api::limit, "Rows of the page; 20 by default.");
-    d.error(errc::forbidden, "The server has no search.");
+    d.optional("limit", limit, api::limit,
+               "The maximum number of results per page. Defaults to 20.");
+    d.error(errc::forbidden, "Search is disabled on this server.");
   }
 
   void named_rights(auto&) const {}
@@ -79,10 +83,11 @@ struct mention_list {
   using answer = struct mention_page;
 
   void describe(auto& d) {
-    d.about("Lists the messages that mention the caller or reply to them.");
+    d.about("Lists messages that mention or reply to the caller.");
     d.method("listMentions()");
     d.optional("before", before, api::list_after);
-    d.optional("limit", limit, api::limit, "Rows of the page; 20 by default.");
+    d.optional("limit", limit, api::limit,
+               "The maximum number of results per page. Defaults to 20.");
   }
 
   void named_rights(auto&) const {}
@@ -100,8 +105,9 @@ struct match_place {
   bool operator==(const match_place&) const = default;
 
   void describe(auto& d) const {
-    d.object("Match", "The UTF-8 bytes [start, end) of `body.text`, or of the "
-                      "name of `files[file]`.");
+    d.object("Match",
+             "The position of a search match: the UTF-8 byte range [start, "
+             "end) in `body.text`, or in the name of `files[file]`.");
     d.required("start", start);
     d.required("end", end, api::number(1));
     d.optional("file", file);
@@ -114,10 +120,12 @@ struct matched_message {
   std::vector<match_place> matches{};
 
   void describe(auto& d) const {
-    d.object("MatchedMessage", "A message that `msg.search` has found.");
+    d.object("MatchedMessage", "A search result from `msg.search`.");
     d.entries_of(conv);
     d.include(message);
-    d.required("matches", matches, "At most 32. None without `text`.");
+    d.required(
+      "matches", matches,
+      "The positions of up to 32 matches. A search without `text` has none.");
   }
 };
 
@@ -129,12 +137,14 @@ struct match_page {
   bool incomplete = false; // messages may be missing from this page
 
   void describe(auto& d) const {
-    d.object("MatchPage", "The answer to `msg.search`.");
-    d.required("messages", messages, api::rows, "The newest first.");
+    d.object("MatchPage", "The response to `msg.search`.");
+    d.required("messages", messages, api::rows,
+               "The matching messages, newest first.");
     d.optional("next", next,
-               "Present if more rows follow. Pass it as `before`.");
+               "The cursor for the next page, to pass as `before`. Omitted on "
+               "the last page.");
     d.optional("incomplete", incomplete,
-               "Messages may be missing from this page.");
+               "True if matching messages may be missing from this page.");
   }
 };
 
@@ -143,7 +153,7 @@ struct listed_message {
   conv_entry message{};
 
   void describe(auto& d) const {
-    d.object("ListedMessage", "A message of any conversation.");
+    d.object("ListedMessage", "A message in a list that spans conversations.");
     d.entries_of(conv);
     d.include(message);
   }
@@ -157,10 +167,12 @@ struct mention_page {
   std::string next{};
 
   void describe(auto& d) const {
-    d.object("MentionPage", "The answer to `mention.list`.");
-    d.required("messages", messages, api::rows, "The newest first.");
+    d.object("MentionPage", "The response to `mention.list`.");
+    d.required("messages", messages, api::rows,
+               "The matching messages, newest first.");
     d.optional("next", next,
-               "Present if more rows follow. Pass it as `before`.");
+               "The cursor for the next page, to pass as `before`. Omitted on "
+               "the last page.");
   }
 };
 

@@ -33,20 +33,24 @@ struct hello {
   using answer = struct hello_ok;
 
   void describe(auto& d) {
-    d.about("Logs in with a token.",
-            "Must come first, within 10 s, and only once.");
+    d.about("Authenticates the connection with an access token.",
+            "Send `hello` exactly once, as the first command, within 10 s of "
+            "connecting.");
     d.required("token", token, api::token);
     d.optional("device", device, api::text(0, limits::device_bytes_max),
-               "The client's own name for this device.");
+               "A client-chosen name for this device.");
     d.optional("agent", agent, api::prose(0, limits::agent_bytes_max),
-               "The client program.");
+               "The name of the client software, like an HTTP `User-Agent`.");
     d.optional("quiet", quiet, api::internal);
     d.optional("status", status, api::own_status,
-               "As `presence.set`, but before anyone learns of the session.");
-    d.optional("active", is_active, "As `session.set`.");
-    d.error(errc::bad_token, "The token is wrong or revoked.");
+               "The initial presence status. Works like `presence.set`, but "
+               "takes effect before the user appears online.");
+    d.optional(
+      "active", is_active,
+      "Whether the user is actively using this connection. See `session.set`.");
+    d.error(errc::bad_token, "The token is invalid or revoked.");
     d.error(errc::token_expired, "The token has expired.");
-    d.error(errc::already_hello, "The session has a user already.");
+    d.error(errc::already_hello, "The connection is already authenticated.");
   }
 
   void named_rights(auto&) const {}
@@ -71,9 +75,10 @@ struct session_set {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Says whether a person is using this session.",
-            "Pushes wait while any session of the user is active. If all say "
-            "that they are not, others see `away` in place of `online`.");
+    d.about("Reports whether the user is actively using this connection.",
+            "Push notifications are deferred while any of the user's "
+            "connections is active. If all connections report that they are "
+            "inactive, the user appears `away` instead of `online`.");
     d.required("active", is_active);
   }
 
@@ -99,13 +104,14 @@ struct token_renew {
   using answer = struct token_renewed;
 
   void describe(auto& d) {
-    d.about("Replaces the session's token.",
-            "The token must belong to the same user. Get it from `POST "
-            "/api/v1/token`, or from the back end or issuer that made the last "
-            "one. A session ends with its token.");
+    d.about(
+      "Replaces the connection's access token.",
+      "The server closes a connection when its token expires. The new token "
+      "must belong to the same user. Get it from `POST /api/v1/token`, or from "
+      "the backend or issuer that issued the previous token.");
     d.required("token", token, api::token);
     d.error(errc::forbidden, "The token belongs to another user.");
-    d.error(errc::bad_token, "The new token is wrong or revoked.");
+    d.error(errc::bad_token, "The new token is invalid or revoked.");
   }
 
   void named_rights(auto&) const {}
@@ -131,20 +137,22 @@ struct sync {
   using answer = struct sync_page;
 
   void describe(auto& d) {
-    d.about("Returns the conversations that have changed.",
-            "Rows are ordered by `conv` (its bytes), and each conversation "
-            "comes at most once. One that neither `cursor` nor `since` "
-            "covers comes with its newest messages, at most 50.");
+    d.about(
+      "Returns the conversations that changed since the client last synced.",
+      "Results are sorted bytewise by `conv`, and each conversation appears at "
+      "most once. A conversation that neither `cursor` nor `since` covers is "
+      "returned with up to 50 of its latest messages.");
     d.method("sync(since)");
     d.route("GET", "/api/v1/sync", "sync");
     d.route("POST", "/api/v1/sync", "sync_long");
     d.optional("since", since, api::since,
-               "For each conversation, the highest seq up to which the client "
-               "has everything; 0 if it has nothing.");
+               "Maps each conversation to the seq up to which the client has "
+               "all entries, or to 0 if the client has none.");
     d.optional("after", after, api::after(limits::conv_bytes_max));
     d.optional("cursor", cursor, api::resume_cursor);
     d.error(errc::cursor_expired,
-            "The cursor predates a restore or an upgrade. Forget everything.");
+            "The cursor predates a restore or an upgrade. Discard all cached "
+            "state, and sync again without a cursor.");
   }
 
   void named_rights(auto&) const {}
@@ -169,7 +177,7 @@ struct notifications_get {
   using answer = struct notification_state;
 
   void describe(auto& d) {
-    d.about("Returns the caller's settings for notifications.");
+    d.about("Retrieves the caller's notification settings.");
     d.method("notifications()");
   }
 
@@ -195,9 +203,9 @@ struct notifications_set {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about(
-      "Replaces the caller's settings for notifications.",
-      "They hold on all devices. A field that is left out is turned off.");
+    d.about("Replaces the caller's notification settings.",
+            "The settings apply to all devices. Omitting a field turns that "
+            "setting off.");
     d.method("setNotifications()");
     d.include(settings);
   }
@@ -228,45 +236,51 @@ struct push_register {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Registers a device for pushes.",
-            "Replaces a device with the same name. A logout of the login that "
-            "has registered a device removes it.");
+    d.about("Registers a device for push notifications.",
+            "Replaces any device with the same name. The device is "
+            "unregistered when the session that registered it logs out.");
     d.method("registerPush()");
     d.required("device", device.device, api::text(1, limits::device_bytes_max));
     d.required(
       "kind", device.kind,
-      api::by_type.named("PushKind", "The service that reaches a device."));
+      api::by_type.named(
+        "PushKind",
+        "The push service that delivers notifications to the device."));
     const bool is_webhook = device.kind == push_kind::webhook;
     const bool is_browser = device.kind == push_kind::webpush;
     d.required_if(is_webhook || is_browser, "url", device.target,
                   api::url(1, limits::push_target_bytes_max),
-                  "For `webhook` and `webpush`.");
+                  "The endpoint URL. Required for `webhook` and `webpush`.");
     d.required_if(
       is_webhook, "secret", device.key,
       api::text(limits::push_secret_bytes_min, limits::push_secret_bytes_max),
-      "For `webhook`: signs the requests.");
-    d.required_if(is_browser, "p256dh", device.key, api::base64url(65),
-                  "For `webpush`: from the browser's PushSubscription.");
-    d.required_if(is_browser, "auth", device.auth, api::base64url(16),
-                  "For `webpush`: from the browser's PushSubscription.");
-    d.required_if(!is_webhook && !is_browser, "token", device.target,
-                  api::text(1, limits::push_target_bytes_max),
-                  "For `fcm` and `apns`: the service's token. That of `apns` "
-                  "has at most 128 hexadecimal digits.");
+      "The secret used to sign requests. Required for `webhook`.");
+    d.required_if(
+      is_browser, "p256dh", device.key, api::base64url(65),
+      "The value from the browser's PushSubscription. Required for `webpush`.");
+    d.required_if(
+      is_browser, "auth", device.auth, api::base64url(16),
+      "The value from the browser's PushSubscription. Required for `webpush`.");
+    d.required_if(
+      !is_webhook && !is_browser, "token", device.target,
+      api::text(1, limits::push_target_bytes_max),
+      "The device token from the push service. Required for `fcm` and `apns`. "
+      "An APNs token has at most 128 hexadecimal digits.");
     d.optional("clears", device.clears,
-               "Also sends the device a silent push of the type `clear` when a "
-               "notification's messages have been read.");
+               "If true, the device also receives a silent push of type "
+               "`clear` once the messages in a notification have been read.");
     d.optional("notification_body", device.notification_body,
                api::text(1, limits::push_body_bytes_max),
-               "For `fcm` and `apns`: what the phone shows instead of our "
-               "English text. The node replaces `{unread}` with the number of "
-               "unread messages.");
+               "For `fcm` and `apns`, the notification text to show instead of "
+               "the default English text. The server replaces `{unread}` with "
+               "the number of unread messages.");
     d.either({"url"}, {"token"});
     d.present_if("kind", {"webhook"}, {"secret"});
     d.present_if("kind", {"webpush"}, {"p256dh", "auth"});
     d.present_if("kind", {"fcm", "apns"}, {"token"});
     d.error(errc::too_large, "The caller has too many devices.");
-    d.error(errc::forbidden, "The operator has no account at that service.");
+    d.error(errc::forbidden,
+            "This push service is not configured on the server.");
   }
 
   void named_rights(auto&) const {}
@@ -292,7 +306,7 @@ struct push_unregister {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Ends a device's pushes.");
+    d.about("Unregisters a device from push notifications.");
     d.method("unregisterPush(device)");
     d.required("device", device, api::text(1, limits::device_bytes_max));
   }
@@ -319,15 +333,15 @@ struct push_test {
   using answer = struct done;
 
   void describe(auto& d) {
-    d.about("Sends a test to the caller's devices.",
-            "It goes out at once, even in quiet hours, and is tried once. The "
-            "response waits up to 5 s for the push services.");
+    d.about("Sends a test notification to the caller's devices.",
+            "The notification is sent immediately, even during quiet hours, "
+            "and is not retried. The server waits up to 5 s for the push "
+            "services before responding.");
     d.method("testPush()");
     d.optional("device", device, api::text(1, limits::device_bytes_max),
-               "Only to this device, which must exist.");
-    d.error(
-      errc::refused,
-      "A push service did not accept the test. The text has its response.");
+               "Sends the test only to this device, which must be registered.");
+    d.error(errc::refused, "A push service rejected the test notification. The "
+                           "error message includes the service's response.");
   }
 
   void named_rights(auto&) const {}

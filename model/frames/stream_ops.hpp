@@ -33,20 +33,24 @@ struct msg_append {
   using answer = struct stream_reply;
 
   void describe(auto& d) {
-    d.about("Adds text to an open message.",
-            "`offset` counts bytes of UTF-8. A repeat changes nothing.");
+    d.about("Appends text to a streamed message.",
+            "`offset` is measured in UTF-8 bytes. Repeating an append has no "
+            "effect.");
     d.method("append(conv, seq, offset, text)");
     d.required("conv", conv);
     d.required("seq", seq);
     d.optional("id", target_id, api::expected_id);
     d.required("offset", offset);
-    d.required("text", text, api::opaque(0, api::unbounded), "At most 16 KiB.");
+    d.required("text", text, api::opaque(0, api::unbounded),
+               "The text to append, at most 16 KiB.");
     d.optional("from", from, api::author);
     d.error(errc::gap, "`offset` is beyond the end of the text.");
-    d.error(errc::closed, "The message has ended.");
-    d.error(errc::conflict, "The message has other text at this offset.");
-    d.error(errc::too_large, "The text or the whole body is too long.");
-    d.error(errc::message_not_found, "There is no such message.");
+    d.error(errc::closed, "The streamed message is already closed.");
+    d.error(errc::conflict,
+            "The message already has different text at this offset.");
+    d.error(errc::too_large,
+            "The appended text or the resulting message body is too large.");
+    d.error(errc::message_not_found, "The message does not exist.");
   }
 
   void named_rights(auto& need) const {
@@ -90,24 +94,26 @@ struct msg_close {
   using answer = struct closed_stream;
 
   void describe(auto& d) {
-    d.about("Ends a streamed message.",
-            "The first close wins. A reader may only cancel.");
+    d.about("Closes a streamed message.",
+            "Only the first close takes effect. Members other than the author "
+            "may only cancel the stream.");
     d.method("closeMessage(conv, seq, status)");
     d.required("conv", conv);
     d.required("seq", seq);
     d.optional("id", target_id, api::expected_id);
     d.optional("status", status, api::closed_status);
     d.optional("length", length,
-               "Closes the message only if its text has so many bytes.");
+               "The expected text length in bytes. The message is closed only "
+               "if the length matches.");
     d.optional("from", from, api::author);
-    d.error(errc::message_not_found, "There is no such message.");
-    d.error(errc::conflict,
-            "The message was not streamed, or its text has another `length`.");
+    d.error(errc::message_not_found, "The message does not exist.");
+    d.error(errc::conflict, "The message was not streamed, or its text length "
+                            "differs from `length`.");
   }
 
   void named_rights(auto& need) const {
     // Only apply knows who the author is, so it checks this right.
-    need.in_conversation(right::cancel, false, "of somebody else's message");
+    need.in_conversation(right::cancel, false, "for another user's message");
   }
 
   /// `msg_send` has paid for the entry, so that a stream can always end.
@@ -131,12 +137,13 @@ struct stream_reply {
 
   void describe(auto& d) const {
     if (state.status == stream_status::open) {
-      d.object("StreamLength", "The answer to `msg.append`.");
+      d.object("StreamLength", "The response to `msg.append`.");
     } else {
-      d.object("StreamClosed", "The answer to `msg.close`.");
+      d.object("StreamClosed", "The response to `msg.close`.");
       d.required("status", state.status, api::closed_status);
     }
-    d.required("length", state.length, "Of the text, in bytes of UTF-8.");
+    d.required("length", state.length,
+               "The final length of the text, in UTF-8 bytes.");
   }
 };
 
@@ -152,11 +159,13 @@ struct appended_event {
   std::string text;
 
   void describe(auto& d) const {
-    d.event("msg.appended", "An open message has grown.",
-            "Only the new text. After a gap in the offsets, call `msg.get`.");
+    d.event("msg.appended", "Text was appended to a streamed message.",
+            "The event contains only the new text. If the offsets show a gap, "
+            "call `msg.get` to fetch the full text.");
     d.required("conv", conv);
     d.required("seq", seq);
-    d.required("offset", offset, "In bytes of UTF-8.");
+    d.required("offset", offset,
+               "The position of the appended text, in UTF-8 bytes.");
     d.required("text", text, api::opaque(1, api::unbounded));
   }
 };

@@ -16,11 +16,12 @@ inline constexpr std::size_t hook_token_size = 32;
 inline constexpr std::size_t hook_id_size = 10;
 
 inline constexpr const char* hook_admins_text
-  = "only the owners and admins of a group may manage hooks";
+  = "only a group's owners and admins may manage incoming webhooks";
 inline constexpr const char* unknown_hook_text
-  = "this hook does not exist, or was revoked";
+  = "this incoming webhook does not exist, or was revoked";
 inline constexpr const char* inactive_hook_text
-  = "the creator of this hook has lost the right to it: create a new one";
+  = "the creator of this incoming webhook no longer has the required "
+    "permissions: create a new webhook";
 
 struct hook_row {
   /// Only the id is stored. 1.0.0-rc.1 has stored all of it, and no `secret`.

@@ -34,8 +34,8 @@ struct webhook {
 };
 
 inline constexpr const char* unreadable_secret_text
-  = "another token.key has encrypted its secret; bring that file back, or "
-    "run `caucus admin webhook rotate`";
+  = "the webhook's secret was encrypted with a different token.key; restore "
+    "that file, or run `caucus admin webhook rotate`";
 
 /// How much of the feed a webhook has received. A setting of its own, because
 /// it changes often.

@@ -18,7 +18,8 @@ struct fair_share {
     for (int caller = 0; caller < 12; ++caller)
       free -= (free + divisor) / (divisor + 1);
     if (free * 20 < size)
-      throw "a dozen callers must leave a twentieth: raise the divisor";
+      throw "12 callers at their full quota must leave 5% of the capacity "
+            "free: raise the divisor";
   }
 
   std::size_t size;

@@ -43,12 +43,16 @@ inline constexpr unix_ms paused_for_ever = std::numeric_limits<unix_ms>::max();
 
 void describe(auto& d, std::derived_from<quiet_hours> auto& hours) {
   constexpr auto minute = api::number(0, minutes_per_day - 1);
-  d.object("QuietHours", "A time of each day in which notifications wait.");
-  d.required("from", hours.from, minute, "In minutes after midnight.");
-  d.required("to", hours.to, minute, "If less than `from`, on the next day.");
+  d.object("QuietHours",
+           "A daily period during which notifications are deferred.");
+  d.required("from", hours.from, minute,
+             "The start time, in minutes after midnight.");
+  d.required("to", hours.to, minute,
+             "The end time, in minutes after midnight. If less than `from`, "
+             "the period ends on the next day.");
   d.required("time_zone", hours.time_zone,
              api::text(1, limits::time_zone_bytes_max),
-             "An IANA name, such as `Europe/Berlin`.");
+             "An IANA time zone name, such as `Europe/Berlin`.");
   d.check(hours.from != hours.to, "`from` and `to` must differ");
 }
 
@@ -56,7 +60,7 @@ void describe(auto& d,
               std::derived_from<notification_settings> auto& settings) {
   d.optional("quiet_hours", settings.quiet);
   d.optional("hide_text", settings.hides_text,
-             "Notifications leave out the text of messages.");
+             "If true, notifications omit the message text.");
 }
 
 } // namespace caucus

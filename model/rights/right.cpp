@@ -37,7 +37,7 @@ std::string describe_missing(right_set missing) {
   std::string names;
   for (const auto name : missing.names())
     names.append(names.empty() ? "" : "` and `").append(name);
-  return "you lack the right `" + names + "`";
+  return "you lack the permission `" + names + "`";
 }
 
 } // namespace caucus

@@ -29,7 +29,7 @@ std::vector<command_route> make_command_routes() {
 }
 
 constexpr std::string_view two_users
-  = "the header `Caucus-User` and the field `as` differ";
+  = "the `Caucus-User` header and the `as` field differ";
 
 /// Whether `object` acts for another user than the header, whose value is `as`.
 /// A back end that passes a user's JSON on must not become somebody else.
@@ -90,7 +90,7 @@ std::string_view read_fields(const http_request& request,
     for (json_walk walk{json_root(text)}; walk.next();)
       if (json_key_is(walk.key(), "wait_s")
           && !read_wait(walk.value().raw, command.wait))
-        return "`wait_s` must be a whole number";
+        return "`wait_s` must be a non-negative integer";
   return {};
 }
 
@@ -150,7 +150,7 @@ asked_command read_http_command(const http_request& request) {
   if (request.method != http_method::get && query_has(request.target, "as"))
     return {.refusal = http_error(
               errc::bad_request,
-              "put `as` into the body, or use the header `Caucus-User`")};
+              "put `as` in the request body, or use the `Caucus-User` header")};
   http_command command{
     std::string{bearer_token(request.authorization)}, {}, {}};
   const auto why = found->op.empty()
@@ -201,7 +201,7 @@ std::string_view command_batch::read(std::string_view body,
   // `decode_frame` finds flaws that concern only one of the commands.
   json_flaws flaws;
   if (!json_fault(body, limits::json_depth_max + 1, flaws).empty())
-    return "the body must be a JSON object or an array of them";
+    return "the body must be a JSON object or an array of objects";
   const auto root = json_root(body);
   is_list_ = root.kind == json_kind::array;
   if (!is_list_) {
@@ -213,7 +213,7 @@ std::string_view command_batch::read(std::string_view body,
       return "too many commands in one request";
     add(walk.value(), as);
   }
-  return items_.empty() ? "no command" : "";
+  return items_.empty() ? "the command array is empty" : "";
 }
 
 void command_batch::add(json_value command, std::string_view as) {
@@ -231,12 +231,12 @@ void command_batch::add(json_value command, std::string_view as) {
   }
   if (rid.kind != json_kind::null) {
     if (!json_uint(rid))
-      return refuse("`rid` must be a whole number, 0 or more");
+      return refuse("`rid` must be a non-negative integer");
     json_fields{item.answer}("re", raw_json{rid.raw});
   }
   const auto* declared = frame::find_declaration(op);
   if (declared != nullptr && declared->where == runs_at::session)
-    return refuse("`" + op + "` needs a WebSocket");
+    return refuse("`" + op + "` requires a WebSocket connection");
   if (contradicts(command, as))
     return refuse(two_users);
   reads_feed_ = reads_feed_ || op == feed_op;
@@ -279,7 +279,8 @@ void command_batch::take(const reply_view& reply) {
   auto& item = items_[at];
   if (reply.ok.size() > limits::short_answer_bytes_max
       && bytes_ + reply.ok.size() > limits::answers_bytes_max) {
-    constexpr auto why = "the answers are too long; send fewer commands";
+    constexpr auto why
+      = "the combined response is too large; send fewer commands";
     return take(read_reply(encode_failure(*reply.re, {errc::too_large, why})));
   }
   json_fields put{item.answer};
@@ -323,7 +324,8 @@ http_call::http_call(http_command command, on_response done, defer later)
 
 void http_call::start(std::shared_ptr<session_events> owner) {
   if (!owner) {
-    finish(http_error(errc::unavailable, "no room, come back later"));
+    finish(http_error(errc::unavailable,
+                      "the server is at capacity, try again later"));
     return;
   }
   owner_ = std::move(owner);

@@ -221,7 +221,8 @@ http_response http_error(errc code, std::string_view text) {
 }
 
 http_response http_limited(std::uint32_t wait_ms) {
-  auto result = http_error(errc::rate_limited, "too much from one address");
+  auto result
+    = http_error(errc::rate_limited, "too many requests from this IP address");
   result.retry_after_s = seconds_of(wait_ms);
   return result;
 }

@@ -39,7 +39,8 @@ std::optional<http_response> refuse_privilege(const http_request& request) {
   if (!same_origin(request.origin, request.host))
     return http_error(errc::forbidden, origin_mismatch_text);
   if (!request.as.empty() || query_has(request.target, "as"))
-    return http_error(errc::forbidden, "this cannot be done for a user");
+    return http_error(errc::forbidden,
+                      "this operation cannot be performed on behalf of a user");
   return std::nullopt;
 }
 
@@ -47,9 +48,9 @@ void answer_metrics(http_service& service, const http_request& request,
                     on_response done) {
   const auto token = bearer_token(request.authorization);
   if (token.empty())
-    return done(
-      http_error(errc::bad_token,
-                 "send the token of --metrics-token-file, or an operator's"));
+    return done(http_error(
+      errc::bad_token,
+      "send the token from --metrics-token-file, or an operator token"));
   if (const auto refusal = refuse_privilege(request))
     return done(*refusal);
   service.read_metrics(token, std::move(done));
@@ -92,7 +93,7 @@ void http_router::report_if_refused(std::string_view origin,
   const auto name = origin_in(origin);
   service_.warn_once(
     "origin_refused", name,
-    (name.empty() ? "a page without a valid origin" : name)
+    (name.empty() ? "an invalid origin" : name)
       + " is not in --allow-origin, and does not match the Host header. If it "
         "is this server's address, the reverse proxy must forward the Host "
         "header with its port.");

@@ -64,8 +64,8 @@ find_proxy_problems(const proxy_facts& request, const address_rules& rules) {
       !host || !is_loopback(host->host))
     found.push_back({"proxy_forwarded_for_missing",
                      "The trusted proxy " + request.peer
-                       + " sends no X-Forwarded-For header, so its clients "
-                         "have no rate limits per address."});
+                       + " sends no X-Forwarded-For header, so per-IP rate "
+                         "limits do not apply to its clients."});
   return found;
 }
 

@@ -165,7 +165,7 @@ std::string url_fault(const std::string& url, bool private_addresses) {
   if (url.find('#') != std::string::npos)
     return "must not have a fragment";
   if (!private_addresses && is_private_host(url_part(parsed, CURLUPART_HOST)))
-    return "is at an address of a private network";
+    return "points to a private network address";
   return {};
 }
 

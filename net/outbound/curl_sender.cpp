@@ -194,7 +194,8 @@ void read_result(transfer& call, CURLcode code) {
   if (status != 0)
     call.result.forbidden = false; // another address of the host was allowed
   else if (call.result.forbidden)
-    call.result.text = "an address of a private network, or a denied one";
+    call.result.text
+      = "the destination is a private network address, or is on the deny list";
   else if (code == CURLE_UNSUPPORTED_PROTOCOL || code == CURLE_URL_MALFORMAT)
     call.result.forbidden = true;
   if (!whole && call.result.text.empty())
@@ -283,7 +284,7 @@ private:
     } catch (const std::exception& why) {
       fault = why.what();
     }
-    call->done({.text = "libcurl refuses: " + fault});
+    call->done({.text = "libcurl rejected the request: " + fault});
   }
 
   void finish_done() {

@@ -120,9 +120,10 @@ private:
     lock.unlock(); // `done` may call `send` again
     for (auto& job : waiting) {
       if (token.empty())
-        job.done({.text = "no token from " + account->token_url + ": "
-                          + (got.status == 0 ? got.text
-                                             : std::to_string(got.status))});
+        job.done(
+          {.text
+           = "cannot get an access token from " + account->token_url + ": "
+             + (got.status == 0 ? got.text : std::to_string(got.status))});
       else
         pass_on(std::move(job), token);
     }

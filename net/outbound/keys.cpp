@@ -31,7 +31,7 @@ using context_ptr = owned<EVP_PKEY_CTX, EVP_PKEY_CTX_free>;
 /// Throws if `ok` is false: memory is short, or OpenSSL lacks an algorithm.
 void need(bool ok) {
   if (!ok)
-    throw std::runtime_error{"OpenSSL refuses"};
+    throw std::runtime_error{"an OpenSSL call failed"};
 }
 
 const unsigned char* bytes_of(std::string_view text) {

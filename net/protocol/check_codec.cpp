@@ -112,8 +112,9 @@ decode_check_answer(std::string_view text) {
   if (verdict.action == check_action::replace)
     verdict.body = in.object("body", limits::body_bytes_max);
   if (!in.ok())
-    return check_verdict{.reason
-                         = "The check's replacement is not valid: " + in.why()};
+    return check_verdict{
+      .reason
+      = "The moderation webhook returned an invalid replacement: " + in.why()};
   return verdict;
 }
 

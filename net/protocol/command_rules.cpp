@@ -25,7 +25,7 @@ void refuse_second_text(field_reader& in, std::string_view body) {
   std::size_t texts = 0;
   for (json_walk walk{json_root(body)}; walk.next();)
     if (ascii_lowercase(json_unescape(walk.key())) == "text" && ++texts > 1)
-      in.fail(errc::bad_request, "`body` has the key `text` twice");
+      in.fail(errc::bad_request, "`body` has a duplicate `text` key");
 }
 
 /// Refuses a body that has only a text, of which people see nothing. An empty
@@ -104,7 +104,7 @@ void apply_rules(field_reader& in, frame::msg_import& batch) {
       users += reaction.users.size();
     }
     if (users > limits::reaction_users_max)
-      in.wrong("users", "has too many names");
+      in.wrong("users", "has too many users");
   }
 }
 
@@ -114,15 +114,14 @@ void apply_rules(field_reader&, frame::msg_report& report) {
 
 void apply_rules(field_reader& in, frame::conv_update& update) {
   if (!has_setting(update))
-    in.fail(errc::bad_request,
-            "a setting such as `title`, or `role`, is missing");
+    in.fail(errc::bad_request, "specify `role`, or a setting such as `title`");
 }
 
 void apply_rules(field_reader& in, frame::conv_roles&) {
   frame::conv_update settings;
   decode_fields(in, settings);
   if (has_setting(settings))
-    in.wrong("role", "excludes the group's settings");
+    in.wrong("role", "cannot be combined with group settings");
 }
 
 void apply_rules(field_reader& in, frame::push_register& push) {

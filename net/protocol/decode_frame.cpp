@@ -93,7 +93,8 @@ element read_command(json_value command) {
     if (in.ok())
       return frame::command{rid, std::move(op), std::move(as)};
   } else {
-    in.fail(errc::unknown_op, "no such op"); // unless there was an error before
+    in.fail(errc::unknown_op,
+            "unknown `op`"); // unless there was an error before
   }
   return bad(rid, in.code(), std::move(in.why()));
 }
@@ -160,7 +161,7 @@ frame::incoming decode_frame(std::string_view text) {
       refuse_further(walk.value(), result);
   }
   if (result.empty())
-    result.push_back(bad({}, errc::bad_request, "no command"));
+    result.push_back(bad({}, errc::bad_request, "the command array is empty"));
   return result;
 }
 

@@ -15,7 +15,7 @@ void field_decoder::check(bool condition, const char* why) {
 
 void field_decoder::exclusive(const char* one, const char* other) {
   if (has(one) && has(other))
-    in_.wrong(one, std::string{"and `"} + other + "` exclude each other");
+    in_.wrong(one, std::string{"and `"} + other + "` are mutually exclusive");
 }
 
 bool field_decoder::is_present(const api::field& field) {
@@ -96,7 +96,7 @@ void field_decoder::read(const api::field& field, file_id& value) {
     = field.shape.kind == api::form::by_type ? api::file : field.shape;
   value = file_id{in_.text(field.name, shape.max, need_of(field, shape.min))};
   if (!value.value().empty() && !valid_file_id(value.value()))
-    in_.wrong(field.name, "has no file's id");
+    in_.wrong(field.name, "is not a valid file id");
 }
 
 void field_decoder::read(const api::field& field, message_seq& value) {

@@ -78,8 +78,7 @@ void field_reader::refuse_unknown() {
                               && std::ranges::all_of(name, [](char c) {
                                    return c > ' ' && c <= '~';
                                  });
-    wrong(can_be_shown ? name : "?",
-          "is not a field that this node knows here");
+    wrong(can_be_shown ? name : "?", "is not a known field");
   }
 }
 
@@ -153,7 +152,7 @@ std::string field_reader::opaque(std::string_view name, std::size_t bytes_max,
 void field_reader::refuse_half_characters(std::string_view name) {
   if (const auto* found = find(name);
       found != nullptr && !json_whole(found->raw))
-    wrong(name, "has half a character");
+    wrong(name, "contains an unpaired UTF-16 surrogate");
 }
 
 std::string field_reader::text(std::string_view name, std::size_t bytes_max,
@@ -183,7 +182,7 @@ std::string field_reader::label(std::string_view name, std::size_t bytes_max,
     result.resize(size);
   }
   if (result.empty() && !sent.empty())
-    wrong(name, "shows nothing");
+    wrong(name, "has no visible characters");
   return result;
 }
 
@@ -193,7 +192,7 @@ std::string field_reader::line(std::string_view name,
   const auto sent = prose(name, characters_max * character_bytes_max, how);
   auto result = line_form(sent, characters_max);
   if (!sent.empty() && !shows_something(sent))
-    wrong(name, "shows nothing");
+    wrong(name, "has no visible characters");
   else if (disturbs_line(sent))
     wrong(name, "has control characters");
   else if (result != line_form(sent))
@@ -209,14 +208,14 @@ std::optional<std::uint64_t> field_reader::number(std::string_view name,
     return std::nullopt;
   auto result = json_uint(*found);
   if (!result)
-    wrong(name, "must be a whole number, 0 or more");
+    wrong(name, "must be a non-negative integer");
   return result;
 }
 
 message_seq field_reader::seq(std::string_view name, std::uint64_t least) {
   const auto result = number(name, need::required).value_or(least);
   if (result < least)
-    wrong(name, "begins at " + std::to_string(least));
+    wrong(name, "must be at least " + std::to_string(least));
   return message_seq{result};
 }
 
@@ -237,28 +236,28 @@ bool field_reader::flag(std::string_view name, bool absent) {
 conv_id field_reader::conv(std::string_view name) {
   auto result = opaque(name, limits::conv_bytes_max);
   if (ok() && !valid_conv_id(result))
-    wrong(name, "is not a conversation's id");
+    wrong(name, "is not a valid conversation id");
   return conv_id{std::move(result)};
 }
 
 user_id field_reader::user(std::string_view name) {
   auto result = text(name, limits::user_bytes_max);
   if (ok() && !valid_user_id(result))
-    wrong(name, "is not a user's name");
+    wrong(name, "is not a valid user id");
   return user_id{std::move(result)};
 }
 
 std::vector<user_id> field_reader::users(std::string_view name, std::size_t max,
                                          need how, errc beyond) {
   std::vector<user_id> result;
-  constexpr auto why = "must be a list of user names";
+  constexpr auto why = "must be a list of user ids";
   auto walk = elements(name, how, json_kind::array, why);
   while (ok() && walk.next()) {
     auto user = json_string(walk.value());
     if (!user || !valid_user_id(*user))
       wrong(name, why);
     else if (result.size() == max)
-      fail(beyond, "`" + std::string{name} + "` has too many names");
+      fail(beyond, "`" + std::string{name} + "` has too many users");
     else
       result.emplace_back(std::move(*user));
   }
@@ -269,7 +268,7 @@ std::vector<user_id> field_reader::users(std::string_view name, std::size_t max,
 
 frame::since_list field_reader::since(std::string_view name) {
   std::map<conv_id, message_seq> result;
-  constexpr auto why = "must be an object of numbers";
+  constexpr auto why = "must be an object with numeric values";
   auto walk = elements(name, need::optional, json_kind::object, why);
   while (ok() && walk.next()) {
     auto conv = json_unescape(walk.key());
@@ -287,7 +286,7 @@ frame::since_list field_reader::since(std::string_view name) {
 
 right_patch field_reader::rights(std::string_view name, right_set known) {
   right_patch patch;
-  constexpr auto why = "must be an object of true, false or null";
+  constexpr auto why = "must be an object whose values are true, false or null";
   auto walk = elements(name, need::optional, json_kind::object, why);
   while (ok() && walk.next()) {
     const auto named = find_right(json_unescape(walk.key()));
@@ -295,7 +294,7 @@ right_patch field_reader::rights(std::string_view name, right_set known) {
     if (!named || !known.has(*named))
       must_be_one_of(name, known.names());
     else if ((patch.allowed | patch.denied | patch.cleared).has(*named))
-      wrong(name, "names a right twice");
+      wrong(name, "contains a duplicate permission");
     else if (value == "true")
       patch.allowed = patch.allowed | *named;
     else if (value == "false")
@@ -326,7 +325,7 @@ std::string field_reader::object(std::string_view name, std::size_t bytes_max) {
   }
   // After mending, because that can make two keys equal.
   if (json_repeats_key(json_root(result)))
-    wrong(name, "has a key twice");
+    wrong(name, "has a duplicate key");
   return result;
 }
 

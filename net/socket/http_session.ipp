@@ -302,7 +302,7 @@ private:
     if (error == http::error::end_of_stream
         || error.category() != http::make_error_code(http::error{}).category())
       return cut();
-    respond_and_end(http_text(400, "not HTTP/1.1\n"));
+    respond_and_end(http_text(400, "malformed HTTP/1.1 request\n"));
   }
 
   std::string_view header(http::field name) const {
@@ -442,10 +442,11 @@ private:
       return http_text(403, std::string{origin_mismatch_text} + '\n');
     if (!choose_subprotocol(header(http::field::sec_websocket_protocol)))
       return http_text(
-        400, "no known subprotocol; known: caucus.v1.json, caucus.v1.cbor\n");
+        400, "unsupported subprotocol; use caucus.v1.json or caucus.v1.cbor\n");
     // A client must wait for the answer (RFC 6455, section 4.1).
     if (buffer_.size() != 0)
-      return http_text(400, "data before the handshake ended\n");
+      return http_text(
+        400, "received data before the WebSocket handshake completed\n");
     return std::nullopt;
   }
 
@@ -456,7 +457,8 @@ private:
       slot_.count(std::move(admitted_.held));
     if (auto owner = accept())
       return hand_over(std::move(owner));
-    respond_and_end(http_text(503, "no room, come back later\n"));
+    respond_and_end(
+      http_text(503, "the server is at capacity, try again later\n"));
   }
 
   void hand_over(std::shared_ptr<session_events> owner) {

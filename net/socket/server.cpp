@@ -40,7 +40,8 @@ std::string text_of(const server_options& options,
   auto address = options.host + ":" + std::to_string(options.port);
   if (error == asio::error::address_in_use)
     return "port in use: " + address
-           + "; stop what listens there, or take another one (--listen)";
+           + "; stop the process that is using it, or choose another port "
+             "(--listen)";
   return "cannot listen on " + address + ": " + error.message();
 }
 
@@ -243,7 +244,7 @@ struct server::impl {
     const auto found = tcp::resolver{io(0).context()}.resolve(
       host, std::to_string(options.port), tcp::resolver::passive, error);
     if (error)
-      return "no address for " + options.host + ": " + error.message();
+      return "cannot resolve " + options.host + ": " + error.message();
     client_port.emplace(threads, gauge, guard, options.connections_max);
     error = owner != nullptr ? client_port->share(*owner->impl_->client_port)
                              : client_port->open(found.begin()->endpoint());

@@ -24,8 +24,8 @@ public:
     auto file = context_.files->open_address(
       path_of(request.target).substr(downloads_prefix.size()));
     if (!file)
-      return stream.respond(
-        http_error(errc::forbidden, "this address is wrong, or has expired"));
+      return stream.respond(http_error(
+        errc::forbidden, "this download URL is invalid, or has expired"));
     file_ = std::move(*file);
     if (const auto known = stream.field("If-Range");
         !is_head() && !must_check_image() && (known.empty() || known == etag()))
@@ -123,8 +123,8 @@ private:
   }
 
   [[nodiscard]] http_response refuse_range() const {
-    auto result
-      = http_problem(416, errc::bad_request, "the file has no such bytes");
+    auto result = http_problem(416, errc::bad_request,
+                               "the requested range is outside the file");
     result.headers
       = {{"Content-Range", "bytes */" + std::to_string(file_.size)}};
     return result;

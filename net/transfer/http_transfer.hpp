@@ -75,7 +75,7 @@ protected:
   }
 
   [[nodiscard]] static http_response no_slot() {
-    return http_error(errc::unavailable, "too many transfers at a time");
+    return http_error(errc::unavailable, "too many concurrent file transfers");
   }
 
   /// Returns a function for any thread. It runs `then` later on the I/O thread,

@@ -34,7 +34,7 @@ public:
       return refuse_version();
     // Ignoring `as` would give the service's rights.
     if (query_has(context_.request.target, "as"))
-      return refuse("use the header `Caucus-User` instead of `as`");
+      return refuse("use the `Caucus-User` header instead of `as`");
     if (id_.empty())
       return method_ == "POST" ? create()
                                : respond(http_bad_method("POST, OPTIONS"));
@@ -107,11 +107,12 @@ private:
                      "`Content-Type` must be application/offset+octet-stream"));
     const auto offset = parse_number<std::uint64_t>(field("Upload-Offset"));
     if (!offset)
-      return refuse("`Upload-Offset` must be a whole number");
+      return refuse("`Upload-Offset` must be a non-negative integer");
     offset_ = *offset;
     run_for_id("file.info", [this] {
       if (offset_ > size_ || is_stored_ != (offset_ == size_))
-        return respond(http_error(errc::conflict, "the offset is wrong"));
+        return respond(
+          http_error(errc::conflict, "the upload offset does not match"));
       if (leading_number(field("Content-Length")) > size_ - offset_)
         return respond(too_long());
       if (is_stored_)
@@ -214,7 +215,7 @@ private:
     if (method_ == "HEAD")
       return cancel(unknown_upload());
     auto answer = http_error(errc::unavailable,
-                             "the node with this upload cannot be reached");
+                             "the node that holds this upload is unreachable");
     if (method_ == "POST") // or a retry with its `cid` would find it again
       return cancel(std::move(answer));
     respond(std::move(answer));
@@ -245,7 +246,7 @@ private:
   }
 
   [[nodiscard]] static http_response too_long() {
-    return http_error(errc::too_large, "more bytes than `Upload-Length`");
+    return http_error(errc::too_large, "the data exceeds `Upload-Length`");
   }
 
   void refuse_version() {

@@ -10,7 +10,8 @@ std::string_view refusal_of_reset(const user_row& row,
   // Nobody has a way into such an account, so nobody would notice a thief.
   const bool awaits_owner = row.unclaimed || credentials.reset_ms != 0;
   if (awaits_owner && !by_operator)
-    return "only operators may open an account that has no login";
+    return "only operators may grant access to an account that has no login "
+           "method";
   // Keys, identity providers and back ends have accounts without a password.
   if (!awaits_owner && credentials.password_hash.empty())
     return "this user does not log in with a password";
@@ -26,9 +27,9 @@ std::string_view refusal_of_logout(const user_row& row,
                                    const credentials_row& credentials,
                                    bool by_operator) {
   if (credentials.tokens.issuer == key_issuer())
-    return "a service key is no login: operators remove it";
+    return "an API key cannot be logged out: an operator must remove the key";
   if (row.is_operator && !by_operator)
-    return "only operators may end the sessions of an operator";
+    return "only operators may log out an operator";
   return {};
 }
 
@@ -38,8 +39,8 @@ std::string_view refusal_of_put(const user_row& row,
   const bool promotes
     = command.role == user_role::admin || command.is_operator == true;
   if (promotes && credentials.reset_by_admin)
-    return "the admin who has reset this password may know it: an operator "
-           "must send this person a reset link first";
+    return "the admin who reset this password may know it: an operator must "
+           "first send this user a reset link";
   if (!command.by_operator) {
     if (command.is_operator)
       return "only operators may set `operator`";
@@ -47,7 +48,7 @@ std::string_view refusal_of_put(const user_row& row,
       = sets_password || command.role.value_or(row.role) != row.role
         || command.disabled.value_or(row.disabled) != row.disabled;
     return row.is_operator && changes_access
-             ? "only operators may change the access of an operator"
+             ? "only operators may change an operator's access"
              : "";
   }
   if (command.is_operator != true)
@@ -56,9 +57,9 @@ std::string_view refusal_of_put(const user_row& row,
     return "an operator is always an admin";
   // Otherwise a back end or an identity provider could log in as an operator.
   if (credentials.password_hash.empty())
-    return "only a person who logs in with a password can be an operator";
+    return "only a user who logs in with a password can be an operator";
   if (!keys_behind_login(row.grants, command.now_ms).empty())
-    return "this password goes back to a service key: send this person a reset "
+    return "this password was set through an API key: send this user a reset "
            "link first";
   return {};
 }

@@ -32,9 +32,10 @@ refusal_of_put(const user_row& row, const credentials_row& credentials,
 // -- the second factor --------------------------------------------------------
 
 inline constexpr std::string_view second_factor_has_changed
-  = "The account has changed in the meantime. Try again.";
+  = "The account was changed by another request. Try again.";
 inline constexpr std::string_view token_lacks_second_factor
-  = "This server requires a second factor. Log in again to set one up.";
+  = "This server requires two-factor authentication (2FA). Log in again to set "
+    "it up.";
 
 /// Uses up the code, or counts it as wrong.
 [[nodiscard]] otp_result use_code(second_factor_row& factor,

@@ -136,13 +136,13 @@ struct account_rows {
 
 apply_result no_password_here() {
   return refused(errc::forbidden,
-                 "this user logs in with a key or through an external "
-                 "issuer, and cannot have a password");
+                 "this user authenticates with an API key or through an "
+                 "external issuer, and cannot have a password");
 }
 
 apply_result too_many_grants() {
   return too_many(limits::key_grants_max,
-                  "records of what keys have made in an account");
+                  "access grants from API keys per account");
 }
 
 struct account_commands : state_machine {
@@ -263,7 +263,8 @@ struct account_commands : state_machine {
     if (created)
       account = new_account(command);
     else if (!command.origin.empty() && command.origin != account.row.origin)
-      return refused(errc::conflict, "this user has another origin, or none");
+      return refused(errc::conflict,
+                     "this user has a different `origin`, or none");
     // An import sets a password only for an unclaimed member.
     const bool keeps_login
       = !created && !command.origin.empty()
@@ -314,7 +315,7 @@ struct account_commands : state_machine {
     const bool is_service = role == user_role::service;
     if (row.removal)
       return refused(errc::conflict,
-                     "this user was removed, and the id is never used again");
+                     "this user was deleted, and the id cannot be reused");
     if (const auto why
         = refusal_of_put(row, account.credentials, command, sets_password);
         !why.empty())
@@ -323,7 +324,7 @@ struct account_commands : state_machine {
     if (is_service != (row.role == user_role::service))
       return refused(
         errc::conflict,
-        "a person cannot become a service, nor a service a person");
+        "an existing user's role cannot be changed to or from `service`");
     if (sets_password
         && (issuer != 0 || is_service || !account.credentials.identity.empty()))
       return no_password_here();
@@ -332,7 +333,7 @@ struct account_commands : state_machine {
       = command.disabled.value_or(false) || role != row.role;
     if (other_rights && issuer == key_issuer())
       return refused(errc::forbidden,
-                     "the service key decides what this user may do");
+                     "this user's permissions are determined by its API key");
     return {};
   }
 
@@ -382,21 +383,21 @@ struct account_commands : state_machine {
       return {.error = errc::user_not_found};
     const auto& rule = account.credentials.tokens;
     if (account.row.role == user_role::service)
-      return refused(errc::forbidden,
-                     "this user is a service, which needs a key");
+      return refused(
+        errc::forbidden,
+        "this user is a service, and must authenticate with an API key");
     // Somebody may have taken the name before the back end did.
     if (!account.credentials.password_hash.empty())
       return refused(errc::forbidden, "this user logs in with a password");
     // Otherwise removing the password would be a way around the code.
     if (account.credentials.second_factor)
-      return refused(
-        errc::forbidden,
-        "this user has a second factor; an operator can remove it");
+      return refused(errc::forbidden,
+                     "this user has 2FA enabled; an operator can remove it");
     if (rule.disabled)
       return refused(errc::forbidden, "this user is disabled");
     if (rule.issuer != 0 || !account.credentials.identity.empty())
       return refused(errc::forbidden,
-                     "the tokens of this user come from another issuer");
+                     "this user's tokens come from another issuer");
     if (!account.grant_login(command.provenance, grant_kind::tokens,
                              command.now_ms))
       return too_many_grants();
@@ -693,10 +694,10 @@ struct account_commands : state_machine {
                           devices_row& devices) {
     const auto& rule = account.credentials.tokens;
     if (command.by && !rule.allows(*command.by))
-      return refused(errc::forbidden, "this login has ended");
+      return refused(errc::forbidden, "this session has ended");
     const auto limit = limits::push_devices_max;
     if (devices.all.size() >= limit)
-      return too_many(limit, "push devices of a user");
+      return too_many(limit, "push devices per user");
     // The user's own session may belong to whoever made the user's login.
     const auto provenance
       = command.provenance.empty()

@@ -18,15 +18,17 @@ apply_result check_click(const click_button& command,
     return refused(errc::bad_request, "the message has no such action");
   if (!buttons.allowed.empty()
       && std::ranges::count(buttons.allowed, command.from) == 0)
-    return refused(errc::forbidden, "these buttons are for other people");
+    return refused(errc::forbidden,
+                   "these buttons are restricted to other users");
   if (buttons.decision)
     return refused(errc::conflict,
-                   buttons.decision->by.value() + " has decided already");
+                   buttons.decision->by.value() + " has already decided");
   // An import brings the counts, but not who has voted.
   if (message.imported)
-    return refused(errc::conflict, "an imported message takes no clicks");
+    return refused(errc::conflict,
+                   "buttons on an imported message cannot be clicked");
   if (message.stream && message.stream->status != stream_status::done)
-    return refused(errc::conflict, "the message is unfinished");
+    return refused(errc::conflict, "the streamed message is incomplete");
   if (message.edited_ms.value_or(0) != command.edited_ms)
     return refused(errc::conflict, "the message was edited since you saw it");
   return {};

@@ -303,8 +303,8 @@ struct conversation_commands : state_machine {
       return verdict;
     if (has_sanctions() && at.is_admin() && names_only_strangers(command))
       return refused(errc::not_member,
-                     "This group has no record of this person. To keep them "
-                     "out, mute them first, and then remove them.");
+                     "This group has no record of this user. To ban them, "
+                     "first time them out, and then remove them.");
     auto& row = at.conv->row;
     const bool was_large = uses_channel(row);
     const auto users = remove_members(command, at);
@@ -339,7 +339,7 @@ struct conversation_commands : state_machine {
     if (at.error == errc::none && !at.is_admin() && !at.conv->row.open)
       return refused(
         errc::forbidden,
-        "only owners and admins may add people, unless the group is open");
+        "only owners and admins may add members to a private group");
     const auto fresh
       = std::ranges::count_if(command.users, [&](const user_id& user) {
           return view_.member(keys_, command.conv, user) == nullptr;
@@ -386,13 +386,13 @@ struct conversation_commands : state_machine {
     if (!view_.read(keys_.mute(group.conv, user), former))
       return {};
     if (former.was_removed)
-      return ": whoever was removed stays out.";
+      return ": removed members are banned.";
     if (now_ms < former.until_ms)
-      return ": whoever is muted stays out until the mute ends.";
+      return ": timed-out users cannot rejoin until the timeout ends.";
     const std::chrono::hours wait(limits::read_only_return_hours.in(version_));
     if (is_silenced(group, command, user)
         && now_ms - former.returned_ms < in_ms(wait))
-      return ": people who cannot write here can come back only once a day.";
+      return ": users with read-only access can rejoin only once a day.";
     return {};
   }
 
@@ -416,7 +416,7 @@ struct conversation_commands : state_machine {
       const auto role = member->row.role;
       if (user != command.from && !at.is_admin())
         return refused(errc::forbidden,
-                       "only owners and admins may remove other people");
+                       "only owners and admins may remove other members");
       if (user != command.from && role != member_role::member && !at.is_owner())
         return refused(errc::forbidden,
                        "only owners may remove admins and owners");
@@ -505,7 +505,8 @@ struct conversation_commands : state_machine {
     if (at.error != errc::none)
       return {.error = at.error};
     if (!at.is_admin())
-      return refused(errc::forbidden, "only owners and admins may mute people");
+      return refused(errc::forbidden,
+                     "only owners and admins may time out members");
     if (is_powerless(at, command))
       return refused_by_mute();
     auto* member = view_.member(keys_, command.conv, command.user);
@@ -515,9 +516,10 @@ struct conversation_commands : state_machine {
       return refused(errc::not_member,
                      command.user.value() + " is not in this conversation");
     if (command.user == command.from && !at.privileged)
-      return refused(errc::forbidden, "you cannot change your own mute");
+      return refused(errc::forbidden, "you cannot change your own timeout");
     if (member->row.role != member_role::member && !at.is_owner())
-      return refused(errc::forbidden, "only owners may mute admins and owners");
+      return refused(errc::forbidden,
+                     "only owners may time out admins and owners");
     if (member->row.muted_until_ms == command.until_ms)
       return {};
     member->row.muted_until_ms = command.until_ms;

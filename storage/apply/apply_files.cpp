@@ -60,7 +60,7 @@ struct file_commands : state_machine {
   apply_result put_file(const file_row& file) {
     check_invariant(!file.is_released()
                       || (file.name.empty() && file.cid.empty()),
-                    "a deleted file keeps no name");
+                    "a deleted file's name is erased");
     erase_file(file.id);
     view_.put(keys_.file(file.id), file);
     for (auto& key : index_keys(file))
@@ -123,7 +123,8 @@ struct file_commands : state_machine {
     if (const auto first = find_first_attempt(file)) {
       if (first->size != file.size || first->name != file.name
           || first->type != file.type)
-        return refused(errc::conflict, "this `cid` belongs to another upload");
+        return refused(errc::conflict,
+                       "this `cid` was already used for a different upload");
       return {.content = file_result{*first}};
     }
     if (!file.conv.value().empty()) {
@@ -147,7 +148,9 @@ struct file_commands : state_machine {
     if (!file || file->is_released())
       return no_such_file();
     if (!file->sha256.empty() && file->sha256 != command.sha256)
-      return refused(errc::conflict, "this upload had other bytes before");
+      return refused(
+        errc::conflict,
+        "this upload was already completed with different content");
     file->sha256 = command.sha256;
     file->put_until_ms = command.now_ms + in_ms(limits::put_time_max);
     return put_file(*file);
@@ -247,9 +250,9 @@ struct file_commands : state_machine {
       return {};
     const auto total = read_usage(command.user) + command.size;
     if (command.quota != 0 && total > command.quota)
-      return refused(errc::quota_exceeded,
-                     "your space for files is full: delete some of your "
-                     "files first");
+      return refused(
+        errc::quota_exceeded,
+        "your file storage quota is full: delete some of your files first");
     view_.put(key, file_usage_row{command.size});
     return put_usage(command.user, total);
   }
@@ -282,12 +285,12 @@ apply_result state_machine::check_files(const std::vector<file_ref>& files,
         || (file->owner != use.from && !use.privileged))
       return no_such_file();
     if (file->state == file_state::begun)
-      return refused(errc::conflict, "the upload of a file is not finished");
+      return refused(errc::conflict, "a file upload is incomplete");
     if (file->state == file_state::attached || !seen.insert(id).second)
       return refused(errc::conflict, "an upload can be used only once");
     if (is_thumbnail && !is_avatar_type(file->type))
       return refused(errc::bad_request,
-                     "a thumbnail must be a PNG, JPEG, WebP or GIF picture");
+                     "a thumbnail must be a PNG, JPEG, WebP or GIF image");
     if (is_thumbnail && file->size > limits::avatar_bytes_max)
       return too_many(limits::avatar_bytes_max, "bytes for a thumbnail");
   }

@@ -56,11 +56,14 @@ struct hook_commands : state_machine {
     if (same != others.end())
       return same->creator == hook.creator && !is_fenced(same->provenance)
                ? apply_result{.units = units}
-               : refused(errc::conflict, "another hook has this name");
+               : refused(errc::conflict,
+                         "another incoming webhook has this name");
     if (others.size() >= limits::hooks_per_group_max)
-      return too_many(limits::hooks_per_group_max, "hooks in a group");
+      return too_many(limits::hooks_per_group_max,
+                      "incoming webhooks per group");
     if (view_.exists(keys_.hook(hook.id())))
-      return refused(errc::conflict, "another hook has this id: try again");
+      return refused(errc::conflict,
+                     "another incoming webhook has this id: try again");
     view_.put(keys_.hook(hook.id()), hook);
     view_.put(keys_.hook_index(hook.conv, hook.id()), hook_index_row{});
     return {.fresh = true, .units = units};

@@ -67,7 +67,7 @@ struct invite_commands : state_machine {
       if (!at.is_admin() && !at.conv->row.open)
         return refused(
           errc::forbidden,
-          "only owners and admins may invite people, unless the group is open");
+          "only owners and admins may invite users to a private group");
       if (auto refusal = refusal_to_invite(at, invite.created_ms))
         return std::move(*refusal);
       invite.group_start = at.conv->row.start;
@@ -79,7 +79,7 @@ struct invite_commands : state_machine {
     const auto units = reading{.rows = 2 * older.size()}.units();
     if (!make_room(older, invite.created_ms))
       return too_many(limits::invites_per_creator_max,
-                      "invite links that still work; revoke some first");
+                      "active invite links; revoke some first");
     store(invite);
     for (auto& key : index_keys(invite))
       view_.put(std::move(key), invite_index_row{});
@@ -136,8 +136,9 @@ struct invite_commands : state_machine {
     if (!command.privileged && command.from != invite.creator) {
       const auto at = find_context(invite.conv, command.from);
       if (at.error != errc::none || !at.is_admin())
-        return refused(errc::forbidden,
-                       "only its creator and admins may revoke a link");
+        return refused(
+          errc::forbidden,
+          "only admins and the link's creator may revoke an invite link");
       if (command.now_ms != 0 && at.is_muted(command.now_ms))
         return refused_by_mute();
     }

@@ -35,9 +35,9 @@ apply_result put_on(message_entry& target, const react_message& command) {
   if (i != all.end() && std::ranges::binary_search(i->users, command.from))
     return {};
   if (i == all.end() && all.size() >= limits::reactions_max)
-    return too_many(limits::reactions_max, "different reactions to a message");
+    return too_many(limits::reactions_max, "distinct reactions per message");
   if (users_of(all) >= limits::reaction_users_max)
-    return too_many(limits::reaction_users_max, "reactions to a message");
+    return too_many(limits::reaction_users_max, "reactions per message");
   if (i == all.end())
     i = all.insert(i, {command.text, {}});
   i->users.insert(std::ranges::upper_bound(i->users, command.from),
@@ -97,7 +97,7 @@ void add_people_of(std::vector<user_id>& participants,
 
 apply_result no_original() {
   return refused(errc::message_not_found,
-                 "`reply_to` names no message of this conversation");
+                 "`reply_to` does not refer to a message in this conversation");
 }
 
 message_entry content_of(const imported_message& message) {
@@ -451,7 +451,7 @@ struct message_commands : state_machine {
         && !is_cleared)
       return {};
     check_invariant(row.read == read_before || row.read <= at.conv->row.head,
-                    "a receipt never passes the head");
+                    "a read position never exceeds the latest seq");
     if (row.read != read_before)
       row.read_ordinal
         = std::max(row.read_ordinal, ordinal_at(at.conv->row, row.read));
@@ -516,9 +516,11 @@ struct message_commands : state_machine {
     if (command.checked && command.checked->is_refused)
       return {.error = errc::refused};
     if (!message->hook.empty())
-      return refused(errc::forbidden, "nobody may edit the message of a hook");
+      return refused(errc::forbidden,
+                     "messages from incoming webhooks cannot be edited");
     if (message->is_open())
-      return refused(errc::conflict, "close the message before you edit it");
+      return refused(errc::conflict,
+                     "close the streamed message before editing it");
     // Also if nothing changes: this edit's `cid` stores a hash of the text too.
     if (version_ >= version_1_0) {
       forget_hash(command.conv, target.from, message->cid, target.id);
@@ -661,7 +663,7 @@ struct message_commands : state_machine {
     if (at.is_group() && !at.is_admin() && !at.conv->row.open)
       return refused(
         errc::forbidden,
-        "only owners and admins may change the pins, unless the group is open");
+        "only owners and admins may pin or unpin messages in a private group");
     conv_entry target;
     auto* message = find_message(at, command.target, target);
     if (message == nullptr)
@@ -677,7 +679,7 @@ struct message_commands : state_machine {
     else if (pins.size() < limits::pins_max)
       pins.push_back(command.target);
     else
-      return too_many(limits::pins_max, "pins in a conversation");
+      return too_many(limits::pins_max, "pins per conversation");
     message->pinned = command.on;
     view_.put(keys_.message(command.conv, target.seq), target);
     return charge_target(

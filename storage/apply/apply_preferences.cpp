@@ -42,7 +42,7 @@ struct preference_commands : state_machine {
       const auto begin = keys_.block(user);
       const auto count = view_.keys_in(begin, end_of(begin)).size();
       if (count >= limits::blocks_max)
-        return too_many(limits::blocks_max, "blocked people");
+        return too_many(limits::blocks_max, "blocked users");
       result.units = reading{.members = count}.units();
     }
     if (result.fresh) {

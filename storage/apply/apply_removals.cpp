@@ -31,11 +31,12 @@ struct removal_commands : state_machine {
     // No operator can demote themselves, so this also keeps the last one.
     if (row.is_operator)
       return refused(errc::forbidden,
-                     "an operator cannot be removed: another operator must "
-                     "take that right away first");
+                     "an operator's account cannot be deleted: another "
+                     "operator must first revoke its operator status");
     if (login.tokens.issuer == key_issuer())
-      return refused(errc::forbidden,
-                     "this user is a program: operators remove its key");
+      return refused(
+        errc::forbidden,
+        "this user is a bot: an operator must remove its API key instead");
     return close_account(command, row, login);
   }
 

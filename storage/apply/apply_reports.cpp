@@ -25,8 +25,7 @@ struct report_commands : state_machine {
              >= limits::reports_per_message_max)
       return {};
     if (!count_report(command))
-      return too_many(limits::reports_per_reporter_max,
-                      "reports that no admin has closed yet");
+      return too_many(limits::reports_per_reporter_max, "open reports");
     auto& message = *target.as<message_entry>();
     message.reactions.clear();
     target.seq = command.target;

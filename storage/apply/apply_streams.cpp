@@ -73,7 +73,9 @@ struct stream_commands : state_machine {
     if (!message->stream || message->imported)
       return {errc::conflict, not_streamed};
     if (message->is_open())
-      return {errc::conflict, "a repair has lost the text; close the message"};
+      return {
+        errc::conflict,
+        "the streamed text was lost in a database repair; close the message"};
     return {.error = errc::closed, .state = *message->stream};
   }
 
@@ -87,7 +89,8 @@ struct stream_commands : state_machine {
     if (!stored.empty() && is_inside_character(stored.front()))
       return {errc::bad_request, "`offset` is in the middle of a character"};
     if (!append.text.starts_with(stored))
-      return {errc::conflict, "the message has other text at this offset"};
+      return {errc::conflict,
+              "the message already has different text at this offset"};
     return {};
   }
 
@@ -122,13 +125,15 @@ struct stream_commands : state_machine {
     const auto status = command.status.value_or(
       is_author ? stream_status::done : stream_status::cancelled);
     if (!is_author && !command.may_cancel)
-      return refused(errc::forbidden, "you lack the right `cancel`");
+      return refused(errc::forbidden, "you lack the permission `cancel`");
     if (auto refusal
         = at.refusal_to_write(right::cancel, time_of_entry(command));
         refusal && !is_author)
       return std::move(*refusal);
     if (!is_author && !at.privileged && status != stream_status::cancelled)
-      return refused(errc::forbidden, "a reader may only cancel a message");
+      return refused(
+        errc::forbidden,
+        "members other than the author may only cancel a streamed message");
     if (!message->is_open())
       return {.units = reading{.bytes = message->body.size()}.units(),
               .content
@@ -137,7 +142,8 @@ struct stream_commands : state_machine {
         command.length
         && view_.read(keys_.stream(command.conv, command.target), stream)
         && stream.length() != *command.length)
-      return refused(errc::conflict, "the message's text has another length");
+      return refused(errc::conflict,
+                     "`length` does not match the length of the streamed text");
     return close(at, command, status, target);
   }
 
@@ -235,8 +241,7 @@ struct stream_commands : state_machine {
 apply_result state_machine::check_new_stream(const append_message& command,
                                              const conversation_row& conv) {
   if (conv.streams.size() >= limits::open_streams_max)
-    return too_many(limits::open_streams_max,
-                    "open messages in a conversation");
+    return too_many(limits::open_streams_max, "open streams per conversation");
   const auto share = limits::open_streams_per_author_max.in(version_);
   if (command.privileged || conv.streams.size() < share)
     return {};
@@ -246,7 +251,7 @@ apply_result state_machine::check_new_stream(const append_message& command,
       own += stream.author == command.from ? 1 : 0;
   return own < share
            ? apply_result{}
-           : too_many(share, "open messages of one author in a conversation");
+           : too_many(share, "open streams per author in a conversation");
 }
 
 void state_machine::open_stream(const append_message& command,

@@ -226,7 +226,7 @@ struct user_commands : state_machine {
     if (view_.exists(key) == is_wanted)
       return {};
     if (is_wanted && row.contacts >= limits::contacts_max)
-      return too_many(limits::contacts_max, "contacts of a user");
+      return too_many(limits::contacts_max, "contacts per user");
     if (is_wanted) {
       view_.put(key, contact_row{});
       ++row.contacts;

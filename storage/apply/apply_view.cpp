@@ -26,7 +26,7 @@ bool apply_view::get(const std::string& key, std::string& value) {
     return false;
   const auto found = reader_(key, value);
   if (found == row_found::failed)
-    error_ = "cannot read a row of the tables";
+    error_ = "cannot read a row from the database";
   return found == row_found::yes;
 }
 

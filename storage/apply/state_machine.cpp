@@ -102,7 +102,7 @@ state_machine::first_result(const row_key<dedupe_row>& dedupe_key,
     return std::nullopt;
   if (before.body_hash != hash && before.body_hash != 0) // see `forget_hash`
     return refused(errc::conflict,
-                   "this cid was used before for something else");
+                   "this `cid` was already used for a different request");
   return apply_result{.content
                       = duplicate_result{before.seq, before.id, before.ts}};
 }
@@ -141,10 +141,10 @@ apply_result state_machine::put_entry(const context& at, conv_entry entry,
           .content = entry_result{std::move(entry), std::move(changes)}};
 }
 
-static_assert(limits::import_messages_max <= 1U << feed_event_bits
-                && limits::batch_commands_max
-                     <= 1U << (feed_number_bits - feed_event_bits),
-              "two events of one entry would have the same position");
+static_assert(
+  limits::import_messages_max <= 1U << feed_event_bits
+    && limits::batch_commands_max <= 1U << (feed_number_bits - feed_event_bits),
+  "two events from one Raft log entry would have the same feed position");
 
 void state_machine::note_event(feed_kind kind, const std::string& name,
                                message_seq seq, unix_ms at_ms) {
@@ -218,7 +218,8 @@ state_machine::open_channel(apply_view::cached_conversation& group,
                             unix_ms now_ms,
                             const std::vector<user_id>& newcomers) {
   auto& row = group.row;
-  check_invariant(!row.has_channel, "a group's channel opens once");
+  check_invariant(!row.has_channel,
+                  "a group's broadcast channel is created once");
   row.has_channel = true;
   row.last_removal = row.head; // a deleted group may have had this id
   view_.changed(group);

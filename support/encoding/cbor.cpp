@@ -51,9 +51,10 @@ public:
   std::string_view run() {
     do {
       if (!value())
-        return "not CBOR";
+        return "invalid CBOR";
     } while (!open_.empty());
-    return in_.empty() ? std::string_view{} : "bytes behind the CBOR";
+    return in_.empty() ? std::string_view{}
+                       : "trailing bytes after the CBOR value";
   }
 
 private:
@@ -80,7 +81,7 @@ private:
     if (!take(head))
       return false;
     if (is_key && head.type != text)
-      refuse("a key that is no string", R"("")");
+      refuse("map keys must be strings", R"("")");
     if (!write(head))
       return false;
     end_value();
@@ -156,13 +157,15 @@ private:
       case positive: append_number(out_, head.number); return sized;
       case negative:
         if (head.number > std::numeric_limits<std::int64_t>::max())
-          refuse("an integer beyond 64 bits");
+          refuse("an integer does not fit in 64 bits");
         append_number(out_, -1 - static_cast<std::int64_t>(head.number));
         return sized;
-      case bytes: refuse("a byte string, which JSON has not"); [[fallthrough]];
+      case bytes:
+        refuse("CBOR byte strings are not supported");
+        [[fallthrough]];
       case text: return string(head);
       case tag:
-        refuse("a tag, which JSON has not");
+        refuse("CBOR tags are not supported");
         open_.push_back({tag, 1});
         return sized;
       case rest: return simple(head);
@@ -172,7 +175,7 @@ private:
 
   bool open(const head& head) {
     if (open_.size() == depth_max_)
-      refuse("nested too deep");
+      refuse("nested too deeply");
     out_.push_back(head.type == map ? '{' : '[');
     const auto items = head.type == map ? 2 * head.number : head.number;
     const bool sized = head.info != indefinite;
@@ -220,13 +223,13 @@ private:
         return true;
       case 27: real(std::bit_cast<double>(head.number)); return true;
       case indefinite: return false; // an end mark outside of a container
-      default: refuse("a simple value, which JSON has not"); return true;
+      default: refuse("this CBOR simple value is not supported"); return true;
     }
   }
 
   void real(double number) {
     if (!std::isfinite(number))
-      return refuse("NaN or Infinity, which JSON has not");
+      return refuse("NaN and Infinity are not supported");
     const auto size = std::fabs(number);
     if (std::signbit(number))
       out_.push_back('-');

@@ -31,7 +31,7 @@ public:
 
   std::string_view run() {
     space();
-    return value() && at_ == text_.size() ? "" : "not JSON";
+    return value() && at_ == text_.size() ? "" : "invalid JSON";
   }
 
 private:
@@ -86,7 +86,7 @@ private:
   void open() {
     open_.push_back(peek() == '{' ? '}' : ']');
     if (open_.size() == depth_max_ + 1)
-      flaws_.push_back({at_, "nested too deep"});
+      flaws_.push_back({at_, "nested too deeply"});
     ++at_;
     space();
   }

@@ -37,7 +37,8 @@ account_task enable_second_factor(account_steps& steps,
                                   net::second_factor_change request) {
   const auto key = auth::read_totp_secret(request.secret);
   if (!key)
-    co_return error_with(errc::bad_request, "secret: 32 of A-Z 2-7");
+    co_return error_with(errc::bad_request,
+                         "`secret` must be 32 base32 characters (A-Z, 2-7)");
   // Comes first, so that a typing error does not use up the other code.
   const auto confirmed = second_factor_check::of_new_secret(
     steps, credentials.user, *key, request.new_otp);
@@ -71,13 +72,15 @@ account_task change_own_second_factor(account_steps& steps,
   if (request.action == factor_action::enable)
     co_return AWAIT(enable_second_factor(steps, credentials, request));
   if (!credentials.second_factor)
-    co_return error_with(errc::conflict, "You have no second factor.");
+    co_return error_with(
+      errc::conflict,
+      "Two-factor authentication is not enabled for your account.");
   if (request.action == factor_action::disable) {
     const bool is_required = AWAIT(requires_second_factor(steps, credentials));
     if (is_required)
-      co_return error_with(errc::forbidden,
-                           "This server requires a second factor. You can "
-                           "only replace yours.");
+      co_return error_with(
+        errc::forbidden, "This server requires two-factor authentication. You "
+                         "can replace your authenticator, but not disable it.");
   }
   const auto proof = AWAIT(second_factor_check::of_code(
     steps, credentials, request.otp, first_factor::password));

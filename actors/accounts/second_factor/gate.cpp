@@ -31,7 +31,7 @@ net::account_answer answer_to_code(const user_id& user,
     return refuse_second_factor(user, errc::bad_otp);
   auto refusal = refuse_second_factor(
     user, errc::rate_limited,
-    "Too many wrong codes. Wait, or use a recovery code.");
+    "Too many incorrect codes. Try again later, or use a recovery code.");
   refusal.retry_after_ms = result.wait_ms;
   return refusal;
 }
@@ -59,8 +59,8 @@ second_factor_check::of_code(account_steps& steps,
     if (!key)
       co_return second_factor_check{refuse_second_factor(
         credentials.user, errc::bad_otp,
-        "This server has lost the key to your app's codes. Use "
-        "a recovery code, and set the app up again.")};
+        "The server can no longer decrypt your 2FA secret. Use a recovery "
+        "code, then set up your authenticator app again.")};
     attempt.step = auth::find_totp_step(*key, otp, attempt.now_ms);
   }
   // Right and wrong codes take the same path, so a guess that the log has not

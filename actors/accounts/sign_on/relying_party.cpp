@@ -56,9 +56,10 @@ private:
     if (!deps_.services->settings.are_current(mono_now(self_)))
       AWAIT(failed_task(
         refuse(errc::unavailable,
-               "this node does not hear the cluster's controller")));
+               "this node has lost contact with the cluster controller")));
     if (calls_.size() + waiting_.size() >= limits::sign_ons_max)
-      AWAIT(failed_task(refuse(errc::unavailable, "too many logins at once")));
+      AWAIT(
+        failed_task(refuse(errc::unavailable, "too many concurrent logins")));
     if (provider_.keys.empty() || mono_now(self_) >= stale_at_)
       AWAIT(wait_for_provider());
   }
@@ -143,12 +144,12 @@ private:
   }
 
   static caf::error login_error(errc code) {
-    return error_with(code,
-                      code == errc::unavailable
-                        ? "The identity provider does not answer. Try again "
-                          "in a moment."
-                        : "The identity provider has not confirmed this "
-                          "login. Please start again.");
+    return error_with(
+      code,
+      code == errc::unavailable
+        ? "The identity provider is not responding. Try again in a moment."
+        : "The identity provider did not confirm this login. Please try "
+          "again.");
   }
 
   // -- the provider's endpoints and keys --------------------------------------

@@ -26,8 +26,8 @@ task<std::vector<user_row>> find_similar_accounts(account_steps& steps,
   for (std::size_t pages = 0; !texts.empty(); ++pages) {
     if (pages == limits::sign_on_search_pages_max)
       co_return error_with(errc::forbidden,
-                           "Too many accounts have a name like yours. Ask the "
-                           "operator for an activation link.");
+                           "Too many accounts have a username similar to "
+                           "yours. Ask the operator for an activation link.");
     const auto reply = AWAIT(
       steps.ask_router(read_list{matching_users_query{texts.back()}, after}));
     const auto& page = std::get<frame::user_page>(reply);
@@ -74,12 +74,11 @@ task<user_id> take_free_id(account_steps& steps, sign_on_account person,
     if (created)
       co_return user;
   }
-  co_return error_with(
-    errc::forbidden,
-    "The account " + person.newcomer.ids.front().value()
-      + " has another way to log in, or is disabled or removed. For "
-        "a new account, ask the operator for an activation link for a new "
-        "name.");
+  co_return error_with(errc::forbidden,
+                       "The account " + person.newcomer.ids.front().value()
+                         + " uses a different login method, or is disabled or "
+                           "deleted. To create a new account, ask the operator "
+                           "for an activation link with a new username.");
 }
 
 /// An activation link names the account, whatever the claims say.
@@ -150,8 +149,8 @@ task<user_id> enter_account(account_steps& steps, sign_on_account person,
     if (person.activation.empty() || user == removed)
       co_return error_with(
         errc::forbidden,
-        "Your account was removed, and its name cannot be used again. Ask the "
-        "operator for an activation link for a new name.");
+        "Your account was deleted, and its username cannot be reused. Ask the "
+        "operator for an activation link with a new username.");
     co_return AWAIT(enter_account(steps, person, user));
   }
   if (!result)

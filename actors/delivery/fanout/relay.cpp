@@ -373,9 +373,10 @@ private:
     if (i == clients_.end())
       return;
     if (down.reason && down.reason != caf::exit_reason::user_shutdown)
-      services_->events.add(log_level::warning, "connection_failed", {},
-                            "the client comes back by itself: "
-                              + caf::to_string(down.reason));
+      services_->events.add(
+        log_level::warning, "connection_failed", {},
+        "a connection actor failed, so its client has to reconnect: "
+          + caf::to_string(down.reason));
     unwatch(i->second.handle);
     group_watches_.drop_all(down.source.id());
     forget(i->second);

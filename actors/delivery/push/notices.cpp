@@ -38,7 +38,7 @@ outbound::notice make_notice(const user_id& user,
   notice.cause = row.news->cause;
   notice.from = row.last->from;
   if (!message->hook.empty())
-    notice.from_name = "(program) " + message->hook;
+    notice.from_name = "(bot) " + message->hook;
   if (row.last->is_thread_only())
     notice.thread = message->thread->root;
   if (shows_text)

@@ -476,7 +476,7 @@ private:
         return device.device != request.device;
       });
       if (devices.empty())
-        co_return error_with(errc::bad_request, "you have no such device");
+        co_return error_with(errc::bad_request, "you have no such push device");
     }
     if (!has_room(user) || requests_.size() >= limits::push_backlog_max)
       co_return error_with(errc::overloaded);
@@ -498,7 +498,7 @@ private:
     // If the command timed out instead, clients would repeat the test.
     delay(self_, limits::push_test_timeout)
       .then([result, id = device.device](const caf::expected<void>&) {
-        result.fail(test_error(id, "no response in time"));
+        result.fail(test_error(id, "request timed out"));
       });
     return result.get_task();
   }
@@ -570,7 +570,9 @@ private:
   void send_one(std::uint64_t number, const request_row& row) {
     auto request = make_request(row.device, row.notice);
     if (!request) {
-      outbound::answer none{.forbidden = true, .text = "no way to this device"};
+      outbound::answer none{.forbidden = true,
+                            .text
+                            = "cannot build a push request for this device"};
       self_->send(self_, push_done{number, std::move(none)});
       return;
     }

@@ -19,7 +19,7 @@ read_verdict(const outbound::answer& answer) {
   if (answer.status == 0)
     return answer.text;
   if (answer.status / 100 != 2)
-    return "the receiver answered " + std::to_string(answer.status);
+    return "the endpoint responded with HTTP " + std::to_string(answer.status);
   return net::decode_check_answer(answer.text);
 }
 
@@ -135,8 +135,8 @@ private:
       if (found != checks_.end())
         send_request(number, found->second);
       else if (is_list_fresh)
-        fail_job(take_job(number), "a conversation names this check, but it "
-                                   "does not exist");
+        fail_job(take_job(number), "a conversation refers to this moderation "
+                                   "webhook, but it does not exist");
       else
         take_job(number).caller.deliver(caf::make_error(errc::unavailable));
     }
@@ -195,11 +195,11 @@ private:
 
   checker_actor::pointer self_;
   services_ptr services_;
-  failure_monitor failures_{
-    services_->status.problems,
-    services_->events,
-    {"check_failed webhook=", "the moderation check ",
-     "fix the check's receiver, or remove the check from its conversations"}};
+  failure_monitor failures_{services_->status.problems,
+                            services_->events,
+                            {"check_failed webhook=", "the moderation webhook ",
+                             "fix the webhook's endpoint, or remove the "
+                             "webhook from its conversations"}};
   std::shared_ptr<outbound::sender> sender_;
   std::map<std::string, webhook> checks_; // by name
   std::optional<mono_ms> lookup_due_;     // empty: no lookup is under way

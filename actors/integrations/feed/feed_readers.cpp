@@ -71,7 +71,7 @@ caf::result<frame::reply> feed_readers::read(const list_events& query) {
     why = cluster::check_stamp(services_.status.rollback, after.stamp);
   if (why != errc::none)
     return caf::make_error(why, std::string{why == errc::bad_request
-                                              ? "`after` is not a cursor"
+                                              ? "`after` is not a valid cursor"
                                               : describe(why)});
   const std::chrono::seconds wait{query.request.wait_s};
   const bool waits = wait.count() > 0;

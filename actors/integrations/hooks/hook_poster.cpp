@@ -98,16 +98,18 @@ private:
       co_return error_with(errc::too_large,
                            "the limit is "
                              + std::to_string(limits::http_body_bytes_max)
-                             + " bytes for a post");
+                             + " bytes per request");
     if (const auto wait = services_->rates.use(hook_.id(), now()); wait != 0)
-      co_return too_often("this hook posts too often", wait);
+      co_return too_often("this incoming webhook has exceeded its rate limit",
+                          wait);
     const auto account = AWAIT(ask_router(
       user_call{hook_.creator, {}, frame::user_info{hook_.creator}}));
     creator_ = std::get<frame::user_reply>(account).row;
     if (!hook_.is_backed_by(creator_))
       co_return error_with(errc::forbidden, inactive_hook_text);
     if (const auto wait = wait_for_quota(); wait != 0)
-      co_return too_often("the creator of this hook has used up a quota", wait);
+      co_return too_often(
+        "the creator of this incoming webhook has exceeded a quota", wait);
     pay({2 + request_.body.size() / limits::hook_bytes_per_unit, 0});
     auto payload = AWAIT(convert());
     AWAIT(send_messages(std::move(payload)));
@@ -132,7 +134,8 @@ private:
       });
     AWAIT(converted_.get_task());
     if (!*result)
-      co_return error_with(errc::unavailable, "too many posts at a time");
+      co_return error_with(errc::unavailable,
+                           "too many concurrent incoming webhook requests");
     if (!(*result)->fault.empty())
       co_return error_with(errc::bad_request, (*result)->fault);
     co_return std::move(**result);
@@ -163,7 +166,7 @@ private:
   task<> report_refusal(std::string reason) {
     auto& node = *services_->clients.node_services;
     node.events.add(log_level::warning, "hook_refused", {},
-                    "hook " + hook_.id() + ": " + reason);
+                    "incoming webhook " + hook_.id() + ": " + reason);
     if (node.settings.cluster_version() < version_1_0
         || services_->refusals.use(hook_.id(), now()) != 0)
       co_return;

@@ -161,7 +161,7 @@ public:
 private:
   /// Shown until the receiver takes the events that are left.
   static constexpr const char* events_lost
-    = "events are lost: they were deleted before the receiver took them";
+    = "events were lost: they were deleted before they could be delivered";
 
   /// The part of a page that goes into one request.
   struct batch {

@@ -37,7 +37,8 @@ std::uint32_t count_old_secrets(const std::string& secrets) {
   return static_cast<std::uint32_t>(std::ranges::count(secrets, ' '));
 }
 
-constexpr const char* not_here = "the webhooks are not available just now";
+constexpr const char* not_here
+  = "webhook management is temporarily unavailable";
 
 caf::error refuse(errc code, std::string text) {
   return caf::make_error(code, std::move(text));
@@ -183,7 +184,8 @@ private:
       change.all.erase(found);
     } else if (call.op == webhook_op::rewind) {
       if (found->check)
-        return refuse(errc::bad_request, "a check gets no events");
+        return refuse(errc::bad_request,
+                      "a moderation webhook does not receive events");
       change.progress = {"@" + std::to_string(call.to_ms), call.to_ms};
     } else if (exists) {
       if (!found->check)
@@ -203,7 +205,9 @@ private:
       encrypt_secrets(change.all);
     if (change.all.size() > limits::webhooks_max
         || to_bytes(change.all).size() > limits::setting_value_bytes_max)
-      return refuse(errc::too_large, "the webhooks are too many or too large");
+      return refuse(
+        errc::too_large,
+        "too many webhooks, or their combined configuration is too large");
     begin(std::make_shared<change_job>(std::move(change)));
     return {};
   }
@@ -228,7 +232,9 @@ private:
       secrets = newest_secret(secrets);
     } else {
       if (count_old_secrets(secrets) >= limits::old_secrets_max)
-        return refuse(errc::too_large, "retire its old secrets first");
+        return refuse(
+          errc::too_large,
+          "too many old secrets: retire the webhook's old secrets first");
       secrets = outbound::new_webhook_secret() + (secrets.empty() ? "" : " ")
                 + secrets;
       merge_keys(stored.provenance, call.definition.provenance);
@@ -403,7 +409,7 @@ private:
           if (to_errc(why) == errc::cursor_expired) {
             ++deps_.services->metrics.webhooks.expired;
             warn(job, "webhook_events_lost",
-                 "events were deleted before the receiver took them");
+                 "events were deleted before they could be delivered");
           }
           job->job.not_found(to_errc(why), mono_now(self_));
           run(job);
@@ -436,7 +442,7 @@ private:
       failures_.record({found->first, outcome.error}, mono_now(self_));
     if (!outcome.truncated.empty())
       warn(job, "webhook_event_truncated",
-           outcome.truncated + " was too large for the receiver");
+           outcome.truncated + " was too large for the endpoint");
     run(job);
   }
 
@@ -462,7 +468,7 @@ private:
     deps_.services->status.problems,
     deps_.services->events,
     {"webhook_failed webhook=", "the webhook ",
-     "fix the webhook's receiver, or delete the webhook"}};
+     "fix the webhook's endpoint, or delete the webhook"}};
   std::minstd_rand rng_;
   tick_timer timer_;
   /// Numbers this leadership. Late results of earlier ones are ignored.

@@ -97,7 +97,7 @@ private:
     if (unchecked_ms < in_ms(limits::purge_parts_wait))
       return {node, purge_outcome::working};
     return {node, purge_outcome::failed,
-            "it cannot check or delete its unfinished uploads"};
+            "the node cannot check or delete its partial uploads"};
   }
 
   [[nodiscard]] std::vector<shard_id> missing() const {

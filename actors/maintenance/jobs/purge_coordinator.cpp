@@ -38,7 +38,7 @@ private:
   caf::result<purge_report> accept() {
     if (calls_.size() >= limits::purge_calls_max)
       return caf::make_error(errc::unavailable,
-                             std::string{"too many purges are waiting"});
+                             std::string{"too many purges are queued"});
     // A new cluster of one is not in its map yet.
     std::vector nodes{services_->actors.node};
     if (const auto map = services_->settings.map.get())

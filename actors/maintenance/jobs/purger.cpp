@@ -51,7 +51,7 @@ private:
         if (index_ != nullptr
             && !index_->purge(task.shard, store_->stale_messages(task.shard),
                               services_->status.stopping))
-          return fail("a file of the search index cannot be deleted");
+          return fail("cannot delete a search index file");
       is_running_ = true;
       self_->send(services_->actors.maintenance, purge_problem{});
     }
@@ -73,9 +73,9 @@ private:
     is_running_ = false;
     ++services_->metrics.maintenance.purges_done;
     for (const auto& task : std::exchange(ready_, {}))
-      services_->events.add(log_level::info, "purged",
-                            {"shard", task.shard.value()},
-                            "their removed text has left this node's files");
+      services_->events.add(
+        log_level::info, "purged", {"shard", task.shard.value()},
+        "deleted text has been purged from this node's disk");
   }
 
   /// A failed write of the log or the tables ends the node elsewhere.
@@ -84,10 +84,10 @@ private:
     if (!services_->status.stopping) {
       ++services_->metrics.maintenance.purges_failed;
       self_->send(services_->actors.maintenance, purge_problem{problem});
-      services_->events.add(log_level::error, "purge_failed", {},
-                            "removed text stays in this node's files until "
-                            "another try succeeds: "
-                              + problem);
+      services_->events.add(
+        log_level::error, "purge_failed", {},
+        "deleted text remains on this node's disk until a retry succeeds: "
+          + problem);
     }
     return limits::purge_retry;
   }

@@ -36,7 +36,7 @@ public:
     for (auto& row : report.nodes)
       if (row.outcome == purge_outcome::done && sweeping_.contains(row.node))
         row = {row.node, purge_outcome::failed,
-               "the removal of a person was still under way: purge again"};
+               "an account deletion was still in progress: purge again"};
   }
 
 private:

@@ -35,7 +35,7 @@ public:
     sweep = before;
     services_.events.add(log_level::info, "removal_delayed",
                          {"shard", shard.value()},
-                         "a step in the removal of a person is tried again: "
+                         "retrying an account deletion step: "
                            + std::string{to_string(code_of(result))});
     co_return result.error();
   }

@@ -34,9 +34,10 @@ public:
       warn_at_ = steady + in_ms(limits::clock_warning_interval);
       context_.services->events.add(
         log_level::warning, "clock_jumped", {},
-        "the date is " + std::to_string(behind / 3'600'000)
-          + " h later than this node last knew. If it is wrong, correct it "
-            "now: within a day of running, retention will follow it");
+        "the system clock is " + std::to_string(behind / 3'600'000)
+          + " h ahead of the last time that this node recorded. If the clock "
+            "is wrong, correct it now: within a day of uptime, retention will "
+            "delete data based on the new time");
     }
     if (steady >= store_at_) {
       store_at_ = steady + in_ms(limits::clock_store_interval);

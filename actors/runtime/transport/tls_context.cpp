@@ -24,7 +24,7 @@ std::string verdict_of_others(SSL_CTX* context) {
         || !X509_STORE_CTX_init(judge.get(), SSL_CTX_get_cert_store(context),
                                 SSL_CTX_get0_certificate(context), nullptr)
         || !X509_STORE_CTX_set_purpose(judge.get(), end))
-      return "cannot look at it";
+      return "cannot set up certificate verification";
     if (X509_verify_cert(judge.get()) != 1)
       return X509_verify_cert_error_string(
         X509_STORE_CTX_get_error(judge.get()));
@@ -80,8 +80,9 @@ loaded_tls load_tls(const tls_files& files) {
                   + files.certificate);
   if (const auto why = verdict_of_others(raw); !why.empty()) {
     ERR_clear_error();
-    return {nullptr, "other nodes would refuse " + files.certificate
-                       + " by the CA in " + files.ca + ": " + why};
+    return {nullptr, "other nodes would reject " + files.certificate
+                       + " when verifying it against the CA in " + files.ca
+                       + ": " + why};
   }
   return {std::move(context), {}};
 }

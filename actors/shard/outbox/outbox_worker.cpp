@@ -281,7 +281,7 @@ private:
         AWAIT(failed_task(joined.error()));
       services_->events.add(log_level::warning, "default_group_refused", {},
                             "check " + conv.value()
-                              + " in the setting default-groups: "
+                              + " in the default-groups setting: "
                               + std::string{describe(code_of(joined))});
     }
   }
@@ -350,8 +350,8 @@ private:
       return;
     shard.retry_at = mono_now(self_) + shard.delay.next(rng_).count();
     services_->events.add(log_level::info, "outbox_delayed", {},
-                          "what other shards must know (new conversations, "
-                          "contacts) did not reach them; it is tried again");
+                          "cross-shard updates (new conversations, contacts) "
+                          "could not be delivered; retrying");
     timer_.arm(self_, *shard.retry_at);
   }
 

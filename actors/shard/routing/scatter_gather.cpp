@@ -97,7 +97,7 @@ caf::result<frame::reply> scatter_gather::ask(const read_list& query) {
   if (!has_valid_cursor(query))
     return caf::make_error(
       errc::bad_request,
-      std::string{"the cursor must be the `next` of a page"});
+      std::string{"the cursor must be the `next` value from a previous page"});
   return scatter<frame::reply, list_part>(
     shards_to_ask(query),
     [&query](auto led) { return narrow_to_shards(query, std::move(led)); },

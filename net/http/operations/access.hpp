@@ -18,7 +18,7 @@ struct key_list {
   using answer = struct shown_keys;
 
   void describe(auto& d) {
-    d.about("Lists the service keys.");
+    d.about("Lists API keys.");
     d.route("GET", "/api/v1/admin/keys", "keys");
   }
 };
@@ -33,21 +33,22 @@ struct key_add {
   using answer = struct new_key;
 
   void describe(auto& d) {
-    d.about("Makes a service key. Only this answer shows it.");
+    d.about(
+      "Creates an API key. The secret is returned only in this response.");
     d.route("POST", "/api/v1/admin/keys", "addKey");
     constexpr std::chrono::seconds life_max{limits::key_life_max};
     d.required(
       "name", name,
       api::text(1, limits::user_bytes_max).matching("^[a-z0-9][a-z0-9_.-]*$"),
-      "Also the user as whom the program acts.");
+      "The key's name, which is also the user id that the API client acts as.");
     d.optional("role", role,
                api::one_of({user_role::service, user_role::admin}),
-               "Default: `service`.");
-    d.optional(
-      "expires_s", expires_s, api::number(0, life_max.count()),
-      "How many seconds the key is valid. 0 or absent: until it is removed.");
-    d.error(errc::conflict, "A key has this name.");
-    d.error(errc::user_exists, "A person has this name.");
+               "The key's role. Defaults to `service`.");
+    d.optional("expires_s", expires_s, api::number(0, life_max.count()),
+               "The key's lifetime in seconds. If 0 or omitted, the key does "
+               "not expire.");
+    d.error(errc::conflict, "An API key with this name already exists.");
+    d.error(errc::user_exists, "A user with this name already exists.");
   }
 
   void audit(audit_line& line) const {
@@ -61,7 +62,7 @@ struct named_key {
 
   void describe(auto& d) {
     d.required("name", name, api::text(1, limits::user_bytes_max));
-    d.error(errc::user_not_found, "There is no such key.");
+    d.error(errc::user_not_found, "The API key does not exist.");
   }
 
   void audit(audit_line& line) const { line.add("key", name); }
@@ -74,7 +75,7 @@ struct key_remove : named_key {
   using answer = struct shown_keys;
 
   void describe(auto& d) {
-    d.about("Removes a service key, and ends its sessions on all nodes.");
+    d.about("Deletes an API key and closes its connections on all nodes.");
     d.route("DELETE", "/api/v1/admin/keys/{name}", "removeKey");
     named_key::describe(d);
   }
@@ -89,14 +90,15 @@ struct key_rotate : named_key {
   using answer = struct new_key;
 
   void describe(auto& d) {
-    d.about("Gives a service key a new secret. Only this answer shows it.",
-            "The old secrets work until `key.retire`.");
+    d.about("Generates a new secret for an API key. The secret is returned "
+            "only in this response.",
+            "Previous secrets remain valid until you call `key.retire`.");
     d.route("POST", "/api/v1/admin/keys/{name}/rotate", "rotateKey");
     named_key::describe(d);
     constexpr std::chrono::seconds life_max{limits::key_life_max};
     d.optional("expires_s", expires_s, api::number(0, life_max.count()),
-               "How many seconds the new secret is valid. 0 or absent: it "
-               "expires with the old one.");
+               "The new secret's lifetime in seconds. If 0 or omitted, it "
+               "expires at the same time as the previous secret.");
   }
 };
 
@@ -107,7 +109,8 @@ struct key_retire : named_key {
   using answer = struct shown_keys;
 
   void describe(auto& d) {
-    d.about("Ends the old secrets of a service key, and their sessions.");
+    d.about("Revokes an API key's previous secrets and closes the connections "
+            "that use them.");
     d.route("POST", "/api/v1/admin/keys/{name}/retire", "retireKey");
     named_key::describe(d);
   }
@@ -121,8 +124,8 @@ struct key_trace : named_key {
   using answer = struct trace_page;
 
   void describe(auto& d) {
-    d.about(
-      "Lists what keys with this name have made, also after their removal.");
+    d.about("Lists the access granted through API keys with this name, "
+            "including deleted keys.");
     d.route("GET", "/api/v1/admin/keys/{name}/trace", "traceKey");
     named_key::describe(d);
     d.optional("after", after, after_user);
@@ -138,8 +141,9 @@ struct key_revoke : named_key {
   using answer = struct trace_page;
 
   void describe(auto& d) {
-    d.about("Removes the key, and revokes one page of what it has made.",
-            "`after` may also be in the query.");
+    d.about("Deletes an API key and revokes the access granted through it, one "
+            "page per call.",
+            "`after` may also be passed as a query parameter.");
     d.route("POST", "/api/v1/admin/keys/{name}/revoke", "revokeKey");
     named_key::describe(d);
     d.optional("after", after, after_user);
@@ -155,13 +159,14 @@ struct token_key_rotate {
   using answer = struct new_token_key;
 
   void describe(auto& d) {
-    d.about("Gives all nodes a new key of tokens.",
-            "The older keys stay valid for `session-lifetime`, and at least 7 "
-            "days, so nobody is logged out.");
+    d.about("Rotates the token signing key on all nodes.",
+            "Previous keys remain valid for `session-lifetime`, and for at "
+            "least 7 days, so no user is logged out.");
     d.route("POST", "/api/v1/admin/token-key/rotate", "rotateTokenKey");
     d.optional(
       "now", ends_older,
-      "Ends the older keys at once, with all their tokens and sessions.");
+      "If true, revokes the previous keys immediately, which invalidates their "
+      "tokens and closes the connections that use those tokens.");
   }
 
   void audit(audit_line& line) const {
@@ -178,10 +183,10 @@ struct reset_create {
   using answer = struct new_reset_link;
 
   void describe(auto& d) {
-    d.about("Makes a link with which the user chooses a new password.");
+    d.about("Creates a password reset link for a user.");
     d.route("POST", "/api/v1/admin/users/{user}/reset", "makeResetLink");
     d.required("user", user);
-    d.error(errc::user_not_found, "There is no such user.");
+    d.error(errc::user_not_found, "The user does not exist.");
   }
 
   void audit(audit_line& line) const {
@@ -199,7 +204,7 @@ struct webhook_list {
   using answer = struct shown_webhooks;
 
   void describe(auto& d) {
-    d.about("Lists the programs that get the event feed as HTTP requests.");
+    d.about("Lists webhooks, which receive the event feed as HTTP requests.");
     d.route("GET", "/api/v1/webhooks", "webhooks");
   }
 };
@@ -210,7 +215,7 @@ struct named_webhook : webhook {
                api::text(1, limits::webhook_name_bytes_max)
                  .matching("^[a-z0-9][a-z0-9_.-]*$"));
     d.check(valid_own_name(name),
-            "a webhook's name has letters a-z, digits and _ . -");
+            "a webhook name may contain only a-z, digits and _ . -");
   }
 
   /// Has only the host of the address, whose path may be a secret.
@@ -225,12 +230,17 @@ struct check_options : check_policy {
   check_options() : check_policy{limits::check_timeout_ms_default} {}
 
   void describe(auto& d) {
-    d.object("CheckOptions", "The webhook gets no events. It decides about "
-                             "messages before they are stored.");
+    d.object("CheckOptions",
+             "Options for a moderation webhook, which allows, rejects or "
+             "replaces messages before they are stored. A moderation webhook "
+             "receives no events.");
     d.optional("timeout_ms", timeout_ms,
-               api::number(1, limits::check_timeout_ms_max), "Default: 2000.");
-    d.optional("on_failure", on_failure, api::all_but({check_action::replace}),
-               "Default: `refuse`.");
+               api::number(1, limits::check_timeout_ms_max),
+               "How long to wait for the webhook's response, in milliseconds. "
+               "Defaults to 2000.");
+    d.optional(
+      "on_failure", on_failure, api::all_but({check_action::replace}),
+      "What happens to a message if the webhook fails. Defaults to `refuse`.");
   }
 };
 
@@ -241,27 +251,30 @@ struct webhook_put : named_webhook {
   using answer = struct shown_webhooks;
 
   void describe(auto& d) {
-    d.about("Creates a webhook, or changes it.",
-            "It gets the events from now on. Only this answer has a new "
-            "webhook's `secret`.");
+    d.about("Creates or updates a webhook.",
+            "A new webhook receives events from the time it is created. Its "
+            "`secret` is returned only in this response.");
     d.route("PUT", "/api/v1/webhooks/{name}", "putWebhook");
     named_webhook::describe(d);
     d.required("url", url, api::url(1, limits::webhook_url_bytes_max));
     d.optional("types", types, api::event_types,
-               "Names of stored events. Without it, all are sent.");
+               "The event types to deliver. Only stored events are supported. "
+               "Defaults to all types.");
     for (const auto& type : types)
       d.check(
         type != "mark" && type != "typing" && type != "presence",
-        ("a webhook gets only stored events, so not `" + type + '`').c_str());
+        ("webhooks receive only stored events, which excludes `" + type + '`')
+          .c_str());
     d.optional("conversations", conversations,
                api::list(0, limits::webhook_conversations_max),
-               "Without it, the events of all are sent.");
+               "The conversations whose events are delivered. Defaults to all "
+               "conversations.");
     std::optional<check_options> options;
     d.optional("check", options);
     check = options;
     d.check(!check || (types.empty() && conversations.empty()),
-            "a check has no `types` or `conversations`: name it in `conv.put` "
-            "instead");
+            "a moderation webhook cannot have `types` or `conversations`: "
+            "assign it to a conversation with `conv.put` instead");
   }
 };
 
@@ -272,7 +285,7 @@ struct webhook_remove : named_webhook {
   using answer = struct shown_webhooks;
 
   void describe(auto& d) {
-    d.about("Removes a webhook.");
+    d.about("Deletes a webhook.");
     d.route("DELETE", "/api/v1/webhooks/{name}", "removeWebhook");
     named_webhook::describe(d);
   }
@@ -285,9 +298,10 @@ struct webhook_rotate : named_webhook {
   using answer = struct shown_webhooks;
 
   void describe(auto& d) {
-    d.about("Gives a webhook a new secret. Only this answer shows it.",
-            "Until `webhook.retire`, requests also have a signature for each "
-            "old secret.");
+    d.about("Generates a new signing secret for a webhook. The secret is "
+            "returned only in this response.",
+            "Requests are also signed with each previous secret until you call "
+            "`webhook.retire`.");
     d.route("POST", "/api/v1/webhooks/{name}/rotate", "rotateWebhook");
     named_webhook::describe(d);
   }
@@ -300,7 +314,7 @@ struct webhook_retire : named_webhook {
   using answer = struct shown_webhooks;
 
   void describe(auto& d) {
-    d.about("Stops signing with the old secrets of a webhook.");
+    d.about("Stops signing a webhook's requests with its previous secrets.");
     d.route("POST", "/api/v1/webhooks/{name}/retire", "retireWebhook");
     named_webhook::describe(d);
   }
@@ -315,10 +329,10 @@ struct webhook_rewind : named_webhook {
   using answer = struct shown_webhooks;
 
   void describe(auto& d) {
-    d.about("Sends all events since a time again.");
+    d.about("Redelivers all events since the given time to a webhook.");
     d.route("POST", "/api/v1/webhooks/{name}/rewind", "rewindWebhook");
     named_webhook::describe(d);
-    d.required("to", to_ms, "Milliseconds since 1970-01-01 UTC.");
+    d.required("to", to_ms, "Unix time in milliseconds.");
   }
 };
 

@@ -12,7 +12,8 @@ namespace caucus::http_ops {
 /// Users and passwords that are malformed fail later, like wrong ones.
 inline constexpr auto typed_text = api::opaque(1, limits::http_body_bytes_max);
 inline constexpr auto new_password_rule
-  = "8 to 256 bytes. Not a common password, and not the user's name.";
+  = "The new password, 8 to 256 bytes long. Must not be a common password or "
+    "the user's name.";
 inline constexpr auto card_code = api::opaque(0, limits::token_bytes_max);
 inline constexpr auto oidc_text = api::text(1, limits::oidc_field_bytes_max);
 
@@ -20,19 +21,22 @@ inline constexpr auto oidc_text = api::text(1, limits::oidc_field_bytes_max);
 
 struct account : net::account_answer {
   void describe(auto& d) const {
-    d.object("Account", "The user whom the request was about.");
+    d.object("Account", "The account that the request applied to.");
     d.required("user", user);
-    d.optional("conv", conv, "The group that an invite link has led to.");
+    d.optional("conv", conv,
+               "The group that the user joined through an invite link.");
     d.optional("by", reset_by,
-               "Who made the reset link. Absent: an operator at a terminal.");
+               "The user who created the reset link. Omitted if an operator "
+               "created it on the command line.");
   }
 };
 
 struct login : net::account_answer {
   void describe(auto& d) const {
-    d.object("Login", "A token, and when it expires.");
+    d.object("Login", "An access token and its expiry time.");
     d.required("user", user);
-    d.optional("conv", conv, "The group that an invite link has led to.");
+    d.optional("conv", conv,
+               "The group that the user joined through an invite link.");
     d.required("token", token, api::token);
     d.required("expires_ms", expires_ms, api::time);
   }
@@ -40,7 +44,8 @@ struct login : net::account_answer {
 
 struct address : net::account_answer {
   void describe(auto& d) const {
-    d.object("Address", "Where the client goes next.");
+    d.object("Address",
+             "The URL that the client should open or connect to next.");
     d.required("url", url);
   }
 };
@@ -48,14 +53,15 @@ struct address : net::account_answer {
 struct previewed_invite : net::account_answer {
   void describe(auto& d) const {
     d.object("InvitePreview",
-             "Only an active link to a group has `title` and `members`.");
+             "Public details of an invite link. `title` and `members` are "
+             "present only for an active group invite.");
     d.required("state", invite.state);
     d.required("creator", user);
     d.required("creator_name", invite.creator_name);
     d.optional("title", invite.title);
     d.optional("members", invite.members);
     d.required("may_register", invite.may_register,
-               "The link creates accounts.");
+               "True if the link can be used to register a new account.");
   }
 };
 
@@ -63,7 +69,8 @@ struct sign_on_provider {
   std::string label;
 
   void describe(auto& d) const {
-    d.object("SignOnProvider", "The server has single sign-on.");
+    d.object("SignOnProvider",
+             "The single sign-on (SSO) provider, if one is configured.");
     d.required("label", label);
   }
 };
@@ -75,12 +82,15 @@ struct entry_points {
   std::string server_name{};
 
   void describe(auto& d) const {
-    d.object("Registration", "What a login page can offer.");
+    d.object("Registration",
+             "The registration and login options to offer on a login page.");
     d.required("registration", mode,
-               "`open`: everyone may register. `invite`: people with an invite "
-               "link or an activation link. `closed`: nobody.");
+               "Who may register: anyone (`open`), only users with an invite "
+               "or activation link (`invite`), or no one (`closed`).");
     d.optional("server_name", server_name, api::display_name);
-    d.optional("setup", awaits_setup, "Nobody has used the setup link yet.");
+    d.optional(
+      "setup", awaits_setup,
+      "True if the server's initial setup link has not been used yet.");
     d.optional("oidc", api::when(!oidc.label.empty(), oidc));
   }
 };
@@ -89,10 +99,10 @@ struct node_urls {
   std::vector<std::string> urls;
 
   void describe(auto& d) const {
-    d.object("NodeUrls", "The addresses of up to 4 nodes.");
-    d.required(
-      "urls", urls,
-      "Empty unless the request went to this node's own `--client-url`.");
+    d.object("NodeUrls", "The URLs of up to 4 nodes.");
+    d.required("urls", urls,
+               "The node URLs. Empty unless the request was sent to this "
+               "node's own `--client-url`.");
   }
 };
 
@@ -100,7 +110,8 @@ struct public_push_key {
   std::string key;
 
   void describe(auto& d) const {
-    d.object("PushKey", "The `applicationServerKey`, the same on all nodes.");
+    d.object("PushKey", "The Web Push `applicationServerKey` (VAPID public "
+                        "key). It is the same on all nodes.");
     d.required("key", key, api::base64url(65));
   }
 };
@@ -109,17 +120,20 @@ struct public_push_key {
 
 void describe_otp(auto& d, std::string& otp) {
   d.optional("otp", otp, api::opaque(0, limits::otp_bytes_max),
-             "The code from the authenticator app, or a recovery code. Each "
-             "works once.");
-  d.error(errc::otp_required, "The user has a second factor: send `otp` too.");
-  d.error(errc::bad_otp, "The code is wrong, or was used before.");
+             "A one-time code from the authenticator app, or a recovery code. "
+             "Each code can be used once.");
+  d.error(errc::otp_required,
+          "The user has 2FA enabled. Repeat the request with `otp`.");
+  d.error(errc::bad_otp,
+          "The one-time code is incorrect or has already been used.");
 }
 
 void describe_credentials(auto& d, net::credentials& who) {
   d.required("user", who.user, typed_text);
   d.required("password", who.password, typed_text);
-  d.error(errc::bad_credentials, "The user or the password is wrong.");
-  d.error(errc::rate_limited, "There were several wrong passwords or codes.");
+  d.error(errc::bad_credentials, "Incorrect username or password.");
+  d.error(errc::rate_limited,
+          "Too many incorrect passwords or one-time codes were submitted.");
   describe_otp(d, who.otp);
 }
 
@@ -130,7 +144,7 @@ struct registration_info {
   using answer = entry_points;
 
   void describe(auto& d) {
-    d.about("Says who may register.");
+    d.about("Retrieves the server's registration and login options.");
     d.route("GET", "/api/v1/register", "registration");
   }
 };
@@ -142,34 +156,34 @@ struct account_register : net::credentials {
   using answer = account;
 
   void describe(auto& d) {
-    d.about("Creates a user.");
+    d.about("Registers a new user.");
     d.route("POST", "/api/v1/register", "register", 201);
     d.required("user", user, typed_text,
-               "1 to 64 of `a-z 0-9 _ . -`, the first a letter or a digit. "
-               "With an activation link, any id.");
+               "The username: 1 to 64 characters from `a-z 0-9 _ . -`, "
+               "starting with a letter or digit. With an activation link, any "
+               "valid user id is allowed.");
     d.required("password", password, typed_text, new_password_rule);
     d.optional("name", name, api::display_name);
     d.optional("setup", setup, card_code,
-               "The code of the setup link. It makes this user an operator, "
-               "whoever may register.");
-    d.optional(
-      "invite", invite, card_code,
-      "The code of an invite link. It never claims an existing account.");
+               "The code from the setup link. Registers the user as an "
+               "operator, regardless of the registration mode.");
+    d.optional("invite", invite, card_code,
+               "The code from an invite link. An invite cannot be used to "
+               "claim an existing account.");
     d.optional(
       "activation", activation, card_code,
-      "An operator's activation link for this user name. It also claims an "
-      "unclaimed account.");
+      "The activation link that an operator created for this username. It can "
+      "also claim an existing account that has no login method yet.");
     d.check(activation.empty() ? valid_own_name(user) : valid_user_id(user),
-            "`user` must be 1 to 64 of a-z, 0-9, _ . - and start with a letter "
-            "or digit");
+            "`user` must be 1 to 64 characters from a-z 0-9 _ . - and start "
+            "with a letter or digit");
     // The exact limit is on the normalized password, which the accounts check.
     d.check(password.size() >= limits::password_bytes_min
               && password.size() <= limits::password_typed_bytes_max,
             "`password` must be 8 to 256 bytes");
-    d.error(errc::user_exists, "The name is taken.");
-    d.error(errc::forbidden,
-            "Registration is closed or needs an activation link, "
-            "or the link does not work.");
+    d.error(errc::user_exists, "The username is taken.");
+    d.error(errc::forbidden, "Registration is closed or requires an activation "
+                             "link, or the link is invalid.");
   }
 };
 
@@ -182,14 +196,16 @@ struct account_login : net::credentials {
   using answer = login;
 
   void describe(auto& d) {
-    d.about("Logs in, and returns a token for `hello`.");
+    d.about("Logs in with a password and returns an access token for `hello`.");
     d.route("POST", "/api/v1/login", "login");
     describe_credentials(d, *this);
-    d.optional("token", token, card_code,
-               "A valid token of this user. The new token continues its login, "
-               "with its push devices and reset links.");
+    d.optional(
+      "token", token, card_code,
+      "A valid token for the same user. If set, the new token continues that "
+      "token's session, and keeps its push devices and reset links.");
     d.error(errc::second_factor_required,
-            "The user must log in with `second_factor.enable`.");
+            "The server requires 2FA. The user must enrol and log in with "
+            "`second_factor.enable`.");
   }
 };
 
@@ -199,10 +215,11 @@ struct token_refresh {
   using answer = login;
 
   void describe(auto& d) {
-    d.about("Returns a new token in exchange for a valid one.");
+    d.about("Exchanges a valid access token for a new one.");
     d.route("POST", "/api/v1/token", "token");
-    d.error(errc::forbidden,
-            "The user has no password, or another issuer made the token.");
+    d.error(
+      errc::forbidden,
+      "The user has no password, or the token came from an external issuer.");
   }
 };
 
@@ -216,9 +233,11 @@ struct account_logout {
   using answer = account;
 
   void describe(auto& d) {
-    d.about("Ends this token's login, with its sessions and pushes.");
+    d.about("Logs out the current session, closes its connections and "
+            "unregisters its push devices.");
     d.route("POST", "/api/v1/logout", "logout");
-    d.optional("everywhere", everywhere, "Revokes all tokens of the user.");
+    d.optional("everywhere", everywhere,
+               "If true, revokes all of the user's tokens.");
   }
 
   void audit(audit_line& line) const {
@@ -236,12 +255,14 @@ struct password_change {
   using answer = login;
 
   void describe(auto& d) {
-    d.about("Changes the password, and revokes all older tokens.");
+    d.about("Changes the password and revokes all existing tokens.");
     d.route("POST", "/api/v1/password", "password");
     d.required("password", password, typed_text);
     d.required("new_password", new_password, typed_text, new_password_rule);
-    d.error(errc::bad_credentials, "`password` is wrong.");
-    d.error(errc::conflict, "The tokens were revoked in the meantime.");
+    d.error(errc::bad_credentials, "`password` is incorrect.");
+    d.error(
+      errc::conflict,
+      "The user's tokens were revoked while the request was in progress.");
   }
 };
 
@@ -251,10 +272,11 @@ struct reset_check : net::reset_request {
   using answer = account;
 
   void describe(auto& d) {
-    d.about("Says whose reset link this is.");
+    d.about("Validates a password reset link and returns the user that it "
+            "belongs to.");
     d.route("GET", "/api/v1/resets/{code}", "checkReset");
     d.required("code", code, typed_text);
-    d.error(errc::forbidden, "The link no longer works.");
+    d.error(errc::forbidden, "The link is no longer valid.");
   }
 };
 
@@ -265,17 +287,20 @@ struct password_reset : net::reset_request {
   using answer = login;
 
   void describe(auto& d) {
-    d.about("Sets a new password, revokes all tokens, and logs in.");
+    d.about("Sets a new password through a reset link, revokes all tokens, and "
+            "logs the user in.");
     d.route("POST", "/api/v1/resets/{code}", "resetPassword");
     d.required("code", code, typed_text);
     d.required("password", password,
                api::opaque(1, limits::password_typed_bytes_max),
                new_password_rule);
     describe_otp(d, otp);
-    d.error(errc::forbidden, "The link no longer works.");
-    d.error(errc::rate_limited, "There were several wrong codes.");
+    d.error(errc::forbidden, "The link is no longer valid.");
+    d.error(errc::rate_limited,
+            "Too many incorrect one-time codes were submitted.");
     d.error(errc::second_factor_required,
-            "The password is set. Log in with `second_factor.enable`.");
+            "The password was changed, but the server requires 2FA. Enrol and "
+            "log in with `second_factor.enable`.");
   }
 };
 
@@ -287,10 +312,10 @@ struct invite_preview {
   using answer = previewed_invite;
 
   void describe(auto& d) {
-    d.about("Says who invites, and where to.");
+    d.about("Retrieves an invite link's creator and destination.");
     d.route("GET", "/api/v1/invites/{code}", "previewInvite");
     d.required("code", code, typed_text);
-    d.error(errc::conv_not_found, "The link is unknown.");
+    d.error(errc::conv_not_found, "The link does not exist.");
   }
 };
 
@@ -299,8 +324,9 @@ struct sign_on_step : net::sign_on_request {
     // The provider checks it, because only it has the list.
     d.required("redirect_uri", redirect_uri, oidc_text);
     d.required("verifier", verifier, api::text(43, 128),
-               "Random letters and digits (RFC 7636), the same in both steps.");
-    d.error(errc::unavailable, "The provider does not answer.");
+               "The PKCE code verifier (RFC 7636): random letters and digits. "
+               "Use the same value to start and to finish the login.");
+    d.error(errc::unavailable, "The identity provider is not responding.");
   }
 };
 
@@ -310,10 +336,13 @@ struct sign_on_start : sign_on_step {
   using answer = address;
 
   void describe(auto& d) {
-    d.about("Starts a single sign-on.", "Send the browser to `url`.");
+    d.about("Starts a single sign-on (SSO) login.",
+            "Redirect the browser to the returned `url`.");
     d.route("POST", "/api/v1/oidc/start", "startSignOn");
     sign_on_step::describe(d);
-    d.required("state", state, oidc_text, "Choose it at random, and keep it.");
+    d.required("state", state, oidc_text,
+               "A random OAuth `state` value. Store it to verify the "
+               "provider's redirect.");
   }
 };
 
@@ -324,17 +353,20 @@ struct sign_on_finish : sign_on_step {
   using answer = login;
 
   void describe(auto& d) {
-    d.about("Exchanges the provider's code for a token, at any node.",
-            "First check that the browser came back with your `state`. The "
-            "token cannot be renewed.");
+    d.about("Completes an SSO login by exchanging the authorisation code for "
+            "an access token. Any node can handle the request.",
+            "First verify that the provider's redirect contains your `state`. "
+            "The token cannot be renewed.");
     d.route("POST", "/api/v1/oidc/finish", "finishSignOn");
     sign_on_step::describe(d);
     d.required("code", code, oidc_text);
-    d.optional("invite", invite, card_code, "The code of an invite link.");
+    d.optional("invite", invite, card_code, "The code from an invite link.");
     d.optional("activation", activation, card_code,
-               "Names the account for a first login.");
-    d.error(errc::forbidden, "The provider does not confirm the login, or the "
-                             "person may not get in. `detail` says why.");
+               "An activation link, which selects the account on the user's "
+               "first login.");
+    d.error(errc::forbidden,
+            "The identity provider did not confirm the login, or the user is "
+            "not allowed on this server. See `detail` for the cause.");
   }
 };
 
@@ -346,7 +378,8 @@ struct node_route {
   using answer = address;
 
   void describe(auto& d) {
-    d.about("Returns the best node for this user's clients.");
+    d.about(
+      "Returns the preferred node for this user's clients to connect to.");
     d.route("GET", "/api/v1/route", "route");
     d.required("user", user);
   }
@@ -359,7 +392,8 @@ struct node_fallbacks {
   using answer = node_urls;
 
   void describe(auto& d) {
-    d.about("Returns other nodes that a page of this node may use.");
+    d.about("Lists other nodes that a web client served by this node can fail "
+            "over to.");
     d.route("GET", "/api/v1/nodes", "nodes");
   }
 };
@@ -370,7 +404,8 @@ struct push_key {
   using answer = public_push_key;
 
   void describe(auto& d) {
-    d.about("Returns the key with which a browser subscribes to pushes.");
+    d.about(
+      "Returns the public key that browsers use to subscribe to Web Push.");
     d.route("GET", "/api/v1/push/key", "pushKey");
   }
 };

@@ -19,7 +19,7 @@ struct cluster_status {
   using answer = struct cluster_state;
 
   void describe(auto& d) {
-    d.about("Returns the state of the cluster.");
+    d.about("Retrieves the cluster status.");
     d.route("GET", "/api/v1/admin/cluster", "cluster");
   }
 };
@@ -29,7 +29,7 @@ struct node_change {
 
   void describe(auto& d) {
     d.required("node", node, node_number);
-    d.error(errc::node_not_found, "There is no such node.");
+    d.error(errc::node_not_found, "The node does not exist.");
   }
 
   void audit(audit_line& line) const {
@@ -44,10 +44,11 @@ struct node_drain : node_change {
   using answer = struct cluster_state;
 
   void describe(auto& d) {
-    d.about("Moves leaders, then clients, then replicas to other nodes.");
+    d.about("Drains a node: moves its shard leadership, then its clients, then "
+            "its replicas to other nodes.");
     d.route("POST", "/api/v1/admin/nodes/{node}/drain", "drain");
     node_change::describe(d);
-    d.error(errc::conflict, "It is the last active node.");
+    d.error(errc::conflict, "The node is the last active node.");
   }
 };
 
@@ -58,7 +59,7 @@ struct node_undrain : node_change {
   using answer = struct cluster_state;
 
   void describe(auto& d) {
-    d.about("Makes the node active again.");
+    d.about("Returns a draining or drained node to service.");
     d.route("POST", "/api/v1/admin/nodes/{node}/undrain", "undrain");
     node_change::describe(d);
   }
@@ -71,7 +72,8 @@ struct node_remove : node_change {
   using answer = struct cluster_state;
 
   void describe(auto& d) {
-    d.about("Removes a node that is drained or down. It can never return.");
+    d.about("Permanently removes a node that is drained or down. The node "
+            "cannot rejoin.");
     d.route("POST", "/api/v1/admin/nodes/{node}/remove", "remove");
     node_change::describe(d);
     d.error(errc::conflict,
@@ -88,10 +90,12 @@ struct upgrade_check {
   using answer = struct stop_check;
 
   void describe(auto& d) {
-    d.about("Says whether a node may be stopped now.");
+    d.about("Checks whether a node can be stopped safely now.");
     d.route("GET", "/api/v1/admin/upgrade/check", "checkUpgrade");
-    d.optional("node", node, node_number, "Default: any one node.");
-    d.error(errc::node_not_found, "There is no such node.");
+    d.optional("node", node, node_number,
+               "The node to check. If omitted, checks whether any single node "
+               "can be stopped.");
+    d.error(errc::node_not_found, "The node does not exist.");
   }
 };
 
@@ -102,8 +106,9 @@ struct upgrade_finish {
   using answer = struct cluster_state;
 
   void describe(auto& d) {
-    d.about("Raises the cluster version to the one that all nodes know.",
-            "After that, no node can go back.");
+    d.about("Raises the cluster version to the highest version that all nodes "
+            "support.",
+            "Nodes cannot be downgraded afterwards.");
     d.route("POST", "/api/v1/admin/upgrade/finish", "finishUpgrade");
   }
 };
@@ -117,7 +122,7 @@ struct setting_list {
   using answer = struct shown_settings;
 
   void describe(auto& d) {
-    d.about("Lists the settings of the whole server. Shows no secret.");
+    d.about("Lists the cluster-wide settings. Secrets are not returned.");
     d.route("GET", "/api/v1/admin/settings", "listSettings");
   }
 };
@@ -126,7 +131,7 @@ struct setting_file {
   std::string base64;
 
   void describe(auto& d) {
-    d.object("SettingFile", "The content of a file.");
+    d.object("SettingFile", "The content of a file that a setting refers to.");
     d.required("base64", base64, api::opaque(1, limits::http_body_bytes_max));
   }
 };
@@ -146,15 +151,17 @@ struct setting_put {
     d.about("Changes a setting on all nodes.");
     d.route("PUT", "/api/v1/admin/settings/{name}", "putSetting");
     d.required("name", name);
-    d.required("value", value, api::opaque(1, limits::setting_value_bytes_max),
-               "As for the option of caucusd.");
+    d.required(
+      "value", value, api::opaque(1, limits::setting_value_bytes_max),
+      "The new value, in the same format as the corresponding caucusd option.");
     d.optional("files", files, api::list(0, limits::jwt_issuers_max),
-               "The files that `value` names, in its order.");
-    d.optional("confirm", is_confirmed, "The change may remove data.");
-    d.error(errc::forbidden, "An option of the node fixes the value.");
-    d.error(
-      errc::conflict,
-      "The change needs `confirm`. The text says how much data it removes.");
+               "The files that `value` refers to, in order of appearance.");
+    d.optional("confirm", is_confirmed,
+               "Set to true to confirm a change that deletes data.");
+    d.error(errc::forbidden,
+            "The setting is locked by one of the node's startup options.");
+    d.error(errc::conflict, "The change requires `confirm`. The error message "
+                            "states how much data would be deleted.");
   }
 
   void audit(audit_line& line) const {
@@ -172,13 +179,14 @@ struct backup {
   using answer = struct backup_result;
 
   void describe(auto& d) {
-    d.about("Makes this node back up the whole cluster now.",
-            "Answers when it has finished. After 10 minutes it answers "
-            "`timeout`, and goes on.");
+    d.about("Runs a backup of the whole cluster on this node.",
+            "Responds when the backup is complete. After 10 minutes, the "
+            "request fails with `timeout`, but the backup continues.");
     d.route("POST", "/api/v1/admin/backup", "backup");
-    d.optional(
-      "dir", dir, api::text(1, limits::admin_dir_bytes_max).matching("^/"),
-      "An absolute path on the node's machine. Default: its `--backup-to`.");
+    d.optional("dir", dir,
+               api::text(1, limits::admin_dir_bytes_max).matching("^/"),
+               "The destination, as an absolute path on the node's host. "
+               "Defaults to the node's `--backup-to`.");
     d.check(dir.empty() || dir.starts_with('/'),
             "`dir` must be an absolute path");
   }
@@ -193,19 +201,21 @@ struct files_move : move_files {
   using answer = struct cluster_state;
 
   void describe(auto& d) {
-    d.about("Moves the files from their folder to another store.",
-            "Answers when the move has begun.");
+    d.about("Moves uploaded files from their directory to another file store.",
+            "Responds as soon as the move has started.");
     d.route("POST", "/api/v1/admin/files/move", "moveFiles");
     constexpr auto text = api::text(1, limits::store_url_bytes_max);
     d.required("to", to.url, text,
-               "An absolute path, or a bucket as for `--files`.");
+               "The destination: an absolute path, or a bucket URL in the "
+               "format of `--files`.");
     d.optional("key_id", to.key_id, text,
-               "Without it, each node uses the key in its environment.");
+               "The bucket's access key id. If omitted, each node uses the "
+               "credentials in its environment.");
     d.required_if(d.has("key_id"), "secret", to.secret, text,
-                  "Goes with `key_id`.");
-    d.optional(
-      "take_over", takes_over,
-      "Use the store although it is a copy, or belongs to another cluster.");
+                  "The secret access key. Required with `key_id`.");
+    d.optional("take_over", takes_over,
+               "If true, uses the file store even if it is a copy or belongs "
+               "to another cluster.");
   }
 
   void audit(audit_line& line) const {
@@ -220,8 +230,8 @@ struct purge {
   using answer = struct shown_purge;
 
   void describe(auto& d) {
-    d.about("Takes deleted text out of the files of all nodes.",
-            "Answers when they have finished, or after an hour.");
+    d.about("Purges deleted text from the disks of all nodes.",
+            "Responds when all nodes have finished, or after one hour.");
     d.route("POST", "/api/v1/admin/purge", "purge");
   }
 };
@@ -235,7 +245,7 @@ struct erasure_list {
   using answer = struct erasure_page;
 
   void describe(auto& d) {
-    d.about("Returns a page of the people who were removed.");
+    d.about("Lists deleted accounts.");
     d.route("GET", "/api/v1/admin/erasures", "erasures");
     d.optional("after", after, after_user);
   }
@@ -258,8 +268,8 @@ struct cluster_activity {
   using answer = struct activity_curves;
 
   void describe(auto& d) {
-    d.about("Returns what all nodes together have done, as this node has seen "
-            "it since its start.");
+    d.about("Retrieves the cluster-wide activity statistics that this node has "
+            "collected since it started.");
     d.route("GET", "/api/v1/admin/activity/{period}", "activity");
     d.required("period", period);
   }
@@ -277,16 +287,16 @@ struct msg_explain {
   using answer = struct explained_delivery;
 
   void describe(auto& d) {
-    d.about("Says where a message is stored, and how far it has come to each "
-            "member.");
+    d.about("Reports where a message is stored, and its delivery status for "
+            "each member.");
     d.route("GET", "/api/v1/admin/deliveries/{conv}/{seq}", "explainDelivery");
     d.required("conv", conv);
     d.required("seq", seq, api::head);
-    d.optional("user", user, "Only this member.");
+    d.optional("user", user, "Restricts the report to this member.");
     d.optional("after", after, after_user);
-    d.error(errc::conv_not_found, "There is no such conversation.");
+    d.error(errc::conv_not_found, "The conversation does not exist.");
     d.error(errc::message_not_found,
-            "The conversation has never had this seq.");
+            "This seq has never existed in the conversation.");
   }
 
   void audit(audit_line& line) const {
@@ -302,7 +312,8 @@ struct push_list {
   using answer = struct dead_pushes;
 
   void describe(auto& d) {
-    d.about("Returns the pushes that this node gave up.");
+    d.about("Lists the push notifications that this node failed to deliver and "
+            "no longer retries.");
     d.route("GET", "/api/v1/admin/pushes", "pushes");
   }
 };

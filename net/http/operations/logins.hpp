@@ -10,22 +10,27 @@ struct listed_login : login_info {
   bool has_pushes = false;
 
   void describe(auto& d) const {
-    d.object("ListedLogin", "One login, with all its tokens.");
+    d.object("ListedLogin",
+             "A session: one login, including all its renewed tokens.");
     d.required("id", std::to_string(id),
-               "A decimal number. `0` stands for any logins from before the "
-               "server kept this list.");
-    d.optional("current", is_own, "The caller's token belongs to it.");
+               "The session id, as a decimal string. `0` represents all "
+               "sessions that began before the server tracked sessions.");
+    d.optional("current", is_own,
+               "True if the caller's token belongs to this session.");
     d.optional("began_ms", began_ms, api::time);
     d.optional("renewed_ms", renewed_ms, api::time,
-               "When it got its newest token.");
+               "When the session's latest token was issued.");
     d.required("expires_ms", expires_ms, api::time,
-               "An expired login is listed only while it has `pushes`.");
-    d.optional("address", address,
-               "Who asked for the newest token: an IPv4 address, or an IPv6 "
-               "/64.");
+               "When the session expires. An expired session is listed only "
+               "while it has a push device (`pushes`).");
+    d.optional(
+      "address", address,
+      "The IPv4 address or IPv6 /64 prefix that requested the latest token.");
     d.optional("agent", agent,
-               "The `User-Agent` of that request. A client can send any text.");
-    d.optional("pushes", has_pushes, "It has registered a push device.");
+               "The `User-Agent` header of the latest token request. The value "
+               "is client-supplied and unverified.");
+    d.optional("pushes", has_pushes,
+               "True if the session has registered a push device.");
   }
 };
 
@@ -34,7 +39,8 @@ struct listed_logins : net::account_answer {
     std::vector<listed_login> rows;
     for (const auto& [login, has_pushes] : logins)
       rows.push_back({login, login.id == own_login, has_pushes});
-    d.object("LoginList", "The last renewed login comes first.");
+    d.object("LoginList",
+             "The caller's sessions, most recently renewed first.");
     d.required("logins", rows);
   }
 };
@@ -46,9 +52,10 @@ struct login_list {
   using answer = listed_logins;
 
   void describe(auto& d) {
-    d.about("Lists the caller's logins.");
+    d.about("Lists the caller's sessions.");
     d.route("GET", "/api/v1/logins", "logins");
-    d.error(errc::forbidden, "A back end or another issuer made the token.");
+    d.error(errc::forbidden,
+            "The token came from a backend or an external issuer.");
   }
 };
 
@@ -61,16 +68,18 @@ struct login_end {
   using answer = account;
 
   void describe(auto& d) {
-    d.about("Ends a login of the caller, with its sessions and pushes.",
-            "A login that has ended already is no error.");
+    d.about("Logs out one of the caller's sessions, closes its connections and "
+            "unregisters its push devices.",
+            "Succeeds even if the session has already ended.");
     d.route("DELETE", "/api/v1/logins/{id}", "endLogin");
-    d.required(
-      "id", id, api::text(1, 20),
-      "The `id` in the list, or `others` for all but the current one.");
+    d.required("id", id, api::text(1, 20),
+               "A session `id` from `login.list`, or `others` for all sessions "
+               "except the current one.");
     d.check(id == net::other_logins
               || id.find_first_not_of("0123456789") == std::string::npos,
-            "`id` must be the id of a login, or `others`");
-    d.error(errc::forbidden, "A back end or another issuer made the token.");
+            "`id` must be a session id, or `others`");
+    d.error(errc::forbidden,
+            "The token came from a backend or an external issuer.");
   }
 
   void audit(audit_line& line) const { line.add("login", id); }

@@ -43,7 +43,7 @@ void check_query(std::string_view target, const net::command_route& route,
     if (std::ranges::count(route.fields, name, &net::route_field::name) == 0
         || (route.method != net::http_method::get && name != "after"))
       in.wrong(valid_user_id(name) ? name : "?",
-               "is not a field that this node knows in this query");
+               "is not a known query parameter");
   }
 }
 
@@ -131,9 +131,10 @@ net::http_response refuse_token(errc code, access needed) {
     return net::http_error(code, {});
   if (needed == access::service_keys)
     return net::http_error(code, "only services and operators may do that");
-  return net::http_error(code, needed == access::admin_keys
-                                 ? "only operators and admins' keys may do that"
-                                 : "only operators may do that");
+  return net::http_error(code,
+                         needed == access::admin_keys
+                           ? "only operators and admin API keys may do that"
+                           : "only operators may do that");
 }
 
 } // namespace caucus::http_ops

@@ -9,12 +9,15 @@ namespace caucus::http_ops {
 
 struct second_factor_state : net::account_answer {
   void describe(auto& d) const {
-    d.object("SecondFactor", "Whether a login needs a one-time code.");
+    d.object("SecondFactor",
+             "The account's two-factor authentication (2FA) status.");
     d.required("enabled", second_factor.is_enabled);
     d.required("available", second_factor.is_available,
-               "False: the account has no password here.");
+               "False if the account has no password on this server, and "
+               "therefore cannot use 2FA.");
     d.required("required", second_factor.is_required,
-               "The user cannot turn it off.");
+               "True if the server requires 2FA for this user, who therefore "
+               "cannot disable it.");
     d.required("recovery_codes_left", second_factor.recovery_codes_left);
   }
 };
@@ -24,23 +27,28 @@ struct totp_secret {
   std::string url;
 
   void describe(auto& d) const {
-    d.object("TotpSecret", "What an authenticator app needs.");
-    d.required("secret", secret, "In base32, for typing.");
-    d.required("url", url, "The `otpauth:` address, for a QR code.");
+    d.object("TotpSecret",
+             "The TOTP secret for setting up an authenticator app.");
+    d.required("secret", secret,
+               "The base32-encoded secret, for manual entry.");
+    d.required("url", url, "The `otpauth:` URL, to display as a QR code.");
   }
 };
 
 struct recovery_codes : net::account_answer {
   void describe(auto& d) const {
-    d.object("RecoveryCodes", "Only this answer shows them.");
+    d.object("RecoveryCodes",
+             "New recovery codes. They are returned only in this response.");
     d.required("recovery_codes", second_factor.recovery_codes,
-               "Each works once, as `otp`.");
+               "Single-use recovery codes, which are accepted as `otp`.");
   }
 };
 
 struct enrollment : net::account_answer {
   void describe(auto& d) const {
-    d.object("Enrollment", "A token, and the recovery codes.");
+    d.object(
+      "Enrollment",
+      "The result of enabling 2FA: a new access token and the recovery codes.");
     d.include(login{*this});
     d.include(recovery_codes{*this});
   }
@@ -48,9 +56,10 @@ struct enrollment : net::account_answer {
 
 struct removed_second_factor : net::account_answer {
   void describe(auto& d) const {
-    d.object("RemovedSecondFactor", "The user has no second factor now.");
+    d.object("RemovedSecondFactor", "The result of removing a user's 2FA.");
     d.required("user", user);
-    d.required("removed", second_factor.is_enabled, "False: there was none.");
+    d.required("removed", second_factor.is_enabled,
+               "False if the user did not have 2FA enabled.");
   }
 };
 
@@ -60,8 +69,7 @@ struct second_factor_user {
   bool is_enabled = false;
 
   void describe(auto& d) const {
-    d.object("SecondFactorUser",
-             "Whether a person has two-factor authentication.");
+    d.object("SecondFactorUser", "A user's 2FA status.");
     d.required("user", user);
     d.required("role", role, api::server_role);
     d.required("enabled", is_enabled);
@@ -74,7 +82,8 @@ struct second_factor_page {
 
   void describe(auto& d) const {
     d.object("SecondFactorPage",
-             "By id. A page may be empty and still have a `next`.");
+             "A page of users with their 2FA status, sorted by id. An empty "
+             "page may still have a `next` cursor.");
     d.required("users", users, api::rows);
     d.optional("next", next, api::next);
   }
@@ -89,7 +98,7 @@ struct second_factor_info {
   using answer = second_factor_state;
 
   void describe(auto& d) {
-    d.about("Says whether the caller has a second factor.");
+    d.about("Retrieves the caller's two-factor authentication (2FA) status.");
     d.route("GET", "/api/v1/second-factor", "secondFactor");
   }
 };
@@ -103,10 +112,11 @@ struct second_factor_start {
   using answer = totp_secret;
 
   void describe(auto& d) {
-    d.about("Makes a random secret for `second_factor.enable`.",
-            "The node does not keep it.");
+    d.about("Generates a random TOTP secret for `second_factor.enable`.",
+            "This request does not store the secret.");
     d.route("POST", "/api/v1/second-factor/start", "startSecondFactor");
-    d.required("user", user, "The name that the app shows.");
+    d.required("user", user,
+               "The account name to display in the authenticator app.");
   }
 };
 
@@ -117,8 +127,9 @@ struct proven_change : net::second_factor_change {
 
   void describe(auto& d) {
     describe_credentials(d, *this);
-    d.error(errc::conflict, "The account has changed in the meantime, or has "
-                            "no second factor.");
+    d.error(
+      errc::conflict,
+      "The account was modified concurrently, or does not have 2FA enabled.");
   }
 };
 
@@ -130,14 +141,17 @@ struct second_factor_enable
   using answer = enrollment;
 
   void describe(auto& d) {
-    d.about("Turns the second factor on, revokes all tokens, and logs in.",
-            "With `otp`, it replaces the one that the user has.");
+    d.about("Enables 2FA, revokes all tokens, and logs the user in.",
+            "If 2FA is already enabled, pass `otp` to replace the current "
+            "authenticator.");
     d.route("POST", "/api/v1/second-factor/enable", "enableSecondFactor");
     proven_change::describe(d);
     d.required("secret", secret, api::text(32, 32).matching("^[A-Z2-7]+$"),
-               "From `second_factor.start`.");
-    d.required("new_otp", new_otp, api::opaque(1, limits::otp_bytes_max),
-               "The app's code for `secret`.");
+               "The TOTP secret returned by `second_factor.start`.");
+    d.required(
+      "new_otp", new_otp, api::opaque(1, limits::otp_bytes_max),
+      "The authenticator app's current code for `secret`. An incorrect code "
+      "fails with `bad_otp` and the reason `bad_new_otp`.");
   }
 };
 
@@ -149,10 +163,10 @@ struct second_factor_disable
   using answer = account;
 
   void describe(auto& d) {
-    d.about("Turns the second factor off.");
+    d.about("Disables 2FA.");
     d.route("POST", "/api/v1/second-factor/disable", "disableSecondFactor");
     proven_change::describe(d);
-    d.error(errc::forbidden, "The server requires one of this user.");
+    d.error(errc::forbidden, "The server requires 2FA for this user.");
   }
 };
 
@@ -179,7 +193,7 @@ struct second_factor_list {
   using answer = second_factor_page;
 
   void describe(auto& d) {
-    d.about("Lists who has two-factor authentication (2FA), and who does not.");
+    d.about("Lists users with their two-factor authentication (2FA) status.");
     d.route("GET", "/api/v1/admin/second-factors", "listSecondFactors");
     d.optional("after", after, after_user);
   }
@@ -194,12 +208,12 @@ struct second_factor_remove {
   using answer = removed_second_factor;
 
   void describe(auto& d) {
-    d.about("Removes the second factor of an account, and revokes its tokens.");
+    d.about("Removes 2FA from a user's account and revokes the user's tokens.");
     d.route("DELETE", "/api/v1/admin/users/{user}/second-factor",
             "removeSecondFactor");
     d.required("user", user);
-    d.error(errc::user_not_found, "There is no such user.");
-    d.error(errc::forbidden, "It is the caller's own account.");
+    d.error(errc::user_not_found, "The user does not exist.");
+    d.error(errc::forbidden, "The account is the caller's own.");
   }
 
   void audit(audit_line& line) const { line.add("user", user.value()); }
