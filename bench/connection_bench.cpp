@@ -59,7 +59,7 @@ void send_through_connection(benchmark::State& state) {
   for (auto _ : state) {
     const auto& answer = client.send_frame(sample_send);
     if (!answer.starts_with(R"({"re":7,"ok":)")) {
-      state.SkipWithError(("the answer is no success: " + answer).c_str());
+      state.SkipWithError(("unexpected response: " + answer).c_str());
       break;
     }
   }

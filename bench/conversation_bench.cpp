@@ -23,7 +23,7 @@ void post_messages(benchmark::State& state) {
     const auto answer
       = node.ask_conv("ann", conv, test::message(conv, std::to_string(number)));
     if (!answer)
-      state.SkipWithError("a message was refused");
+      state.SkipWithError("a message was rejected");
   };
   std::uint64_t posted = 0;
   std::uint64_t again = 0;

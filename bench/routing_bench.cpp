@@ -50,7 +50,7 @@ void batch_commands(benchmark::State& state) {
                     [&](std::uint64_t, std::size_t) { ++answered; });
   }
   if (answered != static_cast<std::uint64_t>(state.iterations()) * count)
-    state.SkipWithError("commands without an answer");
+    state.SkipWithError("some commands got no response");
   state.SetItemsProcessed(state.iterations() * state.range(0));
 }
 BENCHMARK(batch_commands)->Arg(1)->Arg(16)->Arg(256);

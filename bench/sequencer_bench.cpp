@@ -27,7 +27,7 @@ void lease_ids_by_actor(benchmark::State& state) {
     const auto lease
       = services.ask<id_lease>(sequencer, lease_ids{count, floor});
     if (!lease) {
-      state.SkipWithError("a lease was refused");
+      state.SkipWithError("a lease request was rejected");
       break;
     }
     floor = message_id{lease->first.value() + lease->count - 1};

@@ -35,8 +35,9 @@ public:
       return login(*who, call->from, respond);
     if (call->declared.name.starts_with("second_factor.")
         && !is_privileged(call->declared.sender))
-      return done(
-        net::http_error(errc::forbidden, "This server has no second factor."));
+      return done(net::http_error(
+        errc::forbidden,
+        "This server does not support two-factor authentication."));
     if (call->declared.sender == http_ops::access::user)
       return respond(use_token(*call));
     if (std::holds_alternative<http_ops::registration_info>(op))
@@ -61,8 +62,8 @@ private:
                      on_account done) {
     if (!valid_own_name(who.user))
       return done(account_failure(
-        errc::bad_request, "user: 1 to 64 of a-z 0-9 _ . -, the first a letter "
-                           "or a digit"));
+        errc::bad_request, "user: must be 1 to 64 characters from a-z 0-9 _ . "
+                           "- and start with a letter or a digit"));
     if (const auto problem
         = auth::find_password_problem(who.password, who.user);
         !problem.empty())
@@ -106,7 +107,7 @@ private:
       return issue(who.user);
     return account_failure(
       errc::forbidden,
-      "This server cannot list or end logins, or change passwords.");
+      "This server does not support session management or password changes.");
   }
 
   /// Answers with the result of `work`, which runs on a worker's thread.

@@ -71,17 +71,17 @@ sigset_t take_signals() {
 void add_limits(CLI::App& app, client_limits& into) {
   app
     .add_option("--user-commands-per-second", into.user_commands_per_second,
-                "units of work that one user may cause; here and below, 0 "
-                "means no limit")
+                "Rate limit per user, in cost units per second (0: unlimited)")
     ->capture_default_str();
   app
-    .add_option("--user-bytes-per-day", into.user_bytes_per_day,
-                "what one user may write in a day (UTC), such as 500M or 2G")
+    .add_option(
+      "--user-bytes-per-day", into.user_bytes_per_day,
+      "Storage quota per user and UTC day, such as 500M or 2G (0: unlimited)")
     ->transform(CLI::AsSizeValue{false})
     ->default_str("2G");
   app
     .add_option("--connections-per-user", into.connections_per_user,
-                "connections of one user to this process")
+                "Maximum connections per user to this process (0: unlimited)")
     ->capture_default_str();
 }
 
@@ -93,7 +93,7 @@ void add_limits(CLI::App& app, client_limits& into) {
   if (secret.empty()) // the log says why
     end(cannot_start, "cannot use Redis at " + where.host + ':'
                         + std::to_string(where.port)
-                        + "; start it, or name another one (--redis)");
+                        + "; start Redis, or set its address with --redis");
   caf::actor_system_config config;
   config.set("caf.scheduler.policy", "sharing");
   caf::actor_system sys{config};
@@ -141,12 +141,14 @@ int main(int argc, char** argv) {
   std::string listen = "127.0.0.1:8080";
   std::string redis = "127.0.0.1:6379";
   std::string password;
-  app.add_option("--listen", listen, "HOST:PORT for clients; port 0: any")
+  app
+    .add_option("--listen", listen,
+                "HOST:PORT to listen on (port 0: any free port)")
     ->capture_default_str();
   app.add_option("--redis", redis, "HOST:PORT of Redis")->capture_default_str();
   app
     .add_option("--redis-password", password,
-                "password of Redis; better in the environment")
+                "Redis password. Prefer the environment variable")
     ->envname("CAUCUS_REDIS_PASSWORD");
   client_limits allowed{.commands_per_second = 0};
   add_limits(app, allowed);

@@ -65,7 +65,7 @@ public:
     context_.reset(
       redisConnectWithTimeout(where_.host.c_str(), where_.port, patience));
     answer got{
-      context_ ? context_->errstr : "no memory", {}, errc::unavailable};
+      context_ ? context_->errstr : "out of memory", {}, errc::unavailable};
     if (context_ && context_->err == 0) {
       redisSetTimeout(context_.get(), patience);
       redisEnableKeepAlive(context_.get());
@@ -99,7 +99,7 @@ public:
     void* reply = nullptr;
     if (!context_ || redisGetReply(context_.get(), &reply) != REDIS_OK) {
       context_.reset();
-      return {"no answer", {}, errc::timeout};
+      return {"no response", {}, errc::timeout};
     }
     const std::unique_ptr<void, decltype(&freeReplyObject)> owner{
       reply, freeReplyObject};
@@ -116,7 +116,7 @@ public:
       append({"PING"});
     auto got = read();
     if (!context_)
-      note("the subscription's connection is lost");
+      note("the subscription connection was lost");
     return got;
   }
 

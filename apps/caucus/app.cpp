@@ -38,7 +38,7 @@ std::string usage_text(const CLI::App& app, const CLI::ParseError& error) {
 }
 
 int run_command(int argc, const char* const* argv) {
-  CLI::App app{"Caucus: tools for a chat node"};
+  CLI::App app{"Caucus: command-line tools for the chat server"};
   app.set_version_flag("--version", "caucus " + std::string{release_version()});
   app.require_subcommand(1);
   const std::map<std::string, runner> commands{

@@ -73,7 +73,7 @@ struct http_client::impl {
   void set(CURLoption option, Value value) {
     const auto code = curl_easy_setopt(handle.get(), option, value);
     if (code != CURLE_OK)
-      throw std::runtime_error{"HTTP with " + host + ": "
+      throw std::runtime_error{"HTTP request to " + host + ": "
                                + curl_easy_strerror(code)};
   }
 
@@ -137,9 +137,10 @@ struct http_client::impl {
 
   [[nodiscard]] std::string describe(CURLcode code) const {
     if (code == CURLE_SSL_CACERT_BADFILE && !ca_file.empty())
-      return "certificates of " + ca_file + ": cannot read any";
+      return "cannot load CA certificates from " + ca_file
+             + ": the file is missing or invalid";
     const bool is_sent = info(CURLINFO_REQUEST_SIZE) > 0;
-    return (is_sent ? "HTTP with " : "cannot connect to ") + host + ": "
+    return (is_sent ? "HTTP request to " : "cannot connect to ") + host + ": "
            + find_reason(code);
   }
 
@@ -148,7 +149,7 @@ struct http_client::impl {
     if (code == CURLE_COULDNT_CONNECT && number != 0)
       return std::generic_category().message(number);
     if (code == CURLE_WRITE_ERROR)
-      return "the answer is too long";
+      return "the response is too large";
     const std::string text = error_text.front() != '\0'
                                ? error_text.data()
                                : curl_easy_strerror(code);
@@ -175,7 +176,7 @@ std::string http_reply::problem() const {
     return answer.at("detail").get<std::string>() + " ("
            + answer.at("code").get<std::string>() + ')';
   } catch (const nlohmann::json::exception&) {
-    return "the node answers with status " + std::to_string(status);
+    return "the node returned HTTP status " + std::to_string(status);
   }
 }
 

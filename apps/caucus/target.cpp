@@ -64,8 +64,8 @@ make_client_tls(const std::string& ca_file) {
   else
     made->load_verify_file(ca_file, failed);
   if (failed)
-    throw std::runtime_error{"certificates of " + ca_file + ": "
-                             + failed.message()};
+    throw std::runtime_error{"cannot load CA certificates from " + ca_file
+                             + ": " + failed.message()};
   return made;
 }
 

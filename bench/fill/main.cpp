@@ -105,7 +105,8 @@ shard_log_writer::shard_log_writer(storage::database& db, shard_id shard)
   if (log.replica == replica_id{} || log.applied != last_)
     throw std::runtime_error{
       "shard " + std::to_string(shard.value())
-      + " is not as a stopped node leaves it; start one on the folder first"};
+      + " is not initialised or was not shut down cleanly; start and stop a "
+        "node on this directory first"};
   stored_ = last_;
   term_ = log.state.term;
   if (log.snapshot) {
@@ -145,7 +146,7 @@ void shard_log_writer::flush() {
   for (const auto& entry : out.at(0))
     for (const auto& result : entry.results)
       if (result.error != errc::none)
-        throw std::runtime_error{"a command was refused: "
+        throw std::runtime_error{"a command was rejected: "
                                  + std::string{to_string(result.error)}};
   for (auto& entry : ready_.entries)
     tail_.push_back(std::move(entry));
@@ -332,22 +333,26 @@ nlohmann::json run(const flags& asked) {
 
 int main(int argc, char** argv) {
   using namespace caucus::bench;
-  CLI::App app{"Fills the folder of a stopped node, for benchmarks"};
+  CLI::App app{"Fill a stopped node's data directory with benchmark data"};
   flags asked;
-  app.add_option("--data", asked.data, "The folder")->required();
+  app.add_option("--data", asked.data, "Data directory")->required();
   app.add_option("--conversations", asked.conversations)
     ->check(CLI::Range(1, 10'000'000));
-  app.add_option("--messages", asked.messages, "In all conversations");
-  app.add_option("--long-one", asked.long_one, "Of these in a single one")
+  app.add_option("--messages", asked.messages, "Total number of messages");
+  app
+    .add_option("--long-one", asked.long_one,
+                "How many of the messages go into one long conversation")
     ->check(CLI::Range(100, 100'000'000));
   app.add_option("--users", asked.users)->check(CLI::Range(2, 1'000'000));
   app.add_option("--busy-user", asked.busy_user,
-                 "Add the last user to so many further conversations");
+                 "Add the last user to this many extra conversations");
   app.add_flag("--random-words", asked.random_words,
                "Give each message ten words out of 22,000, by Zipf's law");
   app.add_option("--pages", asked.pages,
-                 "Fill nothing; read so many pages of 50 from the single one");
-  app.add_option("--json", asked.json_file, "Write the result here too");
+                 "Read this many 50-message pages from the long conversation, "
+                 "instead of filling");
+  app.add_option("--json", asked.json_file,
+                 "Also write the results to this file");
   CLI11_PARSE(app, argc, argv);
   try {
     if (asked.messages < asked.long_one || !caucus::auth::initialise())

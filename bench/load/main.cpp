@@ -70,19 +70,21 @@ void add_flags(CLI::App& app, flags& into) {
   app.add_option("--url", into.url, "ws://HOST:PORT of the server")->required();
   app.add_option("--dialect", into.dialect,
                  "caucus, centrifugo, nats, jetstream, socketio or xmpp");
-  app.add_option("--connections", into.room.sessions, "Sessions in the room")
+  app
+    .add_option("--connections", into.room.sessions, "Connections in the room")
     ->check(CLI::Range(2, 20'000));
-  app.add_option("--window", into.room.window, "Messages under way at a time")
+  app.add_option("--window", into.room.window, "Messages in flight")
     ->check(CLI::Range(1, 1000));
   app
     .add_option("--rate", into.room.rate,
                 "Messages per second, instead of a window")
     ->check(CLI::Range(0.0, 1e6));
-  app.add_option("--seconds", into.room.seconds, "How long is measured")
+  app.add_option("--seconds", into.room.seconds, "Duration of the measurement")
     ->check(CLI::Range(0.1, 60.0));
   app.add_option("--server-pid", into.room.server,
-                 "A process of the server; may be repeated");
-  app.add_option("--json", into.json_file, "Write the result here");
+                 "Process ID of the server (repeatable)");
+  app.add_option("--json", into.json_file,
+                 "Write the results to this file as JSON");
 }
 
 int run(const flags& asked) {
@@ -107,7 +109,7 @@ int run(const flags& asked) {
 
 int main(int argc, char** argv) {
   using namespace caucus::bench;
-  CLI::App app{"One room, many chat servers"};
+  CLI::App app{"Benchmark a single chat room on Caucus or another server"};
   flags asked;
   add_flags(app, asked);
   CLI11_PARSE(app, argc, argv);

@@ -48,12 +48,12 @@ public:
 
   void on_message(std::size_t session, std::uint64_t number) override {
     if (number >= sent_.size())
-      return fail("a message came that nobody has sent");
+      return fail("received a message that was never sent");
     auto& message = sent_[number];
     if (message.speaker == session)
       return; // whether the speaker hears itself is the server's choice
     if (message.missing == 0)
-      return fail("a message came twice");
+      return fail("received a duplicate message");
     const auto now = clock::now();
     const auto measured = counts(message.due);
     if (counts(now))
@@ -76,7 +76,7 @@ public:
       report_.ack.record_span(clock::now() - sent_[number].due);
   }
   void on_error(std::string_view words) override {
-    fail("refused: " + std::string{words.substr(0, 300)});
+    fail("rejected: " + std::string{words.substr(0, 300)});
   }
 
 private:
@@ -87,7 +87,7 @@ private:
       in.speech_.read(number, frame, in);
     }
     void on_closed(const cli::closing& how) override {
-      in.fail("a session has ended: " + how.why);
+      in.fail("a connection closed: " + how.why);
     }
 
     room& in;
@@ -122,7 +122,7 @@ private:
     if (!ready)
       throw std::runtime_error{"only " + std::to_string(joined_) + " of "
                                + std::to_string(wanted)
-                               + " sessions joined in a minute"};
+                               + " connections joined in a minute"};
   }
 
   void speak() {

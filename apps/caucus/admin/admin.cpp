@@ -62,13 +62,14 @@ int rotate_token_key(const admin_options& options) {
   const auto answer
     = json::parse(ask(options, "POST", "/api/v1/admin/token-key/rotate",
                       {{"now", options.ends_older_keys}}));
-  std::cout << "the cluster has a new key of tokens: the older ones "
+  std::cout << "signing key rotated: the old keys "
             << (options.ends_older_keys
-                  ? "have ended\n"
-                  : "end when their tokens have expired\n");
+                  ? "are revoked\n"
+                  : "stay valid until their tokens expire\n");
   for (const auto& node : answer.at("missing"))
     std::cout << "node " << node
-              << " has not stored it: it gets it when it is back\n";
+              << " has not stored the new key, and will receive it when it "
+                 "reconnects\n";
   std::cerr << "  if you keep a copy of token.key, copy it again\n";
   return 0;
 }
@@ -77,7 +78,7 @@ int invite(const admin_options& options) {
   const auto authority = authority_of(options.data);
   if (!valid_user_id(options.user))
     throw wrong_options{
-      "a user name consists of 1 to 64 letters, digits and ._@|+=~-"};
+      "a username must be 1 to 64 characters: letters, digits and ._@|+=~-"};
   auto page = options.url;
   if (!page.empty() && !parse_url(page))
     throw wrong_options{"--url must be http://HOST or https://HOST"};
@@ -115,8 +116,8 @@ int print_setup_link(const admin_options& options) {
   const admin_options local{.data = options.data};
   if (!json::parse(ask(local, "GET", "/api/v1/register")).contains("setup"))
     throw std::runtime_error{
-      "this server has its first operator already; `caucus admin reset-link "
-      "NAME` replaces a lost password"};
+      "this server already has an operator; to reset a lost password, run "
+      "`caucus admin reset-link NAME`"};
   const auto page
     = options.url.empty() ? find_web_client_url(local) : options.url;
   std::cout << page << (page.ends_with('/') ? "" : "/") << "#setup=" << code
@@ -128,7 +129,7 @@ int print_setup_link(const admin_options& options) {
 std::string user_path(const admin_options& options) {
   if (!valid_user_id(options.user))
     throw wrong_options{
-      "a user name consists of 1 to 64 letters, digits and ._@|+=~-"};
+      "a username must be 1 to 64 characters: letters, digits and ._@|+=~-"};
   return "/api/v1/admin/users/" + options.user;
 }
 
@@ -143,7 +144,7 @@ int print_reset_link(const admin_options& options) {
                       + "#reset=" + answer.at("code").get<std::string>())
             << std::endl;
   std::cerr << "  send this link to " << options.user
-            << ": it works once, for a day\n";
+            << ": it can be used once, and expires in 24 hours\n";
   return 0;
 }
 
@@ -168,8 +169,8 @@ int remove_second_factor(const admin_options& options) {
     ask(options, "DELETE", user_path(options) + "/second-factor"));
   std::cout << options.user
             << (answer.at("removed").get<bool>()
-                  ? " is logged out, and has no second factor any more\n"
-                  : " has no second factor\n");
+                  ? " is logged out, and 2FA is now disabled\n"
+                  : " does not have 2FA enabled\n");
   return 0;
 }
 
@@ -213,7 +214,7 @@ void wait_for_drain(const admin_options& options, std::string answer) {
     if (const auto state = node->at("state").get<std::string>();
         state != "draining")
       throw std::runtime_error{name + " is " + state
-                               + ", not draining any more"};
+                               + ", and no longer draining"};
     if (drained(*node))
       return;
     if (auto line = drain_line(*node); line != said) {
@@ -229,9 +230,10 @@ int drain(const admin_options& options) {
   if (options.wait)
     wait_for_drain(options, std::move(answer));
   std::cout << "node " << options.node
-            << (options.wait ? " is drained: now `caucus admin remove "
-                                 + std::to_string(options.node) + "`\n"
-                             : " is draining\n");
+            << (options.wait
+                  ? " is drained; to remove it, run `caucus admin remove "
+                      + std::to_string(options.node) + "`\n"
+                  : " is draining\n");
   return 0;
 }
 
@@ -251,10 +253,10 @@ int finish_upgrade(const admin_options& options) {
   const auto after = version_after("POST", "/api/v1/admin/upgrade/finish");
   if (after == before)
     std::cout << "the cluster stays at version " << after
-              << ": its nodes know no newer one\n";
+              << ": its nodes support no newer version\n";
   else
-    std::cout << "the cluster went from version " << before << " to " << after
-              << '\n';
+    std::cout << "the cluster was upgraded from version " << before << " to "
+              << after << '\n';
   return 0;
 }
 
@@ -269,15 +271,15 @@ seconds read_life(const std::string& text) {
   if (text.empty())
     return {};
   if (!std::regex_match(text, found, form))
-    throw wrong_options{"--expires must be a time such as 90d or 12h"};
+    throw wrong_options{"--expires must be a duration, such as 90d or 12h"};
   const std::chrono::hours count{std::stoi(found[1])};
   return found[2] == "d" ? 24 * count : count;
 }
 
 void check_name(const std::string& key) {
   if (!valid_own_name(key))
-    throw wrong_options{"a key's name consists of 1 to 64 of a-z 0-9 _ . - and "
-                        "begins with a letter or a digit"};
+    throw wrong_options{"an API key name must be 1 to 64 characters from a-z "
+                        "0-9 _ . - and start with a letter or a digit"};
 }
 
 int add_key(const admin_options& options) {
@@ -287,7 +289,7 @@ int add_key(const admin_options& options) {
                            {"role", options.role},
                            {"expires_s", read_life(options.life).count()}});
   std::cout << json::parse(answer).at("key").get<std::string>() << std::endl;
-  std::cerr << "  keep this key: nobody can show it again\n";
+  std::cerr << "  save this API key: it cannot be shown again\n";
   return 0;
 }
 
@@ -297,9 +299,9 @@ int rotate_key(const admin_options& options) {
     options, "POST", std::string{keys_path} + '/' + options.name + "/rotate",
     {{"expires_s", read_life(options.life).count()}});
   std::cout << json::parse(answer).at("key").get<std::string>() << std::endl;
-  std::cerr
-    << "  give this key to the program, then run `caucus admin key retire "
-    << options.name << "`\n";
+  std::cerr << "  switch your API client to this key, then run `caucus admin "
+               "key retire "
+            << options.name << "`\n";
   return 0;
 }
 
@@ -342,7 +344,8 @@ bool print_trace(const admin_options& options, std::string_view method,
 
 int trace_key(const admin_options& options) {
   if (!print_trace(options, "GET", "trace"))
-    std::cerr << "  nothing is left that key " << options.name << " has made\n";
+    std::cerr << "  found nothing that API key " << options.name
+              << " has created\n";
   return 0;
 }
 
@@ -352,11 +355,11 @@ int revoke_key(const admin_options& options) {
   constexpr int passes_max = 10;
   for (int pass = 1; print_trace(options, "POST", "revoke"); ++pass)
     if (pass == passes_max)
-      throw std::runtime_error{"the key still makes new things: does every "
-                               "node reach the others? (caucus admin status)"};
+      throw std::runtime_error{"the API key is still in use; run `caucus admin "
+                               "status` to check that all nodes are connected"};
   std::cerr << "  key " << options.name
-            << " is removed, and the ways in that it has made are closed.\n"
-               "  Its other changes stay: search the logs for `msg=audit by="
+            << " is removed, and the access that it granted is revoked.\n  Its "
+               "other changes remain: search the logs for `msg=audit by="
             << options.name << "`\n";
   return 0;
 }
@@ -383,11 +386,11 @@ int add_webhook(const admin_options& options) {
   for (const auto& webhook : answer.at("webhooks"))
     if (const auto secret = webhook.value("secret", ""); !secret.empty()) {
       std::cout << secret << std::endl;
-      std::cerr << "  keep this secret: nobody can show it again\n";
+      std::cerr << "  save this signing secret: it cannot be shown again\n";
       return 0;
     }
-  std::cerr
-    << "  it keeps its secret; `caucus admin webhook rotate` makes a new one\n";
+  std::cerr << "  the signing secret is unchanged; to replace it, run `caucus "
+               "admin webhook rotate`\n";
   return 0;
 }
 
@@ -397,7 +400,7 @@ int rotate_webhook(const admin_options& options) {
   for (const auto& webhook : answer.at("webhooks"))
     std::cout << webhook.value("secret", "");
   std::cout << std::endl;
-  std::cerr << "  give this secret to the receiver, then run `caucus admin "
+  std::cerr << "  switch the receiver to this secret, then run `caucus admin "
                "webhook retire "
             << options.name << "`\n";
   return 0;
@@ -425,7 +428,7 @@ int remove_webhook(const admin_options& options) {
 int rewind_webhook(const admin_options& options) {
   (void)ask(options, "POST", path_of_webhook(options) + "/rewind",
             {{"to", read_time(options.since)}});
-  std::cout << "webhook " << options.name << " gets all events since "
+  std::cout << "webhook " << options.name << " will receive all events since "
             << options.since << " again\n";
   return 0;
 }
@@ -437,8 +440,7 @@ int backup(const admin_options& options) {
   if (options.dir.starts_with('/'))
     request["dir"] = options.dir;
   else if (!options.dir.empty())
-    throw wrong_options{
-      "--dir must be an absolute path: it is a folder on the node's machine"};
+    throw wrong_options{"--dir must be an absolute path on the node's machine"};
   const auto answer = ask(options, "POST", "/api/v1/admin/backup", request,
                           backup_time, seconds{0});
   print(options, answer, lines_of_backup);
@@ -448,7 +450,9 @@ int backup(const admin_options& options) {
 int restore(const admin_options& options) {
   const auto folder = std::filesystem::absolute(options.data);
   if (std::filesystem::exists(folder)) // before the long download
-    throw std::runtime_error{options.data + ": this folder exists already"};
+    throw std::runtime_error{
+      options.data
+      + ": the directory already exists; choose a new one with --data"};
   const fetched_backup fetched{options, (folder / "..").lexically_normal()};
   node::recover({.backups = fetched.folders,
                  .erasures = fetched.erasures,
@@ -458,9 +462,8 @@ int restore(const admin_options& options) {
   std::cout << options.data << " is ready: caucusd --data " << options.data
             << " starts a new cluster with it\n";
   if (!fetched.erasures.empty())
-    print_progress(
-      "the erasures are done. The node's next purge takes their text off the "
-      "disk");
+    print_progress("the erasures are applied. The node's next purge removes "
+                   "the erased text from disk");
   return 0;
 }
 
@@ -497,8 +500,8 @@ int move_files_to_store(const admin_options& options) {
 
 int purge(const admin_options& options) {
   (void)node_to_ask(options); // checks the options
-  std::cerr << "  every node takes deleted text out of its files; `caucus "
-               "admin status` shows the progress"
+  std::cerr << "  purging deleted text on all nodes; `caucus admin status` "
+               "shows the progress"
             << std::endl;
   const auto answer
     = ask(options, "POST", "/api/v1/admin/purge", {}, purge_time);
@@ -521,27 +524,26 @@ CLI::App& add_verb(CLI::App& admin, admin_options& into, const char* name,
 void add_data(CLI::App& command, admin_options& into) {
   command.add_option(
     "--data", into.data,
-    "Data folder of a node. Its secret signs the token; default: CAUCUS_DATA, "
-    "or `data` in /etc/caucus/caucus.conf");
+    "Data directory of a node, whose signing key is used to authenticate "
+    "(default: CAUCUS_DATA, or `data` in /etc/caucus/caucus.conf)");
 }
 
 /// Adds the flags for the node's address and for the operator's token.
 void add_access(CLI::App& command, admin_options& into) {
-  command.add_option(
-    "--url", into.url,
-    "http://HOST:PORT or https://HOST:PORT of any node; default: the node that "
-    "runs with --data, or else http://127.0.0.1:8080");
+  command.add_option("--url", into.url,
+                     "http(s)://HOST:PORT of any node (default: the node that "
+                     "uses --data, otherwise http://127.0.0.1:8080)");
   command.add_option(
     "--ca", into.ca_file,
-    "https: file with certificates to trust instead of the system's");
+    "CA certificate file to trust instead of the system's CA certificates");
   add_data(command, into);
   command
     .add_option("--token", into.token,
-                "Token from `caucus admin token`, if there is no --data")
+                "Admin token from `caucus admin token`, used instead of --data")
     ->envname("CAUCUS_ADMIN_TOKEN");
-  command.add_flag("--allow-remote", into.allow_remote,
-                   "Allow http:// to another machine, although it sends the "
-                   "token unencrypted");
+  command.add_flag(
+    "--allow-remote", into.allow_remote,
+    "Allow http:// to a remote host, which sends the token unencrypted");
 }
 
 /// Adds a command that sends a request to a node.
@@ -556,260 +558,271 @@ CLI::App& add_request(CLI::App& parent, admin_options& into, const char* name,
 CLI::App& add_query(CLI::App& parent, admin_options& into, const char* name,
                     int (*run)(const admin_options&), const char* help) {
   auto& command = add_request(parent, into, name, run, help);
-  command.add_flag("--json", into.json, "Print the node's answer as JSON");
+  command.add_flag("--json", into.json, "Print the response as JSON");
   return command;
 }
 
 void add_tokens(CLI::App& admin, admin_options& into) {
-  auto& token = add_verb(admin, into, "token", print_token,
-                         "Prints a token for operators");
+  auto& token
+    = add_verb(admin, into, "token", print_token, "Print an admin token");
   add_data(token, into);
-  token.add_option("--minutes", into.minutes, "How long it is valid")
+  token.add_option("--minutes", into.minutes, "Token lifetime in minutes")
     ->capture_default_str()
     ->check(CLI::Range(1L, long{limits::admin_token_max.count()}));
-  auto& activation = add_verb(
-    admin, into, "invite", invite,
-    "Prints an activation link, with which one user can register once, "
-    "or claim an imported account");
-  activation.add_option("user", into.user, "Name of the user")->required();
+  auto& activation = add_verb(admin, into, "invite", invite,
+                              "Print an activation link that lets one user "
+                              "register, or claim an imported account");
+  activation.add_option("user", into.user, "Username")->required();
   add_data(activation, into);
-  activation.add_option("--days", into.days, "How long it is valid")
+  activation.add_option("--days", into.days, "Link lifetime in days")
     ->capture_default_str()
     ->check(CLI::Range(1L, long{limits::activation_max.count()}));
-  activation.add_option("--url", into.url,
-                        "http(s)://... of the page: prints a link to it that "
-                        "contains the token");
-  auto& setup = add_verb(admin, into, "setup-link", print_setup_link,
-                         "Prints a link that makes the first operator");
+  activation.add_option(
+    "--url", into.url,
+    "URL of the web client. Without it, only the token is printed");
+  auto& setup
+    = add_verb(admin, into, "setup-link", print_setup_link,
+               "Print a link that creates the first operator account");
   add_data(setup, into);
   setup.add_option(
     "--url", into.url,
-    "http(s)://... of the web client; default: the server's --client-url");
+    "URL of the web client (default: the server's --client-url)");
   add_request(admin, into, "reset-link", print_reset_link,
-              "Prints a link with which a user chooses a new password")
-    .add_option("user", into.user, "Name of the user")
+              "Print a password reset link for a user")
+    .add_option("user", into.user, "Username")
     ->required();
   add_request(admin, into, "list-second-factors", list_second_factors,
-              "Lists who has two-factor authentication (2FA)");
+              "List users and their two-factor authentication (2FA) status");
   add_request(admin, into, "remove-second-factor", remove_second_factor,
-              "Removes the second factor of an account, and logs its user out")
-    .add_option("user", into.user, "Name of the user")
+              "Disable 2FA for a user, and log the user out")
+    .add_option("user", into.user, "Username")
     ->required();
 }
 
 void add_token_key(CLI::App& admin, admin_options& into) {
   auto& verbs
-    = *admin.add_subcommand("token-key", "Manages the key that signs tokens");
+    = *admin.add_subcommand("token-key", "Manage the token signing key");
   verbs.require_subcommand(1);
   add_request(verbs, into, "rotate", rotate_token_key,
-              "Gives all nodes a new key. Nobody is logged out")
-    .add_flag(
-      "--now", into.ends_older_keys,
-      "After a leak: end the older keys at once, which logs everybody out");
+              "Rotate the signing key on all nodes. Users stay logged in")
+    .add_flag("--now", into.ends_older_keys,
+              "Revoke the old keys immediately, and log all users out. Use "
+              "this after a leak");
 }
 
 void add_diagnosis(CLI::App& admin, admin_options& into) {
   add_query(admin, into, "status", print_status,
-            "Shows the cluster's health, nodes and long jobs. Exit code 0: ok, "
-            "1: warning, 2: critical, 3: unknown");
-  auto& explain
-    = add_query(admin, into, "explain", explain_message,
-                "Shows where a message is stored, and which members "
-                "have received it. Shows no text");
-  explain
-    .add_option("conv", into.conv, "Id of the conversation, such as d:ann:bob")
+            "Show cluster health, nodes and background jobs. Exit codes: 0 ok, "
+            "1 warning, 2 critical, 3 unknown");
+  auto& explain = add_query(admin, into, "explain", explain_message,
+                            "Show where a message is stored and which members "
+                            "have received it, without its content");
+  explain.add_option("conv", into.conv, "Conversation ID, such as d:ann:bob")
     ->required();
-  explain.add_option("seq", into.seq, "Position of the message in it")
+  explain.add_option("seq", into.seq, "Sequence number of the message")
     ->required();
   explain.add_option("--user", into.user, "Show only this member");
 }
 
 void add_settings(CLI::App& admin, admin_options& into) {
-  auto& command = add_query(
-    admin, into, "settings", manage_settings,
-    "Shows the settings of the whole server, or changes one without a restart");
-  command.add_option("name", into.name,
-                     "A setting, such as keep-messages; see `caucusd --help`");
+  auto& command
+    = add_query(admin, into, "settings", manage_settings,
+                "Show cluster-wide settings, or change one without a restart");
+  command.add_option(
+    "name", into.name,
+    "Setting name, such as keep-messages; see `caucusd --help`");
   command.add_option("value", into.values,
-                     "Its new value, as for the option of caucusd. `none` "
-                     "empties a list or turns a provider off");
+                     "New value, in the format of the caucusd option. `none` "
+                     "clears a list or disables a provider");
   command.add_flag("-y,--yes", into.is_confirmed,
-                   "Do not ask before a change that removes data");
+                   "Skip the confirmation prompt");
 }
 
 void add_node_verbs(CLI::App& admin, admin_options& into) {
   const auto add = [&](const char* name, int (*run)(const admin_options&),
                        const char* help) {
     auto& command = add_request(admin, into, name, run, help);
-    command.add_option("node", into.node, "Number of the node")
+    command.add_option("node", into.node, "Node ID")
       ->required()
       ->check(CLI::Range(0, limits::node_count_max - 1));
     return &command;
   };
   add("drain", drain,
-      "Moves a node's leaders, clients and replicas to other nodes")
+      "Move a node's shard leaders, clients and replicas to other nodes")
     ->add_flag("!--no-wait", into.wait,
                "Do not wait until the node is drained");
   add(
     "undrain",
     [](const auto& o) { return change(o, "undrain", "is active again"); },
-    "Makes a node active again");
+    "Return a draining or drained node to service");
   add(
     "remove", [](const auto& o) { return change(o, "remove", "is removed"); },
-    "Removes a node that is drained or down. It can never return");
+    "Permanently remove a node that is drained or down");
 }
 
 void add_upgrade(CLI::App& admin, admin_options& into) {
-  auto& upgrade = *admin.add_subcommand("upgrade", "Upgrades the cluster");
+  auto& upgrade = *admin.add_subcommand("upgrade", "Manage a rolling upgrade");
   upgrade.require_subcommand(1);
   auto& check = add_query(
     upgrade, into, "check", check_upgrade,
-    "Says whether the next node may be stopped now. Exit code 0: yes, 1: no");
-  check
-    .add_option("node", into.node_to_stop,
-                "Number of the node; default: any one")
+    "Check whether a node can be stopped safely. Exit codes: 0 yes, 1 no");
+  check.add_option("node", into.node_to_stop, "Node ID (default: any node)")
     ->check(CLI::Range(0, limits::node_count_max - 1));
   check.add_option("--wait", into.wait_s,
-                   "Wait up to this many seconds for a yes");
+                   "Seconds to wait for the check to pass");
   add_request(upgrade, into, "finish", finish_upgrade,
-              "Raises the cluster version once all nodes run the new program. "
-              "After that, no node can go back");
+              "Raise the cluster version after all nodes are upgraded. Nodes "
+              "cannot be downgraded afterwards");
 }
 
 void add_keys(CLI::App& admin, admin_options& into) {
-  auto& keys = *admin.add_subcommand(
-    "key", "Manages the keys with which programs use the cluster");
+  auto& keys = *admin.add_subcommand("key", "Manage API keys");
   keys.require_subcommand(1);
   auto& fresh = add_request(keys, into, "add", add_key,
-                            "Makes a key and prints it, this once");
+                            "Create an API key. It is printed only once");
   fresh
     .add_option("--role", into.role,
-                "service: may do everything in conversations, and act for any "
-                "user; admin: may manage users, groups and nodes, but not "
-                "read others' direct conversations")
+                "service: has full access to conversations, and can act as any "
+                "user; admin: manages users, groups and nodes, but cannot read "
+                "other users' direct conversations")
     ->capture_default_str()
     ->check(CLI::IsMember({"service", "admin"}));
   fresh.add_option("--expires", into.life,
-                   "How long the key is valid, such as 90d or 12h; default: "
-                   "until it is removed");
+                   "Key lifetime, such as 90d or 12h (default: never expires)");
   add_query(keys, into, "list", list_keys,
-            "Lists the keys, and the day when each was last used");
+            "List API keys and when each was last used");
   auto& old = add_request(keys, into, "remove", remove_key,
-                          "Removes a key. Its sessions end at once");
-  auto& traced = add_query(keys, into, "trace", trace_key,
-                           "Lists what a key has made: tokens, passwords, "
-                           "roles, push devices, webhooks and other keys");
-  auto& stolen = add_query(keys, into, "revoke", revoke_key,
-                           "Removes a key, and revokes everything that "
-                           "`trace` lists");
-  auto& rotated = add_request(keys, into, "rotate", rotate_key,
-                              "Prints a new secret. The old one still works");
+                          "Delete an API key, and close its connections");
+  auto& traced
+    = add_query(keys, into, "trace", trace_key,
+                "List what an API key has created: tokens, passwords, roles, "
+                "push devices, webhooks and other keys");
+  auto& stolen
+    = add_query(keys, into, "revoke", revoke_key,
+                "Delete an API key, and revoke everything that `trace` lists");
+  auto& rotated = add_request(
+    keys, into, "rotate", rotate_key,
+    "Create a new secret for an API key. The old one works until `retire`");
   rotated.add_option("--expires", into.life,
-                     "As for `add`; default: it expires with the old one");
-  auto& retired = add_request(keys, into, "retire", retire_key,
-                              "Ends a key's old secrets, and their sessions");
+                     "Lifetime of the new secret, such as 90d (default: it "
+                     "expires with the old one)");
+  auto& retired = add_request(
+    keys, into, "retire", retire_key,
+    "Revoke an API key's old secrets, and close their connections");
   for (auto* each : {&fresh, &old, &rotated, &retired, &traced, &stolen})
     each
       ->add_option("name", into.name,
-                   "Name of the key, and of the user as whom the program acts")
+                   "API key name, which is also the API client's username")
       ->required();
 }
 
 void add_backup_verbs(CLI::App& admin, admin_options& into) {
-  auto& copy = add_query(admin, into, "backup", backup,
-                         "Backs up the whole cluster now");
+  auto& copy
+    = add_query(admin, into, "backup", backup, "Back up the whole cluster now");
   copy.add_option("--dir", into.dir,
-                  "Absolute path of a folder on the node's machine; default: "
-                  "the node's --backup-to");
+                  "Absolute path of a directory on the node's machine "
+                  "(default: the node's --backup-to)");
   auto& list
-    = *copy.add_subcommand("list", "Lists the backups in a folder or bucket");
-  list.add_option("--from", into.store, "As for caucusd --backup-to")
+    = *copy.add_subcommand("list", "List the backups in a directory or bucket");
+  list
+    .add_option("--from", into.store,
+                "Backup directory or bucket, as in caucusd --backup-to")
     ->required();
-  list.add_option("--backup-key-file", into.backup_key_file, "As for caucusd");
+  list.add_option("--backup-key-file", into.backup_key_file,
+                  "File with the backup encryption key");
   auto& verify = *copy.add_subcommand(
-    "verify", "Restores a backup into a temporary folder in TMPDIR or "
-              "/var/tmp, and reads all of it");
+    "verify", "Verify a backup by restoring it to a temporary directory in "
+              "TMPDIR or /var/tmp");
   copy.callback([&into, &verify, &list] {
     into.command = verify.parsed() ? verify_backup
                    : list.parsed() ? list_backups
                                    : backup;
   });
-  auto& renewed
-    = add_verb(admin, into, "restore", restore,
-               "Makes a data folder from a backup, for a new cluster with one "
-               "node");
+  auto& renewed = add_verb(
+    admin, into, "restore", restore,
+    "Restore a backup to the data directory of a new single-node cluster");
   for (auto* command : {&verify, &renewed})
     add_backup_options(*command, into)->required();
   renewed.add_flag(
     "--give-up-shards", into.gives_up_shards,
-    "Go on without the accounts and conversations of damaged shards");
-  renewed.add_option("--data", into.data, "The new data folder")->required();
+    "Skip damaged shards, and lose their accounts and conversations");
+  renewed.add_option("--data", into.data, "Data directory to create")
+    ->required();
   add_request(admin, into, "erasures", print_erasures,
-              "Lists the people who were removed, for `restore --erasures`");
+              "List deleted accounts, for `restore --erasures`");
 }
 
 void add_file_verbs(CLI::App& admin, admin_options& into) {
-  auto& verbs = *admin.add_subcommand("files", "Manages uploaded files");
+  auto& verbs = *admin.add_subcommand("files", "Manage uploaded files");
   verbs.require_subcommand(1);
   auto& move
     = add_request(verbs, into, "move", move_files_to_store,
-                  "Moves the files from their folder to a bucket or a shared "
-                  "folder, while people talk. The cluster keeps the key in "
+                  "Move uploaded files to a bucket or shared directory, "
+                  "without downtime. The cluster stores the credentials from "
                   "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
-  move.add_option("store", into.store, "As for caucusd --files")->required();
+  move
+    .add_option("store", into.store,
+                "Destination bucket or directory, as in caucusd --files")
+    ->required();
   move.add_flag("--take-over", into.takes_over,
-                "Use the store although it is a copy, or belongs to another "
-                "cluster, which can then only read it");
-  move.add_flag("!--no-wait", into.wait, "Do not wait until all have moved");
+                "Use the file store even if it is a copy or belongs to another "
+                "cluster. It becomes read-only for that cluster");
+  move.add_flag("!--no-wait", into.wait,
+                "Do not wait until all files are moved");
 }
 
 void add_check_options(CLI::App& command, admin_options& into) {
-  auto* check = command.add_flag("--check", into.is_check,
-                                 "It gets no events, but decides about each "
-                                 "message in the conversations that name it");
+  auto* check = command.add_flag(
+    "--check", into.is_check,
+    "Create a moderation webhook. It receives no events, but reviews each "
+    "message in the conversations that use it");
   command
     .add_option("--timeout-ms", into.timeout_ms,
-                "Time for a check to answer; default: 2000")
+                "Response timeout of the moderation webhook (default: 2000)")
     ->needs(check);
   command
     .add_option("--on-failure", into.on_failure,
-                "If a check does not answer: refuse (default) or allow")
+                "What happens to a message if the moderation webhook fails: "
+                "refuse (default) or allow")
     ->needs(check);
 }
 
 void add_webhooks(CLI::App& admin, admin_options& into) {
   auto& webhooks = *admin.add_subcommand(
-    "webhook", "Manages the programs that get all events, or check messages");
+    "webhook", "Manage event webhooks and moderation webhooks");
   webhooks.require_subcommand(1);
   const auto add = [&](const char* name, int (*run)(const admin_options&),
                        const char* help) {
     auto& command = add_request(webhooks, into, name, run, help);
-    command.add_option("name", into.name, "Name of the webhook")->required();
+    command.add_option("name", into.name, "Webhook name")->required();
     return &command;
   };
-  auto& fresh = *add("add", add_webhook,
-                     "Adds a webhook and prints its secret, or changes it");
-  fresh.add_option("receiver", into.receiver, "Its https:// address")
+  auto& fresh = *add(
+    "add", add_webhook,
+    "Create a webhook and print its signing secret, or update a webhook");
+  fresh.add_option("receiver", into.receiver, "https:// URL of the receiver")
     ->required();
   fresh
-    .add_option("--types", into.types,
-                "Only these events, such as message,conv.added; default: all")
+    .add_option(
+      "--types", into.types,
+      "Event types to send, such as message,conv.added (default: all)")
     ->delimiter(',');
   fresh
     .add_option("--conversations", into.convs,
-                "Only events of these conversations; default: of all")
+                "Conversations whose events are sent (default: all)")
     ->delimiter(',');
   add_check_options(fresh, into);
   add("rotate", rotate_webhook,
-      "Prints a new secret. Requests are also signed with the old one");
-  add("retire", retire_webhook, "Stops signing with the old secrets");
-  add("remove", remove_webhook, "Removes a webhook");
-  add("rewind", rewind_webhook, "Sends events again")
+      "Create a new signing secret. Requests are also signed with the old one "
+      "until `retire`");
+  add("retire", retire_webhook, "Stop signing with the old secrets");
+  add("remove", remove_webhook, "Delete a webhook");
+  add("rewind", rewind_webhook, "Redeliver past events")
     ->add_option("--to", into.since,
-                 "The first event's time in UTC, such as 2026-12-20T18:30")
+                 "UTC time to redeliver from, such as 2026-12-20T18:30")
     ->required();
   add_query(webhooks, into, "list", list_webhooks,
-            "Shows the webhooks, their delay and last error");
+            "List webhooks with their lag and last error");
 }
 
 int print_cluster_secret(const admin_options&) {
@@ -833,7 +846,7 @@ unix_ms read_time(const std::string& text) {
 runner add_admin(CLI::App& app) {
   const auto options = std::make_shared<admin_options>();
   auto& into = *options;
-  auto& admin = *app.add_subcommand("admin", "Manages a cluster");
+  auto& admin = *app.add_subcommand("admin", "Manage a cluster");
   admin.require_subcommand(1);
   add_tokens(admin, into);
   add_token_key(admin, into);
@@ -842,17 +855,17 @@ runner add_admin(CLI::App& app) {
   add_node_verbs(admin, into);
   add_upgrade(admin, into);
   add_request(admin, into, "health", check_health,
-              "Exits with 0 if this one node answers, and with 1 if not: the "
-              "health check for containers");
+              "Check that one node responds, for container health checks. Exit "
+              "codes: 0 yes, 1 no");
   add_keys(admin, into);
   add_backup_verbs(admin, into);
   add_file_verbs(admin, into);
   add_recover(admin, into);
   add_query(admin, into, "purge", purge,
-            "Takes deleted text out of the files of all nodes now");
+            "Purge deleted text from the disks of all nodes now");
   add_webhooks(admin, into);
   add_verb(admin, into, "secret", print_cluster_secret,
-           "Prints a new secret for --cluster-secret-file");
+           "Generate a secret for --cluster-secret-file");
   return [options] {
     if (options->data.empty() && options->token.empty())
       options->data = find_local_data_folder();

@@ -58,7 +58,7 @@ std::string joined_shards(const json& shards) {
 
 /// Empty if there is no job and no purge.
 std::string lines_of_jobs(const json& cluster) {
-  std::vector<row> rows{{"SHARD", "JOB", "DONE", "JOBS BEHIND IT"}};
+  std::vector<row> rows{{"SHARD", "JOB", "DONE", "QUEUED JOBS"}};
   for (const auto& job : cluster.value("jobs", json::array()))
     rows.push_back(
       {field_text(job, "shard"), field_text(job, "kind"),
@@ -90,8 +90,7 @@ std::string line_of_upgrade(const json& cluster) {
   };
   const auto& nodes = cluster.at("nodes");
   return std::any_of(nodes.begin(), nodes.end(), is_newer)
-           ? "when all nodes run the new program: `caucus admin upgrade "
-             "finish`\n"
+           ? "when all nodes are upgraded, run `caucus admin upgrade finish`\n"
            : "";
 }
 
@@ -106,18 +105,18 @@ std::string line_of_last_backup(const json& cluster) {
 std::string purge_text(const json& node) {
   const auto state = field_text(node, "state");
   if (state == "away")
-    return "cannot be reached; it purges when it returns";
+    return "unreachable; it will purge when it reconnects";
   if (state == "working")
-    return "still at work";
+    return "still purging";
   return state == "done"
            ? "purged"
-           : "failed, and tries again: " + field_text(node, "problem");
+           : "failed, and will retry: " + field_text(node, "problem");
 }
 
-std::string joined_phrases(const row& phrases) {
+std::string joined_phrases(const row& phrases, const char* separator = "; ") {
   std::string out;
   for (const auto& phrase : phrases)
-    out += (out.empty() ? "" : "; ") + phrase;
+    out += (out.empty() ? "" : separator) + phrase;
   return out;
 }
 
@@ -134,26 +133,26 @@ std::string timestamp_text(const json& object) {
 
 std::string notes_on_member(const json& member) {
   constexpr std::pair<const char*, const char*> flags[]{
-    {"active", "active, so pushes wait"},
-    {"paused", "does not want to be disturbed, so pushes wait"},
+    {"active", "active, so push notifications are delayed"},
+    {"paused", "in do-not-disturb mode, so push notifications are delayed"},
     {"joined_later", "joined later"},
     {"hidden", "cannot see this part of the history"},
     {"blocks_author", "has blocked the author"},
     {"disabled", "account is disabled"},
-    {"muted", "muted by an admin, which only stops writing"}};
+    {"muted", "timed out by an admin, but can still read"}};
   row notes;
   if (member.contains("connected"))
     notes.emplace_back(member.at("connected") == true ? "connected"
                                                       : "offline");
   else
-    notes.emplace_back("the member's shard does not answer");
+    notes.emplace_back("the member's shard does not respond");
   for (const auto& [field, words] : flags)
     if (member.value(field, false))
       notes.emplace_back(words);
   if (member.at("notify") != "all")
     notes.emplace_back(member.at("notify") == "mentions"
-                         ? "has silenced all but mentions"
-                         : "has silenced the conversation");
+                         ? "has muted all but mentions"
+                         : "has muted the conversation");
   // Users choose these texts. Quoted and in ASCII, they cannot fake a line.
   for (const auto& failed : member.value("given_up", json::array()))
     notes.push_back("push to " + failed.at("device").dump(-1, ' ', true)
@@ -172,7 +171,7 @@ std::string lines_of_health(const json& cluster) {
   if (cluster.contains("summary"))
     phrases.push_back((phrases.empty() ? "" : "the cluster ")
                       + field_text(cluster, "summary"));
-  out += ": " + joined_phrases(phrases) + '\n';
+  out += ": " + joined_phrases(phrases, "\n  ") + '\n';
   for (const auto& step : cluster.value("advice", row{}))
     out += "to do: " + step + '\n';
   return out;
@@ -185,10 +184,11 @@ std::string line_of_stop_check(const json& answer, const std::string& subject) {
 }
 
 std::string lines_of_delivery(const json& answer) {
-  auto out
-    = field_text(answer, "conv") + " seq " + field_text(answer, "seq") + ": "
-      + (answer.at("state") == "no_message" ? "a notice or a change"
-                                            : field_words(answer, "state"));
+  auto out = field_text(answer, "conv") + " seq " + field_text(answer, "seq")
+             + ": "
+             + (answer.at("state") == "no_message"
+                  ? "a system message, or an update to a message"
+                  : field_words(answer, "state"));
   if (answer.contains("from"))
     out += ", from " + field_text(answer, "from") + " at "
            + timestamp_text(answer);
@@ -214,10 +214,10 @@ std::string lines_of_delivery(const json& answer) {
 std::string line_of_file_store(const json& cluster) {
   const auto& stores = cluster.at("files").at("stores");
   if (stores.empty())
-    return "files have no store, so uploads are off\n";
+    return "no file store is configured, so uploads are disabled\n";
   const auto& last = stores.back();
   if (!last.contains("url"))
-    return "files are in the data folder of node " + field_text(last, "node")
+    return "files are in the data directory of node " + field_text(last, "node")
            + '\n';
   if (stores.size() == 1)
     return "files are in " + field_text(last, "url") + '\n';
@@ -332,7 +332,7 @@ std::string lines_of_webhooks(const json& answer, unix_ms now) {
     // An idle webhook checks for new events only every few seconds.
     const bool is_up_to_date = error.empty() && late_s < 10;
     if (const auto check = webhook.find("check"); check != webhook.end())
-      out += "check: " + field_text(*check, "on_failure") + " after "
+      out += "moderation: " + field_text(*check, "on_failure") + " after "
              + field_text(*check, "timeout_ms") + " ms";
     else if (is_up_to_date)
       out += "up to date";
@@ -375,13 +375,13 @@ std::string lines_of_purge(const json& answer) {
   for (const auto& node : answer.at("nodes"))
     out += "node " + field_text(node, "node") + ": " + purge_text(node) + '\n';
   if (const auto& missing = answer.at("missing"); !missing.empty())
-    return out + "INCOMPLETE: these shards have no leader that can write: "
+    return out + "INCOMPLETE: these shards have no writable leader: "
            + joined_shards(missing) + '\n';
   switch (exit_code_of_purge(answer)) {
     case 0:
       return out
              + "complete: no node has text that was deleted before the purge\n";
-    case 3: return out + "complete on all nodes that can be reached\n";
+    case 3: return out + "complete on all reachable nodes\n";
     default: return out + "INCOMPLETE: deleted text is left\n";
   }
 }

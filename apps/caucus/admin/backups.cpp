@@ -74,8 +74,8 @@ std::optional<backups::repository> choose_cluster(const std::string& url,
   const auto key = backups::cipher::from_file(options.backup_key_file);
   if (clusters.size() != 1)
     throw std::runtime_error{
-      "choose one of these with --cluster. A node that starts with an empty "
-      "disk is a new cluster, so the newest backup may have nothing:"
+      "choose a cluster with --cluster. A node that starts with an empty disk "
+      "creates a new cluster, so the newest backup may be empty:"
       + describe_backups(store, key, 1).lines};
   return backups::repository{store, clusters.front(), key};
 }
@@ -98,7 +98,7 @@ backups::manifest choose_backup(backups::repository& from,
   std::cerr << "  fetching backup " << backup.name() << " of cluster "
             << backups::cluster_text(from.cluster()) << std::endl;
   if (!backup.behind.empty() || backup.missing_files > 0)
-    std::cerr << "  it is incomplete. Shards that may be out of date: "
+    std::cerr << "  the backup is incomplete. Shards that may be out of date: "
               << backup.behind.size()
               << ", missing files: " << backup.missing_files << std::endl;
   return backup;
@@ -111,8 +111,9 @@ backups::erasure_list fetch_erasures(backups::repository& from,
     return from.load_erasures();
   } catch (const backups::damage& found) {
     if (options.erasures.empty())
-      throw std::runtime_error{std::string{found.what()}
-                               + ": give a list with --erasures"};
+      throw std::runtime_error{
+        std::string{found.what()}
+        + ": pass the list of deleted accounts with --erasures"};
     print_progress(found.what());
     return {};
   }
@@ -126,14 +127,14 @@ CLI::Option* add_backup_options(CLI::App& command, admin_options& into) {
     "Backup directory or bucket, as for caucusd --backup-to. Also accepts "
     "copies of nodes' data, such as --repair creates; repeat it for each copy");
   command.add_option("--cluster", into.cluster,
-                     "Id of the cluster, if several have backups there");
+                     "Cluster ID, if --from has backups of several clusters");
   command.add_option("--backup", into.backup,
-                     "Name of the backup; default: the newest");
+                     "Backup name (default: the newest)");
   command.add_option("--backup-key-file", into.backup_key_file,
-                     "As for caucusd");
+                     "File with the backup encryption key");
   command.add_option("--erasures", into.erasures,
-                     "A list from `caucus admin erasures`, in addition to the "
-                     "one beside the backups");
+                     "Output of `caucus admin erasures`, applied in addition "
+                     "to the list stored with the backups");
   return from;
 }
 
@@ -162,7 +163,8 @@ fetched_backup::fetched_backup(const admin_options& options,
       continue;
     }
     if (options.from.size() > 1)
-      throw wrong_options{url + " has whole backups: give only one --from"};
+      throw wrong_options{
+        url + " contains cluster-wide backups: pass only one --from"};
     const auto backup = choose_backup(*from, options.backup);
     for (auto& erasure : fetch_erasures(*from, options))
       erasures.push_back(std::move(erasure));

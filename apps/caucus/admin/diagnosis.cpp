@@ -64,7 +64,7 @@ void add_lagging_nodes(const admin_options& options, json& answer) {
   const auto status = json::parse(ask(options, "GET", "/api/v1/admin/cluster"));
   auto& obstacles = answer.at("obstacles");
   if (!status.contains("controller"))
-    obstacles.push_back("the controller does not answer");
+    obstacles.push_back("the controller does not respond");
   for (const auto& node : status.at("nodes"))
     if (node.at("lag") != 0 && node.at("node") != options.node_to_stop)
       obstacles.push_back("node " + node.at("node").dump() + " is catching up");
@@ -91,7 +91,8 @@ json ask_stop_check(const admin_options& options) {
 conv_id parse_conversation(const std::string& text) {
   const conv_id conv{net::path_decoded(text).value_or("")};
   if (!valid_conv_id(conv.value()))
-    throw wrong_options{"give a conversation's id, such as d:ann:bob or g:123"};
+    throw wrong_options{
+      "expected a conversation ID, such as d:ann:bob or g:123"};
   const auto people = people_in(conv);
   return people.empty() ? conv : direct_conv_id(people.front(), people.back());
 }
@@ -146,7 +147,7 @@ int check_upgrade(const admin_options& options) {
 int explain_message(const admin_options& options) {
   const auto conv = parse_conversation(options.conv);
   if (!options.user.empty() && !valid_user_id(options.user))
-    throw wrong_options{"--user must be the name of a user"};
+    throw wrong_options{"--user must be a valid username"};
   const auto path = "/api/v1/admin/deliveries/" + conv.value() + '/'
                     + std::to_string(options.seq) + "?user=" + options.user
                     + "&after=";

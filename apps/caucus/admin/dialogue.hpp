@@ -15,12 +15,12 @@ inline void print_progress(const std::string& line) {
 /// Throws std::runtime_error unless the operator agrees on a terminal.
 inline void confirm_on_terminal() {
   if (::isatty(STDIN_FILENO) == 0)
-    throw std::runtime_error{"nothing is changed; to go on, add --yes"};
-  std::cerr << "Go on? [y/N] " << std::flush;
+    throw std::runtime_error{"nothing was changed; to continue, add --yes"};
+  std::cerr << "Continue? [y/N] " << std::flush;
   std::string answer;
   std::getline(std::cin, answer);
   if (answer != "y" && answer != "yes")
-    throw std::runtime_error{"nothing is changed"};
+    throw std::runtime_error{"nothing was changed"};
 }
 
 } // namespace caucus::cli

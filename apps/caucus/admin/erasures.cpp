@@ -28,7 +28,8 @@ int print_erasures(const admin_options& options) {
   if (!(std::cout << lines << std::flush))
     throw std::runtime_error{"cannot write the list"};
   if (unfinished > 0)
-    std::cerr << "  removals that are still under way: " << unfinished << '\n';
+    std::cerr << "  account deletions still in progress: " << unfinished
+              << '\n';
   return 0;
 }
 

@@ -19,8 +19,8 @@ int recover_cluster(const admin_options& options) {
     = (std::filesystem::absolute(options.data) / "").parent_path();
   if (std::filesystem::exists(folder)) // before a long download
     throw wrong_options{options.data
-                        + " exists already: stop its node, move the folder "
-                          "aside, and name it with --survivor"};
+                        + " already exists: stop its node, rename the "
+                          "directory, and pass it with --survivor"};
   const fetched_backup backup{
     options, folder.parent_path(),
     node::cluster_of_survivor(options.survivors.front())};
@@ -43,7 +43,7 @@ int recover_cluster(const admin_options& options) {
      .confirm = confirm});
   std::cout << options.data
             << " is ready. Start this node first, and then the others with "
-               "empty data folders\n";
+               "empty data directories\n";
   return 0;
 }
 
@@ -51,24 +51,28 @@ int recover_cluster(const admin_options& options) {
 
 void add_recover(CLI::App& admin, admin_options& into) {
   auto& command = *admin.add_subcommand(
-    "recover", "Makes a new cluster's data folder from the survivors of a lost "
-               "majority. Says what may be missing, and asks first");
+    "recover",
+    "Recover from quorum loss: build a new cluster from the surviving nodes' "
+    "data. Reports possible data loss and asks first");
   command.callback([&into] { into.command = recover_cluster; });
   command
     .add_option(
       "--survivor", into.survivors,
-      "Data folder of a stopped node, or a copy of it; can be repeated")
+      "Data directory of a stopped node, or a copy of it (repeatable)")
     ->required();
-  command.add_option("--data", into.data, "The new data folder")->required();
+  command.add_option("--data", into.data, "Data directory to create")
+    ->required();
   auto* from = add_backup_options(command, into);
   command
     .add_flag("--files-from-backup", into.has_lost_file_store,
-              "The bucket or shared folder with the uploads is lost too")
+              "Restore uploaded files from the backup, if their bucket or "
+              "shared directory is also lost")
     ->needs(from);
   command.add_flag("--give-up-shards", into.gives_up_shards,
-                   "Go on without the accounts and conversations of shards "
-                   "that have no copy");
-  command.add_flag("-y,--yes", into.is_confirmed, "Do not ask");
+                   "Skip shards that have no replica or backup, and lose their "
+                   "accounts and conversations");
+  command.add_flag("-y,--yes", into.is_confirmed,
+                   "Skip the confirmation prompt");
 }
 
 } // namespace caucus::cli

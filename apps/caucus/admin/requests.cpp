@@ -45,7 +45,7 @@ http_reply send_to_node(http_client& node, std::string_view method,
 
 auth::token_authority authority_of(const std::string& data) {
   if (data.empty())
-    throw wrong_options{"give --data, the data folder of a node; with the "
+    throw wrong_options{"pass a node's data directory with --data; with the "
                         "Debian package, use sudo"};
   const auto secret = auth::load_secret(node::token_key_file(data));
   if (!secret.error.empty())
@@ -68,15 +68,14 @@ std::string make_token(const std::string& data, std::chrono::minutes life) {
 target node_to_ask(const admin_options& options) {
   if (options.data.empty() && options.token.empty())
     throw wrong_options{
-      "give --data, the data folder of a node, or --token, "
-      "or set CAUCUS_ADMIN_TOKEN; with the Debian package, use sudo"};
+      "no credentials: pass --data (a node's data directory) or --token, or "
+      "set CAUCUS_ADMIN_TOKEN; with the Debian package, use sudo"};
   if (options.url.empty() && !options.data.empty()) {
     const auto found = node::find_address(options.data);
     auto where = parse_url(found.url);
     if (!where)
       throw unanswered_request{
-        found.error
-        + ": start it, or give the address of another node with --url"};
+        found.error + ": start it, or pass the URL of another node with --url"};
     where->own = true;
     return *where;
   }
@@ -113,7 +112,7 @@ std::string ask(const admin_options& options, std::string_view method,
     }
     if (reply.status == 401) // nobody logs in with a password here
       throw std::runtime_error{
-        "the node refuses this token: it belongs to another cluster, or it has "
+        "the node rejected the token: it belongs to another cluster, or it has "
         "expired. Check --url and --data"};
     if (reply.status < 500)
       throw refused_request{reply};

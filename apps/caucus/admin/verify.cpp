@@ -38,7 +38,7 @@ int read_backup(const admin_options& options, const fs::path& scratch) {
       = node::verify_backup(fetched.folders, scratch / "data", print_progress);
     std::cout << "the backup is intact and can be restored. Users: "
               << found.users << ", conversations: " << found.conversations
-              << ", messages and notices: " << found.messages
+              << ", messages and system messages: " << found.messages
               << ", files: " << found.files << ", rows: " << found.rows
               << std::endl;
     if (found.files_in_bucket > 0)
@@ -72,7 +72,7 @@ int wait_for_child(pid_t child, const sigset_t& signals) {
     if (int number = 0; ::sigwait(&signals, &number) == 0 && number != SIGCHLD)
       ::kill(child, SIGKILL);
   if (!WIFEXITED(status))
-    throw std::runtime_error{"the backup was not read to its end"};
+    throw std::runtime_error{"backup verification was interrupted"};
   return WEXITSTATUS(status);
 }
 

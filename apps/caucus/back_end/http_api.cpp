@@ -47,7 +47,7 @@ auto retry_through_outage(Attempt attempt) {
       if (until)
         continue;
       until = steady_clock::now() + outage_patience;
-      std::cerr << "  " << why.what() << "; trying again for "
+      std::cerr << "  " << why.what() << "; retrying for "
                 << outage_patience.count() << " s\n";
     }
   }
@@ -57,8 +57,8 @@ http_reply require_success(http_reply reply) {
   if (reply.status / 100 == 2)
     return reply;
   if (reply.status == 401)
-    throw unknown_key{"the node does not know this key. Make one with `caucus "
-                      "admin key add NAME`"};
+    throw unknown_key{
+      "invalid API key. Create one with `caucus admin key add NAME`"};
   if (reply.status == 429 || reply.status >= 500)
     throw std::runtime_error{reply.problem()};
   if (reply.status == 400 || reply.status == 413 || reply.status == 415)
@@ -164,19 +164,18 @@ private:
 } // namespace
 
 void add_service_options(CLI::App& command, service_options& into) {
-  command
-    .add_option("--url", into.url, "http://HOST:PORT or https://HOST:PORT")
+  command.add_option("--url", into.url, "http(s)://HOST:PORT of a node")
     ->capture_default_str();
   command
     .add_option("--key", into.key,
-                "Key of a service, from `caucus admin key add`")
+                "API key with the role service, from `caucus admin key add`")
     ->envname("CAUCUS_KEY");
   command.add_option(
     "--ca", into.ca_file,
-    "https: file with certificates to trust instead of the system's");
-  command.add_flag("--allow-remote", into.allow_remote,
-                   "Allow http:// to another machine, although it sends the "
-                   "key unencrypted");
+    "CA certificate file to trust instead of the system's CA certificates");
+  command.add_flag(
+    "--allow-remote", into.allow_remote,
+    "Allow http:// to a remote host, which sends the API key unencrypted");
 }
 
 node_api open_http_api(const service_options& options) {
@@ -184,9 +183,8 @@ node_api open_http_api(const service_options& options) {
   if (!where)
     throw wrong_options{"--url must be http://HOST:PORT or https://HOST:PORT"};
   if (options.key.empty())
-    throw wrong_options{
-      "give the key of a service with --key, or set CAUCUS_KEY; "
-      "`caucus admin key add` makes one"};
+    throw wrong_options{"pass an API key with --key, or set CAUCUS_KEY; "
+                        "`caucus admin key add` creates one"};
   if (!options.allow_remote && is_exposed(*where))
     throw wrong_options{"the key would be sent over the network unencrypted; "
                         "use https://, or allow it with --allow-remote"};

@@ -26,7 +26,7 @@ node_answer call_node(const node_api& node, const json_object& command,
   const auto reply = node.run('[' + command.text() + ']');
   const auto answers = json_view::parse(reply);
   if (answers.count() != 1)
-    throw std::runtime_error{"the node has sent no answer to a command"};
+    throw std::runtime_error{"the node did not respond to a command"};
   const auto answer = *answers.begin();
   if (const auto error = answer["err"];
       !error.is_null() && error["code"].text() != allowed_error)

@@ -70,7 +70,9 @@ struct options {
 constexpr std::chrono::seconds login_time{15};
 
 struct missing_otp : std::runtime_error {
-  missing_otp() : runtime_error{"a new login needs a code: start again"} {}
+  missing_otp()
+    : runtime_error{
+      "logging in again requires a one-time code: restart the client"} {}
 };
 
 json post_json(http_client& client, const char* path, const json& body,
@@ -83,9 +85,9 @@ json post_json(http_client& client, const char* path, const json& body,
   if (code == "otp_required")
     throw missing_otp{};
   if (code == "second_factor_required")
-    throw std::domain_error{"this server requires a second factor: log in to "
-                            "its web page once to set one up"};
-  const auto problem = "the node refuses: " + reply.problem();
+    throw std::domain_error{"this server requires two-factor authentication: "
+                            "log in to the web client to set it up"};
+  const auto problem = "request rejected: " + reply.problem();
   if (reply.status >= 500) // another node may do better
     throw std::runtime_error{problem};
   throw std::domain_error{problem};
@@ -110,7 +112,7 @@ std::string token_in(const std::string& file) {
     throw std::runtime_error{"cannot open " + file};
   std::string token;
   if (!(in >> token))
-    throw std::runtime_error{file + ": there is no token in it"};
+    throw std::runtime_error{file + ": the file contains no token"};
   return token;
 }
 
@@ -140,7 +142,7 @@ public:
         return typed;
       typed += c;
     }
-    throw std::runtime_error{"no password was given"};
+    throw std::runtime_error{"no password was entered"};
   }
 
 private:
@@ -188,8 +190,8 @@ std::string read_secret(const std::string& prompt, const std::string& advice) {
 std::string read_password(const std::string& user) {
   if (const auto* given = std::getenv("CAUCUS_PASSWORD"))
     return given;
-  return read_secret("Password of " + user + ": ",
-                     "the password: set CAUCUS_PASSWORD, or give --token-file");
+  return read_secret("Password for " + user + ": ",
+                     "the password: set CAUCUS_PASSWORD, or pass --token-file");
 }
 
 /// Asks for a code if the node wants one.
@@ -198,7 +200,7 @@ std::string log_in_first(options flags, const std::string& password) {
     return log_in(flags, password);
   } catch (const missing_otp&) {
     flags.otp = read_secret("Code from your app, or a recovery code: ",
-                            "a one-time code: give --otp");
+                            "a one-time code: pass --otp");
     return log_in(flags, password);
   }
 }
@@ -292,7 +294,7 @@ public:
       problems.emplace_back("! some input was not processed");
     if (const auto count = presenter_.refused_messages();
         screen_ == nullptr && count > 0)
-      problems.push_back("! refused messages and unknown commands: "
+      problems.push_back("! rejected messages and unknown commands: "
                          + std::to_string(count));
     if (!failure_.empty())
       problems.push_back("caucus chat: " + safe_text(failure_));
@@ -306,7 +308,7 @@ private:
     const auto where = parse_url(url);
     // A node may have sent us there by `goaway`.
     if (!where || (!flags_.allow_remote && is_exposed(*where)))
-      return client().on_closed(1006, "refuses to connect to " + url,
+      return client().on_closed(1006, "invalid or unencrypted URL: " + url,
                                 clock::now());
     session_ = open_session(io_, *this, *where, flags_.ca_file);
   }
@@ -482,13 +484,13 @@ void check_flags(const options& flags) {
   if (!flags.token_file.empty())
     return;
   if (flags.user.empty())
-    throw wrong_options{"give --user or --token-file"};
+    throw wrong_options{"pass --user or --token-file"};
   if (!valid_user_id(flags.user))
     throw wrong_options{
-      "a user name consists of 1 to 64 letters, digits and ._@|+=~-"};
+      "a username must be 1 to 64 characters: letters, digits and ._@|+=~-"};
   if (flags.registers && !valid_own_name(flags.user))
-    throw wrong_options{"a new user name consists of a-z, 0-9, '_', '.' and "
-                        "'-', and begins with a letter or a digit"};
+    throw wrong_options{"a new username may contain only a-z, 0-9, '_', '.' "
+                        "and '-', and must start with a letter or a digit"};
 }
 
 /// Logs in and runs until the user or a signal ends it.
@@ -528,34 +530,34 @@ int run_chat(options flags) {
 runner add_chat(CLI::App& app) {
   const auto flags = std::make_shared<options>();
   auto& into = *flags;
-  auto& chat = *app.add_subcommand("chat", "Chats in a terminal");
+  auto& chat = *app.add_subcommand("chat", "Chat in the terminal");
   chat
     .add_option(
       "--url", into.urls,
-      "http://HOST:PORT or https://HOST:PORT of a node; can be repeated for "
-      "other nodes of the cluster, which are tried in turn")
+      "http(s)://HOST:PORT of a node. Repeat it to fail over to other nodes")
     ->capture_default_str();
-  chat.add_option("--user", into.user, "Your user name");
+  chat.add_option("--user", into.user, "Your username");
   chat.add_flag("--register", into.registers,
-                "Register first, with a new password");
+                "Create the account before logging in");
   chat.add_option("--otp", into.otp,
                   "The code from your authenticator app, or a recovery code");
   chat.add_option("--token-file", into.token_file,
                   "Use the token in this file instead of a password");
   chat.add_option("--open", into.open,
-                  "Open this conversation first: a name or an id");
-  chat.add_flag("--ids", into.shows_ids, "Show ids instead of display names");
+                  "Name or ID of the conversation to open at startup");
+  chat.add_flag("--ids", into.shows_ids,
+                "Show user IDs instead of display names");
   chat.add_flag("--plain", into.plain,
                 "Print lines instead of a full screen. This is the default if "
                 "input or output is not a terminal");
   chat.add_option(
     "--ca", into.ca_file,
-    "https: file with certificates to trust instead of the system's");
-  chat.add_flag("--allow-remote", into.allow_remote,
-                "Allow http:// to another machine, although everything is sent "
-                "unencrypted");
-  chat.footer("The password comes from CAUCUS_PASSWORD, or the client asks for "
-              "it. In the client, /help lists the commands.");
+    "CA certificate file to trust instead of the system's CA certificates");
+  chat.add_flag(
+    "--allow-remote", into.allow_remote,
+    "Allow http:// to a remote host, which sends everything unencrypted");
+  chat.footer("The client prompts for the password unless CAUCUS_PASSWORD is "
+              "set. In the client, /help lists the commands.");
   return [flags] { return run_chat(*flags); };
 }
 

@@ -100,7 +100,7 @@ void client::open() {
   set_state(client_state::connecting, reason_);
   later(open_timeout, [this] {
     if (state_ == client_state::connecting)
-      lose("no answer");
+      lose("no response");
   });
   port_.connect(next_url_.empty() ? options_.urls[url_] : next_url_);
 }
@@ -124,13 +124,13 @@ void client::on_hello(const packet& answer) {
   if (answer.refused) {
     const auto& [code, text, retry, delay] = *answer.refused;
     if (code == "bad_token" || code == "token_expired") {
-      give_up(code == "token_expired" ? "the login has expired"
-                                      : "the node refuses the token");
+      give_up(code == "token_expired" ? "the session has expired"
+                                      : "the node rejected the token");
       return port_.login_needed();
     }
     if (retry)
-      return lose("the node says: " + code);
-    return give_up("the node says: " + code + ' ' + text);
+      return lose("server error: " + code);
+    return give_up("server error: " + code + ' ' + text);
   }
   options_.user = answer.user;
   has_preconditions_ = answer.cluster_version >= version_1_1;
@@ -182,7 +182,7 @@ void client::on_frame(std::string_view text, clock::time_point now) {
   now_ = now;
   const auto packets = read_frame(text);
   if (!packets)
-    return lose("the node sends what is no frame");
+    return lose("the node sent an invalid frame");
   for (const auto& packet : *packets) {
     if (!has_socket())
       return; // an earlier one has ended it
@@ -249,17 +249,17 @@ void client::give_up(const std::string& why) {
 
 void client::ask(const json& command, answer then) {
   if (!connected())
-    return then({.refused = failure{.code = disconnected,
-                                    .text = "there is no connection"}});
-  if (command.dump().size() > command_bytes_max)
     return then(
-      {.refused = failure{.code = "too_large", .text = "that is too long"}});
+      {.refused = failure{.code = disconnected, .text = "not connected"}});
+  if (command.dump().size() > command_bytes_max)
+    return then({.refused = failure{.code = "too_large",
+                                    .text = "the input is too long"}});
   const auto rid = add_request(command, std::move(then));
   later(reply_timeout, [this, rid] {
     // The socket is dead, even if it still looks open.
     const auto late = requests_.find(rid);
     if (late != requests_.end() && late->second.unsent.empty())
-      lose("no answer");
+      lose("no response");
   });
 }
 
@@ -346,7 +346,7 @@ void client::take_event(const packet& packet) {
     goaway_delay_ms_ = packet.delay_ms;
     next_url_ = packet.url;
   } else if (ev == "error" && packet.refused && !packet.refused->retry) {
-    watcher_.problem("the node says: " + packet.refused->code + ' '
+    watcher_.problem("server error: " + packet.refused->code + ' '
                      + packet.refused->text);
   }
 }
@@ -389,7 +389,7 @@ void client::take_row(const row& from) {
 void client::take_first_seq(conversation& conversation,
                             std::uint64_t first_seq) {
   if (conversation.log.drop_before(first_seq) > 0)
-    watcher_.problem("the node no longer has the entries of "
+    watcher_.problem("the node no longer has the history of "
                      + conversation.name() + " before #"
                      + std::to_string(first_seq));
 }
@@ -622,7 +622,7 @@ void client::end_catch_up(const packet& last_page) {
     touched_.clear();
     go_online();
   } else if (state_ == client_state::catching_up) {
-    lose("the node says: " + last_page.refused->code); // try another node
+    lose("server error: " + last_page.refused->code); // try another node
   } else if (connected()) {
     plan_catch_up(random_up_to(retry_delay.count()));
   }
@@ -745,7 +745,7 @@ void client::fill_hole(const std::string& conv) {
   if (conversation->log.missing() > hole_max) {
     watcher_.problem(std::to_string(conversation->log.missing())
                      + " entries of " + conversation->name()
-                     + " were left out; /history shows them");
+                     + " were skipped; /history shows them");
     conversation->log = message_log{conversation->log.head()};
   }
   if (conversation->log.missing() == 0) {

@@ -139,12 +139,12 @@ found_conversation conversation_registry::find(const std::string& text,
     return {.one = fitting.front()};
   if (fitting.empty())
     return {.problem = "there is no conversation " + text
-                       + " (/list shows them; /dm USER begins one)"};
+                       + " (use /list to see all, or /dm USER to start one)"};
   std::string numbers;
   for (const auto* one : fitting)
     numbers += ' ' + std::to_string(one->number);
   return {.problem = std::to_string(fitting.size())
-                     + " conversations fit; give a number:" + numbers};
+                     + " conversations match; choose a number:" + numbers};
 }
 
 std::string

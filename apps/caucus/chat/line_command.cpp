@@ -20,35 +20,33 @@ struct known_command {
 };
 
 constexpr known_command commands[]{
-  {"list", verb::list, "", "your conversations"},
-  {"open", verb::open, "NAME|NUMBER|CONV",
-   "goes to a conversation: what you write is sent there"},
-  {"history", verb::history, "[N]", "N older messages"},
-  {"who", verb::who, "", "members and whether they are there"},
-  {"reply", verb::reply, "SEQ TEXT", "answers a message, and quotes it"},
-  {"edit", verb::edit, "SEQ TEXT", "gives your message another text"},
-  {"delete", verb::erase, "SEQ", "takes a message away"},
-  {"stop", verb::stop, "SEQ", "stops a message that is still being written"},
-  {"react", verb::react, "SEQ EMOJI", "puts a reaction on a message"},
-  {"unreact", verb::unreact, "SEQ EMOJI", "takes it off"},
-  {"pin", verb::pin, "SEQ", "pins a message"},
-  {"unpin", verb::unpin, "SEQ", "takes its pin off"},
-  {"pins", verb::pins, "", "the pinned messages, the newest first"},
-  {"dm", verb::direct, "USER", "goes to the direct conversation with USER"},
+  {"list", verb::list, "", "List your conversations"},
+  {"open", verb::open, "NAME|NUMBER|CONV", "Switch to a conversation"},
+  {"history", verb::history, "[N]", "Show N older messages"},
+  {"who", verb::who, "", "List members and their presence"},
+  {"reply", verb::reply, "SEQ TEXT", "Reply to a message"},
+  {"edit", verb::edit, "SEQ TEXT", "Edit your message"},
+  {"delete", verb::erase, "SEQ", "Delete a message"},
+  {"stop", verb::stop, "SEQ", "Stop a streaming message"},
+  {"react", verb::react, "SEQ EMOJI", "Add a reaction"},
+  {"unreact", verb::unreact, "SEQ EMOJI", "Remove a reaction"},
+  {"pin", verb::pin, "SEQ", "Pin a message"},
+  {"unpin", verb::unpin, "SEQ", "Unpin a message"},
+  {"pins", verb::pins, "", "List pinned messages, newest first"},
+  {"dm", verb::direct, "USER", "Open a direct conversation"},
   {"new", verb::group, "group TITLE [USER...]",
-   "makes a group; \"quote\" a title of several words"},
-  {"add", verb::add, "USER...", "brings people into the group"},
-  {"remove", verb::remove, "USER...", "puts people out of the group"},
-  {"join", verb::join, "CONV", "goes into an open group"},
-  {"leave", verb::leave, "", "leaves the group"},
-  {"title", verb::title, "TEXT", "gives the group another title"},
+   "Create a group; \"quote\" a title with spaces"},
+  {"add", verb::add, "USER...", "Add users to the group"},
+  {"remove", verb::remove, "USER...", "Remove users from the group"},
+  {"join", verb::join, "CONV", "Join a public group"},
+  {"leave", verb::leave, "", "Leave the group"},
+  {"title", verb::title, "TEXT", "Rename the group"},
   {"access", verb::access, "open|closed",
-   "whether everyone may join the group"},
-  {"role", verb::role, "USER owner|admin|member", "gives a role in the group"},
-  {"status", verb::status, "online|away|busy|invisible",
-   "what others see of you"},
-  {"help", verb::help, "", "this"},
-  {"quit", verb::quit, "", "ends"},
+   "Make the group public (open) or private (closed)"},
+  {"role", verb::role, "USER owner|admin|member", "Change a member's role"},
+  {"status", verb::status, "online|away|busy|invisible", "Set your status"},
+  {"help", verb::help, "", "Show this help"},
+  {"quit", verb::quit, "", "Quit"},
 };
 
 /// Removes the first word from `rest`. A word in quotes may contain blanks.
@@ -161,7 +159,7 @@ line_command read_line(std::string_view line) {
     line.remove_suffix(1);
   if (known == std::end(commands))
     return {.action = verb::wrong,
-            .text = "there is no command /" + name + "; /help shows them"};
+            .text = "unknown command /" + name + "; see /help"};
   line_command made{.action = known->action};
   if (!read_arguments(known->usage, line, made))
     return {.action = verb::wrong, .text = "usage: " + usage_of(*known)};
@@ -188,7 +186,7 @@ std::vector<std::string> help_lines() {
     usage.resize(std::max<std::size_t>(usage.size(), 30), ' ');
     lines.push_back(usage + ' ' + std::string{one.help});
   }
-  lines.emplace_back("Anything else is sent; //text sends /text");
+  lines.emplace_back("Any other line is sent as a message; //text sends /text");
   return lines;
 }
 

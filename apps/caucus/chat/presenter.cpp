@@ -152,8 +152,7 @@ void presenter::run_here(const line_command& line, conversation& conversation) {
       if (client_.send(conversation.conv(), line.text, line.number))
         return;
       ++refused_messages_;
-      return view_.problem(
-        "too many messages wait to be sent; this one is not taken");
+      return view_.problem("not sent: the send queue is full, try again later");
     case verb::history:
       return show_older(line.number == 0 ? opening_lines : line.number);
     case verb::who: return show_members(conversation);
@@ -290,15 +289,14 @@ void presenter::load_details() {
 
 void presenter::load_page(std::function<void()> next) {
   ++in_flight_;
-  client_.load_older(current_,
-                     [this, next = std::move(next)](const failure* why) {
-                       --in_flight_;
-                       load_details();
-                       next();
-                       if (why != nullptr)
-                         view_.problem("older messages cannot be had now: "
-                                       + safe_text(why->code));
-                     });
+  client_.load_older(
+    current_, [this, next = std::move(next)](const failure* why) {
+      --in_flight_;
+      load_details();
+      next();
+      if (why != nullptr)
+        view_.problem("cannot load older messages: " + safe_text(why->code));
+    });
 }
 
 void presenter::typing(bool on) {

@@ -39,7 +39,7 @@ std::string text_with_files(const entry& message) {
 
 std::string author_label(const entry& message, const name_cache& book) {
   return message.hook.empty() ? book.label(message.from)
-                              : "(program) " + safe_text(message.hook);
+                              : "(bot) " + safe_text(message.hook);
 }
 
 std::string decision_text(const entry& message, const name_cache& book) {
@@ -95,10 +95,10 @@ std::string event_text(const entry& one, const name_cache& book) {
     case entry_kind::deleted: return " deleted " + target;
     case entry_kind::reaction:
       return one.on ? " reacted " + reaction + " to " + target
-                    : " took " + reaction + " off " + target;
+                    : " removed " + reaction + " from " + target;
     case entry_kind::acted:
       return one.action.empty()
-               ? " took a vote in " + target + " back"
+               ? " retracted a vote in " + target
                : " chose " + safe_text(one.action) + " in " + target;
     case entry_kind::pinned:
       return (one.on ? " pinned " : " unpinned ") + target;
@@ -107,7 +107,7 @@ std::string event_text(const entry& one, const name_cache& book) {
     case entry_kind::member_removed:
       return self ? " left" : " removed " + names(one.members, book);
     case entry_kind::member_muted:
-      return (one.until != 0 ? " muted " : " unmuted ")
+      return (one.until != 0 ? " timed out " : " ended the timeout of ")
              + names(one.members, book);
     case entry_kind::updated:
       if (!one.role.empty())
@@ -115,8 +115,8 @@ std::string event_text(const entry& one, const name_cache& book) {
       if (!one.topic.empty())
         return " set the topic: " + safe_text(one.topic);
       return " changed the group: \"" + safe_text(one.title) + "\", "
-             + (one.open ? "open" : "closed");
-    default: return " did what this client does not know";
+             + (one.open ? "public" : "private");
+    default: return " (unsupported event)";
   }
 }
 
@@ -212,7 +212,7 @@ std::string state_line(const client& of) {
   }
   const auto left
     = std::chrono::ceil<std::chrono::seconds>(of.retry_at() - of.now()).count();
-  return "offline" + because + ": next try in " + std::to_string(left) + " s";
+  return "offline" + because + ": retrying in " + std::to_string(left) + " s";
 }
 
 // -- the view for scripts and simple terminals

@@ -149,10 +149,10 @@ public:
     });
     if (foreign.count > 0)
       throw std::runtime_error{
-        write_lines("nothing was imported, because these accounts exist and "
-                    "this import has not created them:",
+        write_lines("nothing was imported, because these accounts already "
+                    "exist and were not created by this import:",
                     foreign)
-        + "If it is the same person, add --existing-user NAME."};
+        + "If an account belongs to the same user, add --existing-user NAME."};
     for_each_unused([this](json_view row) { create(row); });
     for_each_unused([this](json_view row) {
       add_relations("contact.add", row, row["contacts"]);
@@ -478,7 +478,7 @@ private:
       return;
     if (!before.is_null()
         && group_changes{context_.node, conv_}.may_include_settings())
-      context_.summary.kept.add(conv_ + " stays closed");
+      context_.summary.kept.add(conv_ + " stays private");
     else
       call_node(context_.node, command("conv.update").set("open", true));
   }
@@ -664,10 +664,10 @@ void count_caucus_export(caucus_import_context& context) {
   if (head["format"].text() != "caucus"
       || head["version"].number() != export_format_version)
     throw std::runtime_error{
-      "this program does not know the format that export.json names"};
+      "export.json specifies an unsupported format or version"};
   if (!head["user"].is_null())
     throw std::runtime_error{
-      "this is one person's data. An import needs `caucus export --all`"};
+      "a single-user export cannot be imported; use `caucus export --all`"};
   auto& summary = context.summary;
   context.read_lines(
     "users.jsonl", [](json_view) {}, &summary.unreadable);

@@ -21,14 +21,14 @@ struct export_options {
 int export_data(const export_options& options) {
   // An empty `--user "$NAME"` must never mean everybody.
   if (!options.all && !valid_user_id(options.user))
-    throw wrong_options{"give --user with a user's id, or --all"};
+    throw wrong_options{"pass --user with a user ID, or --all"};
   const auto summary = write_export(open_http_api(options.service),
                                     options.folder, options.user);
   std::cout << options.folder << ": " << counted_noun(summary.users, "user")
             << ", " << counted_noun(summary.messages, "message") << " and "
             << counted_noun(summary.files, "file") << ", in "
             << counted_noun(summary.conversations, "conversation") << '\n'
-            << write_lines("error: these are missing:", summary.lost);
+            << write_lines("error: could not export:", summary.lost);
   return summary.lost.count == 0 ? 0 : 1;
 }
 
@@ -37,15 +37,15 @@ int export_data(const export_options& options) {
 runner add_export(CLI::App& app) {
   const auto options = std::make_shared<export_options>();
   auto& command = *app.add_subcommand(
-    "export", "Writes people's data as JSON, with their files");
-  command.add_option("folder", options->folder, "A new folder")
+    "export", "Export user data as JSON, with uploaded files");
+  command.add_option("folder", options->folder, "Directory to create")
     ->capture_default_str();
   auto* user
-    = command.add_option("--user", options->user, "The data of this person")
+    = command.add_option("--user", options->user, "Export this user's data")
         ->type_name("NAME");
   command
     .add_flag("--all", options->all,
-              "The whole server, for `caucus import caucus`")
+              "Export the whole server, for `caucus import caucus`")
     ->excludes(user);
   add_service_options(command, options->service);
   return [options] { return export_data(*options); };

@@ -68,7 +68,7 @@ public:
                   [&](json_view row) { convs.push_back(row["conv"].text()); });
     if (::mkdir(folder_.c_str(), S_IRWXU) != 0)
       throw std::system_error{errno, std::generic_category(),
-                              "cannot create the new folder "
+                              "cannot create the directory "
                                 + folder_.string()};
     std::filesystem::create_directory(folder_ / "messages");
     std::filesystem::create_directory(folder_ / "files");
@@ -305,7 +305,7 @@ private:
       const auto type = download(id, part);
       const auto file = files::measure_file(part.string());
       if (!file || (!known.is_null() && known["sha256"].text() != file->sha256))
-        throw node_refusal{"it is damaged"};
+        throw node_refusal{"the file is damaged"};
       const auto path
         = "files/" + file->sha256
           + safe_extension(known.is_null() ? type : known["name"].text());
@@ -327,7 +327,7 @@ private:
       = call_node(node_, make_op("file.link").set("ids", std::vector{id}));
     const auto links = answer.ok()["links"];
     if (links.count() == 0)
-      throw node_refusal{"it was deleted during the export"};
+      throw node_refusal{"the file was deleted during the export"};
     std::ofstream file{path, std::ios::binary};
     auto type = node_.download((*links.begin())["path"].text(), file);
     if (!file.flush())

@@ -85,16 +85,16 @@ using reason_counts = std::map<std::string, std::uint64_t>;
 
 /// Reasons that several readers have.
 namespace reasons {
-inline constexpr const char* notice = "notices, such as who joined";
-inline constexpr const char* no_text = "messages without a text";
-inline constexpr const char* copy = "copies of another message";
+inline constexpr const char* notice = "system messages, such as joins";
+inline constexpr const char* no_text = "messages without text";
+inline constexpr const char* copy = "duplicate messages";
 inline constexpr const char* outdated
   = "deleted messages, and earlier versions of edited ones";
 inline constexpr const char* too_large = "messages of more than 1 MiB";
-inline constexpr const char* files = "files (messages have their names)";
+inline constexpr const char* files = "files (only their names are imported)";
 inline constexpr const char* bodies
-  = "bodies that do not fit (their texts arrive)";
-inline constexpr const char* refused = "refused by the node";
+  = "oversized or invalid message bodies (their text is imported)";
+inline constexpr const char* refused = "rejected by the node";
 } // namespace reasons
 
 /// Lines for the summary. Keeps `limits::summary_lines_max`, and counts all.

@@ -69,7 +69,7 @@ std::unique_ptr<chat_export> open_export(const import_options& options,
       = [open = open_folder(data.string())](const std::string& path) {
           auto content = open(path);
           if (!content)
-            throw std::runtime_error{"it is not in the folder data/"};
+            throw std::runtime_error{"not found in the directory data/"};
           return content;
         };
   return from;
@@ -80,7 +80,8 @@ void require_service(const node_api& node) {
   const auto probe = node.run(R"([{"op":"event.list","limit":1}])");
   for (const auto answer : json_view::parse(probe))
     if (answer["err"]["code"].text() == "forbidden")
-      throw std::runtime_error{"an import needs a key with the role service"};
+      throw std::runtime_error{
+        "importing requires an API key with the role service"};
 }
 
 /// Call it after `require_service`, so that a wrong key is the first error.
@@ -121,31 +122,31 @@ int import_chats(const import_options& options) {
 }
 
 void add_file_options(CLI::App& source, import_options& into) {
-  source.add_option("file", into.file, "The export")->required();
+  source.add_option("file", into.file, "Path of the export file")->required();
   add_choice(source, "--users", into.ids,
              {{"name", id_source::name},
               {"email", id_source::email},
               {"id", id_source::id}},
-             "What becomes a person's user id");
+             "Source field to use as the user ID");
 }
 
 void add_account_options(CLI::App& source, import_options& into) {
   source
     .add_option("--existing-user", into.existing_users,
-                "An account in Caucus that belongs to the person with this id "
-                "in the source. Repeat it for each")
+                "Existing Caucus account that belongs to the source user with "
+                "the same ID (repeatable)")
     ->type_name("NAME")
     ->allow_extra_args(false);
   source
     .add_option("--existing-users", into.existing_users_file,
-                "A file with such a name on each line")
+                "File with one --existing-user name per line")
     ->check(CLI::ExistingFile);
 }
 
 void add_rename_option(CLI::App& source, import_options& into) {
   source
     .add_option("--rename-user", into.renames,
-                "Gives a person of the source another id. Repeat it for each")
+                "Import a user under a different ID (repeatable)")
     ->type_name("NAME=OTHER")
     ->allow_extra_args(false);
 }
@@ -156,15 +157,15 @@ void add_redis_options(CLI::App& source, import_options& into) {
                 "redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE]")
     ->required()
     ->envname("REDIS_URL");
-  source.add_option("--match", into.redis.match, "Keys of the rooms")
+  source.add_option("--match", into.redis.match, "Key pattern of the rooms")
     ->capture_default_str();
   source
     .add_option("--user-field", into.redis.user_field,
-                "Field of a message that names its author")
+                "JSON field that holds a message's author")
     ->capture_default_str();
   source
     .add_option("--text-field", into.redis.text_field,
-                "Field of a message that has its text")
+                "JSON field that holds a message's text")
     ->capture_default_str();
 }
 
@@ -173,17 +174,20 @@ void add_redis_options(CLI::App& source, import_options& into) {
 runner add_import(CLI::App& app) {
   const auto options = std::make_shared<import_options>();
   auto& into = *options;
-  auto& command
-    = *app.add_subcommand("import", "Brings messages from another chat system");
+  auto& command = *app.add_subcommand(
+    "import", "Import users and messages from another chat system");
   command.require_subcommand(1);
-  auto& slack = *command.add_subcommand("slack", "From a zip file of Slack");
+  auto& slack
+    = *command.add_subcommand("slack", "Import a Slack export (.zip)");
   auto& mattermost = *command.add_subcommand(
-    "mattermost", "From a bulk export of Mattermost, a .jsonl file");
+    "mattermost", "Import a Mattermost bulk export (.jsonl)");
   auto& redis = *command.add_subcommand(
-    "redis", "From caucus-redis, or another chat that keeps a sorted set for "
-             "each room");
-  auto& own = *command.add_subcommand("caucus", "From `caucus export --all`");
-  own.add_option("folder", into.file, "The export")->required();
+    "redis", "Import from caucus-redis, or another chat server that stores "
+             "each room as a Redis sorted set");
+  auto& own = *command.add_subcommand(
+    "caucus", "Import the output of `caucus export --all`");
+  own.add_option("folder", into.file, "Path of the export directory")
+    ->required();
   add_file_options(slack, into);
   add_file_options(mattermost, into);
   add_redis_options(redis, into);
@@ -193,9 +197,9 @@ runner add_import(CLI::App& app) {
     if (each != &own)
       add_rename_option(*each, into);
     if (each != &redis)
-      each->add_flag("--allow-open-registration", into.allows_open_registration,
-                     "Import public channels although anybody can register and "
-                     "read them");
+      each->add_flag(
+        "--allow-open-registration", into.allows_open_registration,
+        "Import public channels even if anyone can register and read them");
     add_service_options(*each, into.service);
   }
   return [options] { return import_chats(*options); };

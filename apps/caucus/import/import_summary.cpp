@@ -29,14 +29,13 @@ std::uint64_t count_lost(const record_counts& counts) {
 }
 
 std::string write_left_out(const record_counts& counts, const char* noun) {
-  auto text
-    = write_counts("left out: " + counted_noun(counts.count_left_out(), noun),
-                   counts.left_out);
+  auto text = write_counts(
+    "skipped: " + counted_noun(counts.count_left_out(), noun), counts.left_out);
   if (const auto lost = count_lost(counts); lost > 0)
     text += "error: " + counted_noun(lost, noun) + " could not be imported\n";
   if (!counts.adds_up())
     text += std::string{"error: the numbers of "} + noun
-            + "s do not add up. Please report this fault of Caucus\n";
+            + "s do not add up. Please report this bug\n";
   return text;
 }
 
@@ -64,7 +63,7 @@ std::string import_summary::to_text() const {
               + counted_noun(messages.added, "message") + ", in "
               + counted_noun(rooms.added + rooms.known, "conversation") + '\n';
   if (messages.known + users.known > 0)
-    text += "there already: " + counted_noun(messages.known, "message")
+    text += "already present: " + counted_noun(messages.known, "message")
             + " and " + counted_noun(users.known, "user") + '\n';
   line_list unmatched;
   for (const auto& user : unmatched_users)
@@ -72,8 +71,8 @@ std::string import_summary::to_text() const {
   return text + write_left_out(users, "user")
          + write_left_out(rooms, "conversation")
          + write_left_out(messages, "message")
-         + write_counts("details left out:", extras_left_out)
-         + write_lines("people with another id:", changed_ids)
+         + write_counts("details skipped:", extras_left_out)
+         + write_lines("renamed users:", changed_ids)
          + write_lines("nobody can read these groups until you add members:",
                        without_members)
          + write_lines("warning: these differ from the source, but a second "
@@ -83,7 +82,7 @@ std::string import_summary::to_text() const {
                        "names, which are not in the source:",
                        unmatched)
          + write_lines("error: parts of the source are missing:", unreadable)
-         + write_lines("error: the node has refused:", refused);
+         + write_lines("error: rejected by the node:", refused);
 }
 
 std::string write_lines(const std::string& title, const line_list& items) {

@@ -53,7 +53,7 @@ public:
       const auto reply = api_.run(request);
       const auto list = json_view::parse(reply);
       if (list.count() != some.size())
-        throw std::runtime_error{"the node has sent no answer to a command"};
+        throw std::runtime_error{"the node did not respond to a command"};
       for (const auto answer : list)
         answers.push_back({std::string{answer.raw()}});
     }
@@ -121,7 +121,7 @@ private:
   /// Without its account, anybody could register a person's id.
   static json_view require(const node_answer& answer, const std::string& user) {
     if (answer.ok().is_null())
-      throw std::runtime_error{"the node has refused the user " + user + ": "
+      throw std::runtime_error{"the node rejected the user " + user + ": "
                                + answer.error("text")};
     return answer.ok();
   }
@@ -137,7 +137,8 @@ private:
       if (is_own && !account["claimed"].is_true()
           && account["role"].text() == "member")
         return true;
-      ++extras_left_out_["passwords of users who keep their login in Caucus"];
+      ++extras_left_out_
+        ["passwords of users who keep their Caucus credentials"];
     }
     if (is_own || existing_.contains(person.user))
       ++counts_.known;
@@ -164,14 +165,14 @@ private:
     if (foreign_.empty())
       return;
     std::string text = "no conversation was imported, because these accounts "
-                       "exist and this import has not created them:\n";
+                       "already exist and were not created by this import:\n";
     for (const auto& user : foreign_)
       text += "  " + user + '\n';
     throw std::runtime_error{
       text
-      + "Their owners would read the messages of the people with these ids.\n"
-        "If it is the same person, add --existing-user NAME. If not, add "
-        "--rename-user NAME=OTHER."};
+      + "Their owners could read the messages of the imported users with the "
+        "same IDs.\nIf an account belongs to the same user, add "
+        "--existing-user NAME. If not, add --rename-user NAME=OTHER."};
   }
 
   node_commands& node_;
@@ -249,12 +250,12 @@ private:
     if (!failure_.empty())
       return failure_;
     if (post.ts == 0 || post.ts > limits::import_time_max)
-      return "messages without a time";
+      return "messages without a timestamp";
     if (post.author.empty() && post.program.empty())
       return "messages without an author";
     const auto* author = people_.find(post.author);
     if (author == nullptr && post.program.empty())
-      return "messages of people who came during the import (run it again)";
+      return "messages from users who joined during the import (run it again)";
     const bool keeps_body = fits_as_body(post.body);
     if (!keeps_body && post.text.empty())
       return reasons::no_text;
@@ -418,7 +419,7 @@ private:
         = count < limits::reaction_users_max
           && (users.size() < limits::reactions_max || users.contains(emoji));
       if (person == nullptr) {
-        ++summary_.extras_left_out["reactions of unknown people"];
+        ++summary_.extras_left_out["reactions from unknown users"];
       } else if (!has_room) {
         ++summary_.extras_left_out["reactions beyond the limits of a message"];
       } else {
@@ -508,8 +509,8 @@ private:
     }
     if (!foreign.empty())
       throw std::runtime_error{
-        "nothing was imported, because these groups exist and no import has "
-        "created them:\n"
+        "nothing was imported, because these groups already exist and were not "
+        "created by an import:\n"
         + foreign
         + "If they are the same rooms, add \"imported\": true to their "
           "`data`."};
@@ -528,7 +529,7 @@ private:
       = room.kind != room_kind::unlisted && create_conversation(plan, messages);
     if (!exists) {
       const auto* reason = room.kind == room_kind::unlisted
-                             ? "the source does not say who may read them"
+                             ? "no member list in the source"
                              : reasons::refused;
       ++summary_.rooms.left_out[reason];
       messages.give_up(reason);
@@ -552,7 +553,7 @@ private:
       const auto user = ban["user"].text();
       std::erase(plan.owners, user);
       if (std::erase(plan.members, user) != 0)
-        ++plan.members_left_out["memberships of banned people"];
+        ++plan.members_left_out["memberships of banned users"];
     };
     read_all_rows(node_.api(), make_op("conv.bans").set("conv", plan.conv),
                   "bans", leave_out);

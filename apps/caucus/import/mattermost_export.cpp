@@ -49,8 +49,8 @@ public:
     if (!read_bounded_line(file_, text))
       throw std::runtime_error{"this file is empty"};
     if (json_view::parse(text)["type"].text() != "version")
-      throw std::runtime_error{"this is not a bulk export of Mattermost: its "
-                               "first line has no version"};
+      throw std::runtime_error{
+        "this is not a Mattermost bulk export: its first line has no version"};
     for (std::uint64_t number = 2;; ++number) {
       const std::streamoff offset = file_.tellg();
       if (offset < 0)
@@ -103,7 +103,7 @@ private:
     const auto type = line["type"].text();
     const auto entry = line[type];
     if (entry.is_null())
-      return fault.empty() ? "not a record of an export" : fault;
+      return fault.empty() ? "not an export record" : fault;
     if (type == "user" || type == "bot")
       add_person(entry);
     else if (type == "team")
@@ -118,7 +118,7 @@ private:
     else if (type == "direct_post")
       add_thread(find_direct(entry["channel_members"]), entry, offset);
     else
-      ++extras_left_out[type == "emoji" ? "own emoji"
+      ++extras_left_out[type == "emoji" ? "custom emoji"
                                         : "other records, such as roles"];
     return {};
   }

@@ -18,7 +18,7 @@ constexpr timeval redis_patience{30, 0};
 redis_answer read_reply(const redisReply& reply) {
   const std::string text{reply.str == nullptr ? "" : reply.str, reply.len};
   if (reply.type == REDIS_REPLY_ERROR && !text.starts_with("WRONGTYPE"))
-    throw std::runtime_error{"Redis says: " + text};
+    throw std::runtime_error{"Redis error: " + text};
   redis_answer answer;
   if (reply.type == REDIS_REPLY_INTEGER)
     answer.text = std::to_string(reply.integer);
@@ -43,7 +43,7 @@ redis_answer run_redis(redisContext& link,
                      sizes.data()),
     freeReplyObject};
   if (!reply)
-    throw std::runtime_error{std::string{"the connection to Redis broke: "}
+    throw std::runtime_error{std::string{"the connection to Redis was lost: "}
                              + link.errstr};
   return read_reply(*static_cast<const redisReply*>(reply.get()));
 }
@@ -68,7 +68,7 @@ redis_runner connect_redis(const std::string& url) {
       || redisSetTimeout(link.get(), redis_patience) != REDIS_OK)
     throw std::runtime_error{"cannot connect to Redis on " + host + ':'
                              + std::to_string(port) + ": "
-                             + (link ? link->errstr : "no memory")};
+                             + (link ? link->errstr : "out of memory")};
   if (found.length(2) > 0) {
     std::vector<std::string> login{"AUTH"};
     if (found.length(1) > 0)

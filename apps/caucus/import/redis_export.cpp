@@ -135,7 +135,7 @@ private:
         auth::is_password_hash(hash)) // else the node would refuse the user
       person.password_hash = std::move(hash);
     else if (!hash.empty())
-      ++extras_left_out["passwords whose hash Caucus does not accept"];
+      ++extras_left_out["passwords with an unsupported hash"];
     people.add(std::move(person));
     return key;
   }
@@ -261,7 +261,7 @@ private:
     if (post.text.empty() && post.body.empty())
       return left_out{"messages without the field " + layout_.text_field};
     if (post.ts == 0)
-      return left_out{"messages whose score is not a time"};
+      return left_out{"messages whose score is not a timestamp"};
     // In other programs' messages, `cid` may mean anything.
     post.cid = is_ours ? message["cid"].text() : std::string{};
     if (post.cid.empty())

@@ -101,7 +101,7 @@ room_plan plan_room(const old_room& room, const people_directory& people,
                  .title = choose_title(room, listed, names_team),
                  .topic = room.topic,
                  .is_open = room.kind == room_kind::public_channel};
-  plan.members_left_out["memberships of deactivated and outside people"]
+  plan.members_left_out["memberships of deactivated and external users"]
     = listed.size() - only_active(listed).size();
   auto members = choose_members(room, people);
   const auto owners = choose_owners(room, members);

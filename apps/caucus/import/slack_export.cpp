@@ -77,14 +77,14 @@ class slack_export : public chat_export {
 public:
   slack_export(file_source files, const id_options& ids)
     : files_(std::move(files)), id_source_(ids.source) {
-    unit = "days of conversations";
+    unit = "daily message files";
     std::vector<std::size_t> others;
     for (std::size_t file = 0; file < files_.names.size(); ++file)
       if (!add_upload(file) && !add_list(file))
         others.push_back(file);
     if (!has_users_)
       throw std::runtime_error{
-        "this is not an export of Slack: it has no users.json"};
+        "this is not a Slack export: it has no users.json"};
     std::ranges::stable_sort(others, {}, [this](std::size_t file) {
       return file_name_of(files_.names[file]); // the date
     });
@@ -107,7 +107,7 @@ public:
         else if (const auto time = read_slack_time(message["ts"].text()))
           messages.emplace_back(time, message);
         else
-          take(left_out{"messages without a time"});
+          take(left_out{"messages without a timestamp"});
       }
       std::ranges::stable_sort(messages, {},
                                [](const auto& pair) { return pair.first; });

@@ -107,7 +107,7 @@ void client::on_open() {
   ask("hello", R"(,"device":"load","token":")" + who_.token + '"',
       [this](const frame_item& item) {
         if (item.type == frame_item::kind::failure)
-          crowd_.lose("hello answers " + std::string{item.text});
+          crowd_.lose("hello failed: " + std::string{item.text});
         else
           crowd_.on_ready_();
       });
@@ -156,10 +156,10 @@ void crowd::open(loop& on, std::size_t at_once,
   });
   on_ready_ = {};
   if (lost_ > 0)
-    throw std::runtime_error{"a session failed: " + failure_};
+    throw std::runtime_error{"a connection failed: " + failure_};
   if (!all)
     throw std::runtime_error{"only " + std::to_string(ready)
-                             + " sessions opened in time"};
+                             + " connections opened in time"};
 }
 
 void crowd::lose(const std::string& why) {

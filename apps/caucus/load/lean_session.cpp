@@ -223,7 +223,7 @@ void lean_session::read(bool to_the_end) {
     if (got < 0)
       return end(error_text("receive", errno));
     if (got == 0)
-      return end("the server has hung up");
+      return end("the server closed the connection");
     const auto size = static_cast<std::size_t>(got);
     take({buffer.data(), size});
     if (size < buffer.size() && !to_the_end)
@@ -252,7 +252,7 @@ std::string_view lean_session::read_upgrade(std::string_view bytes) {
   const auto at = bytes.find(end_of_head);
   if (at == std::string_view::npos) {
     if (bytes.size() > upgrade_answer_max)
-      end("the upgrade's answer has no end");
+      end("the WebSocket upgrade response is too large");
     return bytes;
   }
   if (!bytes.starts_with("HTTP/1.1 101")) {
@@ -273,7 +273,7 @@ std::string_view lean_session::read_frames(std::string_view bytes) {
     if (next == ws_next::incomplete)
       return bytes;
     if (next == ws_next::broken)
-      end("the server sent no WebSocket frame");
+      end("the server sent an invalid WebSocket frame");
     else
       on_frame(frame);
   }
@@ -293,7 +293,7 @@ void lean_session::on_frame(const ws_frame& frame) {
     return owner_.on_frame(frame.payload);
   message_ += frame.payload;
   if (message_.size() > ws_payload_max)
-    return end("the server sent too large a message");
+    return end("the server sent an oversized message");
   if (!frame.last)
     return;
   const auto whole = std::exchange(message_, {});

@@ -24,9 +24,10 @@ std::string complete_day(load_options& options) {
   if (options.connections > 0 || options.members > 0 || options.window > 0
       || options.rate > 0 || options.marks || options.read_back
       || !options.conv.empty())
-    return "only --users and --speed change the load of the day";
+    return "the day scenario accepts only --users and --speed to set the load";
   if (options.key.empty())
-    return "day needs a --key, from `caucus admin key add`";
+    return "the day scenario requires --key; create one with `caucus admin key "
+           "add`";
   if (options.users == 0)
     options.users = traits_of(scenario::day).users_max;
   options.connections = options.users;
@@ -41,11 +42,11 @@ std::string complete_talk(load_options& options) {
   const auto& traits = traits_of(options.workload);
   const auto history = options.workload == scenario::history;
   if (options.window > 0 && options.rate > 0)
-    return "give --window or --rate, not both";
+    return "pass --window or --rate, not both";
   if (history && options.rate > 0)
-    return "history takes a --window, not a --rate";
+    return "the history scenario accepts --window, but not --rate";
   if (!history && !options.conv.empty())
-    return "only history takes a --conv";
+    return "--conv requires the history scenario";
   if (options.rate == 0 && options.window == 0)
     options.window = traits.window;
   if (traits.members == 0)
@@ -56,7 +57,7 @@ std::string complete_talk(load_options& options) {
     return "--members must be at least 2";
   options.members = std::min(options.members, options.connections);
   return options.users > limits::people_list_max
-           ? "--users is more than the limit for a group"
+           ? "--users exceeds the member limit of a group"
            : "";
 }
 
@@ -79,54 +80,53 @@ int run_and_report(load_options options) {
 void add_load_shape(CLI::App& load, load_options& into) {
   const auto count = CLI::Range(0, 1'000'000'000);
   load
-    .add_option("--connections", into.connections,
-                "Number of sessions (0: 32 to 1000, depending on the scenario)")
+    .add_option(
+      "--connections", into.connections,
+      "Number of connections (default: 32 to 1000, depending on the scenario)")
     ->check(count);
   load
     .add_option("--users", into.users,
-                "day: number of people (0: 900). Otherwise the accounts that "
-                "share the sessions; the node hashes a password for each (0: "
-                "one for each session, at most 100; 16 for idle and storm)")
+                "Number of accounts that share the connections; each costs the "
+                "node a password hash (default: one per connection, at most "
+                "100; 16 for idle and storm; 900 for day)")
     ->check(count);
   load.add_option("--user-prefix", into.user_prefix,
-                  "Names the accounts PREFIX-0, PREFIX-1, ... and uses those "
-                  "that exist (default: a new prefix)");
+                  "Name the accounts PREFIX-0, PREFIX-1, ... and reuse "
+                  "existing ones (default: a random prefix)");
   load
     .add_option("--members", into.members,
-                "Sessions in each group (0: 100 for fanout, 8 for groups)")
+                "Connections per group (default: 100 for fanout, 8 for groups)")
     ->check(count);
   load
     .add_option("--depth", into.depth,
-                "history: how many messages to write before the reading begins")
+                "history: number of messages to write before reading")
     ->check(CLI::Range(1, 10'000'000));
   load.add_option(
     "--conv", into.conv,
-    "history: id of a conversation to read instead of a new one. It has "
-    "--depth messages, and its members have the --user-prefix");
+    "history: ID of an existing conversation to read. It must have --depth "
+    "messages, and members named with --user-prefix");
   load
     .add_option("--window", into.window,
-                "Unanswered messages of all sessions together (0 without "
-                "--rate: 256 for send, 64 for others)")
+                "Total number of messages in flight (default without --rate: "
+                "256 for send, otherwise 64)")
     ->check(count);
   load
-    .add_option(
-      "--rate", into.rate,
-      "Messages per second of all sessions together, instead of --window. The "
-      "latency counts from the time when a message was due")
+    .add_option("--rate", into.rate,
+                "Total messages per second, instead of --window. Latency is "
+                "measured from the scheduled send time")
     ->check(CLI::Range(0.0, 1e9));
-  load.add_option("--seconds", into.seconds, "How long to measure")
+  load.add_option("--seconds", into.seconds, "Duration of the measurement")
     ->check(CLI::Range(0.1, 3600.0));
 }
 
 void add_day_options(CLI::App& load, load_options& into) {
   load
     .add_option("--key", into.key,
-                "Key of a service, from `caucus admin key add`, that makes the "
-                "accounts without passwords. day needs it")
+                "API key from `caucus admin key add`, used to create accounts "
+                "without passwords. Required for day")
     ->envname("CAUCUS_KEY");
   load
-    .add_option("--speed", into.speed,
-                "day: people act this many times as fast")
+    .add_option("--speed", into.speed, "day: speed-up factor for user activity")
     ->check(CLI::Range(0.01, 1000.0));
   // Hidden: it is for the test that compares the day with the real page.
   load.add_flag("--scripted", into.scripted)->group("");
@@ -153,7 +153,7 @@ std::string complete(load_options& options) {
     if (!target || target->tls)
       return "--url must be ws://HOST:PORT";
     if (!options.allow_remote && is_exposed(*target))
-      return "the target is another machine; allow that with --allow-remote";
+      return "the target is a remote host; add --allow-remote to allow it";
   }
   if (options.workload == scenario::day)
     return complete_day(options);
@@ -168,18 +168,19 @@ std::string complete(load_options& options) {
   const auto silent
     = options.workload == scenario::idle || options.workload == scenario::storm;
   if (options.read_back && (silent || options.workload == scenario::history))
-    return "only scenarios that measure sending take --read-back";
+    return "--read-back requires the send, fanout or groups scenario";
   return silent ? "" : complete_talk(options);
 }
 
 runner add_load(CLI::App& app) {
   const auto options = std::make_shared<load_options>();
   auto& into = *options;
-  auto& load = *app.add_subcommand(
-    "load", "Loads a node through WebSockets and measures it");
+  auto& load
+    = *app.add_subcommand("load", "Run a WebSocket load test against a node");
   load
     .add_option("--url", into.urls,
-                "ws://HOST:PORT of a node; repeat it to spread the sessions")
+                "ws://HOST:PORT of a node. Repeat it to spread the connections "
+                "over several nodes")
     ->capture_default_str();
   std::map<std::string, scenario> scenarios;
   for (auto each :
@@ -188,26 +189,24 @@ runner add_load(CLI::App& app) {
     scenarios.emplace(traits_of(each).name, each);
   add_choice(
     load, "--scenario", into.workload, scenarios,
-    "send: pairs talk; fanout: a few large groups; groups: many small groups; "
-    "idle: sessions only answer pings; storm: all sessions reconnect at once; "
-    "history: sessions read pages at random positions; day: people use the "
-    "page");
+    "send: direct messages; fanout: a few large groups; groups: many small "
+    "groups; idle: pings only; storm: all clients reconnect at once; history: "
+    "random history reads; day: simulated web client users");
   add_load_shape(load, into);
   add_day_options(load, into);
   load.add_flag("--marks", into.marks,
-                "Receivers confirm each message: one more "
-                "command for each delivery");
+                "Send a delivery receipt for each received message");
   load.add_flag("--read-back", into.read_back,
                 "Read all messages after the run, and check that each "
                 "acknowledged one is there exactly once");
   load
     .add_option("--server-pid", into.server,
-                "Measure CPU and memory of this process; can be repeated")
+                "Measure CPU and memory of this process (repeatable)")
     ->check(CLI::Range(1, std::numeric_limits<int>::max()));
   load.add_option("--json", into.json_file,
-                  "Write all figures to this file, for scripts");
+                  "Write the results to this file as JSON");
   load.add_flag("--allow-remote", into.allow_remote,
-                "Allow a target that is not this machine");
+                "Allow a target on a remote host");
   return [options] { return run_and_report(*options); };
 }
 

@@ -41,7 +41,9 @@ process_usage usage_of(const std::vector<int>& pids) {
     const auto rss = rss_of(pid);
     if (pid <= 0 || rss == 0 || clock_getcpuclockid(pid, &clock) != 0
         || clock_gettime(clock, &spent) != 0)
-      throw std::runtime_error{"cannot look at process " + std::to_string(pid)};
+      throw std::runtime_error{
+        "cannot read the CPU and memory usage of process "
+        + std::to_string(pid)};
     sum.cpu_seconds += static_cast<double>(spent.tv_sec)
                        + static_cast<double>(spent.tv_nsec) / 1e9;
     sum.rss_bytes += rss;

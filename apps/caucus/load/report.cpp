@@ -83,7 +83,7 @@ std::string usage_row(const nlohmann::json& report, const char* process) {
     return {};
   const auto& usage = report[process];
   return fmt::format(
-    "  {:<14}{:.2f} cores, {:.0f} MB, {:.1f} us for each {}\n", process,
+    "  {:<14}{:.2f} cores, {:.0f} MB, {:.1f} us per {}\n", process,
     usage["cpu_share"].get<double>(), usage["rss_bytes"].get<double>() / 1e6,
     usage["cpu_us_per_unit"].get<double>(), report["unit"].get<std::string>());
 }
@@ -97,7 +97,7 @@ std::string outcome_rows(const nlohmann::json& report) {
   if (const auto found = report.value("read_back", nlohmann::json{});
       !found.is_null())
     text += found["whole"] == true
-              ? fmt::format("  read back     {} lost, {} doubled\n",
+              ? fmt::format("  read back     {} lost, {} duplicated\n",
                             found["lost"].dump(), found["doubled"].dump())
               : "  read back     not finished\n";
   for (const auto* key : {"heads", "unanswered", "sessions_lost"})
@@ -196,20 +196,20 @@ nlohmann::json to_json(const load_report& report) {
 
 std::string to_table(const nlohmann::json& report) {
   auto text = fmt::format(
-    "{}: {} sessions for {:.1f} s\n", report["scenario"].get<std::string>(),
+    "{}: {} connections for {:.1f} s\n", report["scenario"].get<std::string>(),
     report["connections"].dump(), report["seconds"].get<double>());
   const auto rows
     = latency_row("sends", report["acks_per_s"].get<double>(), report["ack"])
       + latency_row("deliveries", report["deliveries_per_s"].get<double>(),
                     report["delivery"])
-      + latency_row("other answers", report["errands_per_s"].get<double>(),
+      + latency_row("other requests", report["errands_per_s"].get<double>(),
                     report["errand"]);
   if (!rows.empty())
-    text += fmt::format("{:>27}{:>12}{:>12}{:>12}\n{}", "rate", "median",
-                        "99 %", "longest", rows);
+    text += fmt::format("{:>27}{:>12}{:>12}{:>12}\n{}", "rate", "median", "p99",
+                        "max", rows);
   text += usage_row(report, "server") + usage_row(report, "generator");
   if (report["scenario"] == "idle" && report.contains("server"))
-    text += fmt::format("  a session     {:.1f} KB\n",
+    text += fmt::format("  memory        {:.1f} KB per connection\n",
                         report["rss_bytes_per_session"].get<double>() / 1000);
   return text + outcome_rows(report);
 }

@@ -61,7 +61,7 @@ public:
       return waiting == 0 || !prepare_failure_.empty() || crowd.lost() > 0;
     });
     if (!prepare_failure_.empty())
-      throw std::runtime_error{"conv.create answers " + prepare_failure_};
+      throw std::runtime_error{"conv.create failed: " + prepare_failure_};
     if (!all || crowd.lost() > 0)
       throw std::runtime_error{"conversations were not created in time "
                                + crowd.failure()};
@@ -324,10 +324,10 @@ void pass_time(load_context& run, double seconds) {
   while (clock::now() < end && run.crowd.lost() == 0) {
     const auto next = std::min(end, clock::now() + progress::interval);
     (void)run.loop.run_until(next, [&] { return run.crowd.lost() > 0; });
-    std::cerr << "  " << run.crowd.size() - run.crowd.lost() << " sessions, "
+    std::cerr << "  " << run.crowd.size() - run.crowd.lost() << " connections, "
               << run.report.totals.acked << " messages acknowledged, "
               << run.report.totals.delivered << " delivered, "
-              << run.report.errand.count() << " other answers\n";
+              << run.report.errand.count() << " other requests\n";
   }
 }
 
@@ -446,7 +446,7 @@ void run_plan(load_context& run, const std::string& prefix) {
                    : make_accounts_with_key(run, prefix);
   run.report.sessions.begin = usage_of(options.server);
   run.crowd.add(run.accounts, run.plan.user_of_session);
-  progress meter{"sessions"};
+  progress meter{"connections"};
   std::size_t ready = 0;
   run.crowd.open(run.loop, opening_max, clock::now() + setup_max,
                  [&] { meter.show(++ready, run.crowd.size()); });
@@ -478,7 +478,7 @@ load_report run_load(const load_options& options) {
     run_plan(run, prefix);
   run.report.totals.sessions_lost = run.crowd.lost();
   if (run.crowd.lost() > 0)
-    std::cerr << "  a session was lost: " << run.crowd.failure() << '\n';
+    std::cerr << "  a connection was lost: " << run.crowd.failure() << '\n';
   return run.report;
 }
 

@@ -76,7 +76,7 @@ public:
     : writers_(writers), bytes_(bytes) {
     const auto failed = io_uring_queue_init(ring_entries, &ring_, 0);
     if (failed < 0)
-      throw std::runtime_error{std::string{"the kernel forbids io_uring here: "}
+      throw std::runtime_error{std::string{"cannot initialise io_uring: "}
                                + std::strerror(-failed)};
   }
   ~ring() { io_uring_queue_exit(&ring_); }
@@ -95,11 +95,11 @@ private:
                          bytes_.data(), bytes_.size(), MSG_NOSIGNAL);
     const auto count = static_cast<unsigned>(to - from);
     if (io_uring_submit_and_wait(&ring_, count) < 0)
-      throw std::runtime_error{"io_uring takes no work"};
+      throw std::runtime_error{"io_uring submission failed"};
     for (unsigned i = 0; i < count; ++i) {
       io_uring_cqe* done = nullptr;
       if (io_uring_wait_cqe(&ring_, &done) != 0 || done->res < 0)
-        throw std::runtime_error{"a send by io_uring failed"};
+        throw std::runtime_error{"io_uring send failed"};
       io_uring_cqe_seen(&ring_, done);
     }
   }
@@ -125,7 +125,8 @@ send_round make_round(tcp_sockets& writers, const std::string& bytes,
 #ifdef CAUCUS_WITH_URING
   return [all = std::make_shared<ring>(writers, bytes)] { all->round(); };
 #else
-  throw std::runtime_error{"this program was built without liburing"};
+  throw std::runtime_error{
+    "this binary was built without liburing; use --by send"};
 #endif
 }
 
@@ -222,31 +223,31 @@ runner add_probe(CLI::App& app) {
   const auto options = std::make_shared<probe_options>();
   auto& into = *options;
   auto& probe = *app.add_subcommand(
-    "probe", "Measures what the machine allows, without a node");
+    "probe", "Measure this machine's disk and socket limits, without a node");
   probe.require_subcommand(1);
   auto& disk = *probe.add_subcommand(
-    "disk", "Appends to a file and calls fdatasync, one at a time");
-  disk.add_option("--dir", into.dir, "Folder for the temporary file")
+    "disk", "Measure the latency of an append followed by fdatasync");
+  disk.add_option("--dir", into.dir, "Directory for the temporary file")
     ->capture_default_str();
   auto& sockets = *probe.add_subcommand(
-    "sockets", "Sends the same bytes to each of many sockets in a bare loop");
+    "sockets", "Measure the cost of sending the same bytes to many sockets");
   sockets.add_option("--connections", into.connections, "Number of sockets")
     ->capture_default_str()
     ->check(CLI::Range(1, 20000));
   sockets
-    .add_option("--rate", into.rate,
-                "Rounds per second. Each round sends to all sockets; 0: no "
-                "pause between them")
+    .add_option(
+      "--rate", into.rate,
+      "Rounds per second; each round sends to all sockets (0: unlimited)")
     ->check(CLI::Range(0.0, 1e9));
   add_choice(sockets, "--by", into.by,
              {{"send", send_way::send}, {"uring", send_way::uring}},
-             "System calls in a round. send: one for each socket; uring: one "
-             "for up to 1024 sockets, if the kernel allows io_uring");
+             "send: one system call per socket; uring: one per 1024 sockets, "
+             "if the kernel allows io_uring");
   for (auto* each : {&disk, &sockets}) {
-    each->add_option("--bytes", into.bytes, "Bytes in each write")
+    each->add_option("--bytes", into.bytes, "Bytes per write")
       ->capture_default_str()
       ->check(CLI::Range(1, 1 << 20));
-    each->add_option("--seconds", into.seconds, "How long to measure")
+    each->add_option("--seconds", into.seconds, "Duration of the measurement")
       ->capture_default_str()
       ->check(CLI::Range(0.1, 60.0));
   }

@@ -21,7 +21,7 @@ cmake_installs_programs_that_run() {
 the_manuals_have_options_and_subcommands() {
   export MANPATH="$prefix/share/man" MANWIDTH=200
   expect_output '--listen [^[:cntrl:]]*CAUCUS_LISTEN\)[[:space:]]+HOST:PORT of the page' man caucusd
-  expect_output 'caucus admin key add \[OPTIONS\] name[[:space:]]+Makes a key' man caucus
+  expect_output 'caucus admin key add \[OPTIONS\] name[[:space:]]+Create an API key' man caucus
 }
 
 tab_completes_subcommands_options_and_choices() {

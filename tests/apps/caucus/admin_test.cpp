@@ -172,7 +172,7 @@ TEST_CASE("a missing permission, secret or node is reported in one line") {
   // The package may be installed on this machine.
   REQUIRE(::setenv("CAUCUS_CONFIG", "/dev/null", 1) == 0);
   CHECK(program.run({"admin", "erasures"}) == 2);
-  CHECK(program.text().find("give --data") != std::string::npos);
+  CHECK(program.text().find("pass --data") != std::string::npos);
   CHECK(program.run({"admin", "erasures", "--data", "/no/such/folder"}) == 1);
   CHECK(program.text().find("/no/such/folder/caucus.address: No such file")
         != std::string::npos);
@@ -203,7 +203,7 @@ TEST_CASE_FIXTURE(port,
 TEST_CASE_FIXTURE(port, "drain fails if another operator stops it") {
   admin.answers = {state("draining", 20, 65), state("active", 0, 40)};
   CHECK(run({"drain", "2", "--token", "t"}) == 1);
-  CHECK(said("node 2 is active, not draining any more"));
+  CHECK(said("node 2 is active, and no longer draining"));
 }
 
 TEST_CASE_FIXTURE(port, "drain can return without waiting") {

@@ -35,13 +35,19 @@ TEST_CASE("the table has headings and a line for each node") {
            "http://b:8080  10.0.0.2:9000\n");
 }
 
+TEST_CASE("the status has one problem per line") {
+  const auto status = json::parse(
+    R"({"health":"warning","problems":["a","b"],"summary":"works"})");
+  CHECK(lines_of_health(status) == "WARNING: a\n  b\n  the cluster works\n");
+}
+
 TEST_CASE("the status shows the progress of jobs and purges") {
   auto all = json::parse(two_nodes);
   all["jobs"] = json::parse(
     R"([{"shard":7,"kind":"conv.delete","done":2000,"total":5000,"waiting":1}])");
   all["nodes"][1]["purging"] = 3;
   CHECK(table_of_nodes(all).ends_with(
-    "\nSHARD  JOB          DONE       JOBS BEHIND IT\n"
+    "\nSHARD  JOB          DONE       QUEUED JOBS\n"
     "7      conv.delete  2000/5000  1\n"
     "node 12 has yet to purge 3 shards\n"));
 }
@@ -58,7 +64,7 @@ TEST_CASE("a purge is complete only if every node is done in every shard") {
     R"({"nodes":[{"node":1,"state":"failed","problem":"no room"}],"missing":[]})");
   CHECK(exit_code_of_purge(answer) == 1);
   CHECK(lines_of_purge(answer)
-        == "node 1: failed, and tries again: no room\n"
+        == "node 1: failed, and will retry: no room\n"
            "INCOMPLETE: deleted text is left\n");
 }
 
@@ -90,7 +96,7 @@ TEST_CASE("a refusal shows the node's text or the HTTP status") {
   CHECK(refusal.problem() == "drain it first (conflict)");
   for (const auto* text : {"", "no", "{}", "[]", R"({"code":7,"detail":"x"})"})
     CHECK(http_reply{502, text}.problem()
-          == "the node answers with status 502");
+          == "the node returned HTTP status 502");
 }
 
 TEST_CASE("a webhook's line has its delay and its last error") {

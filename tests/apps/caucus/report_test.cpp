@@ -42,11 +42,11 @@ TEST_CASE("rates and costs are per second and per delivery") {
 }
 
 TEST_CASE("the table has rounded figures with units") {
-  CHECK(to_table(to_json(*sample())) == R"(fanout: 10 sessions for 2.0 s
-                       rate      median        99 %     longest
+  CHECK(to_table(to_json(*sample())) == R"(fanout: 10 connections for 2.0 s
+                       rate      median         p99         max
   sends               10 /s      3.0 ms      3.0 ms      3.0 ms
-  server        0.00 cores, 1 MB, 10.0 us for each delivery
-  generator     0.00 cores, 0 MB, 0.0 us for each delivery
+  server        0.00 cores, 1 MB, 10.0 us per delivery
+  generator     0.00 cores, 0 MB, 0.0 us per delivery
   delivered     400 of 400
 )");
 }

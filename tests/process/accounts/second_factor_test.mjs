@@ -165,7 +165,7 @@ describe("one node", () => {
     await until("the audit line", () => /msg=audit .*op=second_factor.remove user=gus/.test(node.said));
     assert.equal(await outcome(node, "token", {}, gus.token), "bad_token");
     assert.equal(await logIn(node, "gus"), "ok");
-    assert.match((await adminAt(node, "remove-second-factor", "gus")).text, /gus has no second factor/);
+    assert.match((await adminAt(node, "remove-second-factor", "gus")).text, /gus does not have 2FA/);
   });
 
   test("it survives an ended key, and recovery codes a restore without the key, on a full disk", async t => {

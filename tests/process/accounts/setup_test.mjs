@@ -60,7 +60,7 @@ test("the first key ends the links in the log for good, and a command makes one"
   assert.equal((await register(node, "shop", code)).status, 409);
   assert.equal((await register(node, "ann", code)).status, 201);
   assert.equal((await register(node, "bob", code)).status, 403);
-  assert.match((await adminAt(node, "setup-link")).text, /first operator already/);
+  assert.match((await adminAt(node, "setup-link")).text, /already has an operator/);
   assert.deepEqual(setupCodes(node), [logged]);
 });
 

@@ -209,7 +209,7 @@ test("a check survives a restart, and is listed without its secret", async () =>
       check: { timeout_ms: 5000, on_failure: "refuse" },
     },
   ]);
-  assert.match((await adminAt(node, "webhook", "list")).text, /check: refuse after 5000 ms/);
+  assert.match((await adminAt(node, "webhook", "list")).text, /moderation: refuse after 5000 ms/);
   for (const fields of [
     { check: { timeout_ms: 5001 } },
     { check: { timeout: 1 } },

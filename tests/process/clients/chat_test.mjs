@@ -108,7 +108,7 @@ test("a group can be created, renamed and left; its messages edited and deleted"
   b.line("/status away");
   await a.says(/^\* dan is away$/m);
   a.line("/title a better club");
-  await b.says(/cat changed the group: "a better club", closed$/m);
+  await b.says(/cat changed the group: "a better club", private$/m);
   b.line("/title mine");
   await b.says(/^! .*\(forbidden\)$/m);
   const later = open(node, "dan", "--open", "a better club");
@@ -170,7 +170,7 @@ describe("a script", () => {
     chat.write("/dm fay\n/open nothing\na secret\n");
     chat.endInput();
     assert.equal(await chat.ends(), 1);
-    assert.match(chat.errors, /^! refused messages and unknown commands: 1$/m);
+    assert.match(chat.errors, /^! rejected messages and unknown commands: 1$/m);
     assert.doesNotMatch(chat.text, /a secret/);
   });
 
@@ -179,7 +179,7 @@ describe("a script", () => {
     chat.write("/dm fay\n/var/log is full\n");
     chat.endInput();
     assert.equal(await chat.ends(), 1);
-    assert.match(chat.errors, /^! refused messages and unknown commands: 1$/m);
+    assert.match(chat.errors, /^! rejected messages and unknown commands: 1$/m);
   });
 
   test("does not run the end of an overlong line", async () => {
@@ -226,7 +226,7 @@ describe("a script", () => {
   test("gets an error message and exit code 1 if it cannot log in", async () => {
     const taken = open(node, "eve", "--register");
     assert.equal(await taken.ends(), 1);
-    assert.match(taken.errors, /^caucus: the node refuses: /);
+    assert.match(taken.errors, /^caucus: request rejected: /);
     const nobody = open(`http://127.0.0.1:${await freePort()}`, "eve");
     assert.equal(await nobody.ends(), 1);
     assert.match(nobody.errors, /^caucus: cannot connect to 127/);
@@ -243,7 +243,7 @@ describe("a script", () => {
       await chat.says(/^\* offline/m);
       chat.line("lost");
       chat.line("/help"); // its answer shows that the client has read both lines
-      await chat.says(/Anything else is sent/);
+      await chat.says(/Any other line is sent/);
       chat.signal("SIGINT");
       assert.equal(await chat.ends(), 1);
       assert.match(chat.errors, /^! not sent: lost$/m);
@@ -354,7 +354,7 @@ describe("on a terminal", () => {
 
   test("the password is asked for and not shown", async () => {
     const chat = screen({ env: { CAUCUS_PASSWORD: undefined } });
-    await chat.says(/Password of ida: /);
+    await chat.says(/Password for ida: /);
     chat.write(`${password}\r`);
     await chat.shows(/online as ida/);
     assert.doesNotMatch(chat.output, new RegExp(password));

@@ -69,7 +69,7 @@ test("an import brings people, rooms and messages, and the next one what is new"
   const second = await move();
   assert.equal(second.code, 0, second.text);
   assert.match(second.text, /new: 0 users and 1 message/);
-  assert.match(second.text, /there already: 131 messages/);
+  assert.match(second.text, /already present: 131 messages/);
 });
 
 test("people go on at the same address, with their passwords", async () => {

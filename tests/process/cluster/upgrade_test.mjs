@@ -65,7 +65,7 @@ test("a node can go back, even after all nodes were upgraded", async () => {
 });
 
 test("after `upgrade finish`, every node has the new version", async () => {
-  assert.deepEqual(await finish(), { code: 0, text: `the cluster went from version ${older} to ${newer}\n` });
+  assert.deepEqual(await finish(), { code: 0, text: `the cluster was upgraded from version ${older} to ${newer}\n` });
   await until("each node to log it", () =>
     cluster.nodes.every(node => node.said.includes(`msg=cluster_version_raised version=${newer}`)),
   );

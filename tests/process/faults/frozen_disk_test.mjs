@@ -42,7 +42,7 @@ describe("a frozen disk", { concurrency: true }, () => {
 
     disks.freeze("a");
     client.send(conv, "stuck").catch(() => {}); // it may time out
-    await untilSays(node, "status", /^CRITICAL: writes are stalled .*node 0 \(.*\) has a stalled or slow disk/);
+    await untilSays(node, "status", /^CRITICAL: writes are stalled [^]*node 0 \(.*\) has a stalled or slow disk/);
     await untilReadiness(node, /^not ready; the disk is stalled/);
     assert.match(await node.metrics(), /^caucus_oldest_pending_write_seconds \d{2,}$/m);
 
@@ -72,7 +72,7 @@ describe("a frozen disk", { concurrency: true }, () => {
         untilSays(
           node,
           "status",
-          /^WARNING: node 0 \(127.0.0.1:\d+\) has a stalled or slow disk.*has no fault tolerance/,
+          /^WARNING: node 0 \(127.0.0.1:\d+\) has a stalled or slow disk[^]*has no fault tolerance/,
         ),
         untilSays(node, "upgrade check", /^no: node 0 has a stalled or slow disk\n/),
         untilSays(node, "upgrade check 0", /^yes/),
@@ -81,7 +81,7 @@ describe("a frozen disk", { concurrency: true }, () => {
     await untilReadiness(a, /^not ready; the disk is stalled/);
 
     disks.freeze("b");
-    await untilSays(c, "status", /^CRITICAL: .*node 0 \S+, node \d \S+ have stalled or slow disks/);
+    await untilSays(c, "status", /^CRITICAL: [^]*node 0 \S+, node \d \S+ have stalled or slow disks/);
     assert.match(await c.readiness(), /^ready/);
 
     for (const name of "ab") disks.thaw(name);

@@ -235,7 +235,7 @@ test("whoever is kept out of a group stays out after an import", async t => {
   assert.equal(await isOpen(), true);
   assert.equal(await target.service.refusal("conv.join", { conv: "a:0", as: user }), "forbidden");
   await target.service.ask("conv.update", { conv: "a:0", open: false });
-  await expectRun(target.run("caucus", join(dir, "bans")), 0, /a:0 stays closed/);
+  await expectRun(target.run("caucus", join(dir, "bans")), 0, /a:0 stays private/);
   assert.equal(await isOpen(), false);
 });
 
@@ -327,11 +327,11 @@ test("a person gets all their own messages and files, and nothing of others", as
   assert.deepEqual([about, contacts, blocks], ["tea", ["cyd"], ["bob"]]);
   await expectRun(exportOf(old, "ann", "--user", "bob"), 1, /File exists/);
   await expectRun(exportOf(old, "nobody", "--user", ""), 2, /--user/);
-  await expectRun(fresh.run("caucus", join(dir, "ann")), 1, /one person's data/);
+  await expectRun(fresh.run("caucus", join(dir, "ann")), 1, /single-user export/);
 });
 
 test("an import gives nothing to accounts and groups that it has not created", async () => {
-  await expectRun(old.run("caucus", join(dir, "first")), 1, /accounts exist.*\n  ann\n  bob\n  cyd\n/);
+  await expectRun(old.run("caucus", join(dir, "first")), 1, /accounts already exist.*\n  ann\n  bob\n  cyd\n/);
   const existing = ["ann", "bob", "cyd"].flatMap(user => ["--existing-user", user]);
   await expectRun(old.run("caucus", join(dir, "first"), ...existing), 1, /a:left: .* is in use.*g:\w+: .* is in use/s);
 });
@@ -393,7 +393,7 @@ test("a second import from Slack undoes no demotion, no ban and no closing", asy
   assert.deepEqual(await rolesAt(target, conv), ["ann owner", "bob member"]);
   await target.service.ask("conv.remove", { conv, members: ["bob"] });
   await target.service.ask("conv.update", { conv, open: false });
-  await expectRun(target.run("slack", join(dir, "moderated.zip")), 0, /1  memberships of banned people/);
+  await expectRun(target.run("slack", join(dir, "moderated.zip")), 0, /1  memberships of banned users/);
   const { members, open = false } = await target.service.ask("conv.info", { conv });
   assert.deepEqual([members, open], [1, false]);
 });

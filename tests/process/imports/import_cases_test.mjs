@@ -78,7 +78,7 @@ test("slack-login: a JWT or an activation link opens an imported account", async
   assert.deepEqual(await texts(ann, general), ["ann: hello"]);
   await Promise.all([ann.close(), bob.close()]);
   // The accounts are still those of this import.
-  assert.match(succeeds(await importer.run("slack", zip)), /there already: 1 mess/);
+  assert.match(succeeds(await importer.run("slack", zip)), /already present: 1 mess/);
 });
 
 test("slack-taken-name: a stranger's account stops the import", async t => {

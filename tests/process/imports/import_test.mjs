@@ -129,7 +129,7 @@ test("a second import changes nothing", async () => {
   const { code, text } = await run("slack", zip);
   assert.equal(code, 0, text);
   assert.match(text, /new: 0 users and 0 messages/);
-  assert.match(text, /there already: 6 messages/);
+  assert.match(text, /already present: 6 messages/);
   assert.equal((await service.ask("conv.info", { conv: "a:slack-C01" })).head, head);
 });
 
@@ -170,5 +170,5 @@ test("a wrong key and a wrong file are errors that say what to do", async () => 
   assert.match(wrong.text, /key add/);
   const readme = join(exports, "README.md");
   assert.match((await run("slack", readme)).text, /zip archive/);
-  assert.match((await run("mattermost", readme)).text, /not a bulk export/);
+  assert.match((await run("mattermost", readme)).text, /not a Mattermost bulk export/);
 });

@@ -51,7 +51,7 @@ export async function followBackupGuide(t, target, more = []) {
   for (let i = 0; i < 2; ++i) await succeeds(adminAt(empty, "backup"));
   await empty.kill();
   assert((await succeeds(run("backup list"))).includes(listed));
-  assert.match((await run("restore")).text, /choose one of these with --cluster/);
+  assert.match((await run("restore")).text, /choose a cluster with --cluster/);
 
   await succeeds(run("restore", "--cluster", /cluster (\w+)/.exec(listed)[1], "--backup", older.name));
   assert.deepEqual(readdirSync(place), ["backup.key", "restored"]);

@@ -198,5 +198,5 @@ test("backups go on after a failure, a dead writer and a lost majority", async t
   await (await findWriter()).kill();
   await until("an incomplete backup", async () => (await adminAt(cluster.alive[0], "backup")).code === 3);
   await cluster.alive[0].kill();
-  assert.match(await succeeds(caucus("admin", "backup", "verify", "--from", dir)), /it is incomplete/);
+  assert.match(await succeeds(caucus("admin", "backup", "verify", "--from", dir)), /the backup is incomplete/);
 });

@@ -75,7 +75,7 @@ test("explain says how far a message has come to each member, without its text",
   assert.match(text, RegExp(`stored, from ann at .*\nin shard ${shardOf(conv)}: .*node \\d leads`));
   assert.match(text, /^blocker +no +no +none +no device +offline; has blocked the author$/m);
   assert.match(text, /^phone\|\+1 +yes +no /m);
-  assert.match(text, /^quiet +no +no .*muted by an admin.*has silenced the conversation$/m);
+  assert.match(text, /^quiet +no +no .*timed out by an admin.*has muted the conversation$/m);
   assert.match(text, /^reader +yes +yes /m);
   const { body } = await get(`deliveries/${conv}/${seq}`);
   assert.equal(body.replicas.length, 3);
@@ -137,7 +137,7 @@ test("the next node may be stopped only when the last one is back", async () => 
     ["status"],
     1,
     RegExp(
-      `^WARNING: node ${number} \\(127.0.0.1:\\d+\\) is down; only two replicas .*has no fault tolerance\nto do: start node ${number}`,
+      `^WARNING: node ${number} \\(127.0.0.1:\\d+\\) is down\n  only two replicas [^]*has no fault tolerance\nto do: start node ${number}`,
     ),
   );
   assert.match(await node.readiness(), /^ready/);

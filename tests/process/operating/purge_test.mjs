@@ -239,7 +239,7 @@ test("three nodes", async t => {
 
     assert.match(
       await purge(asked, 3),
-      new RegExp(`node ${leader.number}: cannot be reached; it purges when it returns`),
+      new RegExp(`node ${leader.number}: unreachable; it will purge when it reconnects`),
     );
     for (const node of cluster.alive) assert.deepEqual(await wordsIn(node.data, [word]), []);
     assert.deepEqual(await wordsIn(leader.data, [word]), [word]);

@@ -120,7 +120,7 @@ test("after a leak the old keys end, also on a node that was down, and all else 
   const forged = { operator: adminToken(first), user: mint(first, "ann") };
   const thief = await Client.open(first, forged.user);
   await third.stop();
-  assert.match(await follow("token-key rotate --now"), /node \d has not stored it/);
+  assert.match(await follow("token-key rotate --now"), /node \d has not stored the new key/);
   await Promise.all([thief.end(), ann.end(), bob.end()]);
   await third.up();
   for (const node of cluster.nodes) {

@@ -94,7 +94,7 @@ describe("a cluster whose third node has other options", () => {
   test("obeys its founder, and says which option it ignores", async () => {
     await keepsMessages(ann, convs);
     assert.match(third.said, /msg=option_ignored name=keep-messages option="10s" setting="forever"/);
-    await hasProblem(first, RegExp(`^WARNING.*node ${third.number} ignores its --keep-messages`));
+    await hasProblem(first, RegExp(`^WARNING[^]*node ${third.number} ignores its --keep-messages`));
   });
 
   test("changes the rights of an open session on another node", async () => {

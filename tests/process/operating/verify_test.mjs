@@ -72,7 +72,10 @@ after(() => rmSync(place, { recursive: true }));
 test("an intact backup passes, and none of its files changes", async () => {
   const contents = () => filesIn(backup).map(file => [file, readFileSync(file)]);
   const original = contents();
-  assert.match(await succeeds(verify(backup)), /Users: 1, conversations: 1, messages and notices: 1, files: 1,/);
+  assert.match(
+    await succeeds(verify(backup)),
+    /Users: 1, conversations: 1, messages and system messages: 1, files: 1,/,
+  );
   assert.deepEqual(contents(), original);
 });
 

@@ -145,7 +145,7 @@ async function overload(from, to, { users, senders }) {
   try {
     await until(
       () => `the listeners: ${parts[0].said}`,
-      () => parts[0].said.includes(`${LISTENERS} sessions, `),
+      () => parts[0].said.includes(`${LISTENERS} connections, `),
       { ms: 120000 },
     );
     const [listener, ...sessions] = await Promise.all(

@@ -124,7 +124,7 @@ std::vector<keystroke> read_waiting_keys() {
 screen_view::screen_view() {
   // `initscr` would end the process after an error.
   if (::newterm(nullptr, stdout, stdin) == nullptr)
-    throw std::runtime_error{"this terminal is not known (TERM): use --plain"};
+    throw std::runtime_error{"unknown terminal type (TERM): use --plain"};
   ::cbreak();
   ::noecho();
   ::nonl();
@@ -199,7 +199,7 @@ bool screen_view::read_keys() {
       return false;
   }
   if (is_cut)
-    problem("the text is too long, so its end is missing");
+    problem("the input is too long and was truncated");
   if (editor_.empty() || editor_.text().starts_with('/'))
     of_->typing(false);
   else if (has_typed)
@@ -270,7 +270,7 @@ std::string screen_view::title() {
                         ? 0
                         : conversation->log.lines().back().seq;
   if (conversation->peer_read > 0 && conversation->peer_read >= newest)
-    text += ", has read all";
+    text += ", seen";
   std::size_t named = 0;
   for (const auto& [user, until] : conversation->typists)
     if (named < 3)

@@ -38,7 +38,7 @@ busy_day::busy_day(load_context& run, const std::string& prefix)
 }
 
 void busy_day::connect_all() {
-  progress meter{"people online"};
+  progress meter{"users online"};
   const auto& errors = run_.report.totals.errors;
   std::size_t started = 0;
   std::size_t ready = 0;
@@ -53,7 +53,7 @@ void busy_day::connect_all() {
   });
   if (ready < pages_.size())
     throw std::runtime_error{
-      "only " + std::to_string(ready) + " people came online "
+      "only " + std::to_string(ready) + " users came online "
       + (errors.empty() ? run_.crowd.failure() : errors.begin()->first)};
 }
 

@@ -129,7 +129,7 @@ private:
       if (answer.type == frame_item::kind::reply)
         return then ? then(answer) : void();
       if (answer.text.find(R"("retry":true)") == std::string_view::npos)
-        throw std::runtime_error{op + " answers " + std::string{answer.text}};
+        throw std::runtime_error{op + " failed: " + std::string{answer.text}};
       ++paused_;
       run_.loop.at(loop::clock::now() + pause_after_refusal, [=, this] {
         --paused_;
@@ -144,7 +144,7 @@ private:
           return session_[0].unanswered() + paused_ == 0 || session_.lost() > 0;
         });
     if (!in_time || session_.lost() > 0)
-      throw std::runtime_error{"people were not created in time "
+      throw std::runtime_error{"timed out creating users "
                                + session_.failure()};
   }
 
@@ -183,7 +183,7 @@ std::vector<company> plan_companies(const std::string& prefix,
 std::vector<account> create_companies(load_context& run,
                                       const std::vector<company>& companies) {
   company_founder founder{run};
-  progress meter{"people and their conversations"};
+  progress meter{"users and their conversations"};
   std::vector<account> accounts;
   for (const auto& firm : companies) {
     founder.create(firm);

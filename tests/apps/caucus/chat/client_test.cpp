@@ -251,7 +251,7 @@ TEST_CASE("a gap that ends before first_seq is reported and skipped") {
      {"first_seq", 7}});
   CHECK(seen(rig, "a") == 7);
   const auto text = rig.printed();
-  CHECK(text.find("no longer has the entries of a before #7")
+  CHECK(text.find("no longer has the history of a before #7")
         < text.find("seven"));
   CHECK_FALSE(rig.user.client().registry().at("a")->log.has_older());
 }

@@ -241,13 +241,13 @@ TEST_CASE("without a connection, messages wait and commands report an error") {
   chat_rig rig;
   enter(rig);
   rig.lose();
-  CHECK(has(rig.printed(), "* offline (gone): next try in 1 s\n"));
+  CHECK(has(rig.printed(), "* offline (gone): retrying in 1 s\n"));
   CHECK(rig.user.takes("text"));
   CHECK_FALSE(rig.user.takes("/who"));
   rig.user.take_line("text");
   CHECK_FALSE(rig.user.idle());
   rig.user.take_line("/who");
-  CHECK(has(rig.printed(), "! there is no connection (disconnected)\n"));
+  CHECK(has(rig.printed(), "! not connected (disconnected)\n"));
 }
 
 TEST_CASE("the first command of a script waits until the client is online") {

@@ -73,8 +73,8 @@ TEST_CASE_FIXTURE(with_node, "a second import changes nothing") {
   CHECK(first.to_text()
         == "in the source: 2 users and 3 messages, in 2 conversations\n"
            "new: 2 users and 3 messages, in 2 conversations\n"
-           "details left out:\n"
-           "  1  memberships of deactivated and outside people\n");
+           "details skipped:\n"
+           "  1  memberships of deactivated and external users\n");
   CHECK(users.at("bob").disabled);
   CHECK(history("d:ann:bob") == texts{"ann: hi"});
   const auto again = run(from);
@@ -113,7 +113,7 @@ TEST_CASE_FIXTURE(with_node, "so does an account that appears meanwhile") {
 
 TEST_CASE_FIXTURE(with_node, "so does an account that cannot be created") {
   refuse("user.put");
-  CHECK(run_to_error() == "the node has refused the user ann: no");
+  CHECK(run_to_error() == "the node rejected the user ann: no");
   CHECK(conversations.empty());
 }
 
@@ -137,7 +137,7 @@ TEST_CASE_FIXTURE(with_node, "only an unclaimed member gets a password") {
                    .password_hash = "$argon2id$new"});
   auto& cyd = users["cyd"] = {.origin = "old:cyd", .claimed = true};
   CHECK(run(from).extras_left_out.at(
-          "passwords of users who keep their login in Caucus")
+          "passwords of users who keep their Caucus credentials")
         == 1);
   CHECK(cyd.password_hash.empty());
   cyd = {.origin = "old:cyd", .role = "admin"};
@@ -281,14 +281,13 @@ TEST_CASE_FIXTURE(with_node, "a body keeps its bytes if a node accepts it") {
   auto summary = run(from);
   CHECK(tea().messages[0].body == std::get<old_post>(posts[0]).body);
   CHECK(tea().messages[1].body == R"({"text":"hi"})");
-  CHECK(summary.extras_left_out["bodies that do not fit (their texts arrive)"]
-        == 1);
+  CHECK(summary.extras_left_out[reasons::bodies] == 1);
 }
 
 TEST_CASE_FIXTURE(with_node, "two messages with one cid both arrive") {
   posts = {post("c1", "one"), post("c1", "two"), post("c1", "two")};
   CHECK(run(from).messages.left_out
-        == reason_counts{{"copies of another message", 1}});
+        == reason_counts{{"duplicate messages", 1}});
   REQUIRE(history("a:tea") == texts{"ann: one", "ann: two"});
   CHECK(tea().messages[0].cid != tea().messages[1].cid);
   CHECK(run(from).messages.known == 2);
@@ -336,7 +335,7 @@ TEST_CASE_FIXTURE(with_node, "messages that the node refuses are counted") {
   CHECK(summary.rooms.adds_up());
   CHECK(summary.messages.added == added);
   CHECK(summary.messages.left_out
-        == reason_counts{{"refused by the node", 200 - added}});
+        == reason_counts{{"rejected by the node", 200 - added}});
 }
 
 TEST_CASE("an import whose numbers do not add up has failed") {

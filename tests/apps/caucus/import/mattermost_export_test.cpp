@@ -60,7 +60,7 @@ TEST_CASE("lines that cannot be read are named, and the import fails") {
   CHECK(node.summary.unreadable.lines
         == texts{"line 5 cannot be read: not JSON",
                  "line 7 cannot be read: nested too deep",
-                 "line 8 cannot be read: not a record of an export"});
+                 "line 8 cannot be read: not an export record"});
 }
 
 TEST_CASE("two people have a direct conversation, three a group") {

@@ -176,9 +176,8 @@ TEST_CASE("other programs' rooms get their authors as members") {
   CHECK(room.messages.size() == 3);
   for (const auto& [user, account] : node.users)
     CHECK(account.password_hash.empty());
-  CHECK(
-    node.summary.extras_left_out["passwords whose hash Caucus does not accept"]
-    == 2);
+  CHECK(node.summary.extras_left_out["passwords with an unsupported hash"]
+        == 2);
 }
 
 TEST_CASE("a message may name its author by number or by name") {
@@ -213,7 +212,7 @@ TEST_CASE("scores are seconds, or smaller parts of the same time") {
   CHECK(posts[1].ts == 1678901234567);
   CHECK(posts[2].ts == 1678901234568);
   CHECK(imported{redis}.summary.messages.left_out
-        == reason_counts{{"messages whose score is not a time", 3}});
+        == reason_counts{{"messages whose score is not a timestamp", 3}});
 }
 
 TEST_CASE("what cannot be taken is counted") {

@@ -58,10 +58,11 @@ TEST_CASE_FIXTURE(with_export, "messages come by time, with their extras") {
   CHECK(messages[0].reactions
         == "[{\"reaction\":\"\U0001F375\",\"users\":[\"U2\"]}]");
   CHECK(messages[1].reply_to == 1);
-  CHECK(summary.extras_left_out["reactions of unknown people"] == 1);
+  CHECK(summary.extras_left_out["reactions from unknown users"] == 1);
   CHECK(summary.messages.found == 8);
   CHECK(summary.messages.left_out
-        == reason_counts{{reasons::notice, 1}, {"messages without a time", 3}});
+        == reason_counts{{reasons::notice, 1},
+                         {"messages without a timestamp", 3}});
 }
 
 TEST_CASE_FIXTURE(with_export, "an outsider cannot take a person's name") {
@@ -92,7 +93,7 @@ TEST_CASE_FIXTURE(with_export,
   const auto summary = import_files();
   CHECK(summary.unreadable.count == 1);
   CHECK(summary.messages.left_out
-        == reason_counts{{"the source does not say who may read them", 1}});
+        == reason_counts{{"no member list in the source", 1}});
   CHECK(history("a:slack-C1").empty());
 }
 
@@ -122,7 +123,7 @@ TEST_CASE_FIXTURE(with_export, "without its lists, the import does not begin") {
   CHECK_THROWS_WITH(import_files(), "dms.json cannot be read: not JSON");
   files = {{"a.txt", ""}};
   CHECK_THROWS_WITH(import_files(),
-                    "this is not an export of Slack: it has no users.json");
+                    "this is not a Slack export: it has no users.json");
 }
 
 TEST_CASE_FIXTURE(with_export, "a folder's name may be in decomposed Unicode") {
