@@ -11,7 +11,6 @@
 
 #include <algorithm>
 #include <array>
-#include <optional>
 
 namespace caucus {
 
@@ -33,9 +32,7 @@ public:
                  log_term term)
     : self_(self), services_(std::move(services)), user_(before.user),
       shard_(std::move(shard)), origin_{shard_of(user_), term}, logic_(before),
-      me_(std::make_shared<const std::vector<user_id>>(1, user_)),
-      reported_(logic_.shown()), announced_(reported_.status),
-      announced_own_(before.status), saved_(before.status) {}
+      me_(std::make_shared<const std::vector<user_id>>(1, user_)) {}
 
   presence_actor::behavior_type make_behavior() {
     read_choice();
@@ -68,11 +65,7 @@ private:
           if (found.empty())
             return;
           price_ = presence_units(found.front().conversations.all);
-          wanted_ = found.front().chosen;
-          saved_active_ = found.front().is_active;
           logic_.recall(found.front(), services_->now());
-          if (announced_own_ == presence_status::away) // perhaps not by choice
-            announced_own_ = wanted_;
         },
         // The shard starts a new actor.
         [this](const caf::error& why) { self_->quit(why); });
@@ -87,23 +80,19 @@ private:
     if (op == nullptr || op->status == presence_status::offline)
       return caf::make_error(errc::bad_request);
     const auto status = op->status;
-    if (std::exchange(wanted_, status) == status && choosing_ == 0)
+    if (!logic_.begin_choice(status))
       return frame::reply{frame::done{}};
     const auto now = services_->now();
     auto promise = self_->make_response_promise<frame::reply>();
-    ++choosing_;
-    ++saving_;
     propose_command(
       self_, services_->actors, shard_of(user_),
       choose_status{user_, status, now},
       [this, status, now, promise](const apply_result& result) mutable {
-        --choosing_;
-        --saving_;
         if (result.error == errc::none) {
           apply_choice(status, now);
           promise.deliver(frame::with_units(frame::done{}, price_));
         } else {
-          wanted_ = presence_status::offline;
+          logic_.abort_choice();
           promise.deliver(caf::make_error(result.error));
         }
         leave_if_done();
@@ -132,15 +121,11 @@ private:
   }
 
   void apply_choice(presence_status status, unix_ms when) {
-    logic_.choose(status, when);
+    const bool must_save = logic_.commit_choice(status, when);
     report();
-    if (saved_ && saved_ != presence_status::offline) {
-      saved_ = status; // the choice has replaced an automatic `away`
-      if (saving_ > choosing_)
-        saved_.reset(); // an older status follows it in the log
+    if (must_save)
       save();
-    }
-    if (must_announce())
+    if (logic_.must_announce())
       refresh();
     else if (logic_.own().status == presence_status::offline)
       tell_own_sessions({user_, status}); // quiet sessions are not online
@@ -148,19 +133,12 @@ private:
 
   void on_up(const session_up& session) {
     ++handled_;
-    // The last leader may have announced `offline`, and failed to store it.
-    if (!session.again && !logic_.had_session()
-        && logic_.shown().status != presence_status::offline)
-      announced_.reset();
     check_invariant(
       session.user == user_,
       "a connection registers with its own user's presence actor");
-    logic_.up(session.session, services_->now(), session.is_active);
+    logic_.up(session.session, services_->now(), session.is_active,
+              session.again);
     update_away_timer();
-    leaving_ = false;
-    // Another device may have chosen it since this session's `hello` was read.
-    if (!session.again && logic_.own().status != presence_status::online)
-      announced_own_.reset();
     publish();
   }
 
@@ -184,14 +162,15 @@ private:
 
   void publish() {
     report(); // before others are told: if they ask the shard, it must agree
-    if (!postpone_under_overload())
-      save_and_announce();
+    if (logic_.must_notify_others()
+        && services_->status.overload.is_active(mono_now(self_)))
+      return postpone();
+    save(); // so that a crash does not lose the last-seen time
+    if (logic_.must_announce())
+      refresh();
   }
 
   void on_tick() {
-    if (logic_.has_sessions())
-      return;
-    leaving_ = true;
     if (logic_.expire(services_->now()))
       publish();
     leave_if_done();
@@ -199,80 +178,38 @@ private:
 
   /// Tells the shard what others see, because it answers their queries.
   void report() {
-    auto row = logic_.shown();
-    check_invariant(0 <= choosing_ && choosing_ <= saving_,
-                    "each status write finishes once");
-    check_invariant(!logic_.has_sessions()
-                      || logic_.stored() != presence_status::offline,
-                    "a connected user is not offline");
-    row.is_active = saved_active_ && saved_ && saving_ == choosing_;
-    const auto stored = logic_.stored();
-    if (row.status == reported_.status && stored == stored_
-        && row.is_active == reported_.is_active
-        && row.last_seen_ms == reported_.last_seen_ms)
-      return;
-    // A query may see this status, even if the old one is back before
-    // `announce`.
-    if (row.status != reported_.status)
-      announced_.reset();
-    reported_ = row;
-    stored_ = stored;
-    self_->send(shard_, presence_changed{std::move(row), stored});
+    if (logic_.update_report())
+      self_->send(shard_, presence_changed{logic_.reported(), logic_.stored()});
   }
 
   // -- telling others ---------------------------------------------------------
 
-  [[nodiscard]] bool must_announce() const {
-    return announced_ != logic_.shown().status
-           || announced_own_ != logic_.own().status;
-  }
-
-  void save_and_announce() {
-    save(); // so that a crash does not lose the last-seen time
-    if (must_announce())
-      refresh();
-  }
-
-  /// True: others get the newest status only when the shard sends a flush. The
-  /// disk keeps the old one too, so that a new leader would announce the
-  /// change.
-  bool postpone_under_overload() {
-    if (announced_ == logic_.shown().status
-        || !services_->status.overload.is_active(mono_now(self_)))
-      return false;
+  /// Under overload, other users are notified only at the shard's next flush.
+  void postpone() {
     announce_own();
-    saved_.reset();
-    if (!std::exchange(is_postponed_, true))
-      self_->send(shard_, presence_changed{.row = reported_,
+    if (logic_.postpone())
+      self_->send(shard_, presence_changed{.row = logic_.reported(),
                                            .stored = logic_.stored(),
                                            .is_postponed = true});
-    return true;
   }
 
   void repeat_status() {
     ++handled_;
-    if (std::exchange(is_postponed_, false))
-      return save_and_announce();
-    if (logic_.may_repeat(services_->now()))
-      announced_.reset();
-    if (logic_.has_sessions())
-      announced_own_.reset();
-    if (must_announce())
+    if (logic_.flush(services_->now()))
+      save();
+    if (logic_.must_announce())
       refresh();
   }
 
   void announce(const audience& receivers) {
     const auto shown = logic_.shown();
-    check_invariant(logic_.own().status != presence_status::invisible
-                      || shown.status == presence_status::offline,
-                    "others see an invisible user as offline");
     check_invariant(std::ranges::none_of(receivers.hidden,
                                          [&](const user_id& user) {
                                            return std::ranges::binary_search(
                                              *receivers.users, user);
                                          }),
                     "blocked users receive no presence updates");
-    if (std::exchange(announced_, shown.status) != shown.status)
+    if (logic_.end_announcement())
       send_to_users(self_, services_->actors,
                     {.users = receivers.users,
                      .content = {presence_frame(shown)},
@@ -282,9 +219,8 @@ private:
   }
 
   void announce_own() {
-    const auto own = logic_.own();
-    if (std::exchange(announced_own_, own.status) != own.status)
-      tell_own_sessions(own);
+    if (logic_.take_own_change())
+      tell_own_sessions(logic_.own());
   }
 
   void announce_profile(const audience& receivers) {
@@ -315,23 +251,20 @@ private:
   /// for others and for a new leader. An invisible user was last seen when it
   /// hid.
   void save() {
-    const auto status = logic_.stored();
-    const bool is_active
-      = logic_.is_active()
-        && services_->settings.cluster_version() >= version_1_0;
-    if (saved_ == status && saved_active_ == is_active)
+    const auto row
+      = logic_.begin_save(services_->settings.cluster_version() >= version_1_0);
+    if (!row)
       return;
-    saved_ = status;
-    saved_active_ = is_active;
-    ++saving_;
     report();
     propose_command(
       self_, services_->actors, shard_of(user_),
-      set_last_seen{user_, logic_.own().last_seen_ms, status, is_active},
+      set_last_seen{user_, row->last_seen_ms, row->status, row->is_active},
       [this](const apply_result& result) {
-        if (result.error != errc::none && result.error != errc::user_not_found)
+        const bool is_done
+          = result.error == errc::none || result.error == errc::user_not_found;
+        logic_.end_save(is_done);
+        if (!is_done)
           save_later();
-        --saving_;
         report();
         leave_if_done();
       });
@@ -339,15 +272,12 @@ private:
 
   /// Pushes would wait for as long as the disk says that the user is active.
   void save_later() {
-    saved_.reset();
     save_timer_.dispose();
     save_timer_ = self_->run_delayed(limits::away_delay, [this] { save(); });
   }
 
   void leave_if_done() {
-    check_invariant(!leaving_ || !logic_.has_sessions(),
-                    "a presence actor stops only when it has no connections");
-    if (leaving_ && !loading_ && !saving_ && saved_ && !is_postponed_)
+    if (logic_.may_stop())
       self_->send(shard_, presence_changed{logic_.shown(), logic_.stored(),
                                            true, handled_});
   }
@@ -358,7 +288,7 @@ private:
   /// Finds out who must be told, then tells them. It reads the lists each time,
   /// to know new conversations. That is cheap: a status seldom changes.
   void refresh() {
-    if (std::exchange(loading_, true))
+    if (!logic_.begin_announcement())
       return; // already loading: it will tell the newest status
     tell_audience().then([this](const caf::expected<void>& result) {
       if (!result) // the shard starts a new actor
@@ -379,8 +309,6 @@ private:
       else if (!membership.peer.value().empty())
         users.push_back(membership.peer);
     receivers.users = others(std::move(users), receivers.hidden);
-    check_invariant(loading_, "one presence announcement is in flight");
-    loading_ = false;
     price_ = presence_units(memberships.size(), receivers.hidden.size());
     announce(receivers);
     announce_profile(receivers);
@@ -424,23 +352,10 @@ private:
   frame_origin origin_;
   presence_logic logic_;
   people me_;
-  frame::presence_row reported_;                      // to the shard
-  presence_status stored_ = presence_status::offline; // to the shard too
-  std::optional<presence_status> announced_;     // to others; empty: unsure
-  std::optional<presence_status> announced_own_; // to the user itself
-  std::optional<presence_status> saved_;         // on disk; empty: outdated
-  std::unique_ptr<delivery> new_profile_;        // not announced yet
+  std::unique_ptr<delivery> new_profile_; // not announced yet
   caf::disposable away_timer_;
   caf::disposable save_timer_;
-  bool saved_active_ = false;
-  bool loading_ = false;
-  bool is_postponed_ = false;
   std::uint32_t price_ = 0; // of `refresh`, as far as the user's list is known
-  /// The status proposed last. `offline`: what is on disk is unknown.
-  presence_status wanted_ = presence_status::online;
-  int choosing_ = 0; // proposals of a status under way
-  int saving_ = 0;   // all proposals under way
-  bool leaving_ = false;
   std::uint64_t handled_ = 0; // all calls so far
 };
 

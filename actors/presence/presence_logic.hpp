@@ -5,11 +5,13 @@
 #include "model/ids.hpp"
 #include "model/limits/presence.hpp"
 #include "model/time.hpp"
+#include "support/invariant.hpp"
 
 #include <algorithm>
 #include <map>
 #include <optional>
 #include <ranges>
+#include <utility>
 
 namespace caucus {
 
@@ -27,10 +29,18 @@ public:
     if (online_)
       chosen_ = before.status;
     is_away_ = before.status == presence_status::away;
+    reported_ = shown();
+    announced_ = reported_.status;
+    announced_own_ = saved_ = before.status;
   }
 
   /// A session has begun, or says whether it is active.
-  void up(session_id session, unix_ms now, std::optional<bool> is_active = {}) {
+  void up(session_id session, unix_ms now, std::optional<bool> is_active = {},
+          bool is_repeat = false) {
+    // The previous leader may have announced `offline` and failed to store it.
+    if (!is_repeat && !had_session_
+        && shown().status != presence_status::offline)
+      announced_.reset();
     const bool is_new = sessions_.insert_or_assign(session, is_active).second;
     const auto before = stored();
     is_away_ = (is_away_ || !online_) && are_all_inactive();
@@ -38,6 +48,10 @@ public:
     online_ = had_session_ = true;
     if (visible() && (is_new || stored() != before))
       seen_ms_ = now;
+    is_expired_ = false;
+    // Another device may have changed the status since this client's `hello`.
+    if (!is_repeat && chosen_ != presence_status::online)
+      announced_own_.reset();
   }
 
   void down(session_id session, unix_ms now) {
@@ -68,7 +82,10 @@ public:
   /// Takes over the row on disk. Call this first: the user may be invisible.
   void recall(const user_row& row, unix_ms now) {
     seen_ms_ = std::max(seen_ms_, row.last_seen_ms);
-    is_active_ = row.is_active;
+    is_active_ = saved_active_ = row.is_active;
+    proposed_ = row.chosen;
+    if (announced_own_ == presence_status::away) // may have been automatic
+      announced_own_ = row.chosen;
     choose(row.chosen, now);
   }
 
@@ -81,14 +98,13 @@ public:
     if (!had_session_ && visible())
       seen_ms_ = now;
     is_active_ = false;
+    is_expired_ = true;
     return std::exchange(online_, false);
   }
 
   [[nodiscard]] bool has_sessions() const noexcept {
     return !sessions_.empty();
   }
-
-  [[nodiscard]] bool had_session() const noexcept { return had_session_; }
 
   /// What the user's own sessions see.
   [[nodiscard]] frame::presence_row own() const {
@@ -99,8 +115,6 @@ public:
   [[nodiscard]] frame::presence_row shown() const {
     return {user_, visible() ? stored() : presence_status::offline, seen_ms_};
   }
-
-  [[nodiscard]] bool is_active() const noexcept { return is_active_; }
 
   /// What a successor must know: see `user_row::status`.
   [[nodiscard]] presence_status stored() const {
@@ -116,6 +130,138 @@ public:
   [[nodiscard]] bool may_repeat(unix_ms now) const noexcept {
     return visible()
            || now - seen_ms_ <= in_ms(limits::presence_repeat_age_max);
+  }
+
+  /// Whether the user is offline and nothing is left to store or announce.
+  [[nodiscard]] bool may_stop() const {
+    check_invariant(!is_expired_ || !has_sessions(),
+                    "a presence actor stops only when it has no connections");
+    return is_expired_ && !is_announcing_ && !is_postponed_ && saved_
+           && choices_ + saves_ == 0;
+  }
+
+  // -- storage ----------------------------------------------------------------
+
+  /// Returns true if the caller must store the chosen status, and then call
+  /// `commit_choice` or `abort_choice`. An unchanged status is not written.
+  bool begin_choice(presence_status status) {
+    if (std::exchange(proposed_, status) == status && choices_ == 0)
+      return false;
+    ++choices_;
+    return true;
+  }
+
+  /// Returns true if the stored status may be outdated: call `begin_save`.
+  bool commit_choice(presence_status status, unix_ms chosen_at) {
+    --choices_;
+    choose(status, chosen_at);
+    if (!saved_ || saved_ == presence_status::offline)
+      return false;
+    saved_ = status; // the choice has replaced an automatic `away`
+    if (saves_ > 0)
+      saved_.reset(); // an older status follows the choice in the Raft log
+    return true;
+  }
+
+  void abort_choice() {
+    --choices_;
+    proposed_.reset();
+  }
+
+  /// Returns the state to store, if it has changed. Then call `end_save`.
+  /// `with_activity` is false until the cluster version supports that field.
+  std::optional<frame::presence_row> begin_save(bool with_activity) {
+    frame::presence_row row{user_, stored(), seen_ms_};
+    row.is_active = is_active_ && with_activity;
+    if (saved_ == row.status && saved_active_ == row.is_active)
+      return std::nullopt;
+    saved_ = row.status;
+    saved_active_ = row.is_active;
+    ++saves_;
+    return row;
+  }
+
+  void end_save(bool succeeded) {
+    --saves_;
+    if (!succeeded)
+      saved_.reset();
+  }
+
+  // -- notifications ----------------------------------------------------------
+
+  /// Updates `reported`. Returns true if the shard must be notified.
+  bool update_report() {
+    check_invariant(choices_ >= 0 && saves_ >= 0,
+                    "each status write finishes once");
+    check_invariant(!has_sessions() || stored() != presence_status::offline,
+                    "a connected user is not offline");
+    auto row = shown();
+    row.is_active = saved_active_ && saved_ && saves_ == 0;
+    if (row.status == reported_.status && stored() == reported_stored_
+        && row.is_active == reported_.is_active
+        && row.last_seen_ms == reported_.last_seen_ms)
+      return false;
+    // A query may return this status, so an announcement is needed even if the
+    // status changes back first.
+    if (row.status != reported_.status)
+      announced_.reset();
+    reported_ = std::move(row);
+    reported_stored_ = stored();
+    return true;
+  }
+
+  /// The presence that the shard returns to queries.
+  [[nodiscard]] const frame::presence_row& reported() const {
+    return reported_;
+  }
+
+  [[nodiscard]] bool must_notify_others() const {
+    return announced_ != shown().status;
+  }
+
+  [[nodiscard]] bool must_announce() const {
+    return must_notify_others() || announced_own_ != own().status;
+  }
+
+  /// Returns true if the caller must load the recipients and then call
+  /// `end_announcement`. Returns false if they are already being loaded.
+  bool begin_announcement() { return !std::exchange(is_announcing_, true); }
+
+  /// Returns true if `shown` must be sent to the recipients.
+  bool end_announcement() {
+    const auto status = shown().status;
+    check_invariant(is_announcing_, "one presence announcement is in flight");
+    check_invariant(chosen_ != presence_status::invisible
+                      || status == presence_status::offline,
+                    "others see an invisible user as offline");
+    is_announcing_ = false;
+    return std::exchange(announced_, status) != status;
+  }
+
+  /// Returns true if `own` must be sent to the user's own connections.
+  bool take_own_change() {
+    const auto status = own().status;
+    return std::exchange(announced_own_, status) != status;
+  }
+
+  /// Defers storing and announcing until `flush`. The old status stays on disk,
+  /// so a new leader would still announce the change. Returns false if a flush
+  /// is already pending.
+  bool postpone() {
+    saved_.reset();
+    return !std::exchange(is_postponed_, true);
+  }
+
+  /// Returns true if a postponed change must now be stored. Otherwise marks the
+  /// status for another announcement, because events may have been lost.
+  bool flush(unix_ms now) {
+    if (std::exchange(is_postponed_, false))
+      return true;
+    if (may_repeat(now))
+      announced_.reset();
+    if (has_sessions())
+      announced_own_.reset();
+    return false;
   }
 
 private:
@@ -142,6 +288,22 @@ private:
   bool had_session_ = false; // as far as this actor knows
   /// Stays the same while the user is invisible: a change would reveal it.
   unix_ms seen_ms_ = 0;
+
+  // The last status that each destination received. Empty means unknown.
+  frame::presence_row reported_; // the shard
+  presence_status reported_stored_ = presence_status::offline;
+  std::optional<presence_status> announced_;     // other users
+  std::optional<presence_status> announced_own_; // the user's connections
+  std::optional<presence_status> saved_;         // `user_row::status`
+  /// The last value proposed for `user_row::chosen`. Empty after a failed
+  /// write.
+  std::optional<presence_status> proposed_ = presence_status::online;
+  bool saved_active_ = false;
+  bool is_announcing_ = false;
+  bool is_postponed_ = false;
+  bool is_expired_ = false;
+  int choices_ = 0; // `choose_status` commands in flight
+  int saves_ = 0;   // `set_last_seen` commands in flight
 };
 
 } // namespace caucus

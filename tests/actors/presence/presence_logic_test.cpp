@@ -110,4 +110,30 @@ TEST_CASE("an invisible user is repeated only just after hiding") {
   CHECK_FALSE(logic.may_repeat(later));
 }
 
+TEST_CASE("a chosen status is written again only after a failure") {
+  auto logic = ann();
+  CHECK(logic.begin_choice(status::busy));
+  logic.abort_choice();
+  CHECK(logic.begin_choice(status::busy));
+  logic.commit_choice(status::busy, 100);
+  CHECK(!logic.begin_choice(status::busy));
+}
+
+TEST_CASE("a postponed status is stored and announced before the actor stops") {
+  presence_logic logic{{user_id{"ann"}, status::online, 50}};
+  logic.expire(900);
+  CHECK(logic.postpone());
+  CHECK(!logic.may_stop());
+  CHECK(logic.flush(1000));
+  CHECK(logic.begin_save(true).value().status == status::offline);
+  logic.end_save(false);
+  CHECK(!logic.may_stop());
+  CHECK(logic.begin_save(true));
+  CHECK(logic.begin_announcement());
+  logic.end_save(true);
+  CHECK(!logic.may_stop());
+  CHECK(logic.end_announcement());
+  CHECK(logic.may_stop());
+}
+
 } // namespace presence_logic_test
