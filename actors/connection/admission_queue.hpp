@@ -27,7 +27,7 @@ public:
     mono_ms ends = 0;
   };
   /// Must not call the queue.
-  using grant = std::function<void(lease)>;
+  using grant = std::function<void(lease, mono_ms now)>;
 
   /// Empty: all slots are taken, and the caller may `wait`.
   [[nodiscard]] std::optional<lease> try_enter(user_key user, mono_ms now) {
@@ -61,7 +61,7 @@ public:
     while (!is_full() && !waiting_.empty()) {
       const auto next = waiting_.extract(waiting_.begin());
       const auto& [user, then] = next.mapped();
-      then(enter(user, now));
+      then(enter(user, now), now);
     }
   }
 

@@ -3,7 +3,6 @@
 
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/messaging.hpp"
-#include "model/limits/overload.hpp"
 
 namespace caucus {
 
@@ -22,39 +21,51 @@ bool is_mark(const frame::op& op) {
   return frame::declaration_of(op).overlap == overlaps::with_later_commands;
 }
 
-/// Null unless the call is for a conversation.
-const frame::op* conversation_op(const client_calls::call& call) {
-  return call.message.match_elements<conv_call>()
-           ? &call.message.get_as<conv_call>(0).op
-           : nullptr;
-}
-
-/// All calls but those of somebody who writes: logins, reads, marks and so on.
-bool needs_admission(const client_calls::call& call) {
-  const auto* op = conversation_op(call);
-  if (op == nullptr)
-    return true;
-  const auto overlap = frame::declaration_of(*op).overlap;
-  return overlap != overlaps::with_sends && overlap != overlaps::with_appends;
-}
-
-bool keeps_lease(const client_calls::call& call) {
-  const auto* op = conversation_op(call);
-  return needs_admission(call) && (op == nullptr || !is_mark(*op));
-}
-
-/// The bytes to reserve for the response to a call. A long poll of the feed
-/// reserves none, because it would hold them while nothing happens.
-std::size_t reserved_bytes_of(const client_calls::call& call) {
-  if (call.message.match_elements<read_list>())
-    return limits::page_bytes_max;
-  const auto* op = call.message.match_elements<user_call>()
-                     ? &call.message.get_as<user_call>(0).op
-                     : conversation_op(call);
-  if (op == nullptr || !frame::declaration_of(*op).is_paged)
+std::size_t response_bytes_of(const frame::op& op) {
+  if (!frame::declaration_of(op).is_paged)
     return 0;
-  return std::holds_alternative<frame::sync>(*op) ? limits::sync_bytes_max
-                                                  : limits::page_bytes_max;
+  return std::holds_alternative<frame::sync>(op) ? limits::sync_bytes_max
+                                                 : limits::page_bytes_max;
+}
+
+/// Only sends and stream appends bypass the admission queue. A long poll of the
+/// event feed reserves no memory, because it would hold that memory while idle.
+call_needs needs_of(const caf::message& message) {
+  if (message.match_elements<conv_call>()) {
+    const auto& op = message.get_as<conv_call>(0).op;
+    const auto overlap = frame::declaration_of(op).overlap;
+    const bool can_wait
+      = overlap != overlaps::with_sends && overlap != overlaps::with_appends;
+    return {.admission = can_wait,
+            .keeps_lease = can_wait && !is_mark(op),
+            .window = !is_mark(op),
+            .response_bytes = response_bytes_of(op)};
+  }
+  call_needs needs{.admission = true,
+                   .keeps_lease = true,
+                   .is_token_check = message.match_elements<check_token>()};
+  if (message.match_elements<read_list>())
+    needs.response_bytes = limits::page_bytes_max;
+  else if (message.match_elements<user_call>())
+    needs.response_bytes = response_bytes_of(message.get_as<user_call>(0).op);
+  return needs;
+}
+
+call_resources resources_of(client_context& client) {
+  const auto wake_after = [&client](mono_ms delay) {
+    const connection_actor self{client.self};
+    if (delay == 0)
+      caf::anon_send(self, caf::tick_atom_v);
+    else
+      caf::anon_send(client.services->relay,
+                     wake_me{static_cast<std::uint32_t>(delay)}, self);
+  };
+  return {*client.services->admission,
+          *client.services->calls_sent,
+          client.page_bytes,
+          client.node().status.overload,
+          client.node().metrics.frames.sends_delayed,
+          wake_after};
 }
 
 static_assert(limits::page_bytes_max % limits::buffer_unit_bytes == 0
@@ -63,10 +74,11 @@ static_assert(limits::page_bytes_max % limits::buffer_unit_bytes == 0
 
 } // namespace
 
+client_calls::client_calls(client_context& client, client_commands& commands)
+  : client_(client), commands_(commands), scheduler_(resources_of(client)) {}
+
 client_calls::~client_calls() {
-  *client_.services->calls_sent -= sent_;
-  client_.services->admission->cancel(waiter_);
-  return_lease();
+  scheduler_.close(mono_now(client_.self));
 }
 
 void client_calls::call_conversation(command_ref ref, const person& by,
@@ -94,7 +106,7 @@ void client_calls::call_conversation(command_ref ref, const person& by,
 }
 
 void client_calls::admit_as(const user_id& user) {
-  admitted_as_ = stable_hash(user.value());
+  scheduler_.set_user(stable_hash(user.value()));
 }
 
 void client_calls::end_typing() {
@@ -147,224 +159,44 @@ cancel_token client_calls::cancellation() {
 }
 
 void client_calls::begin(std::string key, call call) {
-  const auto now = mono_now(client_.self);
-  call.asked_at = now;
-  const auto id = calls_.add(std::move(key), std::move(call), now);
-  if (calls_.ready(id))
-    due_.push_back(id);
+  const auto needs = needs_of(call.message);
+  scheduler_.add(std::move(key), needs, std::move(call),
+                 mono_now(client_.self));
+  client_.request_dispatch();
 }
 
 void client_calls::wake() {
-  client_.services->admission->admit_waiting(mono_now(client_.self));
-  answer_held(mono_now(client_.self));
-  reject_waiting_pages();
-  make_due(calls_.wake(mono_now(client_.self)));
-  arm_tick();
+  scheduler_.wake(
+    mono_now(client_.self), [this](const call& rejected, errc why) {
+      finish(rejected, nullptr,
+             why == errc::rate_limited
+               ? caf::make_error(why, std::string{buffer_quota_text})
+               : rejected.held_error);
+    });
 }
 
-/// Null if the call takes no room in the window: it is not for a conversation,
-/// or it is a mark.
-const conv_id* client_calls::conversation_of(ticket id) {
-  const auto& message = calls_.call(id).message;
-  return message.match_elements<conv_call>()
-             && !is_mark(message.get_as<conv_call>(0).op)
-           ? &message.get_as<conv_call>(0).conv
-           : nullptr;
-}
-
-/// In a full window, a call waits only for those of its own connection.
-bool client_calls::fits_window(ticket id) const {
-  return *client_.services->calls_sent < limits::thread_calls_max
-         || (sent_ < limits::connection_calls_min
-             && calls_.earlier(id, [](const call&) { return true; })
-                  == nullptr);
-}
-
-void client_calls::count_sent() {
-  ++sent_;
-  if (++*client_.services->calls_sent >= limits::thread_calls_max)
-    client_.node().status.overload.report(mono_now(client_.self));
-}
-
-std::size_t client_calls::count_unanswered() const {
-  auto count = sent_;
-  for (const auto& [conv, ids] : delayed_)
-    count += ids.size();
-  return count;
-}
-
-void client_calls::count_outcome(ticket id) {
-  client_.page_bytes.set(client_.page_bytes.bytes()
-                         - reserved_bytes_of(calls_.call(id)));
-  leased_calls_ -= keeps_lease(calls_.call(id)) ? 1 : 0;
-  if (conversation_of(id) != nullptr) {
-    --sent_;
-    --*client_.services->calls_sent;
-  }
-}
-
-void client_calls::return_lease() {
-  if (const auto held = std::exchange(lease_, std::nullopt))
-    client_.services->admission->leave(*held, mono_now(client_.self));
-}
-
-/// Afterwards, the connection either has a lease or waits for one.
-void client_calls::ask_for_admission() {
+std::vector<client_calls::ticket> client_calls::take_due() {
+  if (scheduler_.is_idle()) // saves reading the clock
+    return {};
   const auto now = mono_now(client_.self);
-  if (lease_ && now < lease_->ends)
-    return;
-  return_lease();
-  auto& queue = *client_.services->admission;
-  lease_ = queue.try_enter(admitted_as_, now);
-  if (lease_)
-    return;
-  // The queue has no timer of its own to notice that leases have ended.
-  const auto wake_after_lease = [this] {
-    caf::anon_send(client_.services->relay,
-                   wake_me{std::uint32_t{in_ms(limits::admission_lease)}},
-                   connection_actor{client_.self});
-  };
-  wake_after_lease();
-  ++client_.node().metrics.frames.sends_delayed;
-  waiter_ = queue.wait(admitted_as_, [=, this](admission_queue::lease granted) {
-    lease_ = granted;
-    if (const auto time = mono_now(client_.self);
-        time - now >= in_ms(limits::call_wait_max))
-      client_.node().status.overload.report(time);
-    caf::anon_send(connection_actor{client_.self}, caf::tick_atom_v);
-    wake_after_lease();
-  });
-}
-
-/// Writes do not wait for admission. If the check of their token did, a session
-/// that has missed its logout could go on writing.
-void client_calls::admit_token_checks(tickets& admitted) {
-  std::erase_if(unadmitted_, [&](ticket id) {
-    const bool is_check = calls_.call(id).message.match_elements<check_token>();
-    if (is_check)
-      admitted.push_back(id);
-    return is_check;
-  });
-  if (unadmitted_.empty())
-    client_.services->admission->cancel(waiter_);
-}
-
-/// Reserves memory before a page is read, because pages could otherwise pile up
-/// in mailboxes. Takes the calls that must wait for room out of `admitted`.
-void client_calls::reserve_pages(tickets& admitted) {
-  std::erase_if(admitted, [this](ticket id) {
-    const auto bytes = reserved_bytes_of(calls_.call(id));
-    if (bytes == 0)
-      return false;
-    if (!client_.page_bytes.has_room(limits::page_buffer_share)) {
-      waiting_pages_.push_back(id);
-      return true;
-    }
-    client_.page_bytes.set(client_.page_bytes.bytes() + bytes);
-    no_room_since_.reset();
-    return false;
-  });
-  if (waiting_pages_.empty())
-    return;
-  const auto now = mono_now(client_.self);
-  no_room_since_ = no_room_since_.value_or(now);
-  client_.arm_tick(now + in_ms(limits::buffer_sweep_interval));
-}
-
-void client_calls::reject_waiting_pages() {
-  if (!no_room_since_
-      || mono_now(client_.self) - *no_room_since_
-           < in_ms(limits::page_room_wait_max)
-      || client_.page_bytes.has_room(limits::page_buffer_share))
-    return;
-  for (const auto id : std::exchange(waiting_pages_, {})) {
-    tickets next;
-    finish(calls_.finish(id, true, next), nullptr,
-           caf::make_error(errc::rate_limited, std::string{buffer_quota_text}));
-    make_due(next);
-  }
-}
-
-/// The due calls, without those that wait for admission or for memory.
-client_calls::tickets client_calls::take_admitted() {
-  if (!waiting_pages_.empty()
-      && client_.page_bytes.has_room(limits::page_buffer_share))
-    make_due(std::exchange(waiting_pages_, {}));
-  auto admitted = lease_ ? std::exchange(unadmitted_, {}) : tickets{};
-  for (const auto id : std::exchange(due_, {})) {
-    const bool can_wait = needs_admission(calls_.call(id));
-    if (can_wait && unadmitted_.empty())
-      ask_for_admission();
-    (can_wait && !lease_ ? unadmitted_ : admitted).push_back(id);
-  }
-  if (!admitted.empty() && !unadmitted_.empty())
-    admit_token_checks(admitted);
-  reserve_pages(admitted);
-  for (const auto id : admitted)
-    leased_calls_ += keeps_lease(calls_.call(id)) ? 1 : 0;
-  if (leased_calls_ == 0)
-    return_lease();
-  return admitted;
-}
-
-client_calls::tickets client_calls::take_due() {
-  auto due = take_admitted();
-  std::erase_if(due, [this](ticket id) {
-    const auto* conv = conversation_of(id);
-    if (conv == nullptr)
-      return false;
-    if (delayed_.contains(*conv) || !fits_window(id)) {
-      delayed_[*conv].insert(id);
-      ++client_.node().metrics.frames.sends_delayed;
-      return true;
-    }
-    count_sent();
-    return false;
-  });
-  while (const auto id = take_delayed())
-    due.push_back(*id);
+  auto due = scheduler_.take_sendable(now);
+  if (const auto deadline = scheduler_.next_deadline(now))
+    client_.arm_tick(*deadline);
   return due;
 }
 
-/// The oldest call that fits into the window now.
-std::optional<client_calls::ticket> client_calls::take_delayed() {
-  std::optional<ticket> oldest;
-  for (const auto& [conv, ids] : delayed_)
-    if (const auto id = *ids.begin();
-        id < oldest.value_or(id + 1) && fits_window(id))
-      oldest = id;
-  if (!oldest)
-    return std::nullopt;
-  const auto position = delayed_.find(*conversation_of(*oldest));
-  position->second.erase(*oldest);
-  if (position->second.empty())
-    delayed_.erase(position);
-  count_sent();
-  return oldest;
-}
-
 bool client_calls::is_behind(const conv_id& conv) {
-  const auto i = delayed_.find(conv);
-  return i != delayed_.end()
-         && mono_now(client_.self) - calls_.call(*i->second.begin()).asked_at
-              > in_ms(limits::call_wait_max);
-}
-
-const caf::message& client_calls::message_to_send(ticket id) {
-  name_earlier_message(id);
-  return calls_.call(id).message;
+  return !scheduler_.is_idle()
+         && scheduler_.is_behind(conv.value(), mono_now(client_.self));
 }
 
 void client_calls::answered(ticket id, const frame::reply& reply) {
   // An append that has overtaken the retry of an earlier one tries again, too.
   if (const auto* stream = std::get_if<frame::stream_reply>(&reply);
       stream != nullptr && stream->error == errc::gap
-      && calls_.earlier(id, [](const call&) { return true; }) != nullptr)
+      && scheduler_.has_earlier(id))
     return failed(id, caf::make_error(errc::unavailable));
-  count_outcome(id);
-  tickets next;
-  finish(calls_.finish(id, true, next), &reply, {});
-  make_due(next);
+  finish(scheduler_.finish(id, errc::none), &reply, {});
 }
 
 void client_calls::finish(const call& done, const frame::reply* reply,
@@ -388,77 +220,51 @@ void client_calls::finish(const call& done, const frame::reply* reply,
     commands_.pass_error(done.ref, why);
 }
 
-void client_calls::make_due(const tickets& ids) {
-  due_.insert(due_.end(), ids.begin(), ids.end());
-}
-
 /// Messages do not wait for each other's answers. So a message names the one
 /// before it, and the store refuses it while that one waits for a retry.
-void client_calls::name_earlier_message(ticket id) {
-  auto& own = calls_.call(id);
+const caf::message& client_calls::message_to_send(ticket id) {
+  auto& own = scheduler_.at(id);
   const auto* send = as_send(own);
   if (send == nullptr)
-    return;
+    return own.message;
   std::optional<message_key> key;
-  if (const auto* earlier = calls_.earlier(id, as_send)) {
+  if (const auto* earlier = scheduler_.find_earlier(id, as_send)) {
     const auto* before = as_send(*earlier);
     key = {before->user, std::get<frame::msg_send>(before->op).cid};
   }
   if (key || send->follows)
     own.message.get_mutable_as<conv_call>(0).follows = std::move(key);
+  return own.message;
 }
 
 /// Like `sudo`: an admin who chats leaves no line in the audit log, and one who
 /// does what a member may not do always leaves one. True if the call goes on.
 bool client_calls::escalate(ticket id, errc why) {
-  auto& own = calls_.call(id);
-  if (client_.closing || (why != errc::conv_not_found && why != errc::forbidden)
+  auto& own = scheduler_.at(id);
+  if ((why != errc::conv_not_found && why != errc::forbidden)
       || !std::exchange(own.may_escalate, false))
     return false;
   auto& call = own.message.get_mutable_as<conv_call>(0);
   call.privileged = true;
   commands_.audit(own.ref, call.op,
                   call.user == client_.user ? user_id{} : call.user);
-  due_.push_back(id);
+  scheduler_.resend(id);
   return true;
 }
 
 void client_calls::failed(ticket id, const caf::error& why) {
-  count_outcome(id);
   auto code = to_errc(why);
-  if (escalate(id, code))
-    return;
-  if (!client_.closing
-      && calls_.failed(id, code, mono_now(client_.self), client_.rng)) {
-    arm_tick();
-    return;
+  if (!client_.closing) {
+    if (escalate(id, code)
+        || scheduler_.retry(id, code, mono_now(client_.self), client_.rng))
+      return;
+    if (code == errc::conv_not_found) {
+      scheduler_.at(id).held_error = why;
+      return scheduler_.hold(id);
+    }
   }
-  tickets next;
-  auto done = calls_.finish(id, !retryable(code), next);
-  if (code == errc::conv_not_found && !client_.closing) {
-    // A fixed delay, so that the time does not reveal whether it exists.
-    const auto due = done.asked_at + in_ms(limits::not_found_time);
-    held_.emplace(due, std::pair{std::move(done), why});
-    arm_tick();
-  } else {
-    finish(done, nullptr, code == to_errc(why) ? why : caf::make_error(code));
-  }
-  make_due(next);
-}
-
-void client_calls::answer_held(mono_ms now) {
-  while (!held_.empty() && held_.begin()->first <= now) {
-    const auto held = held_.extract(held_.begin());
-    finish(held.mapped().first, nullptr, held.mapped().second);
-  }
-}
-
-void client_calls::arm_tick() {
-  auto due = calls_.due();
-  if (!held_.empty())
-    due = std::min(due.value_or(held_.begin()->first), held_.begin()->first);
-  if (due)
-    client_.arm_tick(*due);
+  finish(scheduler_.finish(id, code), nullptr,
+         code == to_errc(why) ? why : caf::make_error(code));
 }
 
 } // namespace caucus

@@ -2,12 +2,9 @@
 // no leader.
 #pragma once
 
+#include "actors/connection/call_scheduler.hpp"
 #include "actors/connection/client_commands.hpp"
 #include "actors/connection/open_typing.hpp"
-#include "actors/connection/pending_calls.hpp"
-
-#include <map>
-#include <set>
 
 namespace caucus {
 
@@ -31,14 +28,12 @@ public:
     /// An admin's conv_call, which is sent again with the admin's rights if
     /// those of a member are not enough.
     bool may_escalate = false;
-    mono_ms asked_at = 0;
+    caf::error held_error{}; // see `call_scheduler::hold`
   };
 
-  using ticket = pending_calls<call>::ticket;
-  using tickets = pending_calls<call>::tickets;
+  using ticket = call_scheduler<call>::ticket;
 
-  client_calls(client_context& client, client_commands& commands)
-    : client_(client), commands_(commands) {}
+  client_calls(client_context& client, client_commands& commands);
   client_calls(const client_calls&) = delete;
   client_calls& operator=(const client_calls&) = delete;
   ~client_calls();
@@ -80,7 +75,7 @@ public:
 
   /// The calls to send to the router now, in this order. Report the outcome of
   /// each with `answered` or `failed`. Under overload some stay until then.
-  [[nodiscard]] tickets take_due();
+  [[nodiscard]] std::vector<ticket> take_due();
   [[nodiscard]] const caf::message& message_to_send(ticket id);
   void answered(ticket id, const frame::reply& reply);
   void failed(ticket id, const caf::error& why);
@@ -88,49 +83,22 @@ public:
   /// Whether a call to `conv` has stayed for limits::call_wait_max.
   [[nodiscard]] bool is_behind(const conv_id& conv);
 
-  /// The calls that are in the window, or wait for room there.
-  [[nodiscard]] std::size_t count_unanswered() const;
+  [[nodiscard]] const call_scheduler<call>& scheduler() const {
+    return scheduler_;
+  }
 
   /// Call this at a tick: retries become due.
   void wake();
 
 private:
-  [[nodiscard]] tickets take_admitted();
-  void reserve_pages(tickets& admitted);
-  void reject_waiting_pages();
-  void ask_for_admission();
-  void admit_token_checks(tickets& admitted);
-  void return_lease();
-  [[nodiscard]] const conv_id* conversation_of(ticket id);
-  [[nodiscard]] bool fits_window(ticket id) const;
-  [[nodiscard]] std::optional<ticket> take_delayed();
-  void count_sent();
-  void count_outcome(ticket id);
-  void name_earlier_message(ticket id);
   bool escalate(ticket id, errc why);
   void finish(const call& done, const frame::reply* reply,
               const caf::error& why);
-  void answer_held(mono_ms now);
-  void make_due(const tickets& ids);
-  void arm_tick();
 
   client_context& client_;
   client_commands& commands_;
-  pending_calls<call> calls_;
-  tickets due_;
+  call_scheduler<call> scheduler_;
   open_typing typing_;
-  /// Calls that are due, but do not fit into limits::thread_calls_max.
-  std::map<conv_id, std::set<ticket>> delayed_;
-  std::size_t sent_ = 0;  // calls to conversations without an outcome
-  tickets unadmitted_;    // due, but they wait for the admission queue
-  tickets waiting_pages_; // due, but the buffer quota has no room for them
-  std::optional<mono_ms> no_room_since_;
-  admission_queue::user_key admitted_as_ = 0;
-  admission_queue::ticket waiter_ = 0;
-  std::optional<admission_queue::lease> lease_;
-  std::size_t leased_calls_ = 0; // they keep the lease until their outcome
-  /// Errors that wait for a fixed time after the command. Key: when to send.
-  std::multimap<mono_ms, std::pair<call, caf::error>> held_;
   cancel_token cancel_token_; // created for the first page
 };
 

@@ -93,6 +93,7 @@ void client_commands::pay(std::size_t units) {
 
 void client_commands::end_command(command_ref ref, errc code,
                                   std::size_t answer_bytes) {
+  client_.request_dispatch();
   if (ref.stats != nullptr)
     ref.stats->add(client_.now() - ref.since, code);
   if (ref.ticket == 0)

@@ -52,6 +52,13 @@ struct client_context {
   /// relay's timer, which all connections of the thread share.
   void arm_tick(mono_ms due);
 
+  /// Ensures that the connection dispatches queued work soon. Adding a call and
+  /// finishing a command do this, so handlers never have to.
+  void request_dispatch() {
+    if (!std::exchange(will_dispatch, true))
+      self->send(connection_actor{self}, caf::tick_atom_v);
+  }
+
   /// Sends an answer or an event of the session itself to the client.
   void push(std::string text);
 
@@ -94,8 +101,9 @@ struct client_context {
   user_role role = user_role::member;
   presence_status status = presence_status::online; // the user's, as chosen
   bool is_operator = false;                         // never true for a program
-  bool has_key = false; // its token is a service_key
-  bool closing = false; // nothing more is done for this client
+  bool has_key = false;       // its token is a service_key
+  bool will_dispatch = false; // a dispatch is running or scheduled
+  bool closing = false;       // nothing more is done for this client
 };
 
 } // namespace caucus

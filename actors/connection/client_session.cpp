@@ -117,21 +117,13 @@ caf::message client_session::make_token_check(const user_id& user) const {
 /// Comes before the reply, so that frames begin where the client's `sync` ends.
 void client_session::subscribe(expect_session request,
                                void (client_session::*next)()) {
-  const auto go_on = [this] {
-    client_.self->send(connection_actor{client_.self}, caf::tick_atom_v);
-  };
   client_.self
     ->request(client_.services->relay, caf::infinite, std::move(request),
               connection_actor{client_.self})
-    .then(
-      [this, go_on, next] {
-        (this->*next)();
-        go_on();
-      },
-      [this, go_on](const caf::error&) {
-        on_hello_check_failed(errc::shutting_down);
-        go_on();
-      });
+    .then([this, next] { (this->*next)(); },
+          [this](const caf::error&) {
+            on_hello_check_failed(errc::shutting_down);
+          });
 }
 
 void client_session::check_first_token() {
@@ -323,16 +315,14 @@ void client_session::create_external_user() {
     .issuer = client_.token.issuer,
     .claims = true,
     .restricted = client_.node().settings.get().restricts_provider_users};
-  propose_command(
-    client_.self, client_.node().actors, shard_of(user), row,
-    [this](const apply_result& made) {
-      if (made.error == errc::none || made.error == errc::user_exists)
-        check_hello(make_token_check(hello_->user));
-      else
-        on_hello_check_failed(made.error);
-      // This answer did not pass the connection, which must now go on.
-      client_.self->send(connection_actor{client_.self}, caf::tick_atom_v);
-    });
+  propose_command(client_.self, client_.node().actors, shard_of(user), row,
+                  [this](const apply_result& made) {
+                    if (made.error == errc::none
+                        || made.error == errc::user_exists)
+                      check_hello(make_token_check(hello_->user));
+                    else
+                      on_hello_check_failed(made.error);
+                  });
 }
 
 void client_session::turn_away(command_ref ref, errc why, std::string text) {

@@ -3,8 +3,10 @@
 #include "actors/connection/connection.hpp"
 
 #include "actors/connection/client_session.hpp"
+#include "actors/connection/client_watches.hpp"
 #include "actors/connection/commands/back_end_commands.hpp"
 #include "actors/connection/commands/ban_commands.hpp"
+#include "actors/connection/commands/credential_commands.hpp"
 #include "actors/connection/commands/directory_commands.hpp"
 #include "actors/connection/commands/file_commands.hpp"
 #include "actors/connection/commands/hook_commands.hpp"
@@ -23,7 +25,6 @@
 #include "support/invariant.hpp"
 
 #include <algorithm>
-#include <iterator>
 
 namespace caucus {
 
@@ -38,6 +39,19 @@ namespace {
 /// Commands about one conversation or user take effect in the order of the
 /// frames.
 class connection_state {
+  /// Wraps a message handler so that `dispatch` runs directly after it. Work
+  /// that any other handler queues is dispatched one actor message later, by
+  /// `client_context::request_dispatch`.
+  template <class Message>
+  auto handler(auto body) {
+    return [this, body](const Message& message) {
+      client_.will_dispatch = true;
+      body(message);
+      dispatch();
+      client_.will_dispatch = false;
+    };
+  }
+
 public:
   static inline const char* name = "connection";
 
@@ -56,23 +70,14 @@ public:
     client_.self->send(client_.services->relay, caf::open_atom_v,
                        connection_actor{client_.self});
     return {
-      [this](const frame_in& frame) { on_frame(frame); },
+      handler<frame_in>([this](auto& frame) { on_frame(frame); }),
       [this](const delivery& delivery) { on_delivery(delivery); },
       [this](const go_away& request) { on_go_away(request); },
-      [this](caf::tick_atom) {
-        client_.tick_at.reset();
-        calls_.wake();
-        advance();
-      },
-      [this](const revoke_sessions& revocation) {
-        session_.on_revoke(revocation);
-        advance();
-      },
-      [this](const announce_sessions&) {
-        session_.recheck_token();
-        advance();
-      },
-      [this](const socket_closed&) { on_socket_closed(); },
+      handler<caf::tick_atom>([this](auto&) { on_tick(); }),
+      handler<revoke_sessions>(
+        [this](auto& revocation) { session_.on_revoke(revocation); }),
+      handler<announce_sessions>([this](auto&) { session_.recheck_token(); }),
+      handler<socket_closed>([this](auto&) { on_socket_closed(); }),
     };
   }
 
@@ -81,11 +86,11 @@ private:
 
   void on_frame(const frame_in& input) {
     session_.follow_settings();
-    advance(); // commands that a `hello` has just released come first
     auto items = net::decode_frame(input.text);
     if (items.empty())
       charge_ip_prefix(input.text.size());
     for (auto& item : items) {
+      dispatch(); // earlier commands start before this one is validated
       if (client_.closing)
         return; // an earlier command has closed the connection
       if (client_.user.value().empty()
@@ -98,10 +103,13 @@ private:
       if (bad != nullptr
           || !run(std::move(std::get<frame::command>(item)), bytes))
         charge_ip_prefix(bytes);
-      advance();
     }
     ++frames_handled_;
-    limit_reading();
+  }
+
+  void on_tick() {
+    client_.tick_at.reset();
+    calls_.wake();
   }
 
   /// A busy socket is read again only after its connection's next turn. A quiet
@@ -113,7 +121,7 @@ private:
     const auto& throttle = client_.throttle;
     client_.out->set_read_limit(
       frames_handled_
-      + throttle.credit(calls_.count_unanswered(),
+      + throttle.credit(calls_.scheduler().window_demand(),
                         client_.node().status.overload.is_active(now), now));
     if (now < throttle.pause_ends())
       client_.arm_tick(throttle.pause_ends());
@@ -145,15 +153,12 @@ private:
     calls_.end_typing();
     client_.out = nullptr;
     client_.closing = true;
-    advance();
   }
 
   /// The parts only record what has become due. This does it, and must end the
   /// handling of each message that has changed a part.
-  void advance() {
-    if (watched_ && !own_rights(client_.rights).has(right::find))
-      client_.self->send(client_.services->relay, set_watched({}),
-                         connection_actor{client_.self});
+  void dispatch() {
+    watches_.enforce_permissions();
     while (client_.out
            && (send_due_calls() || start_next_command() || run_released())) {
     }
@@ -162,7 +167,7 @@ private:
     limit_reading();
     // A part of the price comes with the answer. Hanging up must not avoid it.
     if (!client_.out
-        && (requests_ == 0 || client_.is_program()
+        && (calls_.scheduler().in_flight() == 0 || client_.is_program()
             || client_.user.value().empty()))
       client_.self->quit(caf::exit_reason::user_shutdown);
   }
@@ -170,15 +175,16 @@ private:
   bool send_due_calls() {
     const auto due = calls_.take_due();
     for (const auto id : due) {
-      ++requests_;
       const auto& message = calls_.message_to_send(id);
       if (message.match_elements<propose>())
         send_proposal(id, message.get_as<propose>(0));
       else
         request_shared<frame::reply>(client_.self, client_.node().actors.router,
                                      message)
-          .then([this, id](const frame::reply& reply) { on_answer(id, reply); },
-                [this, id](const caf::error& why) { on_failure(id, why); });
+          .then(handler<frame::reply>(
+                  [this, id](auto& reply) { calls_.answered(id, reply); }),
+                handler<caf::error>(
+                  [this, id](auto& why) { calls_.failed(id, why); }));
     }
     return !due.empty();
   }
@@ -189,32 +195,19 @@ private:
     client_.self
       ->request(client_.node().actors.router, limits::command_timeout, proposal)
       .then(
-        [this, id](const apply_result& result) {
+        handler<apply_result>([this, id](const apply_result& result) {
           if (const auto* begun = result.as<file_result>())
-            on_answer(id, frame::with_units(frame::file_status{begun->file},
-                                            result.units));
+            calls_.answered(
+              id,
+              frame::with_units(frame::file_status{begun->file}, result.units));
           else if (result.error == errc::none)
-            on_answer(id, frame::with_units(frame::done{}, result.units));
+            calls_.answered(id, frame::with_units(frame::done{}, result.units));
           else
-            on_failure(id, caf::make_error(result.error, result.reason));
-        },
-        [this, id](const caf::error& why) {
-          on_failure(id, caf::make_error(to_errc(why), text_of(why)));
-        });
-  }
-
-  void on_answer(client_calls::ticket id, const frame::reply& reply) {
-    check_invariant(requests_ > 0, "each request gets one response");
-    --requests_;
-    calls_.answered(id, reply);
-    advance();
-  }
-
-  void on_failure(client_calls::ticket id, const caf::error& why) {
-    check_invariant(requests_ > 0, "each request gets one response");
-    --requests_;
-    calls_.failed(id, why);
-    advance();
+            calls_.failed(id, caf::make_error(result.error, result.reason));
+        }),
+        handler<caf::error>([this, id](const caf::error& why) {
+          calls_.failed(id, caf::make_error(to_errc(why), text_of(why)));
+        }));
   }
 
   bool start_next_command() {
@@ -501,6 +494,10 @@ private:
   template <class Request>
   void on(command_ref ref, const person& by, Request& request) {
     constexpr auto where = runs_at_of<Request>;
+    if constexpr (needs_preparation<Request>) {
+      if (const auto why = prepare_command(client_, by, request))
+        return commands_.pass_error(ref, why);
+    }
     if constexpr (has_connection_handler<Request>) {
       const command_context context{client_, commands_, calls_, ref, by};
       context.respond(run_in_connection(context, std::move(request)));
@@ -537,48 +534,11 @@ private:
     commands_.answer(ref, frame::done{});
   }
 
-  void on(command_ref ref, const person& by, frame::msg_send& request) {
-    if (!request.card_code.empty() && !open_card_code(client_, by, request))
-      return commands_.fail(
-        ref, {errc::bad_request,
-              "`link_preview` must be a `code` from `link.preview`"});
-    auto conv = request.conv;
-    calls_.call_conversation(ref, by, std::move(conv), std::move(request));
-  }
-
-  void on(command_ref ref, const person& by, frame::msg_act& request) {
-    if (client_.node().settings.cluster_version() >= version_1_1) {
-      request.credential = client_.is_program()    ? credential_kind::key
-                           : client_.login_ms != 0 ? credential_kind::login
-                                                   : credential_kind::token;
-      if (client_.is_program())
-        request.key = client_.user;
-      else if (request.credential == credential_kind::token)
-        request.key = client_.token_created_by;
-    }
-    calls_.call_conversation(ref, by, request.conv, request);
-  }
-
   /// Typing is the first work that an overloaded node leaves out.
   void on(command_ref ref, const person& by, frame::typing_set& request) {
     if (request.on && client_.is_node_overloaded())
       return commands_.answer(ref, frame::done{});
     calls_.call_conversation(ref, by, request.conv, request);
-  }
-
-  /// Encrypts the secret of a webhook. The row of another kind of device is not
-  /// enough to send it a push.
-  void on(command_ref ref, const person& by, frame::push_register& request) {
-    auto& device = request.device;
-    device.is_encrypted
-      = device.kind == push_kind::webhook
-        && client_.node().settings.cluster_version() >= version_1_0;
-    if (device.is_encrypted)
-      device.key = client_.services->tokens->encrypt(device.key);
-    if (by.user == client_.user && !client_.has_key
-        && client_.node().settings.cluster_version() >= version_1_0)
-      request.by_token = client_.token;
-    calls_.call_own_user(ref, by, std::move(request));
   }
 
   /// The id of the conversation that the command creates.
@@ -616,91 +576,12 @@ private:
       });
   }
 
-  // -- whose presence the client watches --------------------------------------
-
   void on(command_ref ref, const person& by, frame::presence_watch& request) {
-    if (!request.conv.value().empty())
-      return watch_group(ref, by, std::move(request));
-    request.users = sorted_unique(std::move(request.users));
-    auto users = request.users;
-    if (watched_)
-      users.insert(users.end(), watched_->begin(), watched_->end());
-    users = sorted_unique(std::move(users));
-    if (users.size() > limits::watches_max)
-      return commands_.fail(
-        ref, {errc::too_large, "too many watched users for one connection"});
-    // Their presence is read when no later change can pass this node by.
-    client_.self
-      ->request(client_.services->relay, caf::infinite,
-                set_watched(std::move(users)), connection_actor{client_.self})
-      .then(
-        [this, ref, request] {
-          calls_.call_user(ref, client_.user, request);
-          advance();
-        },
-        [this, ref](const caf::error& why) {
-          commands_.pass_error(ref, why);
-          advance();
-        });
+    watches_.watch(ref, by, std::move(request));
   }
 
   void on(command_ref ref, const person&, frame::presence_unwatch& request) {
-    if (request.users.empty())
-      watch_relay(request.conv, false);
-    if (request.conv.value().empty()) {
-      std::vector<user_id> rest;
-      if (watched_ && !request.users.empty())
-        std::ranges::set_difference(*watched_, sorted_unique(request.users),
-                                    std::back_inserter(rest));
-      client_.self->send(client_.services->relay, set_watched(std::move(rest)),
-                         connection_actor{client_.self});
-    }
-    commands_.answer(ref, frame::done{});
-  }
-
-  /// Replaces the watched users. Returns the message for the relay.
-  watch_list set_watched(std::vector<user_id> users) {
-    watched_
-      = users.empty()
-          ? nullptr
-          : std::make_shared<const std::vector<user_id>>(std::move(users));
-    return {watched_};
-  }
-
-  /// Asks the relay first. If the user is removed from the group while the
-  /// conversation answers, the relay already knows which watch to end.
-  void watch_group(command_ref ref, const person& by,
-                   frame::presence_watch request) {
-    auto then = [this, ref, conv = request.conv](const frame::reply* reply,
-                                                 const caf::error& why) {
-      watch_relay(conv, reply != nullptr);
-      if (reply != nullptr)
-        commands_.answer(ref, *reply);
-      else
-        commands_.pass_error(ref, why);
-    };
-    client_.self
-      ->request(client_.services->relay, caf::infinite,
-                caucus::watch_group{request.conv},
-                connection_actor{client_.self})
-      .then(
-        [this, ref, by, request, then] {
-          calls_.call_conversation(ref, by, request.conv, request, then);
-          advance();
-        },
-        [this, ref](const caf::error& why) {
-          commands_.fail(
-            ref, {to_errc(why), "too many watched groups for one connection"});
-          advance();
-        });
-  }
-
-  /// Starts or ends the watch of a group. Empty `conv`: all groups.
-  void watch_relay(const conv_id& conv, bool on) {
-    using step = caucus::watch_group::step;
-    client_.self->send(client_.services->relay,
-                       caucus::watch_group{conv, on ? step::grant : step::drop},
-                       connection_actor{client_.self});
+    watches_.unwatch(ref, request);
   }
 
   // Each part uses only those above it.
@@ -708,9 +589,8 @@ private:
   client_commands commands_{client_};
   client_calls calls_{client_, commands_};
   client_session session_{client_, commands_, calls_};
-  std::shared_ptr<const std::vector<user_id>> watched_; // sorted; null: nobody
+  client_watches watches_{client_, commands_, calls_};
   std::uint64_t frames_handled_ = 0;
-  std::uint32_t requests_ = 0; // sent to the router, and without an answer
   std::uint32_t bad_frames_ = 0;
   std::uint32_t anonymous_commands_ = 0;
 };

@@ -59,4 +59,12 @@ concept has_connection_handler
   run_in_connection(context, std::move(request));
 };
 
+/// A command with a `prepare_command` overload, which fills in internal fields
+/// before the command is routed. A returned error rejects the command.
+template <class Request>
+concept needs_preparation
+  = requires(const client_context& client, const person& by, Request& request) {
+  prepare_command(client, by, request);
+};
+
 } // namespace caucus

@@ -14,19 +14,6 @@ bool is_preview_allowed(const client_context& client) {
          || (mode == link_preview_mode::people && !client.is_program());
 }
 
-/// Asks an actor other than the router. The tick makes the connection go on
-/// with what the answer has made due.
-template <class Handle, class Message>
-task<answer_t<Handle, Message>> ask_for_client(connection_actor::pointer self,
-                                               Handle receiver,
-                                               Message message) {
-  auto answer = AWAIT_RESULT(ask(self, receiver, std::move(message)));
-  caf::anon_send(connection_actor{self}, caf::tick_atom_v);
-  if (!answer)
-    co_return answer.error();
-  co_return std::move(*answer);
-}
-
 /// The picture is an upload of the writer, so it expires unless it is sent. Its
 /// row has the hash from the start, so the writer cannot put other bytes there.
 task<file_id> store_picture(command_context context,
@@ -47,8 +34,8 @@ task<file_id> store_picture(command_context context,
   auto append = finish;
   append.op = part_op::append;
   append.bytes = std::move(fetched.picture);
-  AWAIT(ask_for_client(self, transfers, std::move(append)));
-  AWAIT(ask_for_client(self, transfers, finish));
+  AWAIT(ask(self, transfers, std::move(append)));
+  AWAIT(ask(self, transfers, finish));
   co_return file.id;
 }
 
@@ -61,8 +48,7 @@ reply_task run_in_connection(command_context context,
     co_return error_with(
       errc::forbidden,
       "link previews are disabled for you by the `link-previews` setting");
-  auto fetched
-    = AWAIT(ask_for_client(client.self, client.node().actors.previewer,
+  auto fetched = AWAIT(ask(client.self, client.node().actors.previewer,
                            fetch_link{context.by.user, request.url}));
   if (!fetched.card)
     co_return frame::link_previewed{};
@@ -77,16 +63,21 @@ reply_task run_in_connection(command_context context,
     card, auth::make_card_code(*client.services->tokens, card, context.now())};
 }
 
-bool open_card_code(const client_context& client, const person& by,
-                    frame::msg_send& send) {
+caf::error prepare_command(const client_context& client, const person& by,
+                           frame::msg_send& send) {
+  if (send.card_code.empty())
+    return {};
   link_card card;
   const auto error = auth::verify_card_code(*client.services->tokens,
                                             std::exchange(send.card_code, {}),
                                             client.node().now(), card);
+  if (error == errc::bad_token)
+    return error_with(errc::bad_request,
+                      "`link_preview` must be a `code` from `link.preview`");
   if (error == errc::none && is_preview_allowed(client)
       && own_rights(by.rights).has(right::link_preview))
     send.card = std::move(card);
-  return error != errc::bad_token;
+  return {};
 }
 
 } // namespace caucus

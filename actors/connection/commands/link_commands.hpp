@@ -12,7 +12,7 @@ reply_task run_in_connection(command_context context,
 ///
 /// A message may have waited in a client's outbox. So if its card has expired,
 /// or `by` may no longer have one, it goes on without the card.
-[[nodiscard]] bool open_card_code(const client_context& client,
-                                  const person& by, frame::msg_send& send);
+caf::error prepare_command(const client_context& client, const person& by,
+                           frame::msg_send& send);
 
 } // namespace caucus

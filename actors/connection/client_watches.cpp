@@ -1,0 +1,94 @@
+// Starts and ends a connection's presence subscriptions.
+#include "actors/connection/client_watches.hpp"
+
+#include "actors/services/messaging.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+namespace caucus {
+
+void client_watches::watch(command_ref ref, const person& by,
+                           frame::presence_watch request) {
+  if (!request.conv.value().empty())
+    return watch_group(ref, by, std::move(request));
+  request.users = sorted_unique(std::move(request.users));
+  auto users = request.users;
+  if (watched_)
+    users.insert(users.end(), watched_->begin(), watched_->end());
+  users = sorted_unique(std::move(users));
+  if (users.size() > limits::watches_max)
+    return commands_.fail(
+      ref, {errc::too_large, "too many watched users for one connection"});
+  // Their presence is read when no later change can pass this node by.
+  client_.self
+    ->request(client_.services->relay, caf::infinite,
+              set_watched(std::move(users)), connection_actor{client_.self})
+    .then(
+      [this, ref, request] { calls_.call_user(ref, client_.user, request); },
+      [this, ref](const caf::error& why) { commands_.pass_error(ref, why); });
+}
+
+void client_watches::unwatch(command_ref ref,
+                             const frame::presence_unwatch& request) {
+  if (request.users.empty())
+    watch_relay(request.conv, false);
+  if (request.conv.value().empty()) {
+    std::vector<user_id> rest;
+    if (watched_ && !request.users.empty())
+      std::ranges::set_difference(*watched_, sorted_unique(request.users),
+                                  std::back_inserter(rest));
+    client_.self->send(client_.services->relay, set_watched(std::move(rest)),
+                       connection_actor{client_.self});
+  }
+  commands_.answer(ref, frame::done{});
+}
+
+/// Replaces the watched users. Returns the message for the relay.
+watch_list client_watches::set_watched(std::vector<user_id> users) {
+  watched_ = users.empty()
+               ? nullptr
+               : std::make_shared<const std::vector<user_id>>(std::move(users));
+  return {watched_};
+}
+
+/// Asks the relay first. If the user is removed from the group while the
+/// conversation answers, the relay already knows which watch to end.
+void client_watches::watch_group(command_ref ref, const person& by,
+                                 frame::presence_watch request) {
+  auto then = [this, ref, conv = request.conv](const frame::reply* reply,
+                                               const caf::error& why) {
+    watch_relay(conv, reply != nullptr);
+    if (reply != nullptr)
+      commands_.answer(ref, *reply);
+    else
+      commands_.pass_error(ref, why);
+  };
+  client_.self
+    ->request(client_.services->relay, caf::infinite,
+              caucus::watch_group{request.conv}, connection_actor{client_.self})
+    .then(
+      [this, ref, by, request, then] {
+        calls_.call_conversation(ref, by, request.conv, request, then);
+      },
+      [this, ref](const caf::error& why) {
+        commands_.fail(
+          ref, {to_errc(why), "too many watched groups for one connection"});
+      });
+}
+
+/// Starts or ends the watch of a group. Empty `conv`: all groups.
+void client_watches::watch_relay(const conv_id& conv, bool on) {
+  using step = caucus::watch_group::step;
+  client_.self->send(client_.services->relay,
+                     caucus::watch_group{conv, on ? step::grant : step::drop},
+                     connection_actor{client_.self});
+}
+
+void client_watches::enforce_permissions() {
+  if (watched_ && !own_rights(client_.rights).has(right::find))
+    client_.self->send(client_.services->relay, set_watched({}),
+                       connection_actor{client_.self});
+}
+
+} // namespace caucus

@@ -1,0 +1,34 @@
+// A connection's presence subscriptions.
+#pragma once
+
+#include "actors/connection/client_calls.hpp"
+
+namespace caucus {
+
+/// Handles `presence.watch` and `presence.unwatch`. The relay delivers the
+/// events, so every change is forwarded to it.
+class client_watches {
+public:
+  client_watches(client_context& client, client_commands& commands,
+                 client_calls& calls)
+    : client_(client), commands_(commands), calls_(calls) {}
+
+  void watch(command_ref ref, const person& by, frame::presence_watch request);
+  void unwatch(command_ref ref, const frame::presence_unwatch& request);
+
+  /// Unsubscribes from all users if the client has lost the `find` permission.
+  void enforce_permissions();
+
+private:
+  watch_list set_watched(std::vector<user_id> users);
+  void watch_group(command_ref ref, const person& by,
+                   frame::presence_watch request);
+  void watch_relay(const conv_id& conv, bool on);
+
+  client_context& client_;
+  client_commands& commands_;
+  client_calls& calls_;
+  std::shared_ptr<const std::vector<user_id>> watched_; // sorted; null if empty
+};
+
+} // namespace caucus

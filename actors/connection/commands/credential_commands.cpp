@@ -1,0 +1,34 @@
+// Adds credential details to `msg.act` and `push.register`.
+#include "actors/connection/commands/credential_commands.hpp"
+
+namespace caucus {
+
+caf::error prepare_command(const client_context& client, const person&,
+                           frame::msg_act& request) {
+  if (client.node().settings.cluster_version() >= version_1_1) {
+    request.credential = client.is_program()    ? credential_kind::key
+                         : client.login_ms != 0 ? credential_kind::login
+                                                : credential_kind::token;
+    if (client.is_program())
+      request.key = client.user;
+    else if (request.credential == credential_kind::token)
+      request.key = client.token_created_by;
+  }
+  return {};
+}
+
+caf::error prepare_command(const client_context& client, const person& by,
+                           frame::push_register& request) {
+  auto& device = request.device;
+  device.is_encrypted
+    = device.kind == push_kind::webhook
+      && client.node().settings.cluster_version() >= version_1_0;
+  if (device.is_encrypted)
+    device.key = client.services->tokens->encrypt(device.key);
+  if (by.user == client.user && !client.has_key
+      && client.node().settings.cluster_version() >= version_1_0)
+    request.by_token = client.token;
+  return {};
+}
+
+} // namespace caucus
