@@ -1,4 +1,4 @@
-// Bounds how many users have calls under way that can wait (decision 0050).
+// Limits how many users can have low-priority calls in flight at once.
 #pragma once
 
 #include "model/limits/admission_queue.hpp"
@@ -14,9 +14,10 @@
 
 namespace caucus {
 
-/// Thousands of clients with a few calls each would fill the mailboxes that
-/// every message passes. So they wait here. All connections of a user share one
-/// slot, so that nobody can take all. Plain class, for one I/O thread.
+/// Admission control for one I/O thread. Without it, thousands of clients with
+/// a few reads each would fill the actor mailboxes and delay chat messages. All
+/// connections of a user share one slot, so a single user cannot take every
+/// slot.
 class admission_queue {
 public:
   using user_key = std::uint64_t;
@@ -26,10 +27,12 @@ public:
     user_key user = 0;
     mono_ms ends = 0;
   };
-  /// Must not call the queue.
+  /// Invoked when a waiting connection is admitted. Must not re-enter the
+  /// queue.
   using grant = std::function<void(lease, mono_ms now)>;
 
-  /// Empty: all slots are taken, and the caller may `wait`.
+  /// Returns a lease, or nothing if all slots are taken. The caller may then
+  /// queue with `wait`.
   [[nodiscard]] std::optional<lease> try_enter(user_key user, mono_ms now) {
     admit_waiting(now);
     if (is_full() && !slots_.contains(user))
@@ -44,7 +47,7 @@ public:
 
   void cancel(ticket waiter) { waiting_.erase(waiter); }
 
-  /// Call this once for each lease, also if it has ended.
+  /// Returns a lease. Call this once per lease, even if it has expired.
   void leave(const lease& held, mono_ms now) {
     if (const auto i = slots_.find(held.user); i != slots_.end()
                                                && i->second.ends == held.ends
@@ -53,7 +56,7 @@ public:
     admit_waiting(now);
   }
 
-  /// Call this when a lease may have ended.
+  /// Reclaims expired slots and admits waiting connections in FIFO order.
   void admit_waiting(mono_ms now) {
     if (is_full())
       std::erase_if(slots_,

@@ -1,4 +1,4 @@
-// Keeps the calls of a client's commands, and decides when each is sent.
+// Builds a connection's calls and handles their responses.
 #include "actors/connection/client_calls.hpp"
 
 #include "actors/runtime/actor_clock.hpp"
@@ -8,7 +8,7 @@ namespace caucus {
 
 namespace {
 
-/// The call if it sends a message to a conversation, else null.
+/// Returns the call's payload if it is a `msg.send`, otherwise null.
 const conv_call* as_send(const client_calls::call& call) {
   if (!call.message.match_elements<conv_call>())
     return nullptr;
@@ -16,7 +16,8 @@ const conv_call* as_send(const client_calls::call& call) {
   return std::holds_alternative<frame::msg_send>(sent.op) ? &sent : nullptr;
 }
 
-/// A mark may wait at the leader, so no other call must wait for it.
+/// Whether the command is a read or delivery receipt. The leader may delay
+/// receipts to batch them, so other calls must not queue behind a receipt.
 bool is_mark(const frame::op& op) {
   return frame::declaration_of(op).overlap == overlaps::with_later_commands;
 }
@@ -95,7 +96,8 @@ void client_calls::call_conversation(command_ref ref, const person& by,
   call.privileged = by.role == user_role::service || by.needs_role;
   if (ref.stats != nullptr && std::holds_alternative<frame::msg_send>(call.op))
     call.arrived_ms = client_.node().now() - in_ms(client_.now() - ref.since);
-  // Over HTTP, the session ends with each command.
+  // A REST API request disconnects at once, which must not clear its typing
+  // indicator.
   if (std::holds_alternative<frame::typing_set>(call.op) && client_.out
       && client_.out->wants_events())
     typing_.note(call, mono_now(client_.self));
@@ -117,7 +119,7 @@ void client_calls::end_typing() {
       ->request(client_.node().actors.router, caf::infinite, std::move(call))
       .then([](const frame::reply&) {},
             [](const caf::error&) {
-              // The typing ends with its lease.
+              // Safe to ignore: the typing indicator expires on its own.
             });
   }
 }
@@ -191,7 +193,8 @@ bool client_calls::is_behind(const conv_id& conv) {
 }
 
 void client_calls::answered(ticket id, const frame::reply& reply) {
-  // An append that has overtaken the retry of an earlier one tries again, too.
+  // A stream append fails with `gap` if it overtakes an earlier append that is
+  // being retried. Retry the later append too.
   if (const auto* stream = std::get_if<frame::stream_reply>(&reply);
       stream != nullptr && stream->error == errc::gap
       && scheduler_.has_earlier(id))
@@ -220,8 +223,9 @@ void client_calls::finish(const call& done, const frame::reply* reply,
     commands_.pass_error(done.ref, why);
 }
 
-/// Messages do not wait for each other's answers. So a message names the one
-/// before it, and the store refuses it while that one waits for a retry.
+/// Sends are pipelined, so each carries the idempotency key of the previous
+/// unfinished send. The state machine rejects a message until its predecessor
+/// is stored, which preserves the order across retries.
 const caf::message& client_calls::message_to_send(ticket id) {
   auto& own = scheduler_.at(id);
   const auto* send = as_send(own);
@@ -237,8 +241,9 @@ const caf::message& client_calls::message_to_send(ticket id) {
   return own.message;
 }
 
-/// Like `sudo`: an admin who chats leaves no line in the audit log, and one who
-/// does what a member may not do always leaves one. True if the call goes on.
+/// Resends an admin's rejected call with admin permissions, like `sudo`. Only
+/// this second attempt is audited, so an admin's ordinary chat activity stays
+/// out of the audit log. Returns true if the call will be resent.
 bool client_calls::escalate(ticket id, errc why) {
   auto& own = scheduler_.at(id);
   if ((why != errc::conv_not_found && why != errc::forbidden)

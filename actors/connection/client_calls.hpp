@@ -1,5 +1,4 @@
-// The calls that a client's commands cause, and their retries while a shard has
-// no leader.
+// Calls: the internal requests that a connection sends to execute commands.
 #pragma once
 
 #include "actors/connection/call_scheduler.hpp"
@@ -8,25 +7,24 @@
 
 namespace caucus {
 
-/// Keeps the calls that have no answer yet. It sends none: the connection takes
-/// those that are due, and reports their outcome.
+/// Creates calls, queues them in the `call_scheduler`, and passes their results
+/// to the client or to a continuation. The connection actor does the sending.
 ///
-/// Every command may be repeated: a message has its cid, a mark only moves
-/// forward, a group has its id, other entries change nothing the second time,
-/// and the rest reads or sets a value
-/// (docs/internals/decisions/0008-retry-at-the-origin.md).
+/// Every call must be idempotent, because it is retried after a failover
+/// (docs/internals/decisions/0008-retry-at-the-origin.md). For example, a
+/// message has an idempotency key, and a read position only moves forward.
 class client_calls {
 public:
-  /// Takes the outcome of a call: the answer, or null and the error.
+  /// Receives the result of a call: the response, or null and an error.
   using continuation
     = std::function<void(const frame::reply*, const caf::error&)>;
 
   struct call {
     caf::message message; // shared with the actors that handle it
     command_ref ref;
-    continuation then{}; // null: the client gets the outcome
-    /// An admin's conv_call, which is sent again with the admin's rights if
-    /// those of a member are not enough.
+    continuation then{}; // if null, the result goes to the client
+    /// Set for an admin's call to a group. If member permissions are not
+    /// enough, the call is resent with admin permissions.
     bool may_escalate = false;
     caf::error held_error{}; // see `call_scheduler::hold`
   };
@@ -38,13 +36,13 @@ public:
   client_calls& operator=(const client_calls&) = delete;
   ~client_calls();
 
-  /// Call this before the first call: it takes this user's slot of the
-  /// admission queue.
+  /// Sets the user whose admission slot this connection shares. Required before
+  /// the first call.
   void admit_as(const user_id& user);
 
-  /// Readers skip the pages of a client that has left.
+  /// Cancels the queued page reads of a client that has disconnected.
   void cancel_reads() { cancel_token_.leave(); }
-  /// Tells others that the session no longer types. Waits for no answer.
+  /// Clears this connection's typing indicators without waiting for responses.
   void end_typing();
 
   /// Sends a command to the conversation `conv`.
@@ -55,39 +53,42 @@ public:
   void call_user(command_ref ref, const user_id& user, frame::op op,
                  continuation then = {});
 
-  /// Sends a command to the shard of `by`, with that person's rights.
+  /// Sends a command to the shard of `by`, with that user's permissions.
   void call_own_user(command_ref ref, const person& by, frame::op op,
                      continuation then = {});
 
-  /// Reads a page of a list across shards. Sets `user` and `by` of the request.
+  /// Reads one page of a list that spans shards. Fills in `request.user` and
+  /// `request.by`.
   void call_list(command_ref ref, read_list request, continuation then = {});
 
-  /// Commits a command that may be repeated, and that no actor needs to hear
-  /// of. The reply is `frame::done`, or `frame::file_status` for `begin_file`.
+  /// Proposes an idempotent Raft command directly, bypassing the conversation
+  /// and presence actors. The response is `frame::done`, or
+  /// `frame::file_status` for `begin_file`.
   void call_log(command_ref ref, shard_id shard, const command& command,
                 continuation then = {});
 
-  /// Sends any call to the router, after earlier ones with the same key.
+  /// Queues an arbitrary call. Calls with the same key are retried in order.
   void begin(std::string key, call call);
 
-  /// Travels with reads of pages, so that readers skip them if the client left.
+  /// The token that `cancel_reads` cancels. Attach it to every page read.
   [[nodiscard]] cancel_token cancellation();
 
-  /// The calls to send to the router now, in this order. Report the outcome of
-  /// each with `answered` or `failed`. Under overload some stay until then.
+  /// Returns the calls to send to the router now, in order. Report each result
+  /// with `answered` or `failed`.
   [[nodiscard]] std::vector<ticket> take_due();
   [[nodiscard]] const caf::message& message_to_send(ticket id);
   void answered(ticket id, const frame::reply& reply);
   void failed(ticket id, const caf::error& why);
 
-  /// Whether a call to `conv` has stayed for limits::call_wait_max.
+  /// Whether overload has delayed a call to `conv` beyond
+  /// `limits::call_wait_max`.
   [[nodiscard]] bool is_behind(const conv_id& conv);
 
   [[nodiscard]] const call_scheduler<call>& scheduler() const {
     return scheduler_;
   }
 
-  /// Call this at a tick: retries become due.
+  /// Handles expired retry delays and timeouts. Runs on every timer tick.
   void wake();
 
 private:
@@ -99,7 +100,7 @@ private:
   client_commands& commands_;
   call_scheduler<call> scheduler_;
   open_typing typing_;
-  cancel_token cancel_token_; // created for the first page
+  cancel_token cancel_token_; // created on first use
 };
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// Counts a client's commands, and writes their answers.
+// Tracks a client's commands in flight and writes their responses.
 #include "actors/connection/client_commands.hpp"
 
 #include "actors/runtime/actor_clock.hpp"
@@ -13,8 +13,8 @@ command_ref client_commands::make_ref(const frame::command& command) const {
           .since = client_.now()};
 }
 
-/// Pages have a lower limit, which bounds the memory for a client that asks and
-/// does not read.
+/// Paginated reads have a lower limit, which bounds the memory used by a client
+/// that requests pages but never reads its socket.
 bool client_commands::admit(const frame::op& op) {
   const bool is_page = frame::declaration_of(op).is_paged;
   if (in_flight_ >= limits::in_flight_max
@@ -41,7 +41,8 @@ void client_commands::answer(command_ref ref, const frame::reply& reply) {
   if (const auto* stream = std::get_if<frame::stream_reply>(&reply);
       stream != nullptr && stream->error != errc::none)
     return fail(ref, {stream->error, {}, 0, stream->state});
-  // A page has its price even if nobody wants it.
+  // A page is charged by its encoded size, even if the client asked for no
+  // response.
   auto text = ref.rid || ref.is_page
                 ? net::encode_reply(ref.rid.value_or(0), reply)
                 : std::string{};
@@ -52,8 +53,9 @@ void client_commands::answer(command_ref ref, const frame::reply& reply) {
   end_command(ref, errc::none, bytes);
 }
 
-/// A quota names its own time to wait. `rate_limited` without one comes from a
-/// busy conversation, which may be on another node.
+/// A per-user rate limit always sets `retry_after_ms`. Without that field,
+/// `rate_limited` means that a conversation is overloaded, possibly on another
+/// node.
 bool client_commands::is_due_to_overload(const frame::failure& why) const {
   if (why.code == errc::rate_limited && why.retry_after_ms == 0)
     return true;

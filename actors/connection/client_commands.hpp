@@ -1,4 +1,4 @@
-// The commands of a client that have no answer yet, and their answers.
+// A client's commands in flight, and their responses.
 #pragma once
 
 #include "actors/connection/client_context.hpp"
@@ -9,30 +9,32 @@
 
 namespace caucus {
 
-/// The command that a call or an answer belongs to. Default: none, because the
-/// node asks by itself.
+/// Identifies the client command that a call or response belongs to. The
+/// default value is for calls that the node makes on its own, such as token
+/// checks.
 struct command_ref {
-  /// The id that the client gave the command. Empty: it wants no answer.
+  /// The client's request id. Empty if the client expects no response.
   std::optional<std::uint64_t> rid{};
-  std::uint64_t ticket = 0; // in `command_order`; 0: it was never added
-  bool is_page = false;     // the answer may have hundreds of kilobytes
-  command_stats::row* stats = nullptr; // counts the answer
-  std::chrono::nanoseconds since{};    // its arrival, as `client_context::now`
+  std::uint64_t ticket = 0; // in `command_order`; 0 if never queued
+  bool is_page = false;     // a paginated read; its response may be large
+  command_stats::row* stats = nullptr; // the command's metrics
+  std::chrono::nanoseconds since{}; // arrival time, from `client_context::now`
 };
 
-/// A command that was paid for, and waits for its turn.
+/// A command that has passed the rate limits and is queued in `command_order`.
 struct waiting_command {
   frame::command command;
   person by;
   std::chrono::nanoseconds since{}; // as in `command_ref`
-  /// Set if the user whom a service names cannot be acted for.
+  /// Set if a service cannot act on behalf of the user that the command names.
   frame::failure refusal{errc::none, {}};
-  /// Not 0: this is no command, but the look-up of the user of that one.
+  /// If not 0, this entry is not a client command. It looks up the user on
+  /// whose behalf the command with this ticket runs.
   std::uint64_t looks_up_for = 0;
 };
 
-/// Counts a client's commands from their arrival to their answer. It starts
-/// none: the connection takes those whose turn has come from `order()`.
+/// Tracks a client's commands from arrival to response. The connection actor
+/// takes runnable commands from `order()` and starts them.
 class client_commands {
 public:
   explicit client_commands(client_context& client) : client_(client) {}
@@ -40,7 +42,7 @@ public:
   client_commands& operator=(const client_commands&) = delete;
   ~client_commands() { client_.quota.end_commands(in_flight_); }
 
-  /// For the answer to a command that has just arrived, and does not queue.
+  /// Creates a reference for responding to a command that is never queued.
   [[nodiscard]] command_ref make_ref(const frame::command& command) const;
 
   /// Counts a command as in flight, or returns false if there are too many.
@@ -51,19 +53,19 @@ public:
     return order_;
   }
 
-  /// Writes a line to the audit log. The outcome follows when the command ends.
-  /// `as`: the user on whose behalf it runs, or empty.
+  /// Writes the command to the audit log. Its result is logged when it
+  /// finishes. `as` is the user on whose behalf the command runs, or empty.
   void audit(command_ref ref, const frame::op& op, const user_id& as);
 
-  /// These three write the answer to the client, and end the command: call
-  /// exactly one of them. `fail` and `pass_error` add the standard text if the
-  /// error has none.
+  /// Each of these sends the response and finishes the command, so call exactly
+  /// one. An error without a message gets the default message for its code.
   void answer(command_ref ref, const frame::reply& reply);
   void fail(command_ref ref, frame::failure why);
   void pass_error(command_ref ref, const caf::error& why);
 
-  /// Charges what only an answer has shown. Commands that wait for their turn
-  /// have paid too little, if they are like this one: a debt stops them too.
+  /// Charges a rate-limit cost that is known only after execution. If the user
+  /// is now throttled, queued commands are rejected too, because they may be
+  /// just as expensive.
   void pay(std::size_t units);
 
   /// The time until which no command may start.
@@ -77,11 +79,12 @@ private:
 
   client_context& client_;
   command_order<waiting_command> order_;
-  /// By ticket. A list costs an idle connection only one pointer.
+  /// Audited commands in flight, by ticket. An empty `forward_list` takes only
+  /// one pointer, which keeps idle connections small.
   std::forward_list<std::pair<std::uint64_t, audited_request>> audited_;
   mono_ms throttled_until_ = 0;
-  std::uint16_t in_flight_ = 0; // `order_` without the look-ups
-  std::uint16_t pages_ = 0;     // among them
+  std::uint16_t in_flight_ = 0; // commands in `order_`, excluding lookups
+  std::uint16_t pages_ = 0;     // paginated reads in flight
 };
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// Writes to a client's socket, and charges its work.
+// Writes to a client's socket and charges rate-limit costs.
 #include "actors/connection/client_context.hpp"
 
 #include "model/limits/directory.hpp"

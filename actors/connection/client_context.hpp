@@ -1,4 +1,4 @@
-// What all parts of a connection know about their client.
+// The client state that all components of a connection share.
 #pragma once
 
 #include "actors/connection/connection.hpp"
@@ -15,25 +15,26 @@ namespace caucus {
 inline constexpr const char* buffer_quota_text
   = "this user's buffer quota is exhausted";
 
-/// Who the client is, what it may still use, and its socket.
+/// A client's identity, rate limits and socket.
 struct client_context {
   [[nodiscard]] node_services& node() const noexcept {
     return *services->node_services;
   }
 
-  /// The time of the actor's monotonic clock, as quotas take it.
+  /// The actor's monotonic time, in the form that rate limiters expect.
   [[nodiscard]] auto now() const {
     return self->clock().now().time_since_epoch();
   }
 
-  /// A program is a service, or any client with a service key. It has no rate
-  /// limits, only the limit of commands in flight. Its sessions make nobody
-  /// appear online.
+  /// Whether this is an API client: a service account, or any client with an
+  /// API key. API clients have no rate limit, only a limit on commands in
+  /// flight, and they never appear online.
   [[nodiscard]] bool is_program() const noexcept {
     return has_key || role == user_role::service;
   }
 
-  /// Whether the client is an admin who must log in again to grant access.
+  /// Whether the client is an admin who must re-authenticate before a sensitive
+  /// operation.
   [[nodiscard]] bool is_admin_with_old_login() const {
     return role == user_role::admin && !has_key
            && !auth::is_recent_login(login_ms, token, node().now());
@@ -48,8 +49,8 @@ struct client_context {
     return bytes < limits::buffer_unit_bytes || command_bytes.has_room();
   }
 
-  /// Asks for a tick at `due`, unless an earlier one is coming. Uses the
-  /// relay's timer, which all connections of the thread share.
+  /// Schedules a tick at `due`, unless an earlier tick is already scheduled.
+  /// Uses the relay's timer, which all connections of the I/O thread share.
   void arm_tick(mono_ms due);
 
   /// Ensures that the connection dispatches queued work soon. Adding a call and
@@ -59,7 +60,7 @@ struct client_context {
       self->send(connection_actor{self}, caf::tick_atom_v);
   }
 
-  /// Sends an answer or an event of the session itself to the client.
+  /// Sends a response or a connection-level event to the client.
   void push(std::string text);
 
   void close(net::close_code code);
@@ -67,43 +68,47 @@ struct client_context {
   /// Adds `conv` to `recent`.
   void note_recent(const conv_id& conv);
 
-  /// Charges work before it is done, and returns 0. If the user is in debt, it
-  /// charges nothing and returns the milliseconds to wait.
+  /// Charges a rate-limit cost in advance and returns 0. If the user is
+  /// throttled, charges nothing and returns the milliseconds to wait.
   std::uint32_t prepay(std::size_t units);
 
-  /// Charges work that was already done. Returns the milliseconds until the
-  /// user may cause more; 0: now.
+  /// Charges the rate-limit cost of finished work. Returns how many
+  /// milliseconds the user is now throttled for, or 0.
   std::uint32_t charge(std::size_t units);
 
   connection_actor::pointer self;
   std::shared_ptr<const connection_services> services;
-  std::shared_ptr<net::frame_sink> out; // null: the socket is gone
+  std::shared_ptr<net::frame_sink> out; // null after the socket has closed
   user_id user{};                       // empty before hello
   session_id session{};
   token_facts token{};
-  unix_ms login_ms = 0;            // as in auth::claims
-  std::optional<unix_ms> key_id{}; // the same
-  user_id token_created_by{};      // the same
-  /// The keys behind the rights of a service or an admin. Empty for members.
+  unix_ms login_ms = 0;            // from `auth::claims`
+  std::optional<unix_ms> key_id{}; // from `auth::claims`
+  user_id token_created_by{};      // from `auth::claims`
+  /// The API keys that granted a service or an admin its access. Empty for
+  /// members.
   key_list provenance{};
-  rate_bucket bucket{};      // commands of this connection
-  user_quotas::pass quota{}; // empty before hello
+  rate_bucket bucket{};      // the per-connection rate limit
+  user_quotas::pass quota{}; // the per-user limits; empty before hello
   read_throttle throttle{};
-  /// The commands in flight, and the room that is reserved for their pages.
+  /// Memory used by commands in flight, and memory reserved for their
+  /// responses.
   net::buffer_charge command_bytes{net::buffer_kind::command};
   net::buffer_charge page_bytes{net::buffer_kind::command};
   std::optional<mono_ms> tick_at{};
   std::minstd_rand rng{fresh_seed()};
   std::optional<user_rights> rights{};
-  /// Only without `find`: the conversations that were used last. The user's own
-  /// list gets a new conversation a moment after the client has heard of it.
+  /// Recently used conversations, tracked only for users without the `find`
+  /// permission. Such users may look up co-members only, and a new conversation
+  /// can reach the client before it appears in the user's stored conversation
+  /// list.
   std::vector<conv_id> recent{};
   user_role role = user_role::member;
-  presence_status status = presence_status::online; // the user's, as chosen
-  bool is_operator = false;                         // never true for a program
-  bool has_key = false;       // its token is a service_key
+  presence_status status = presence_status::online; // as chosen by the user
+  bool is_operator = false;   // never true for API clients
+  bool has_key = false;       // authenticated with an API key
   bool will_dispatch = false; // a dispatch is running or scheduled
-  bool closing = false;       // nothing more is done for this client
+  bool closing = false;       // no further commands are started
 };
 
 } // namespace caucus

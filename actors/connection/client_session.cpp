@@ -1,4 +1,4 @@
-// Begins, renews and ends the session of one client.
+// Authenticates a connection, and renews and revalidates its token.
 #include "actors/connection/client_session.hpp"
 
 #include "actors/connection/commands/file_commands.hpp"
@@ -12,7 +12,7 @@
 
 namespace caucus {
 
-/// A `hello` that is being checked.
+/// The state of a `hello` while its token is being verified.
 struct client_session::pending_hello {
   command_ref ref;
   user_id user;
@@ -20,10 +20,10 @@ struct client_session::pending_hello {
   bool quiet = false;
   bool has_created_user = false;
   bool is_admitted = false;
-  std::uint32_t units = 0;               // the price of the user's presence
+  std::uint32_t units = 0;               // the rate-limit cost of connecting
   bool stores_status = false;            // `status` is being written to disk
-  std::optional<presence_status> status; // set it before the session begins
-  std::vector<frame::command> behind{};  // came during the check
+  std::optional<presence_status> status; // stored before the user goes online
+  std::vector<frame::command> behind{};  // commands that arrived meanwhile
   std::size_t behind_bytes = 0;
   std::optional<password_reset> last_reset{};
   std::vector<conv_id> large_groups{}; // not subscribed to yet
@@ -36,7 +36,7 @@ client_session::client_session(client_context& client,
 
 client_session::~client_session() = default;
 
-// -- commands that wait -------------------------------------------------------
+// -- commands that arrive during authentication -------------------------------
 
 bool client_session::hold_behind_hello(frame::command& command,
                                        std::size_t bytes) {
@@ -56,7 +56,7 @@ std::size_t client_session::held_bytes() const noexcept {
   return hello_ ? hello_->behind_bytes : 0;
 }
 
-// -- who the client is --------------------------------------------------------
+// -- authentication -----------------------------------------------------------
 
 void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   if (hello_)
@@ -68,10 +68,11 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
     return commands_.fail(ref, {code, {}});
   if (code != errc::none)
     return turn_away(ref, code);
-  // Its key or issuer may have been removed while this node was down.
+  // Wait for a current cluster map: the API key or token issuer may have been
+  // removed while this node was down.
   if (claims.token.issuer != 0 && client_.node().settings.map_lease_end == 0)
     return commands_.fail(ref, {errc::unavailable, {}});
-  set_expiry(claims.expires_ms); // ends limits::hello_timeout
+  set_expiry(claims.expires_ms); // replaces `limits::hello_timeout`
   client_.token = claims.token;
   client_.login_ms = claims.login_ms;
   client_.key_id = claims.key_id;
@@ -94,8 +95,8 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
                   .quiet = hello.quiet,
                   .status = hello.status,
                   .is_active = hello.is_active});
-  // Before the token is checked, so that no later revocation or new group
-  // passes this node by.
+  // Subscribe before verifying the token, so that this node cannot miss a
+  // revocation or a new group membership that happens in between.
   if (wants_events() && client_.node().actors.broker)
     return subscribe({hello_->user}, &client_session::check_first_token);
   if (wants_events())
@@ -114,7 +115,9 @@ caf::message client_session::make_token_check(const user_id& user) const {
                 client_.node().settings.second_factor()});
 }
 
-/// Comes before the reply, so that frames begin where the client's `sync` ends.
+/// Subscribes to the user's events, then calls `next`. This precedes the
+/// `hello` response, so there is no gap between the client's `sync` and live
+/// events.
 void client_session::subscribe(expect_session request,
                                void (client_session::*next)()) {
   client_.self
@@ -127,16 +130,17 @@ void client_session::subscribe(expect_session request,
 }
 
 void client_session::check_first_token() {
-  if (client_.has_key) // this node knows all keys
+  if (client_.has_key) // API keys are verified locally
     return begin_session();
   check_hello(make_token_check(hello_->user));
 }
 
-/// Asks the user's shard something that decides whether the session begins.
+/// Sends a call to the user's shard that must succeed for `hello` to succeed.
 void client_session::check_hello(caf::message question) {
   auto then
     = [this, question](const frame::reply* reply, const caf::error& why) {
-        // A new setting reaches only the sessions that have begun.
+        // Verify again if the 2FA setting has changed meanwhile. Only
+        // authenticated connections are notified of such a change.
         if (question.match_elements<check_token>()
             && question.get_as<check_token>(0).second_factor
                  != client_.node().settings.second_factor())
@@ -159,7 +163,7 @@ void client_session::check_hello(caf::message question) {
   calls_.begin({}, {std::move(question), {}, then});
 }
 
-/// The answer to `check_token` is the user's row.
+/// Updates the status, role and permissions from a `check_token` response.
 void client_session::learn_user_row(const frame::reply& reply) {
   if (const auto* own = std::get_if<frame::user_reply>(&reply)) {
     client_.status = own->row.chosen;
@@ -177,8 +181,9 @@ void client_session::learn_user_row(const frame::reply& reply) {
   }
 }
 
-/// Counts this connection for its user, and charges what the `hello` causes.
-/// False: the user has too many connections, or has caused too much work.
+/// Counts this connection towards the user's limit and charges the cost of
+/// `hello`. Closes the connection and returns false if either limit is
+/// exceeded.
 bool client_session::admit_user() {
   if (std::exchange(hello_->is_admitted, true))
     return true;
@@ -189,7 +194,8 @@ bool client_session::admit_user() {
   client_.quota = std::move(admitted.held);
   frame::failure why{errc::rate_limited, "too many connections for this user",
                      admitted.wait_ms};
-  // An HTTP request causes nothing before its command.
+  // The implicit `hello` of a REST API request does not affect presence, so it
+  // is not charged.
   if (why.retry_after_ms == 0 && (!hello_->quiet || hello_->status))
     why = {errc::rate_limited, {}, client_.prepay(hello_->units)};
   if (why.retry_after_ms == 0)
@@ -199,13 +205,13 @@ bool client_session::admit_user() {
   return false;
 }
 
-/// Stores the status that `hello` asks for, before anybody hears of the
-/// session. True: the caller must wait until it is on disk.
+/// Stores the presence status requested in `hello` before the user appears
+/// online. Returns true if the caller must wait for that write.
 bool client_session::store_first_status() {
   const auto status = hello_->status;
   if (!status || *status == client_.status || client_.is_program())
     return false;
-  if (std::exchange(hello_->stores_status, true)) { // it is on disk now
+  if (std::exchange(hello_->stores_status, true)) { // the write has finished
     client_.status = *status;
     return false;
   }
@@ -214,7 +220,8 @@ bool client_session::store_first_status() {
   return true;
 }
 
-/// Call this when the token is valid.
+/// Completes `hello` after the token is verified. Runs again after each step
+/// that had to wait.
 void client_session::begin_session() {
   close_if_key_ended();
   const bool stays = !client_.closing && admit_user();
@@ -232,14 +239,14 @@ void client_session::begin_session() {
                   "commands queued after `hello` are not lost");
   client_.user = hello->user;
   client_.session = client_.services->new_session();
-  // The relay runs on this thread. So it knows the session before anything is
-  // sent to the user after this reply.
+  // The relay runs on this thread, so it registers the connection before it
+  // handles any event that follows the `hello` response.
   client_.self->send(
     client_.services->relay,
     session_up{client_.user, client_.session, client_.node().actors.node, false,
                hello->quiet || client_.is_program(), hello->is_active},
     connection_actor{client_.self});
-  if (client_.has_key) // its `hello` waits for no shard
+  if (client_.has_key) // load the group subscriptions in the background
     recheck_token();
   commands_.answer(hello->ref, make_welcome(*hello));
   released_ = std::move(hello->behind);
@@ -278,33 +285,35 @@ frame::hello_ok client_session::make_welcome(const pending_hello& hello) {
   return welcome;
 }
 
-/// Refuses the `hello`, unless the cause is a new user of an external issuer or
-/// a full disk.
+/// Rejects the `hello`, with two exceptions: an unknown user with a token from
+/// an external issuer is created, and a full disk is tolerated.
 void client_session::on_hello_check_failed(errc why, std::string text) {
   if (why == errc::user_not_found && client_.token.issuer != 0
       && !hello_->has_created_user)
     return create_external_user();
   if (why == errc::overloaded && hello_->stores_status) {
-    // The disk is full. The user may read, but others do not see the session.
+    // The disk is full, so the requested status cannot be stored. Let the user
+    // connect without appearing online.
     hello_->status.reset();
     hello_->quiet = true;
     begin_session();
-    // This also hides that the user types.
+    // This also suppresses typing indicators.
     client_.status = presence_status::invisible;
     return;
   }
   const auto hello = std::exchange(hello_, nullptr);
   client_.quota = {};
-  // No such user: the token is from another cluster with the same secret.
+  // An unknown user counts as `bad_token`: the token comes from another cluster
+  // with the same signing key.
   if (const auto code = client_.services->tokens->refuse(why);
       without_reason(code) == errc::bad_token)
     return turn_away(hello->ref, code, std::move(text));
-  commands_.fail(hello->ref, {why, {}}); // the client may say hello again
+  commands_.fail(hello->ref, {why, {}}); // the client may retry `hello`
   released_ = std::move(hello->behind);
 }
 
-/// Creates a user of an external issuer, who needs no registration and gets
-/// no password, or claims the account. The shard decides who came first.
+/// Creates a passwordless account for a token from an external issuer, or
+/// claims an unclaimed account with that name. The user's shard resolves races.
 void client_session::create_external_user() {
   hello_->has_created_user = true;
   const auto& user = hello_->user;
@@ -330,9 +339,9 @@ void client_session::turn_away(command_ref ref, errc why, std::string text) {
   client_.close(net::close_code::unauthorized);
 }
 
-// -- how long the session may last --------------------------------------------
+// -- token expiry, renewal and revocation -------------------------------------
 
-/// Ends the session at `expires_ms`. Returns the seconds until then.
+/// Schedules the connection to close at `expires_ms`. Returns the seconds left.
 std::uint32_t client_session::set_expiry(unix_ms expires_ms) {
   const auto left = std::max<unix_ms>(expires_ms - client_.node().now(), 1);
   if (client_.out)
@@ -378,7 +387,7 @@ void client_session::on_renew(command_ref ref,
     client_.token = *token;
     client_.login_ms = login_ms;
     client_.token_created_by = created_by;
-    // Another key may have made the new token.
+    // A different API key may have issued the new token.
     if (const auto* own = std::get_if<frame::user_reply>(reply);
         own != nullptr && client_.role != user_role::member)
       merge_keys(client_.provenance, keys_behind_rights(own->row.grants));
@@ -410,7 +419,8 @@ void client_session::follow_settings() {
   recheck_token();
 }
 
-/// This node may have missed that the user has come into a large group.
+/// Subscribes to the user's large groups again, in case this node missed a
+/// join.
 void client_session::follow_groups(const frame::reply* reply) {
   if (const auto* own = std::get_if<frame::user_reply>(reply);
       own != nullptr && !own->large_groups.empty())
@@ -428,7 +438,8 @@ void client_session::close_if_key_ended() {
 
 void client_session::recheck_token() {
   close_if_key_ended();
-  // A key needs only its groups: the cluster map reports its removal.
+  // For an API key, the call only refreshes group subscriptions. Key
+  // revocations arrive through the cluster map.
   if (client_.closing || (client_.has_key && !wants_events()))
     return;
   client_calls::call check{make_token_check(client_.user), {}};
@@ -445,10 +456,11 @@ void client_session::recheck_token() {
       (void)client_.services->tokens->refuse(code);
       client_.close(net::close_code::unauthorized);
     } else if (was_awaited) {
-      client_.close(net::close_code::internal); // its rights are unknown
-    } // after any other error, the next change of leader repeats the check
+      client_.close(net::close_code::internal); // permissions are unknown
+    } // after other errors, the next leader change repeats the check
   };
-  // A key's commands must not wait behind the retries of this call.
+  // Use a separate ordering key, so that an API client's commands do not wait
+  // for this call's retries.
   calls_.begin(client_.has_key ? ":groups" : "", std::move(check));
 }
 

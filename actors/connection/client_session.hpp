@@ -1,52 +1,51 @@
-// Finds out who a client is, and ends its session when its token is no longer
-// valid.
+// Authenticates a client, and disconnects it when its token becomes invalid.
 #pragma once
 
 #include "actors/connection/client_calls.hpp"
 
 namespace caucus {
 
-/// The part of a connection that begins, renews and ends the session.
+/// Handles `hello`, `token.renew` and token revocation for one connection.
 ///
-/// This node checks the token's signature, and the user's shard checks whether
-/// the token was revoked. Commands that arrive in the meantime wait. The
-/// session ends when its token is revoked, or when the token expires and the
-/// client has not sent a newer one.
+/// This node verifies the token's signature, and the user's shard checks
+/// whether the token was revoked. Commands that arrive meanwhile are queued.
+/// The connection closes when its token is revoked, or expires without being
+/// renewed.
 class client_session {
 public:
   client_session(client_context& client, client_commands& commands,
                  client_calls& calls);
   ~client_session();
 
-  /// Checks the token, and begins the session if it is valid.
+  /// Verifies the token, and authenticates the connection if it is valid.
   void on_hello(command_ref ref, const frame::hello& hello);
 
-  /// Replaces the session's token by a newer one of the same user.
+  /// Replaces the connection's token with a newer token for the same user.
   void on_renew(command_ref ref, const frame::token_renew& request);
 
-  /// Closes the connection if its token was revoked. Otherwise reads the
-  /// user's role and rights again.
+  /// Closes the connection if its token was revoked. Otherwise reloads the
+  /// user's role and permissions.
   void on_revoke(const revoke_sessions& revocation);
 
-  /// Asks the user's shard again for the token's validity and the user's role.
-  /// Call it when the shard has a new leader: this node may have missed a
-  /// revocation.
+  /// Revalidates the token and reloads the role from the user's shard. Needed
+  /// after a leader change, because this node may have missed a revocation.
   void recheck_token();
 
-  /// Reads the rights again if the setting `deny` has changed.
+  /// Reloads the user's permissions if the `deny` setting has changed.
   void follow_settings();
 
-  /// Whether the rights may have changed. No command may start in the meantime.
+  /// Whether permissions are being reloaded. No command may start meanwhile.
   [[nodiscard]] bool awaits_rights() const noexcept { return awaits_rights_; }
 
-  /// While a `hello` is being checked, queues any other command, or refuses it
+  /// While a `hello` is being verified, queues any other command, or rejects it
   /// if the queue is full. Returns false if the caller must run `command`.
   bool hold_behind_hello(frame::command& command, std::size_t bytes);
 
   /// The size of the commands that wait for `hello`.
   [[nodiscard]] std::size_t held_bytes() const noexcept;
 
-  /// The commands that were queued behind a `hello` that now has its answer.
+  /// Takes the commands that were queued behind a `hello` that has now
+  /// finished.
   [[nodiscard]] std::vector<frame::command> take_released() {
     return std::exchange(released_, {});
   }
@@ -76,11 +75,11 @@ private:
   client_commands& commands_;
   client_calls& calls_;
   std::vector<frame::command> released_;
-  std::unique_ptr<pending_hello> hello_; // set: a hello is being checked
-  std::unique_ptr<token_facts> renewal_; // a newer token that is being checked
-  std::uint32_t rechecks_ = 0; // only the answer to the newest one counts
+  std::unique_ptr<pending_hello> hello_; // set while `hello` is verified
+  std::unique_ptr<token_facts> renewal_; // a new token that is being verified
+  std::uint32_t rechecks_ = 0; // used to ignore stale `check_token` responses
   bool awaits_rights_ = false;
-  std::optional<right_set> denied_; // the setting when the rights were read
+  std::optional<right_set> denied_; // `deny` when permissions were last loaded
 };
 
 } // namespace caucus

@@ -20,7 +20,8 @@ void client_watches::watch(command_ref ref, const person& by,
   if (users.size() > limits::watches_max)
     return commands_.fail(
       ref, {errc::too_large, "too many watched users for one connection"});
-  // Their presence is read when no later change can pass this node by.
+  // Subscribe first and read the current presence afterwards, so that no change
+  // is missed in between.
   client_.self
     ->request(client_.services->relay, caf::infinite,
               set_watched(std::move(users)), connection_actor{client_.self})
@@ -52,8 +53,9 @@ watch_list client_watches::set_watched(std::vector<user_id> users) {
   return {watched_};
 }
 
-/// Asks the relay first. If the user is removed from the group while the
-/// conversation answers, the relay already knows which watch to end.
+/// Registers the subscription with the relay before checking membership. If the
+/// user is removed from the group during the check, the relay can then cancel
+/// the subscription.
 void client_watches::watch_group(command_ref ref, const person& by,
                                  frame::presence_watch request) {
   auto then = [this, ref, conv = request.conv](const frame::reply* reply,
@@ -77,7 +79,7 @@ void client_watches::watch_group(command_ref ref, const person& by,
       });
 }
 
-/// Starts or ends the watch of a group. Empty `conv`: all groups.
+/// Confirms or cancels a group subscription. An empty `conv` means all groups.
 void client_watches::watch_relay(const conv_id& conv, bool on) {
   using step = caucus::watch_group::step;
   client_.self->send(client_.services->relay,

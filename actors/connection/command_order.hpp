@@ -15,17 +15,17 @@
 
 namespace caucus {
 
-/// Commands about one subject, such as a conversation, start in the order of
-/// their arrival. Each waits until the earlier ones are finished, unless all of
-/// them may overlap. So no handler can change their order, however many steps
-/// or retries it needs. Plain class; `Command` is what waits.
+/// Starts commands with the same subject (a conversation or a user) in arrival
+/// order. A command waits for earlier commands to finish, unless their
+/// declarations allow them to overlap. The order therefore holds however many
+/// calls or retries a command needs. `Command` is the queued payload.
 template <class Command>
 class command_order {
 public:
   using ticket = std::uint64_t; // never 0
 
-  /// Adds a command. It keeps its turn, but does not start before `release`.
-  /// Without a subject it may overlap with all others that have none.
+  /// Queues a command. It holds its position, but cannot start before
+  /// `release`. Commands without a subject all run concurrently.
   ticket add(std::string subject, overlaps overlap, Command command,
              std::size_t bytes = 0) {
     if (subject.empty())
@@ -37,14 +37,14 @@ public:
     return last_;
   }
 
-  /// The size of all commands that have not finished.
+  /// The total size of all unfinished commands.
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
 
-  /// Orders the command that was just added with those of all subjects, because
-  /// it finds its real subject only when it runs.
+  /// Orders the newly added command against the commands of every subject. Use
+  /// this if the command's real subject is only known once it runs.
   void make_barrier(ticket id) { barriers_.insert(id); }
 
-  /// A command that has not started.
+  /// Returns a command that has not started yet.
   [[nodiscard]] Command& at(ticket id) { return entries_.at(id).command; }
 
   void release(ticket id) {
@@ -53,7 +53,7 @@ public:
     advance(one.queue->second);
   }
 
-  /// Takes the next command that may start. Call `finish` after its answer.
+  /// Takes the next runnable command. Call `finish` after sending its response.
   [[nodiscard]] std::optional<std::pair<ticket, Command>> next() {
     if (due_.empty())
       return std::nullopt;
@@ -87,9 +87,9 @@ public:
 private:
   struct subject_queue {
     std::list<ticket> waiting;
-    std::size_t marks = 0; // under way, and not counted as running
+    std::size_t marks = 0; // receipts in flight; not included in `running`
     std::size_t running = 0;
-    overlaps overlap = overlaps::never; // of those that run
+    overlaps overlap = overlaps::never; // shared by the running commands
   };
   using queues = std::map<std::string, subject_queue>;
 

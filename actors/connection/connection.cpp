@@ -1,5 +1,4 @@
-// The actor of one client's connection: checks what the client may do, and
-// finds the owner of each command.
+// The connection actor: authorises, rate-limits and routes a client's commands.
 #include "actors/connection/connection.hpp"
 
 #include "actors/connection/client_session.hpp"
@@ -30,14 +29,13 @@ namespace caucus {
 
 namespace {
 
-/// One client: who it is, and which of its commands are under way. Kept small,
-/// because a node holds a hundred thousand of these, most of them idle. Lives
-/// on the socket's I/O thread until the socket closes, and its last calls have
-/// ended.
+/// The state of one client connection. Keep it small: a node may hold 100,000
+/// connections, most of them idle. The actor runs on its socket's I/O thread
+/// until the socket has closed and its last calls have finished.
 ///
-/// Answers each command that has a `rid` exactly once while the socket is open.
-/// Commands about one conversation or user take effect in the order of the
-/// frames.
+/// While the socket is open, each command with a request id (`rid`) gets
+/// exactly one response. Commands for the same conversation or user take effect
+/// in arrival order.
 class connection_state {
   /// Wraps a message handler so that `dispatch` runs directly after it. Work
   /// that any other handler queues is dispatched one actor message later, by
@@ -61,7 +59,8 @@ public:
     : client_{self, std::move(services), std::move(out)} {}
 
   ~connection_state() {
-    // The actor ended before its socket did: the client must not wait.
+    // If the actor stops first, close the socket so that the client does not
+    // hang.
     if (client_.out)
       client_.out->close(net::close_code::internal);
   }
@@ -112,8 +111,8 @@ private:
     calls_.wake();
   }
 
-  /// A busy socket is read again only after its connection's next turn. A quiet
-  /// one has credit left, so it is read at once.
+  /// Applies back-pressure by limiting how many frames the socket may read
+  /// ahead of this actor.
   void limit_reading() {
     if (!client_.out)
       return;
@@ -127,7 +126,8 @@ private:
       client_.arm_tick(throttle.pause_ends());
   }
 
-  /// A refusal does not stop a client from sending more. A site's debt does.
+  /// Rejecting commands does not slow a client down, so rejected bytes count
+  /// against the rate limit of its IP prefix.
   void charge_ip_prefix(std::size_t refused_bytes) {
     if (client_.out)
       client_.out->charge_ip_prefix(refused_bytes + limits::input_item_bytes);
@@ -155,8 +155,9 @@ private:
     client_.closing = true;
   }
 
-  /// The parts only record what has become due. This does it, and must end the
-  /// handling of each message that has changed a part.
+  /// Sends calls and starts commands until nothing more can run. The
+  /// connection's components only queue work, which avoids re-entrant calls
+  /// between them.
   void dispatch() {
     watches_.enforce_permissions();
     while (client_.out
@@ -165,7 +166,8 @@ private:
     client_.command_bytes.set(commands_.order().bytes()
                               + session_.held_bytes());
     limit_reading();
-    // A part of the price comes with the answer. Hanging up must not avoid it.
+    // Wait for a user's calls in flight: part of the rate-limit cost is charged
+    // with the response, and disconnecting must not avoid that charge.
     if (!client_.out
         && (calls_.scheduler().in_flight() == 0 || client_.is_program()
             || client_.user.value().empty()))
@@ -189,8 +191,8 @@ private:
     return !due.empty();
   }
 
-  /// No actor on the way sets a deadline. These calls are rare, so each can
-  /// afford a timer.
+  /// Direct Raft proposals pass no actor that enforces a deadline, so they need
+  /// a timeout here. They are rare enough for one timer each.
   void send_proposal(client_calls::ticket id, const propose& proposal) {
     client_.self
       ->request(client_.node().actors.router, limits::command_timeout, proposal)
@@ -224,7 +226,7 @@ private:
     for (auto& command : released) {
       if (!client_.closing)
         run(std::move(command));
-      // Each starts before the next arrives, as if no `hello` had held them.
+      // Start each command before validating the next, as `on_frame` does.
       while (start_next_command()) {
       }
     }
@@ -240,21 +242,23 @@ private:
       commands_.fail(ref, {errc::rate_limited, {}, wait});
     else
       commands_.fail(ref, {refused.code, refused.text});
-    // The client is told of each mistake. A client that sends too many frames
-    // that are neither JSON nor CBOR is disconnected.
+    // Disconnect a client that sends too many frames that are neither JSON nor
+    // CBOR.
     if (refused.whole_frame && ++bad_frames_ > limits::bad_frames_max)
       client_.close(net::close_code::abusive);
   }
 
-  // -- a command arrives ------------------------------------------------------
+  // -- accepting commands -----------------------------------------------------
 
-  /// False: the command is refused. `bytes`: its share of its frame.
+  /// Validates and queues a command. Returns false if it is rejected. `bytes`
+  /// is the command's portion of the frame size.
   bool run(frame::command command, std::size_t bytes = 0) {
     const auto cost = frame::cost_of(command.op);
     bytes = std::max<std::size_t>(bytes, cost.bytes);
     if (session_.hold_behind_hello(command, bytes))
       return true;
-    // An empty list was always allowed. Before this version it is the default.
+    // rc.1 nodes cannot store `mentions_nobody`. During an upgrade, treat an
+    // empty mention list as absent instead of rejecting the message.
     if (auto* send = std::get_if<frame::msg_send>(&command.op))
       send->mentions_nobody
         &= client_.node().settings.cluster_version() >= version_1_0;
@@ -274,8 +278,8 @@ private:
     return true;
   }
 
-  /// Charges the command, and counts it as in flight. Returns why it must not
-  /// run, or errc::none.
+  /// Charges the command's rate-limit cost and counts it as in flight. Returns
+  /// the reason for rejecting it, or `errc::none`.
   frame::failure refusal_of(const frame::command& command,
                             const quota_cost& cost, std::size_t bytes) {
     if (auto why = refusal_by_quota(cost); why.code != errc::none)
@@ -339,17 +343,18 @@ private:
     if (const auto* choice = std::get_if<frame::presence_set>(&command.op);
         choice != nullptr && choice->status == presence_status::invisible
         && user == client_.user)
-      client_.status = choice->status; // the next command is hidden, too
+      client_.status = choice->status; // applies to the next command already
     auto subject = std::visit(
       [&](const auto& request) { return subject_of(request, user); },
       command.op);
-    // Earlier commands about the named user may change the user's rights.
+    // Queue the lookup of the `as` or `from` user behind earlier commands for
+    // that user, which may change the user's permissions.
     const auto first
       = other.value().empty()
           ? ticket{0}
           : commands_.order().add(other.value(), overlaps::with_reads,
                                   {.command = {}, .by = {other}});
-    // Only the stored link knows which group it leads into.
+    // The group of an invite is unknown until the invite has been read.
     const bool is_barrier
       = std::holds_alternative<frame::invite_accept>(command.op);
     const auto id = commands_.order().add(
@@ -362,8 +367,8 @@ private:
     commands_.order().release(first != 0 ? first : id);
   }
 
-  /// Commands with the same subject keep their order. A user's id has no `:`,
-  /// so it is never that of a conversation.
+  /// Returns the key by which `command_order` orders a command. User ids
+  /// contain no `:`, so they never collide with conversation ids.
   template <class Request>
   static std::string subject_of(const Request& request, const user_id& user) {
     if constexpr (runs_at_of<Request> == runs_at::conversation)
@@ -386,7 +391,8 @@ private:
     return request.conv.value().empty() ? user.value() : request.conv.value();
   }
 
-  /// These two see the sender's earlier `profile.set` or `conv.add`.
+  /// Lookups and searches must see the caller's earlier `profile.set` or
+  /// `conv.add`.
   static std::string subject_of(const frame::profile_get&,
                                 const user_id& user) {
     return user.value();
@@ -402,7 +408,8 @@ private:
     return request.conv.value().empty() ? user.value() : request.conv.value();
   }
 
-  /// Without a `cid`, no other command can know the new group's id.
+  /// Without an idempotency key, a new group's id is random, so no queued
+  /// command can refer to it.
   std::string subject_of(const frame::conv_create& request,
                          const user_id& user) const {
     if (request.kind == conv_kind::group && request.cid.empty())
@@ -410,8 +417,9 @@ private:
     return id_of(request, user).value();
   }
 
-  /// Nobody has logged in as the user whom a service names. So this asks the
-  /// user's shard each time: an answer from earlier could be out of date.
+  /// Loads the role and permissions of the user on whose behalf a service acts.
+  /// The result is not cached, because this connection is not notified when
+  /// that user changes.
   void look_up(ticket own, ticket id, const user_id& user) {
     calls_.call_user(
       {}, user, frame::user_info{user},
@@ -435,7 +443,7 @@ private:
       });
   }
 
-  // -- its turn has come ------------------------------------------------------
+  // -- starting commands ------------------------------------------------------
 
   void start(ticket id, waiting_command& waiting) {
     check_invariant(!client_.user.value().empty(),
@@ -468,7 +476,7 @@ private:
                command.op);
   }
 
-  /// Much may have changed while the command waited.
+  /// Checks the conditions that may have changed while the command was queued.
   [[nodiscard]] frame::failure
   refusal_to_start(const waiting_command& waiting) const {
     const auto now = mono_now(client_.self);
@@ -489,8 +497,8 @@ private:
     return refusal_by_role(waiting.by.role, waiting.command.op);
   }
 
-  /// Sends the command to where it runs. An overload must also take a mutable
-  /// reference, or the compiler prefers this template.
+  /// Routes a command according to its declaration. Overloads must also take a
+  /// mutable reference, or the compiler prefers this template.
   template <class Request>
   void on(command_ref ref, const person& by, Request& request) {
     constexpr auto where = runs_at_of<Request>;
@@ -516,7 +524,7 @@ private:
   }
 
   void on(command_ref ref, const person&, frame::hello&) {
-    // The first `hello` does not queue.
+    // A valid `hello` is handled in `run` and is never queued.
     commands_.fail(ref, {errc::already_hello, {}});
   }
 
@@ -534,7 +542,7 @@ private:
     commands_.answer(ref, frame::done{});
   }
 
-  /// Typing is the first work that an overloaded node leaves out.
+  /// An overloaded node sheds typing indicators first.
   void on(command_ref ref, const person& by, frame::typing_set& request) {
     if (request.on && client_.is_node_overloaded())
       return commands_.answer(ref, frame::done{});
@@ -564,8 +572,9 @@ private:
     const auto conv = id_of(request, by.user);
     if (direct)
       return calls_.call_conversation(ref, by, conv, std::move(request));
-    // Only this command, or one with the same `cid`, knows the new group's id.
-    // If the group exists already, an earlier try has created it.
+    // The group id is unique to this command and its idempotency key. If the
+    // group already exists, an earlier attempt created it, so report it as
+    // created.
     calls_.call_conversation(
       ref, by, conv, std::move(request),
       [this, ref, conv](const frame::reply* reply, const caf::error& why) {
@@ -584,7 +593,7 @@ private:
     watches_.unwatch(ref, request);
   }
 
-  // Each part uses only those above it.
+  // Each component depends only on those declared before it.
   client_context client_;
   client_commands commands_{client_};
   client_calls calls_{client_, commands_};

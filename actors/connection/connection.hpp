@@ -1,4 +1,4 @@
-// Starts the actor of one client's connection.
+// Creates connection actors.
 #pragma once
 
 #include "actors/connection/admission_queue.hpp"
@@ -22,25 +22,26 @@ using user_quotas = net::quota_table<user_id>;
           rate::per_second(limits.user_commands_per_second)};
 }
 
-/// What all connections of one I/O thread share.
+/// The state that all connections of one I/O thread share.
 struct connection_services {
   services_ptr node_services;
   relay_actor relay;
   std::shared_ptr<const auth::token_authority> tokens;
-  /// Creates a session id that was never used. Call it on the I/O thread.
+  /// Creates a unique connection id. Call it on the I/O thread.
   std::function<session_id()> new_session;
-  /// Creates the id of a new group, which nobody can guess. The same user gets
-  /// the same id for the same `cid`, unless that is empty. Thread safe.
+  /// Creates an unguessable group id. The same user and the same non-empty
+  /// idempotency key (`cid`) always give the same id. Thread safe.
   std::function<conv_id(const user_id& user, const std::string& cid)> new_group;
   /// Shared by all I/O threads.
   std::shared_ptr<user_quotas> users
     = std::make_shared<user_quotas>(user_quota_of({}));
-  /// Keys and services have no rate, but their commands in flight are counted.
+  /// API clients have no rate limit, but their commands in flight are limited.
   std::shared_ptr<user_quotas> programs
     = std::make_shared<user_quotas>(net::quota{});
-  /// Counts towards limits::thread_calls_max. Only for the I/O thread.
+  /// Calls in flight that count towards `limits::thread_calls_max`. Not thread
+  /// safe.
   std::shared_ptr<std::size_t> calls_sent = std::make_shared<std::size_t>();
-  /// Only for the I/O thread.
+  /// Not thread safe.
   std::shared_ptr<admission_queue> admission
     = std::make_shared<admission_queue>();
 };
@@ -51,9 +52,8 @@ spawn_connection(io_unit& unit,
                  std::shared_ptr<const connection_services> services,
                  std::shared_ptr<net::frame_sink> out);
 
-/// Makes a connection actor for each new WebSocket of one I/O thread.
-///
-/// Thread: the I/O thread. Lives as long as the thread's `io_unit`.
+/// Spawns a connection actor for each new WebSocket of one I/O thread. Runs on
+/// that thread, and lives as long as its `io_unit`.
 class connection_spawner : public net::session_acceptor {
 public:
   connection_spawner(io_unit& unit,

@@ -1,4 +1,4 @@
-// Counts the bytes that a user writes in a day.
+// Enforces a user's daily write quota.
 #include "actors/connection/daily_bytes.hpp"
 
 #include "actors/services/messaging.hpp"
@@ -43,7 +43,8 @@ void count_written(caf::actor_system& system,
   const auto end = system.clock().now().time_since_epoch()
                    + std::chrono::milliseconds{(day + 1) * day_ms - wall};
   const count_bytes command{user, static_cast<std::uint32_t>(day), sum, max};
-  // A new actor takes the answer, because an HTTP client is gone by then.
+  // A separate actor waits for the result, because the connection of a REST API
+  // request may have ended by then.
   system.spawn([node_services = services.node_services, users = services.users,
                 command, end](caf::event_based_actor* self) {
     propose_command(self, node_services->actors, shard_of(command.user),

@@ -1,4 +1,4 @@
-// Remembers where a session is typing, so that the typing can end with it.
+// Tracks a connection's typing indicators, to clear them when it disconnects.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -11,10 +11,10 @@
 
 namespace caucus {
 
-/// Keeps the newest limits::session_typing_max. Plain class.
+/// Keeps the most recent `limits::session_typing_max` typing indicators.
 class open_typing {
 public:
-  /// Call this for each `typing` command. A service may type as several users.
+  /// Records a `typing` command. A service may type on behalf of several users.
   void note(conv_call call, mono_ms now) {
     std::erase_if(open_, [&](const lease& known) {
       return known.until <= now
@@ -27,7 +27,7 @@ public:
     open_.push_back({std::move(call), now + in_ms(limits::typing_lease)});
   }
 
-  /// Returns the calls that end all typing that others still show.
+  /// Returns the calls that clear all typing indicators that have not expired.
   [[nodiscard]] std::vector<conv_call> take_ends(mono_ms now) {
     std::vector<conv_call> ends;
     for (auto& known : std::exchange(open_, {}))
@@ -42,7 +42,7 @@ private:
     mono_ms until = 0;
   };
 
-  std::vector<lease> open_; // the oldest first
+  std::vector<lease> open_; // oldest first
 };
 
 } // namespace caucus

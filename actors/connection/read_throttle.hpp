@@ -1,4 +1,4 @@
-// Decides how far a client's socket may be read (decision 0050).
+// Back-pressure: limits how many frames are read from a client's socket.
 #pragma once
 
 #include "model/limits.hpp"
@@ -11,14 +11,14 @@
 
 namespace caucus {
 
-/// A refusal costs about as much as a command that succeeds. So the commands of
-/// a client that ignores `retry_after_ms` stay in its socket. After the pause
-/// it may have one call under way, and one more for each success, as in TCP's
-/// slow start (RFC 5681, section 3.1). Plain class.
+/// Rejecting a command costs about as much as executing it, so the node pauses
+/// reading from a client that ignores `retry_after_ms`. After the pause, the
+/// client may have one call in flight, plus one for each success, as in TCP
+/// slow start (RFC 5681, section 3.1).
 class read_throttle {
 public:
-  /// Call this when overload has refused a command that came at `arrived`.
-  /// True: a pause begins.
+  /// Records that a command received at `arrived` was rejected because of
+  /// overload. Returns true if this starts a read pause.
   bool on_refusal(mono_ms arrived, mono_ms retry_after, mono_ms now) {
     if (is_forgotten(now))
       early_commands_ = 0;
@@ -45,8 +45,8 @@ public:
 
   [[nodiscard]] mono_ms pause_ends() const { return pause_ends_; }
 
-  /// How many further messages the socket may read. `calls`: the client's calls
-  /// to conversations that have no answer.
+  /// Returns how many more frames the socket may read. `calls` is the number of
+  /// the client's unfinished calls to conversations.
   [[nodiscard]] std::size_t credit(std::size_t calls, bool is_overloaded,
                                    mono_ms now) const {
     if (is_throttled(now))
@@ -64,7 +64,7 @@ private:
   }
 
   mono_ms refused_at_ = 0;
-  mono_ms retry_at_ = 0; // the earliest time that the client was told since
+  mono_ms retry_at_ = 0; // the earliest retry time sent since `refused_at_`
   mono_ms pause_ends_ = 0;
   std::size_t early_commands_ = 0;
   std::size_t window_ = 0;

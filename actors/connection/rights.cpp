@@ -1,4 +1,4 @@
-// Decides whether a role may send a command, and what the audit log says.
+// Authorises commands and formats their audit log entries.
 #include "actors/connection/rights.hpp"
 
 #include "model/rights/needed_rights.hpp"
@@ -8,7 +8,8 @@ namespace caucus {
 
 namespace {
 
-/// The field of the command that only services may set. Empty: none is set.
+/// Returns the name of a service-only field that the command sets, or an empty
+/// string.
 std::string_view field_for_services(const frame::op& op) {
   return std::visit(
     [](const auto& command) -> std::string_view {
@@ -19,7 +20,8 @@ std::string_view field_for_services(const frame::op& op) {
     op);
 }
 
-/// In whose name a service writes. Null: the command has no such `from`.
+/// Returns the `from` field, with which a service writes on behalf of a user,
+/// or null if the command has none.
 const user_id* find_named_author(const frame::op& op) noexcept {
   if (const auto* send = std::get_if<frame::msg_send>(&op))
     return &send->from;
@@ -39,8 +41,8 @@ bool names_direct_conversation(const frame::op& op) {
     op);
 }
 
-/// Appends `key=value` pairs, and leaves out absent values. Ids have no blanks
-/// or quotes, so no client can forge a line.
+/// Appends `key=value` pairs, omitting absent values. Ids contain no whitespace
+/// or quotes, so a client cannot forge a log line.
 struct audit_fields {
   std::string& out;
 
@@ -88,8 +90,8 @@ void write_patch(const audit_fields& put, const policy_patch& patch) {
     put("check", std::string_view{patch.check->empty() ? "removed" : "set"});
 }
 
-/// Whom and what a command concerns. Fields with these names mean the same in
-/// every command.
+/// Writes the users and objects that a command affects. Fields with these names
+/// have the same meaning in every command.
 template <class Command>
 void write_targets(const audit_fields& put, const Command& command) {
   if constexpr (requires { command.conv; })
@@ -112,14 +114,15 @@ void write_targets(const audit_fields& put, const Command& command) {
     write_patch(put, command.policy.value_or(policy_patch{}));
 }
 
-/// What else decides about rights.
+/// The overloads below add the security-relevant fields of individual commands.
 void write_details(const audit_fields&, const auto&) {}
 
 void write_details(const audit_fields& put, const frame::conv_roles& command) {
   put("new_role", to_string(command.role));
 }
 
-/// Names the message's version. Its text must never reach a log.
+/// Identifies the message version by its edit time. Message text must never be
+/// logged.
 void write_details(const audit_fields& put, const frame::msg_act& command) {
   put("edited", std::to_string(command.edited_ms));
 }
@@ -145,7 +148,8 @@ void write_details(const audit_fields& put, const frame::conv_put& command) {
     put("public", std::optional{true});
 }
 
-/// A device gets the user's messages. The rest of its URL may be a secret.
+/// Logs the host that will receive the user's push notifications. The rest of
+/// the URL may contain a secret.
 void write_details(const audit_fields& put,
                    const frame::push_register& command) {
   if (const auto& target = command.device.target;
@@ -210,7 +214,7 @@ frame::failure refusal_by_rights(const person& by, const frame::op& op) {
 
 frame::failure refusal_by_version(version_number cluster_version,
                                   const frame::op& op) {
-  // Outside an upgrade this saves encoding each command.
+  // `version_of` encodes the command, so call it only during an upgrade.
   const auto needed
     = cluster_version >= newest_version ? first_version : frame::version_of(op);
   if (needed <= cluster_version)
@@ -246,11 +250,13 @@ audit_step audit_of(user_role role, const frame::command& command) {
   const bool is_own = command.as.value().empty()
                       && (declared.where == runs_at::own_user
                           || declared.where == runs_at::session);
-  // A service can read everything anyway, so `as` adds nothing to a read.
+  // A service can already read everything, so a read with `as` is not audited
+  // as impersonation.
   const bool acts_for_user
     = (!command.as.value().empty() && declared.does != effect::reads)
       || !field_for_services(command.op).empty();
-  // These repeat many times per message, whose `msg.send` is already audited.
+  // Appends and typing indicators repeat many times per message, and the
+  // `msg.send` is already audited.
   const bool is_repeated
     = std::holds_alternative<frame::msg_append>(command.op)
       || std::holds_alternative<frame::typing_set>(command.op);

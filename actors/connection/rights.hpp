@@ -1,6 +1,5 @@
-// Decides from a command's declaration whether a role may send it, and what the
-// audit log says about it. docs/reference/permissions.md has the result as a
-// table.
+// Authorisation and audit rules, derived from each command's declaration.
+// docs/reference/permissions.md lists the resulting permissions.
 #pragma once
 
 #include "model/frames/frame.hpp"
@@ -11,13 +10,14 @@
 
 namespace caucus {
 
-/// The user that a command runs as: the session's, or one that a service names.
+/// The effective user of a command: the authenticated user, or the user on
+/// whose behalf a service acts.
 struct person {
   user_id user;
-  user_role role = user_role::member; // whose rights the command has
-  bool hidden = false;                // others do not see typing and marks
-  /// The command is only for admins and services, so it runs with their rights
-  /// at once. Other commands of an admin run with those of a member first.
+  user_role role = user_role::member; // the role that the command runs with
+  bool hidden = false;                // hides typing indicators and receipts
+  /// Set if the command is only for admins and services, and so runs privileged
+  /// immediately. An admin's other commands first run with member permissions.
   bool needs_role = false;
   std::optional<user_rights> rights{};
 
@@ -26,42 +26,44 @@ struct person {
   }
 };
 
-/// The user in whose name a service sends the command, by `as` or by `from`.
-/// Empty: the sender's own.
+/// Returns the user on whose behalf a service sends the command (`as` or
+/// `from`). Empty if the caller acts for itself.
 [[nodiscard]] const user_id& named_user(const frame::command& command) noexcept;
 
-/// Why a session with this role must not use the command's `as`, or errc::none.
+/// Checks that a client with this role may use the command's `as` field. Like
+/// the checks below, returns `errc::none` if the command is allowed.
 [[nodiscard]] frame::failure refusal_of_as(user_role role,
                                            const frame::command& command);
 
-/// Why the command must not run with the rights of this role, or errc::none.
-/// What the user must be in the conversation is checked there.
+/// Checks the caller's server-wide role. The conversation checks the caller's
+/// role within that conversation.
 [[nodiscard]] frame::failure refusal_by_role(user_role role,
                                              const frame::op& op);
 
-/// Why the user's own named rights forbid the command, or errc::none.
+/// Checks the user's individual permissions, such as `find`.
 [[nodiscard]] frame::failure refusal_by_rights(const person& by,
                                                const frame::op& op);
 
-/// Why the command must wait for a higher cluster version, or errc::none.
+/// Checks that the cluster version supports the command and all its fields.
 [[nodiscard]] frame::failure refusal_by_version(version_number cluster_version,
                                                 const frame::op& op);
 
-/// Whether an admin's stolen token could use the command to gain lasting access
-/// or to lock others out. `invite.create` depends on settings, and checks
-/// itself.
+/// Whether the command requires a recent login, because an attacker with an
+/// admin's token could use it to gain lasting access or lock others out.
+/// `invite.create` has its own check, which depends on settings.
 [[nodiscard]] bool needs_recent_login(const frame::op& op);
 
 enum class audit_step : std::uint8_t { none, count, log };
 
-/// What a command of a session with this role leaves behind before it runs. An
-/// admin's ordinary commands leave nothing, unless they need the role after all
-/// (`client_calls::escalate`).
+/// Returns whether a command is written to the audit log, only counted, or
+/// neither. An admin's ordinary commands are logged only if they turn out to
+/// need admin permissions (`client_calls::escalate`).
 [[nodiscard]] audit_step audit_of(user_role role,
                                   const frame::command& command);
 
-/// `op=conv.remove as=ann conv=g:1 members=bob`: what was done, and to whom.
-/// Never has a text, a token or a password hash. `as` may be empty.
+/// Formats an audit log entry, such as `op=conv.remove as=ann conv=g:1
+/// members=bob`. Never includes message text, tokens or password hashes. `as`
+/// may be empty.
 [[nodiscard]] std::string audit_text(const frame::op& op, const user_id& as);
 
 } // namespace caucus

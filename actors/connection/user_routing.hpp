@@ -1,14 +1,14 @@
-// Chooses the node for a user's clients.
+// Chooses the node that a user's clients should connect to.
 #pragma once
 
 #include "model/cluster/cluster.hpp"
 
 namespace caucus {
 
-/// Chooses an active node by rendezvous hashing (Thaler and Ravishankar, 1998).
-/// A user stays at the same node as long as it is there. If a node comes or
-/// goes, only its users move. `usable(node)` tells whether clients can be sent
-/// there now. Null if there is no such node.
+/// Chooses an active node by rendezvous hashing (Thaler and Ravishankar, 1998),
+/// so adding or removing a node moves only that node's users. `usable(node)`
+/// returns whether the node can accept clients now. Returns null if no node
+/// qualifies.
 template <class Usable>
 const node_row* route_user(const cluster_map& map, const user_id& user,
                            Usable usable) {

@@ -1,4 +1,4 @@
-// The actor of one user who is online.
+// The presence actor: stores and publishes one user's presence.
 #include "actors/presence/presence.hpp"
 
 #include "actors/presence/presence_logic.hpp"
@@ -16,13 +16,15 @@ namespace caucus {
 
 namespace {
 
-/// Tells a user's presence to its partners in direct conversations, to those
-/// who have it as a contact, and to the sessions that watch it or its groups.
+/// Publishes a user's presence to direct conversation partners, to users who
+/// have the user as a contact, and to connections that watch the user or the
+/// user's groups.
 ///
-/// The shard starts this actor at the user's first session or command, or to
-/// take a user offline who was online under the last leader. The actor ends, if
-/// the shard agrees, when the user is offline and the last-seen time is on
-/// disk. If it crashes, the shard starts a new one with the same sessions.
+/// The shard spawns this actor on the user's first connection or command, or to
+/// take a user offline who was online under the previous leader. The actor asks
+/// the shard to stop it once the user is offline and the last-seen time is
+/// stored. After a crash, the shard spawns a replacement with the same
+/// connections.
 class presence_state : actor_scoped {
 public:
   static inline const char* name = "presence";
@@ -50,13 +52,13 @@ private:
   using people = std::shared_ptr<const std::vector<user_id>>;
 
   struct audience {
-    people users; // sorted; without `hidden`
+    people users; // sorted; excludes `hidden`
     std::vector<conv_id> groups;
-    std::vector<user_id> hidden; // by a block
+    std::vector<user_id> hidden; // users excluded because of a block
   };
 
-  /// Uses `await`: other messages wait until the answer is there. So an
-  /// invisible user is not visible even for a moment.
+  /// Loads the user's chosen status. `await` defers all other messages until
+  /// then, so an invisible user never appears online, even briefly.
   void read_choice() {
     self_
       ->request(services_->actors.reader(), caf::infinite, read_users{{user_}})
@@ -71,9 +73,8 @@ private:
         [this](const caf::error& why) { self_->quit(why); });
   }
 
-  /// A new status is on disk before anyone sees it, so that no crash and no
-  /// change of leaders can bring back the old one. A client may repeat its
-  /// status often, so only a different one is written.
+  /// Handles `presence.set`. The new status is committed before it is
+  /// published, so a crash or failover cannot bring the old status back.
   caf::result<frame::reply> on_call(const user_call& call) {
     ++handled_;
     const auto* op = std::get_if<frame::presence_set>(&call.op);
@@ -100,7 +101,8 @@ private:
     return promise;
   }
 
-  /// Uses `await`, so that an older profile never overtakes a newer one.
+  /// Loads and publishes a changed profile. `await` keeps profile updates in
+  /// order.
   caf::result<frame::reply> read_profile() {
     ++handled_;
     auto to = self_->make_response_promise<frame::reply>();
@@ -128,7 +130,7 @@ private:
     if (logic_.must_announce())
       refresh();
     else if (logic_.own().status == presence_status::offline)
-      tell_own_sessions({user_, status}); // quiet sessions are not online
+      tell_own_sessions({user_, status}); // there may be `quiet` connections
   }
 
   void on_up(const session_up& session) {
@@ -161,7 +163,7 @@ private:
   }
 
   void publish() {
-    report(); // before others are told: if they ask the shard, it must agree
+    report(); // first, so that queries to the shard agree with the event
     if (logic_.must_notify_others()
         && services_->status.overload.is_active(mono_now(self_)))
       return postpone();
@@ -176,13 +178,13 @@ private:
     leave_if_done();
   }
 
-  /// Tells the shard what others see, because it answers their queries.
+  /// Reports changes to the shard, which serves presence queries.
   void report() {
     if (logic_.update_report())
       self_->send(shard_, presence_changed{logic_.reported(), logic_.stored()});
   }
 
-  // -- telling others ---------------------------------------------------------
+  // -- publishing events ------------------------------------------------------
 
   /// Under overload, other users are notified only at the shard's next flush.
   void postpone() {
@@ -245,11 +247,11 @@ private:
                    .by = origin_});
   }
 
-  // -- the end ----------------------------------------------------------------
+  // -- storage and shutdown ---------------------------------------------------
 
-  /// Writes whether the user is online and active, and when it was last seen,
-  /// for others and for a new leader. An invisible user was last seen when it
-  /// hid.
+  /// Stores the status, activity and last-seen time, for queries and for the
+  /// next leader. An invisible user's last-seen time is the time of becoming
+  /// invisible.
   void save() {
     const auto row
       = logic_.begin_save(services_->settings.cluster_version() >= version_1_0);
@@ -270,7 +272,8 @@ private:
       });
   }
 
-  /// Pushes would wait for as long as the disk says that the user is active.
+  /// Retries a failed write. Push notifications are held back for as long as
+  /// the stored state shows the user as active.
   void save_later() {
     save_timer_.dispose();
     save_timer_ = self_->run_delayed(limits::away_delay, [this] { save(); });
@@ -282,14 +285,14 @@ private:
                                            true, handled_});
   }
 
-  // -- who must be told -------------------------------------------------------
-  // All of this is in the tables of the user's own shard.
+  // -- loading the recipients -------------------------------------------------
 
-  /// Finds out who must be told, then tells them. It reads the lists each time,
-  /// to know new conversations. That is cheap: a status seldom changes.
+  /// Loads the recipients from the user's own shard and notifies them. The list
+  /// is reloaded each time to include new conversations, which is affordable
+  /// because a status seldom changes.
   void refresh() {
     if (!logic_.begin_announcement())
-      return; // already loading: it will tell the newest status
+      return; // the announcement in flight will send the latest status
     tell_audience().then([this](const caf::expected<void>& result) {
       if (!result) // the shard starts a new actor
         self_->quit(result.error());
@@ -301,7 +304,8 @@ private:
     const auto memberships = AWAIT(read_conversations());
     auto users = AWAIT(ask(self_, reader, read_watchers{user_}));
     audience receivers;
-    // Comes last, so that no block begins between this and the announcement.
+    // Read blocks last, so that a block added during the other reads is
+    // respected.
     receivers.hidden = AWAIT(ask(self_, reader, read_hidden_users{user_}));
     for (const auto& membership : memberships)
       if (membership.kind == conv_kind::group)
@@ -315,8 +319,9 @@ private:
     leave_if_done();
   }
 
-  /// The list is ordered by id: `a:`, `d:`, `g:`. After a full page, this skips
-  /// to the next prefix, so that no kind crowds out another.
+  /// Reads the user's conversations, which are sorted by id prefix: `a:`, `d:`,
+  /// `g:`. After a full page, skips to the next prefix, so that one kind of
+  /// conversation cannot crowd out the others.
   task<std::vector<membership_row>> read_conversations() {
     static constexpr std::array<const char*, 3> starts{"", "d:", "g:"};
     read_memberships query{user_, {}, limits::presence_peers_max};
@@ -332,8 +337,8 @@ private:
     co_return found;
   }
 
-  /// Sorted, without duplicates, the user and `hidden`, at most
-  /// limits::presence_peers_max.
+  /// Sorts and deduplicates `found`, removes this user and `hidden`, and
+  /// truncates the result to `limits::presence_peers_max`.
   [[nodiscard]] people others(std::vector<user_id> found,
                               const std::vector<user_id>& hidden) const {
     found = sorted_unique(std::move(found));
@@ -355,8 +360,8 @@ private:
   std::unique_ptr<delivery> new_profile_; // not announced yet
   caf::disposable away_timer_;
   caf::disposable save_timer_;
-  std::uint32_t price_ = 0; // of `refresh`, as far as the user's list is known
-  std::uint64_t handled_ = 0; // all calls so far
+  std::uint32_t price_ = 0;   // the estimated rate-limit cost of `refresh`
+  std::uint64_t handled_ = 0; // see `presence_table::release`
 };
 
 } // namespace

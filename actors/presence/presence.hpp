@@ -1,4 +1,4 @@
-// The actor of one user who is online.
+// Creates presence actors, one per online user.
 #pragma once
 
 #include "actors/messages/interfaces/presence.hpp"
@@ -6,8 +6,8 @@
 
 namespace caucus {
 
-/// `before`: what others have been told so far; see `presence_logic`. `term`:
-/// the term in which this node leads the user's shard.
+/// `before` is the user's last known presence. `term` is the Raft term in which
+/// this node leads the user's shard.
 presence_actor spawn_presence(caf::actor_system& system, services_ptr services,
                               const frame::presence_row& before,
                               shard_actor shard, log_term term);

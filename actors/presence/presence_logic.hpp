@@ -1,4 +1,4 @@
-// Computes a user's presence from its sessions and the status that it chose.
+// Computes a user's presence, and decides what must be stored and published.
 #pragma once
 
 #include "model/frames/frame.hpp"
@@ -15,14 +15,14 @@
 
 namespace caucus {
 
-/// A user is online from its first session until limits::presence_linger after
-/// its last one. Its own sessions see the status that it chose. To others an
-/// invisible user is offline, and was last seen when it became invisible. The
-/// caller reports events and passes the time.
+/// A user is online from the first connection until `limits::presence_linger`
+/// after the last one closes. The user's own connections see the chosen status.
+/// Other users see an invisible user as offline, last seen at the time of
+/// becoming invisible. This class does no I/O and reads no clock.
 class presence_logic {
 public:
-  /// Continues from the last leader, or from an actor that crashed. `before`
-  /// has their `stored` status.
+  /// Resumes from the state left by the previous leader or a crashed actor.
+  /// `before.status` is the last value of `stored`.
   explicit presence_logic(const frame::presence_row& before)
     : user_(before.user), online_(before.status != presence_status::offline),
       seen_ms_(before.last_seen_ms) {
@@ -34,7 +34,8 @@ public:
     announced_own_ = saved_ = before.status;
   }
 
-  /// A session has begun, or says whether it is active.
+  /// Adds a connection, or updates whether it is active. `is_repeat` marks an
+  /// old connection that is reported again to a new leader.
   void up(session_id session, unix_ms now, std::optional<bool> is_active = {},
           bool is_repeat = false) {
     // The previous leader may have announced `offline` and failed to store it.
@@ -59,7 +60,8 @@ public:
       seen_ms_ = now;
   }
 
-  /// If this holds for limits::away_delay, call `go_away`.
+  /// Whether the user has become idle. If this stays true for
+  /// `limits::away_delay`, call `go_away`.
   [[nodiscard]] bool is_going_away() const {
     return has_sessions() && count_sessions(true) == 0
            && (is_active_ || is_away_ != are_all_inactive());
@@ -79,7 +81,8 @@ public:
       seen_ms_ = now; // became invisible, or visible again
   }
 
-  /// Takes over the row on disk. Call this first: the user may be invisible.
+  /// Loads the stored user row. Call this first, because the user may be
+  /// invisible.
   void recall(const user_row& row, unix_ms now) {
     seen_ms_ = std::max(seen_ms_, row.last_seen_ms);
     is_active_ = saved_active_ = row.is_active;
@@ -89,12 +92,13 @@ public:
     choose(row.chosen, now);
   }
 
-  /// The linger after the last call is over. Returns true if this has taken the
-  /// user offline.
+  /// Call this when the grace period `limits::presence_linger` has passed.
+  /// Returns true if the user has gone offline as a result.
   bool expire(unix_ms now) {
     if (has_sessions())
       return false;
-    // The user was online under the last leader. Nobody saw when it left.
+    // The user was online under the previous leader, so the real disconnect
+    // time is unknown.
     if (!had_session_ && visible())
       seen_ms_ = now;
     is_active_ = false;
@@ -106,17 +110,17 @@ public:
     return !sessions_.empty();
   }
 
-  /// What the user's own sessions see.
+  /// The presence that the user's own connections see.
   [[nodiscard]] frame::presence_row own() const {
     return {user_, online_ ? chosen_ : presence_status::offline, seen_ms_};
   }
 
-  /// What others see.
+  /// The presence that other users see.
   [[nodiscard]] frame::presence_row shown() const {
     return {user_, visible() ? stored() : presence_status::offline, seen_ms_};
   }
 
-  /// What a successor must know: see `user_row::status`.
+  /// The status to store for the next actor or leader (`user_row::status`).
   [[nodiscard]] presence_status stored() const {
     if (!online_)
       return presence_status::offline;
@@ -125,8 +129,8 @@ public:
              : chosen_;
   }
 
-  /// Whether others may hear `shown` again. Repeating an old `offline` would
-  /// reveal that an invisible user has done something.
+  /// Whether `shown` may be published again. Repeating an old `offline` event
+  /// would reveal an invisible user's activity.
   [[nodiscard]] bool may_repeat(unix_ms now) const noexcept {
     return visible()
            || now - seen_ms_ <= in_ms(limits::presence_repeat_age_max);
@@ -270,7 +274,7 @@ private:
       std::ranges::count(std::views::values(sessions_), is_active));
   }
 
-  /// A client that does not say may have a person in front of it.
+  /// A client that does not report activity is not considered inactive.
   [[nodiscard]] bool are_all_inactive() const {
     return count_sessions(false) == sessions_.size();
   }
@@ -280,13 +284,14 @@ private:
   }
 
   user_id user_;
-  std::map<session_id, std::optional<bool>> sessions_; // whether each is active
+  std::map<session_id, std::optional<bool>> sessions_; // value: is it active?
   presence_status chosen_ = presence_status::online;
   bool online_ = false;
   bool is_active_ = false;
-  bool is_away_ = false;     // for lack of an active session
-  bool had_session_ = false; // as far as this actor knows
-  /// Stays the same while the user is invisible: a change would reveal it.
+  bool is_away_ = false;     // automatically, because all clients are idle
+  bool had_session_ = false; // since this actor started
+  /// The last-seen time. Frozen while the user is invisible, because a change
+  /// would reveal activity.
   unix_ms seen_ms_ = 0;
 
   // The last status that each destination received. Empty means unknown.

@@ -1,5 +1,4 @@
-// Which users of a shard have sessions, what others see of them, and which
-// presence actor each one has.
+// A shard's table of connected users, with their presence and presence actors.
 #pragma once
 
 #include "model/frames/frame.hpp"
@@ -12,9 +11,9 @@
 
 namespace caucus {
 
-/// The shard's own list of who is connected, and to which node. It survives a
-/// presence actor that crashes, so that the next one starts with the same
-/// sessions. Not thread safe. `Handle` can be any type of value.
+/// Records which users are connected to which nodes. The shard owns this table,
+/// so a presence actor that crashes can be restarted with the same connections.
+/// `Handle` is the actor handle type. Not thread safe.
 template <class Handle>
 class presence_table {
 public:
@@ -23,7 +22,7 @@ public:
   struct session {
     session_id id{};
     node_id node{};
-    /// The node became unreachable: the session may be gone.
+    /// The node became unreachable, so this connection may have closed.
     bool doubted = false;
     bool again = false; // as in `session_up`
     std::optional<bool> is_active{};
@@ -34,9 +33,10 @@ public:
     child_id id = 0; // 0: the user has no presence actor
     std::uint64_t forwarded = 0;
     std::vector<session> sessions{};
-    /// What others see. `user` is empty until the presence actor reports it.
+    /// The presence that other users see. `row.user` is empty until the
+    /// presence actor first reports.
     frame::presence_row row{};
-    /// As `user_row::status`. A new actor starts with it.
+    /// The initial status for a new presence actor (see `user_row::status`).
     presence_status stored = presence_status::offline;
     mono_ms quiet_since = 0;
 
@@ -50,7 +50,7 @@ public:
     return i == entries_.end() ? nullptr : &i->second;
   }
 
-  /// A session began or was reported again. `again` counts for new ones only.
+  /// Adds or updates a connection. `again` is ignored for a known connection.
   entry& up(const user_id& user, session_id id, node_id node, bool again,
             std::optional<bool> is_active = {}) {
     auto& x = entries_[user];
@@ -63,7 +63,8 @@ public:
     return x;
   }
 
-  /// A session ended. Null if the user is unknown. Call `settle` afterwards.
+  /// Removes a connection. Returns null if the user is unknown. Call `settle`
+  /// afterwards.
   entry* down(const user_id& user, session_id id) {
     auto* x = find(user);
     if (x != nullptr)
@@ -79,14 +80,15 @@ public:
     by_id_[id] = user;
   }
 
-  /// Call this after each call to the user's actor. A user without a session is
-  /// then due for a tick after the linger. Without an actor it is forgotten.
+  /// Call this after each message to the user's presence actor. If the user has
+  /// no connections, restarts the grace period for `each_due`, or removes the
+  /// entry if there is no actor either.
   void settle(const user_id& user, mono_ms now) {
     const auto i = entries_.find(user);
     if (i == entries_.end() || !i->second.sessions.empty())
       return;
     if (!i->second.alive()) {
-      // Shown as online: the next `each_orphan` or `each_gone` ends that.
+      // Keep a user who still appears online for `each_orphan` or `each_gone`.
       if (i->second.stored == presence_status::offline)
         entries_.erase(i);
       return;
@@ -95,8 +97,8 @@ public:
     quiet_.emplace_back(now, user);
   }
 
-  /// Calls `f(handle)` for actors of users without a session, once per
-  /// `settle`, if the last `settle` was at least `span` ms ago.
+  /// Calls `f(handle)` once for each presence actor whose user has no
+  /// connections and whose last `settle` was at least `span` milliseconds ago.
   template <class F>
   void each_due(mono_ms now, mono_ms span, F f) {
     while (!quiet_.empty() && now - quiet_.front().first >= span) {
@@ -109,7 +111,7 @@ public:
     }
   }
 
-  /// Stores an actor's report. False if the actor was replaced.
+  /// Stores an actor's report. Returns false if the actor has been replaced.
   bool changed(child_id id, const frame::presence_row& row,
                presence_status stored) {
     const auto i = by_id_.find(id);
@@ -121,7 +123,8 @@ public:
     return true;
   }
 
-  /// Whether the actor may end after `handled` calls. If so, forgets the user.
+  /// Removes the user and returns true if the actor may stop: it has handled
+  /// every forwarded message, and the user has no connections.
   bool release(child_id id, std::uint64_t handled) {
     const auto i = by_id_.find(id);
     if (i == by_id_.end())
@@ -134,8 +137,8 @@ public:
     return true;
   }
 
-  /// An actor has crashed. Others see the same presence for now. A user with
-  /// sessions gets a new actor at the next `each_orphan`.
+  /// Records that a presence actor crashed. A connected user keeps the same
+  /// presence, and gets a new actor at the next `each_orphan`.
   void fallen(child_id id) {
     const auto i = by_id_.find(id);
     if (i == by_id_.end())
@@ -151,7 +154,7 @@ public:
       orphans_.push_back(user);
   }
 
-  /// Calls `f(user)` for users with sessions whose actor has crashed.
+  /// Calls `f(user)` for each connected user whose presence actor has crashed.
   template <class F>
   void each_orphan(F f) {
     for (const auto& user : std::exchange(orphans_, {})) {
@@ -161,10 +164,10 @@ public:
     }
   }
 
-  // -- users of the last leader ----------------------------------------------
+  // -- failover ---------------------------------------------------------------
 
-  /// The user was online under the last leader. Others see it as online until
-  /// all nodes have reported their sessions.
+  /// Adds a user who was online under the previous leader. The user stays
+  /// online until all nodes have reported their connections.
   void remember(const frame::presence_row& row, presence_status stored) {
     auto& x = entries_[row.user];
     x.row = row;
@@ -172,8 +175,9 @@ public:
     remembered_.push_back(row.user);
   }
 
-  /// All nodes have reported: calls `f(user)` for at most `limit` remembered
-  /// users without a session. Returns whether there may be more.
+  /// Call this once all nodes have reported their connections. Calls `f(user)`
+  /// for up to `limit` users from `remember` who have none. Returns whether
+  /// more may remain.
   template <class F>
   bool each_gone(std::size_t limit, F f) {
     while (!remembered_.empty() && limit > 0) {
@@ -188,17 +192,17 @@ public:
     return !remembered_.empty();
   }
 
-  // -- nodes -----------------------------------------------------------------
+  // -- unreachable nodes ------------------------------------------------------
 
-  /// The node cannot be reached: its sessions may be gone.
+  /// Marks the connections of an unreachable node as possibly closed.
   void doubt(node_id node) {
     for (auto& [user, x] : entries_)
       for (auto& s : x.sessions)
         s.doubted = s.doubted || s.node == node;
   }
 
-  /// Calls `f(user, session)` for the sessions of `node` that it has not
-  /// reported again since `doubt`. `f` must remove them.
+  /// Calls `f(user, session)` for each connection that `node` has not reported
+  /// again since `doubt`. `f` must remove the connection.
   template <class F>
   void each_doubted(node_id node, F f) const {
     std::vector<std::pair<user_id, session_id>> gone;
@@ -227,7 +231,7 @@ public:
 private:
   std::unordered_map<user_id, entry> entries_;
   std::unordered_map<child_id, user_id> by_id_;
-  std::deque<std::pair<mono_ms, user_id>> quiet_; // rising times
+  std::deque<std::pair<mono_ms, user_id>> quiet_; // oldest first
   std::vector<user_id> orphans_;
   std::vector<user_id> remembered_;
 };

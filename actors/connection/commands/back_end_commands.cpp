@@ -1,4 +1,4 @@
-// Runs the commands of back ends, which often need several calls.
+// Implements the backend commands, many of which need several calls.
 #include "actors/connection/commands/back_end_commands.hpp"
 
 #include "auth/password.hpp"
@@ -12,8 +12,8 @@ namespace caucus {
 
 namespace {
 
-/// Changes a conversation, and adds the members, as many at a time as one
-/// command may.
+/// Updates a conversation, then adds the members in batches of
+/// `limits::people_change_max`.
 task<> update_and_add(command_context context, frame::conv_put request) {
   frame::conv_update update{request.conv, request.title, request.open,
                             request.data};
@@ -38,8 +38,9 @@ reply_task put_direct(command_context context, frame::conv_put request) {
   auto created = AWAIT(context.call_conversation(context.by, conv, create));
   if (request.policy)
     AWAIT(update_and_add(context, request));
-  // Until its first message, a direct conversation belongs only to those who
-  // have opened it. Without `start`, the other person could never do that.
+  // Until its first message, a direct conversation is visible only to users who
+  // have opened it. A peer without the `start` permission cannot open it, so
+  // open it on their behalf.
   const auto peer
     = people.back() == context.by.user ? people.front() : people.back();
   const auto row = AWAIT(read_account(context, peer));
@@ -74,10 +75,12 @@ reply_task run_in_connection(command_context context, frame::user_put request) {
       errc::bad_request,
       "`password_hash` must be an argon2id hash with moderate cost parameters");
   const auto user = request.user;
-  // Of the session, because `as` must not make a service an operator.
+  // Use the connection's own role: a service must not gain operator permissions
+  // through `as`.
   request.by_operator = context.client.is_operator;
   request.by_service = context.client.role == user_role::service;
-  // Also `operator: true`, which could overtake the news of a demotion.
+  // This includes `operator: true`. Otherwise a demoted operator could restore
+  // the role before this connection is notified of the demotion.
   const bool changes_access = request.is_operator.has_value()
                               || request.role == user_role::member
                               || request.disabled == true;
@@ -89,7 +92,7 @@ reply_task run_in_connection(command_context context, frame::user_put request) {
 
 reply_task run_in_connection(command_context context,
                              frame::user_reset request) {
-  // A stolen token must not replace the password that it lacks.
+  // Otherwise a stolen token would be enough to replace the user's password.
   if (request.user == context.client.user)
     co_return error_with(
       errc::forbidden, "you cannot reset your own password: change it instead");
@@ -118,7 +121,7 @@ reply_task run_in_connection(command_context context,
 
 reply_task run_in_connection(command_context context,
                              frame::account_remove request) {
-  // Nobody can undo this, so a stolen token must not be enough.
+  // Account deletion is irreversible, so a stolen token must not be enough.
   const auto login_age = context.client.node().now() - context.client.login_ms;
   if (context.by.user == context.client.user
       && login_age > in_ms(limits::removal_login_age_max))
@@ -138,7 +141,8 @@ reply_task run_in_connection(command_context context,
   return context.call_list({query, request.after, request.limit});
 }
 
-/// The user may lose the role while the command waits for an event.
+/// Checks the role again after the long poll, because it may have been revoked
+/// meanwhile.
 reply_task run_in_connection(command_context context,
                              frame::event_list request) {
   auto page = AWAIT(context.call_router(caf::make_message(list_events{
@@ -148,7 +152,7 @@ reply_task run_in_connection(command_context context,
   co_return page;
 }
 
-// -- tokens for front ends ----------------------------------------------------
+// -- user tokens --------------------------------------------------------------
 
 reply_task run_in_connection(command_context context,
                              frame::user_token request) {
@@ -173,7 +177,8 @@ reply_task run_in_connection(command_context context,
 
 // -- groups -------------------------------------------------------------------
 
-/// If there is nothing to delete, an earlier try may have succeeded.
+/// A missing group counts as success, because an earlier attempt may have
+/// deleted it.
 reply_task run_in_connection(command_context context,
                              frame::conv_delete request) {
   const auto reply = AWAIT_RESULT(
@@ -183,8 +188,8 @@ reply_task run_in_connection(command_context context,
   co_return frame::done{};
 }
 
-/// `conv.put` is a chain of commands. Each changes nothing the second time,
-/// so a retry after a lost answer is safe.
+/// `conv.put` runs as a sequence of idempotent calls, so a retry after a lost
+/// response is safe.
 reply_task run_in_connection(command_context context, frame::conv_put request) {
   if (const auto people = people_in(request.conv);
       !people.empty()

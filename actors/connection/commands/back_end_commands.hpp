@@ -1,31 +1,31 @@
-// Runs the commands with which a product's back end manages users and groups.
+// The commands that a product's backend uses to manage users and groups.
 //
-// The connection has checked the sender's rights.
+// The connection checks the caller's permissions before it runs any of them.
 #pragma once
 
 #include "actors/connection/commands/command_context.hpp"
 
 namespace caucus {
 
-/// Creates or changes a user.
+/// Creates or updates a user.
 reply_task run_in_connection(command_context context, frame::user_put request);
 
-/// Reads a page of the users of all shards.
+/// Lists one page of users across all shards.
 reply_task run_in_connection(command_context context, frame::user_list request);
 
 /// Issues a token for a user who has no password.
 reply_task run_in_connection(command_context context,
                              frame::user_token request);
 
-/// Makes a link with which the user chooses a new password.
+/// Creates a password reset link.
 reply_task run_in_connection(command_context context,
                              frame::user_reset request);
 
-/// Ends all tokens and sessions of a user.
+/// Revokes all tokens of a user and closes the user's connections.
 reply_task run_in_connection(command_context context,
                              frame::user_logout request);
 
-/// These two remove a person. To remove oneself needs a recent login.
+/// Both commands delete an account. Deleting your own requires a recent login.
 reply_task run_in_connection(command_context context,
                              frame::user_remove request);
 reply_task run_in_connection(command_context context,
@@ -35,10 +35,10 @@ reply_task run_in_connection(command_context context,
 reply_task run_in_connection(command_context context,
                              frame::event_list request);
 
-/// Creates a group, or changes it and adds the members.
+/// Creates a group, or updates it and adds the given members.
 reply_task run_in_connection(command_context context, frame::conv_put request);
 
-/// Deletes a group. Succeeds if there is none.
+/// Deletes a group. Also succeeds if the group does not exist.
 reply_task run_in_connection(command_context context,
                              frame::conv_delete request);
 

@@ -1,4 +1,5 @@
-// The conversation checks the caller's role, and then a reader lists the bans.
+// Lists a group's bans, after the conversation actor has checked the caller's
+// role.
 #include "actors/connection/commands/ban_commands.hpp"
 
 namespace caucus {

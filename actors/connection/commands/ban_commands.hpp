@@ -1,4 +1,4 @@
-// Runs the command that lists who is kept out of a group, in the connection.
+// The `conv.bans` command, which lists the users banned from a group.
 #pragma once
 
 #include "actors/connection/commands/command_context.hpp"

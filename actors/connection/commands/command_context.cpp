@@ -1,11 +1,11 @@
-// Makes tasks of a connection's calls.
+// Wraps a connection's calls as awaitable tasks.
 #include "actors/connection/commands/command_context.hpp"
 
 namespace caucus {
 
 namespace {
 
-/// A `client_calls::continuation` that ends a task.
+/// A `client_calls::continuation` that completes a task.
 struct reply_source : task_source<frame::reply> {
   void operator()(const frame::reply* reply, const caf::error& why) const {
     reply != nullptr ? succeed(*reply) : fail(why);

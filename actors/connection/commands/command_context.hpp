@@ -1,4 +1,4 @@
-// What all functions `run_in_connection` share.
+// Shared helpers for the `run_in_connection` command handlers.
 #pragma once
 
 #include "actors/connection/client_calls.hpp"
@@ -9,8 +9,9 @@ namespace caucus {
 
 using reply_task = task<frame::reply>;
 
-/// One command that runs in its connection. The connection retries its calls,
-/// and destroys its task when the client leaves.
+/// The context of a command that the connection executes itself. Its calls are
+/// retried automatically, and its task is destroyed when the client
+/// disconnects.
 struct command_context {
   const client_context& client;
   client_commands& commands;
@@ -18,7 +19,8 @@ struct command_context {
   command_ref ref;
   person by;
 
-  /// 0 during an upgrade, because older nodes could not read the command.
+  /// The current time, for checking whether a member is timed out. Returns 0
+  /// during an upgrade from rc.1, whose nodes cannot decode that field.
   [[nodiscard]] unix_ms time_for_mutes() const {
     return client.node().settings.cluster_version() >= version_1_0 ? now() : 0;
   }
@@ -29,10 +31,10 @@ struct command_context {
     commands.audit(ref, op, by.user == client.user ? user_id{} : by.user);
   }
 
-  /// Gives the client the result of `work`.
+  /// Sends the result of `work` to the client.
   void respond(reply_task work) const;
 
-  // The calls of `client_calls`, as tasks.
+  // Awaitable versions of the `client_calls` methods.
   reply_task call_conversation(const person& as, const conv_id& conv,
                                frame::op op) const;
   reply_task call_user(const user_id& user, frame::op op) const;
@@ -41,18 +43,19 @@ struct command_context {
   reply_task call_router(caf::message message) const;
 };
 
-/// For a `run_in_connection` that is no coroutine.
+/// Returns a failed task, for handlers that are not coroutines.
 reply_task refuse_command(errc code, std::string_view text);
 
 task<user_row> read_account(command_context context, user_id user);
 
-/// Commits `make(privileged)`. As in `client_calls::escalate`, an admin first
-/// tries with the rights of a member, and leaves a line if those are too few.
+/// Commits the Raft command `make(privileged)`. As in `client_calls::escalate`,
+/// an admin's command first runs with member permissions. If that is rejected,
+/// it is audited and runs again with admin permissions.
 reply_task commit_or_escalate(command_context context, shard_id shard,
                               conv_id conv, frame::op op,
                               std::function<command(bool)> make);
 
-/// A command that has a function `run_in_connection`, in any header.
+/// A command with a `run_in_connection` overload.
 template <class Request>
 concept has_connection_handler
   = requires(command_context context, Request request) {

@@ -1,4 +1,4 @@
-// Decides whom and what a client may find, and asks for that list.
+// Applies the visibility rules for directory lookups and message search.
 #include "actors/connection/commands/directory_commands.hpp"
 
 #include "model/limits/directory.hpp"
@@ -8,8 +8,8 @@ namespace caucus {
 
 namespace {
 
-/// Whether the sender may see more than a member. An admin who does leaves a
-/// line in the audit log.
+/// Returns whether the caller is an admin or a service, and may therefore see
+/// the whole directory. An admin's access is written to the audit log.
 bool use_directory_privilege(const command_context& context,
                              const frame::op& op) {
   if (context.by.role == user_role::admin)
@@ -47,7 +47,8 @@ reply_task run_in_connection(command_context context,
   const bool has_conv = !request.conv.value().empty();
   if (request.limit == 0)
     request.limit = limits::search_page_default;
-  // Whoever merely registers must not find a product's customers.
+  // Restricted users are typically a product's customers, so an open directory
+  // hides them from ordinary members.
   const bool with_restricted
     = mode != directory_mode::all || context.by.role == user_role::service
       || (context.by.rights

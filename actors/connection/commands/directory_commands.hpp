@@ -1,6 +1,5 @@
-// Runs the commands that find people and groups, as far as `--directory`
-// allows, and the one that finds messages. Each function answers `ref` exactly
-// once.
+// The commands that search for users, groups and messages. The `--directory`
+// option controls which users and groups are visible.
 #pragma once
 
 #include "actors/connection/commands/command_context.hpp"
@@ -10,8 +9,8 @@ namespace caucus {
 reply_task run_in_connection(command_context context,
                              frame::profile_get request);
 
-/// Without `find`, only a fellow member can be blocked: the end of a block
-/// tells each of the two whether the other is online.
+/// A user without the `find` permission can block co-members only, because
+/// unblocking reveals each user's presence to the other.
 reply_task run_in_connection(command_context context, frame::block_add request);
 
 reply_task run_in_connection(command_context context,

@@ -1,4 +1,4 @@
-// Runs the commands about files.
+// Implements the `file.*` commands.
 #include "actors/connection/commands/file_commands.hpp"
 
 #include "auth/key_registry.hpp"
@@ -16,16 +16,17 @@ namespace {
 static_assert(limits::file_links_max <= limits::list_page_max,
               "`file.link` reads one page");
 
-/// The row comes first, so that the collector refunds every charge. The client
-/// learns the id last, so that it can use no file without a charge.
+/// Charges an upload to its owner's storage quota. The file's row is created
+/// first, so garbage collection can refund every charge. The client receives
+/// the file id last, so it cannot use a file that was not charged.
 reply_task charge_upload(command_context context, file_row file,
                          std::uint64_t quota) {
   const auto charged = AWAIT_RESULT(context.call_log(
     shard_of(file.owner), charge_file{file.owner, file.id, file.size, quota}));
   if (charged)
     co_return frame::file_status{file};
-  // After other errors the charge may still arrive, so the row stays until it
-  // expires.
+  // After any other error the charge may still commit, so the file's row must
+  // stay until it expires.
   if (code_of(charged) == errc::quota_exceeded)
     AWAIT_RESULT(context.call_log(
       shard_of(file.id), cancel_file{file.id, file.owner, context.now()}));
@@ -74,7 +75,8 @@ reply_task begin_upload(command_context context, frame::file_begin request,
   const auto terms = find_upload_terms(context.client.node(), context.by.role);
   if (!terms.off.empty())
     co_return error_with(errc::forbidden, terms.off);
-  // It needs no right `upload`, so it must be good for nothing else.
+  // An avatar needs no `upload` permission, so its size and type are
+  // restricted.
   const bool is_avatar = request.conv.value().empty();
   const auto bytes_max = is_avatar
                            ? std::min(terms.max_file, limits::avatar_bytes_max)
@@ -128,11 +130,13 @@ reply_task run_in_connection(command_context context,
   return context.call_log(shard_of(request.id), cancel);
 }
 
-/// The owner's shard has the ids, and the shard of each file has its row.
+/// Reads the file ids from the owner's shard, then each file's metadata from
+/// the file's shard.
 reply_task run_in_connection(command_context context,
                              frame::file_list request) {
   const auto& owner = context.by.user;
-  // The key without an id has the sum, and "0" is between it and all others.
+  // Skip the row with the empty id, which stores the total size. "0" sorts
+  // after that row and before all file ids.
   const read_list charges{charged_files_query{owner},
                           request.after.empty() ? to_base64url("0")
                                                 : request.after,
@@ -147,7 +151,7 @@ reply_task run_in_connection(command_context context,
     wanted.ids.push_back(row.file.id);
   auto second = AWAIT(context.call_list({wanted}));
   auto& page = std::get<frame::file_page>(second);
-  // Both lists are sorted by id, so they share their cursors.
+  // Both lists are sorted by file id, so their cursors are interchangeable.
   if (page.next.empty())
     page.next = charged.next;
   co_return page;
@@ -158,7 +162,7 @@ reply_task run_in_connection(command_context context,
   auto reply
     = AWAIT(context.call_list({files_query{request.ids, context.by.user}}));
   auto& page = std::get<frame::file_page>(reply);
-  // The picture of a profile is for those who may read the profile.
+  // An avatar is visible only to users who may read its owner's profile.
   frame::profile_get owners{.recent = context.client.recent};
   for (const auto& row : page.files)
     if (row.file.conv.value().empty())

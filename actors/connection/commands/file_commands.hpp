@@ -1,16 +1,16 @@
-// Runs the commands about files, in the connection. Each `run_in_connection`
-// answers `ref` exactly once, possibly after several calls.
+// The commands that upload, list and download files.
 #pragma once
 
 #include "actors/connection/commands/command_context.hpp"
 
 namespace caucus {
 
-/// Services have no quota, because they upload for many people.
+/// Returns the upload limits for a role. Services have no storage quota,
+/// because they upload on behalf of many users.
 [[nodiscard]] frame::upload_terms find_upload_terms(const node_services& node,
                                                     user_role role);
 
-/// Runs `file.begin`. If `sha256` is set, a new upload takes only these bytes.
+/// Runs `file.begin`. If `sha256` is set, the uploaded content must match it.
 reply_task begin_upload(command_context context, frame::file_begin request,
                         std::string sha256);
 

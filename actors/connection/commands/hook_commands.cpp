@@ -1,4 +1,4 @@
-// Runs the commands about incoming hooks.
+// Implements the `hook.*` commands.
 #include "actors/connection/commands/hook_commands.hpp"
 
 #include "auth/stored_secrets.hpp"
@@ -31,7 +31,8 @@ reply_task run_in_connection(command_context context,
                 .provenance = context.client.provenance};
   hook.secret = auth::hide_secret(*context.client.services->tokens, hook.token);
   hook.token = hook.id();
-  // A member's session may belong to whoever made the member's login.
+  // The holder of an API key may be logged in as this user, so record those
+  // keys as possible creators too.
   merge_keys(hook.provenance,
              keys_behind_login(creator.grants, hook.created_ms));
   const auto make = [hook, rights = context.by.rights](bool privileged) {
@@ -41,7 +42,8 @@ reply_task run_in_connection(command_context context,
   };
   AWAIT(
     commit_or_escalate(context, shard_of(hook.conv), hook.conv, request, make));
-  // Reads the hook back, because an earlier try may have chosen its token.
+  // Read the webhook back, because an earlier attempt may have created it with
+  // a different token.
   const auto page = AWAIT(read_group_hooks(context, hook.conv));
   for (const auto& info : page.hooks)
     if (info.hook.name == hook.name && info.hook.creator == context.by.user)

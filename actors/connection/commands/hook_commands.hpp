@@ -1,5 +1,4 @@
-// Runs the commands about incoming hooks, in the connection. Each function
-// answers `ref` exactly once, possibly after several calls.
+// The commands that create, list and revoke incoming webhooks.
 #pragma once
 
 #include "actors/connection/commands/command_context.hpp"

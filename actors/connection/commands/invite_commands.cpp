@@ -1,5 +1,5 @@
-// Runs the commands about invite links. Only joining a group needs
-// its actor. The other commands go straight to a shard's log or to a reader.
+// Implements the `invite.*` commands. Only joining a group involves the
+// conversation actor. The other commands read or write the shard directly.
 #include "actors/connection/commands/invite_commands.hpp"
 
 #include "actors/accounts/invite_lookup.hpp"
@@ -32,7 +32,8 @@ reply_task store_invite(command_context context, frame::invite_create request) {
                     .created_ms = context.now(),
                     .max_uses = request.max_uses,
                     .provenance = client.provenance};
-  // A member's session may belong to whoever made the member's login.
+  // The holder of an API key may be logged in as this user, so record those
+  // keys as possible creators too.
   merge_keys(invite.provenance,
              keys_behind_login(creator.grants, invite.created_ms));
   if (request.expires_s != 0)
@@ -64,7 +65,8 @@ reply_task run_in_connection(command_context context,
                           policy.mode == registration::closed
                             ? "registration is closed on this server"
                             : "only admins may invite users to this server");
-  // Letting new people in is a privilege, unless members may do it too.
+  // An invite that lets new users register is an audited admin action, unless
+  // members may create such invites too.
   if (context.by.role == user_role::admin && policy.may_invite(context.by.role)
       && !(has_group ? policy.may_register(user_role::member)
                      : policy.members_invite)) {
@@ -93,7 +95,7 @@ reply_task run_in_connection(command_context context,
   if (!request.conv.value().empty())
     list.shards = {shard_of(request.conv)};
   auto reply = AWAIT(context.call_list(std::move(list)));
-  // Reads one account after the other: most pages have only a few creators.
+  // Read the creators' accounts sequentially: most pages have only a few.
   std::map<user_id, user_row> creators;
   for (auto& info : std::get<frame::invite_page>(reply).invites) {
     auto& invite = info.invite;
@@ -117,7 +119,8 @@ reply_task run_in_connection(command_context context,
   const auto found = AWAIT(look_up_invite(context, request.id));
   const auto& invite = found.invite;
   const frame::invite_revoke named{{}, invite.conv, invite.creator};
-  // The connection only counts what a service does for itself.
+  // A service's routine commands are only counted. Revoking another user's
+  // invite needs an audit log entry.
   if (context.by.role == user_role::service
       && invite.creator != context.by.user)
     context.audit(named);
@@ -135,15 +138,15 @@ reply_task run_in_connection(command_context context,
     co_return error_with(errc::forbidden, unknown_invite_text);
   const auto found = AWAIT(look_up_invite(context, request.code));
   const auto& invite = found.invite;
-  if (found.is_member) // perhaps by an earlier try, which has used the link up
+  if (found.is_member) // an earlier attempt may have used up the invite
     co_return frame::invite_accepted{invite.conv};
   if (!admits(invite, found.state, context.by.user))
     co_return error_with(errc::forbidden, describe(found.state));
   const auto creator = AWAIT(read_account(context, invite.creator));
   if (!invite_policy_of(context).allows(invite, creator))
     co_return error_with(errc::forbidden, describe(invite_state::revoked));
-  // As a member, so that the link alone decides. Without a group this is no
-  // use of the link, because the user has an account.
+  // Join with member permissions, so that only the invite grants access. A
+  // server invite is not consumed, because the user already has an account.
   if (invite.has_group())
     AWAIT(context.call_conversation(
       {.user = context.by.user, .rights = context.by.rights}, invite.conv,

@@ -1,5 +1,4 @@
-// Runs the commands about invite links, in the connection. Each
-// function answers `ref` exactly once, possibly after several calls.
+// The commands that create, list, revoke and accept invite links.
 #pragma once
 
 #include "actors/connection/commands/command_context.hpp"

@@ -1,4 +1,4 @@
-// Asks the previewer for a card, stores its picture, and signs it.
+// Fetches a link preview, stores its image and signs the result.
 #include "actors/connection/commands/link_commands.hpp"
 
 #include "actors/connection/commands/file_commands.hpp"
@@ -14,8 +14,9 @@ bool is_preview_allowed(const client_context& client) {
          || (mode == link_preview_mode::people && !client.is_program());
 }
 
-/// The picture is an upload of the writer, so it expires unless it is sent. Its
-/// row has the hash from the start, so the writer cannot put other bytes there.
+/// Stores the preview image as an upload of the caller, so it expires unless a
+/// message uses it. The hash is fixed in advance, so the caller cannot
+/// substitute another image.
 task<file_id> store_picture(command_context context,
                             frame::link_preview request, fetched_link fetched) {
   const frame::file_begin upload{request.conv, fetched.picture.size(),
@@ -24,7 +25,7 @@ task<file_id> store_picture(command_context context,
   const auto begun
     = AWAIT(begin_upload(context, upload, fetched.picture_sha256));
   const auto file = std::get<frame::file_status>(begun).file;
-  if (file.sha256 != fetched.picture_sha256) // the `cid` names another file
+  if (file.sha256 != fetched.picture_sha256) // `cid` was used for another file
     co_return error_with(errc::conflict);
   if (file.state != file_state::begun)
     co_return file.id;
@@ -54,7 +55,8 @@ reply_task run_in_connection(command_context context,
     co_return frame::link_previewed{};
   auto card = *fetched.card;
   if (!fetched.picture.empty()) {
-    // Without a file store, room or the right `upload`, the card has none.
+    // The preview has no image if the upload fails, for example without a file
+    // store, free space or the `upload` permission.
     const auto stored
       = AWAIT_RESULT(store_picture(context, request, std::move(fetched)));
     card.picture = stored ? *stored : file_id{};

@@ -1,4 +1,5 @@
-// Makes the cards of links, and checks them when they come back in a message.
+// Creates link previews, and verifies them when a client attaches one to a
+// message.
 #pragma once
 
 #include "actors/connection/commands/command_context.hpp"
@@ -8,10 +9,12 @@ namespace caucus {
 reply_task run_in_connection(command_context context,
                              frame::link_preview request);
 
-/// Replaces the send's signed code by its card. False: the code is forged.
+/// Replaces the message's signed preview code, if any, with the link preview
+/// that it encodes. Returns `bad_request` if the code is forged.
 ///
-/// A message may have waited in a client's outbox. So if its card has expired,
-/// or `by` may no longer have one, it goes on without the card.
+/// A client may have queued the message while offline. So if the code has
+/// expired, or `by` may no longer attach previews, the message is sent without
+/// the preview.
 caf::error prepare_command(const client_context& client, const person& by,
                            frame::msg_send& send);
 

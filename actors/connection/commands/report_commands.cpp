@@ -1,4 +1,4 @@
-// Runs the commands about reports.
+// Implements `msg.report` and the `report.*` commands.
 #include "actors/connection/commands/report_commands.hpp"
 
 namespace caucus {
@@ -30,9 +30,9 @@ reply_task run_in_connection(command_context context, frame::report_count) {
 reply_task run_in_connection(command_context context,
                              frame::report_close request) {
   const auto shard = shard_of(request.conv);
-  // A report is the only way for an admin into a direct conversation. Without
-  // one the answer is the same, so that it reveals nothing, and a retry
-  // succeeds.
+  // An admin may delete a message in a direct conversation only if it was
+  // reported. Without a report the response is the same, so it reveals nothing
+  // and a retry succeeds.
   const auto found = AWAIT(
     context.call_list({.query = reports_query{request.conv, request.seq},
                        .limit = 1,
@@ -44,7 +44,8 @@ reply_task run_in_connection(command_context context,
   if (!request.delete_message)
     co_return AWAIT(context.call_log(
       shard, close_reports{request.conv, request.seq, context.now()}));
-  // `by.needs_role` makes the deletion privileged, so it closes the reports.
+  // The deletion runs with admin permissions (`by.needs_role`), which also
+  // closes the message's reports.
   if (!reports.empty())
     AWAIT(context.call_conversation(
       context.by, request.conv, frame::msg_delete{request.conv, request.seq}));

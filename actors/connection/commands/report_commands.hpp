@@ -1,5 +1,4 @@
-// Runs the commands about reports, in the connection. Each function answers
-// `ref` exactly once, possibly after several calls.
+// The commands that report messages and moderate those reports.
 #pragma once
 
 #include "actors/connection/commands/command_context.hpp"
