@@ -42,7 +42,7 @@ import { baseOf } from "./client/account.js";
 import { Cache } from "./client/cache.js";
 import { CatchUp } from "./client/catch_up.js";
 import { bearer, checkedFields, checkedOptions, TOKEN_FIELDS } from "./client/checks.js";
-import { Commands } from "./client/commands.js";
+import { BatchCommands } from "./client/batches.js";
 import { Emitter } from "./client/emitter.js";
 import { CaucusError } from "./client/errors.js";
 import { Inbox } from "./client/inbox.js";
@@ -89,7 +89,7 @@ function given(options = {}) {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
 }
 
-export class CaucusClient extends Commands {
+export class CaucusClient extends BatchCommands {
   outbox;
   cache;
   /** The commands that the server knows; undefined: all of them. */

@@ -16,7 +16,7 @@
 
 import { retryWaitMs } from "./client/backoff.js";
 import { bearer, checkedFields, checkedId, checkedOptions } from "./client/checks.js";
-import { Commands } from "./client/commands.js";
+import { BatchCommands } from "./client/batches.js";
 import { CaucusError } from "./client/errors.js";
 import { fetchJson } from "./client/http.js";
 import { batchesOf, toJson } from "./client/json.js";
@@ -61,7 +61,7 @@ function query(fields) {
   return given.length > 0 ? `?${new URLSearchParams(given)}` : "";
 }
 
-export class CaucusServer extends Commands {
+export class CaucusServer extends BatchCommands {
   #options;
   #headers;
   #nodes;

@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
+import { Commands } from "../../../clients/javascript/client/commands.js";
 import { CaucusServer, signWebhook, verifyWebhook } from "../../../clients/javascript/server.js";
 import { FakeTimers } from "../support/fake_timers.mjs";
 
@@ -30,6 +31,28 @@ function serverWith(...answers) {
 describe("the back end's client", () => {
   it("needs a key", () =>
     assert.throws(() => new CaucusServer({ url: "http://node", key: undefined }), /caucus admin key add/));
+
+  it("splits a request for more than 100 profiles", async () => {
+    const { server, asked } = serverWith({ ok: { profiles: ["a"] } }, { ok: { profiles: ["b"] } });
+    const users = Array.from({ length: 101 }, (_, i) => `u${100 + i}`);
+    assert.deepEqual(await server.profiles(users), { profiles: ["a", "b"] });
+    assert.deepEqual(
+      asked.map(({ body }) => body.users),
+      [users.slice(0, 100), ["u200"]],
+    );
+  });
+
+  it("splits a request for more than 100 messages, and stops at a full page", async () => {
+    const seqs = Array.from({ length: 201 }, (_, i) => i + 1);
+    const page = (seq, more = false) => ({ ok: { conv: "a:1", messages: [seq], more } });
+    const { server, asked } = serverWith(page(1), page(101), page(201), page(1), page(101, true));
+    assert.deepEqual(await server.getMessages("a:1", seqs), { conv: "a:1", messages: [1, 101, 201], more: false });
+    assert.deepEqual(
+      asked.map(({ body }) => body.seqs.length),
+      [100, 100, 1],
+    );
+    assert.deepEqual(await server.getMessages("a:1", seqs), { conv: "a:1", messages: [1, 101], more: true });
+  });
 
   it("names the key, the user and the ids", async () => {
     const { server, asked } = serverWith({ seq: 1 }, { user: "a+b@c.d" });
@@ -143,7 +166,7 @@ describe("a wrong argument of the back end's client", () => {
       invites: conv => server.invites({ conv }),
     };
     // A new method is tried with the id as its first argument.
-    const names = [CaucusServer, Object.getPrototypeOf(CaucusServer)]
+    const names = [CaucusServer, Commands]
       .flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype))
       .filter(name => !name.startsWith("_"))
       .filter(

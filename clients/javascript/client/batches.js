@@ -1,0 +1,34 @@
+// Splits a read with more ids than the server accepts into several commands.
+
+import { Commands } from "./commands.js";
+
+/** The most users or seqs in one command. */
+const IDS_MAX = 100;
+
+const needsBatches = ids => Array.isArray(ids) && ids.length > IDS_MAX;
+
+export class BatchCommands extends Commands {
+  profiles(users) {
+    return needsBatches(users) ? this.#readProfiles([...new Set(users)].sort()) : super.profiles(users);
+  }
+
+  getMessages(conv, seqs, options) {
+    return needsBatches(seqs) ? this.#readMessages(conv, [...seqs], options) : super.getMessages(conv, seqs, options);
+  }
+
+  async #readProfiles(rest) {
+    const profiles = [];
+    while (rest.length > 0) profiles.push(...(await super.profiles(rest.splice(0, IDS_MAX))).profiles);
+    return { profiles };
+  }
+
+  /** Stops at a full page, so that `more` means the same as for a single command. */
+  async #readMessages(conv, rest, options) {
+    const messages = [];
+    for (;;) {
+      const page = await super.getMessages(conv, rest.splice(0, IDS_MAX), options);
+      messages.push(...page.messages);
+      if (page.more || rest.length === 0) return { ...page, messages };
+    }
+  }
+}
