@@ -56,6 +56,18 @@ APPLY = [
     "model/conversations/conv_rules.hpp",
     "model/accounts/token_rule.hpp",
 ]
+# The state machine also reads these limits, through other files in model/. They are
+# pinned here, because the frozen formats.txt of 1.0.0 does not list them.
+INDIRECT_LIMITS = {
+    "listed_authors_max": "4",
+    "mentions_max": "50",
+    "participants_max": "100",
+    "sent_ahead_max": "16",
+    "unread_replies_max": "50",
+    "wrong_code_pause_max": "24h",
+    "wrong_code_pause_min": "30s",
+    "wrong_codes_free": "5",
+}
 TYPES = {
     CursorKind.STRUCT_DECL: "struct",
     CursorKind.CLASS_DECL: "struct",
@@ -289,6 +301,11 @@ class Formats:
                     continue
             self.add(self.first, f"{name_of(limit)} = {value}")
 
+    def check_indirect_limits(self):
+        for name, released in INDIRECT_LIMITS.items():
+            if spell(self.named[f"limits::{name}"])[1] != released:
+                sys.exit(f"limits::{name} must stay {released}, or replicas of different releases diverge")
+
     def text(self, newest):
         """Lists each line under the lowest version that has it, up to `newest`."""
         oldest = {}
@@ -343,6 +360,7 @@ def main():
     formats = Formats()
     formats.describe_roots("stored")
     formats.describe_limits()
+    formats.check_indirect_limits()
     if "--stored" in sys.argv:
         print(formats.text(formats.newest), end="")
         return
