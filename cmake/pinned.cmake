@@ -186,6 +186,7 @@ endfunction()
 # Sets OUT to the prefix of our own C-Raft.
 function(caucus_provide_craft out)
   set(name craft-${craft_version}${caucus_target_suffix})
+  # A cache that predates this file still holds Debian's binary of C-Raft.
   # Any other text as the recipe makes every machine build C-Raft again.
   caucus_build_once(craft ${name} "" -S "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/craft"
                     "-DSOURCE=${caucus_cache}/tmp/${name}/source")

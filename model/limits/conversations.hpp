@@ -68,6 +68,8 @@ inline constexpr std::size_t watched_streams_max = 1024;
 /// Ids in one lease.
 inline constexpr std::uint32_t lease_ids_max = 64;
 /// Age at which unused ids of a lease are dropped, so that `ts` stays true.
+/// Tests that compare the timestamps of two commands pause for 10 ms between
+/// them, so raise those pauses together with this limit.
 inline constexpr auto lease_age_max = 5ms;
 /// How far the durable limit of ids is ahead of the clock. A restart waits at
 /// most this long, so that its ids do not lie in the future.

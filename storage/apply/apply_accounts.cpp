@@ -146,6 +146,8 @@ apply_result too_many_grants() {
 }
 
 struct account_commands : state_machine {
+  /// Returns false if either row is missing, so the name of a damaged account
+  /// counts as free. Only `reserve_lost_names` prevents its registration.
   bool load(const user_id& user, account_rows& account) {
     const bool exists
       = view_.read(keys_.user(user), account.row)

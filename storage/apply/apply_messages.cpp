@@ -138,6 +138,8 @@ struct message_commands : state_machine {
     auto dedupe_key = keys_.dedupe(command.conv, command.from, command.cid);
     const auto at_ms = snowflake::display_time(command.id, command.ts);
     const auto now = log_seconds(at_ms);
+    // Check the `cid` before `reply_to`. No command looks up a `cid`, so the
+    // SDKs rely on this order when they resume a streamed message.
     if (auto first = first_result(dedupe_key, hash, now)) {
       note_retry(command.conv, *first, at_ms);
       return std::move(*first);

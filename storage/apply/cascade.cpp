@@ -181,6 +181,8 @@ struct owner_cascade : state_machine {
 
   /// A `cid` stays while a retry may come, but without the hash. That of an
   /// import goes, so that a second import can bring the message back.
+  /// This partly duplicates `forget_hash`, but matches the message by its seq
+  /// instead of its id.
   void on(rows_of<data_table::dedupe>, const expired_messages& gone) {
     for (const auto& entry : gone.messages) {
       const auto* message = entry.as<message_entry>();

@@ -66,6 +66,7 @@ public:
   io_status drop(shard_id shard);
 
   /// Reads the state from which a shard starts. Thread safe.
+  /// The Raft commands in `out` have empty payloads: use `read` to get them.
   io_status load(shard_id shard, shard_log& out);
 
   /// Reads entries `from` to `to`, both included, in order. Stops after about

@@ -1,4 +1,8 @@
 // Finds the stale rows in a batch of apply, and keeps their keys.
+//
+// The state machine does not report what it removed. This file infers that from
+// writes to the tables `job_queue`, `former`, `change` and `message`, so review
+// it whenever a command gets a new way to remove text.
 #include "storage/rocks/stale_rows.hpp"
 
 #include "model/limits.hpp"

@@ -198,6 +198,7 @@ public:
 
   /// Reads the messages that have come since the last call. The first call
   /// finds those of earlier imports, which the node would skip only for a week.
+  /// The paging loop duplicates `read_all_entries`: change both together.
   void read_history() {
     for (bool more = true; more;) {
       const auto answer = node_.ask([&](json_fields& put) {

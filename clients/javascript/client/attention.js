@@ -3,7 +3,9 @@
 
 import { mentionsUser } from "./mentions.js";
 
-/** Why a message is meant for the user: "message", "thread", "mention" or null. */
+/** Why a message is meant for the user: "message", "thread", "mention" or null.
+ * The server and the web client's `badgeOf` implement the same rule, so change all three
+ * together. The model-based test does not cover `badgeOf`. */
 export function attentionOf(message, user, level) {
   if (message.body === undefined || message.imported || message.from === user || level === "nothing") return null;
   if (mentionsUser(message, user)) return "mention";

@@ -20,6 +20,7 @@ install_stripped_programs(bin)
 # These change their names between Debian releases. All others come from the
 # system, and get its security updates.
 find_shared_libraries(libraries)
+# This list is maintained by hand. Only `./dev check package` detects an omission.
 list(FILTER libraries INCLUDE REGEX "/lib(cctz|fmt|hiredis|jwt|mimalloc|spdlog|unistring|zip)\\.so")
 install_libraries(lib/caucus ${libraries})
 # They need each other. Without this, the package would depend on Debian's copies.
