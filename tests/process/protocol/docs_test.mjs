@@ -59,6 +59,28 @@ test("every source file that a document names exists", () => {
   assert.deepEqual(missing, []);
 });
 
+test("every known issue has a unique id, a severity, an area, a symptom and a workaround", () => {
+  const [intro, ...sections] = read("docs/known_issues.md").split(/^## /m);
+  const nextId = Number(/Next id: KI-(\d+)/.exec(intro)[1]);
+  const tables = sections.map(section => section.split("\n").filter(Boolean));
+  assert.deepEqual(
+    tables.map(([title]) => title),
+    ["High severity", "Medium severity", "Low severity"],
+  );
+  const ids = new Set();
+  for (const [, header, , ...rows] of tables) {
+    assert.equal(header, "| Id | Area | Symptom | Workaround |");
+    let previousArea = "";
+    for (const row of rows) {
+      const [, id, area] = /^\| KI-(\d+) \| ([^|]+) \| [^|]+ \| [^|]+ \|$/.exec(row) ?? assert.fail(row);
+      assert(Number(id) < nextId && !ids.has(id), `KI-${id} must be unique, and below the next id`);
+      assert(area.toLowerCase() >= previousArea, `KI-${id} is not sorted by area`);
+      ids.add(id);
+      previousArea = area.toLowerCase();
+    }
+  }
+});
+
 test("the architecture names every top-level folder", () => {
   const folders = [...new Set(files.match(/^\w+\//gm))];
   assert(folders.length > 15);
