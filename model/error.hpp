@@ -56,21 +56,28 @@ enum class errc : std::uint8_t {
   bad_otp = 39,
   second_factor_required = 40,
   login_too_old = 41, // clients get it as the `reason` of `forbidden`
-  last = login_too_old,
+  muted = 42,         // a `reason` of `forbidden`: the member is timed out
+  bad_new_otp = 43,   // a `reason` of `bad_otp`
+  last = bad_new_otp,
 };
 
 constexpr auto added_values(errc) {
-  return std::array{added_value{errc::login_too_old, 4}};
+  return std::array{added_value{errc::login_too_old, 4},
+                    added_value{errc::muted, 4},
+                    added_value{errc::bad_new_otp, 4}};
 }
 
 /// Returns the code that a reason belongs to, and any other code as it is.
 [[nodiscard]] constexpr errc without_reason(errc code) noexcept {
-  if (code == errc::login_too_old)
-    return errc::forbidden;
-  const bool is_reason = code == errc::password_reset
-                         || code == errc::removal_pending
-                         || code == errc::account_removed;
-  return is_reason ? errc::bad_token : code;
+  switch (code) {
+    case errc::password_reset:
+    case errc::removal_pending:
+    case errc::account_removed: return errc::bad_token;
+    case errc::login_too_old:
+    case errc::muted: return errc::forbidden;
+    case errc::bad_new_otp: return errc::bad_otp;
+    default: return code;
+  }
 }
 
 /// The highest value, for decoders.

@@ -246,7 +246,7 @@ const caf::message& client_calls::message_to_send(ticket id) {
 /// out of the audit log. Returns true if the call will be resent.
 bool client_calls::escalate(ticket id, errc why) {
   auto& own = scheduler_.at(id);
-  if ((why != errc::conv_not_found && why != errc::forbidden)
+  if ((why != errc::conv_not_found && without_reason(why) != errc::forbidden)
       || !std::exchange(own.may_escalate, false))
     return false;
   auto& call = own.message.get_mutable_as<conv_call>(0);

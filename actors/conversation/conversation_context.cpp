@@ -88,6 +88,7 @@ void conversation_context::check_users(find_users query, const user_id& caller,
           then();
         else
           refuse(promise, errc::user_not_found,
+                 // The web client of 1.0.0 reads the id after the colon.
                  "no such user: " + missing.front().value());
       });
 }

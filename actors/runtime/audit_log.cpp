@@ -22,6 +22,9 @@ std::string format_audit_event(const audit_event& event) {
 }
 
 std::string format_audit_outcome(errc outcome) {
+  // These failures keep the `outcome=` values that 1.0.0 logged for them.
+  if (outcome == errc::muted || outcome == errc::bad_new_otp)
+    outcome = without_reason(outcome);
   return outcome == errc::none ? "ok" : to_string(outcome);
 }
 

@@ -13,8 +13,8 @@ namespace caucus {
 
 void describe_picture(auto& d, auto& file) {
   constexpr auto side = api::number(1, limits::picture_side_max);
-  d.optional("width", file.width, side, "In pixels.");
-  d.optional("height", file.height, side, "In pixels.");
+  d.optional("width", file.width, side, "The image width in pixels.");
+  d.optional("height", file.height, side, "The image height in pixels.");
   d.optional("preview", file.preview, api::text(0, limits::preview_bytes_max),
              "A blurred placeholder image, as a base64-encoded ThumbHash.");
   d.optional(

@@ -244,7 +244,7 @@ inline constexpr auto watched = list(1, limits::watches_max, errc::too_large);
 
 inline constexpr auto token_reason
   = one_of({errc::password_reset, errc::removal_pending, errc::account_removed,
-            errc::login_too_old})
+            errc::login_too_old, errc::muted, errc::bad_new_otp})
       .named("TokenReason",
              "A machine-readable refinement of the error code. `login_too_old` "
              "and `muted` refine `forbidden`, `bad_new_otp` refines `bad_otp`, "
@@ -252,7 +252,8 @@ inline constexpr auto token_reason
 inline constexpr auto error_code
   = all_but({errc::none, errc::not_leader, errc::node_taken, errc::node_removed,
              errc::overloaded, errc::incompatible, errc::password_reset,
-             errc::removal_pending, errc::account_removed, errc::login_too_old})
+             errc::removal_pending, errc::account_removed, errc::login_too_old,
+             errc::muted, errc::bad_new_otp})
       .named("ErrorCode", "A machine-readable error code.");
 
 } // namespace caucus::api

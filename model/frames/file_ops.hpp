@@ -202,7 +202,7 @@ struct upload_terms {
              "The server's upload limits, or `off` if uploads are disabled.");
     d.optional("off", off, "The reason why uploads are disabled.");
     d.optional("max_file", api::when(off.empty(), max_file),
-               "The file size in bytes.");
+               "The maximum file size in bytes.");
     d.optional("quota", api::when(off.empty(), quota),
                "The per-user file storage quota in bytes. 0 means unlimited.");
     d.optional("thumbnails", api::when(off.empty() && thumbnails, thumbnails),

@@ -242,9 +242,11 @@ unsigned http_status_of(errc code) noexcept {
     case errc::token_expired:
     case errc::otp_required:
     case errc::bad_otp:
+    case errc::bad_new_otp:
     case errc::bad_credentials: return 401;
     case errc::second_factor_required:
     case errc::login_too_old:
+    case errc::muted:
     case errc::not_member:
     case errc::refused:
     case errc::forbidden: return 403;

@@ -68,7 +68,7 @@ struct right_list {
   }
   void for_body(std::string_view) {
     in_conversation(right::custom, true,
-                    "with anything but a text in the body");
+                    "unless the body contains only `text`");
   }
   void add_row(right needed, const char* scope, const char* when) {
     rows.push_back(object_of({{"right", quote(to_string(needed))},
@@ -270,22 +270,25 @@ json events_json() {
                               {"entry", to_json(is_entry)},
                               {"feed", to_json(in_feed)}}));
   }
-  define_union("Event", "Any event. `ev` says which one.", refs);
+  define_union("Event", "Any event. `ev` holds the event type.", refs);
   refs.resize(entry_count);
   refs.front() = struct_schema<conv_entry>();
-  define_union("Entry",
-               "A row of `messages`. Without `ev`, it is a message as it is "
-               "now. With `ev`, it is another entry: that event again.",
-               refs);
+  define_union(
+    "Entry",
+    "An item in `messages`: either a message in its current state (without "
+    "`ev`), "
+    "or another conversation entry, in the format of the event named by `ev`.",
+    refs);
   return array_of(rows);
 }
 
 json contract_json() {
-  schema_of<std::uint64_t>(number(0).named(
-    "Rid", "The client's own number of a command, up to 2^64-1."));
-  schema_of<user_id>(
-    user.named("As", "For whom a service acts, with this user's rights and no "
-                     "more. Others may not use it."));
+  schema_of<std::uint64_t>(
+    number(0).named("Rid", "A client-chosen request id, up to 2^64-1. The "
+                           "response returns it as `re`."));
+  schema_of<user_id>(user.named(
+    "As", "The user on whose behalf a service acts, with only that user's "
+          "permissions. Only services may set this field."));
   strings rows;
   for (const auto& one : operations)
     rows.push_back(operation_json(one));
@@ -308,6 +311,6 @@ int main() try {
   api::add_operations<http_ops::operation>();
   std::puts(api::contract_json().c_str());
 } catch (const std::logic_error& error) {
-  std::fprintf(stderr, "a declaration is wrong: %s\n", error.what());
+  std::fprintf(stderr, "invalid declaration: %s\n", error.what());
   return 1;
 }

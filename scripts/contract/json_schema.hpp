@@ -71,7 +71,8 @@ inline std::map<std::string, json> named_schemas;
 /// Returns a reference. Throws if another schema has this name.
 inline json define(const std::string& name, const json& body) {
   if (name.empty() || named_schemas.emplace(name, body).first->second != body)
-    throw std::logic_error{"this needs a name of its own: " + name + body};
+    throw std::logic_error{"two different schemas have the same name: " + name
+                           + body};
   return ref_to(name);
 }
 
@@ -95,7 +96,7 @@ inline json has_value(const char* name, const strings& values) {
 inline std::string description_of(const schema& shape, std::string about) {
   if (shape.kind == form::clamped && shape.max != unbounded) {
     const auto max = std::to_string(shape.max);
-    about += " Values above " + max + " count as " + max + ".";
+    about += " Values above " + max + " are treated as " + max + ".";
   }
   return about;
 }
@@ -213,7 +214,7 @@ json schema_of(const schema& shape) {
 
 inline json right_schema() {
   return schema_of<right>(
-    by_type.named("Right", "A named right. See permissions.md."));
+    by_type.named("Right", "A named permission. See permissions.md."));
 }
 
 template <>
@@ -225,16 +226,16 @@ template <>
 inline json schema_of<right_overrides>(const schema&) {
   return finish(
     map_schema(right_schema(), R"({"type":"boolean"})", by_type),
-    by_type.named("RightsOverrides",
-                  "The rights that a back end has given or taken."));
+    by_type.named("RightsOverrides", "Permission overrides: the permissions "
+                                     "that a backend has granted or denied."));
 }
 
 template <>
 inline json schema_of<right_patch>(const schema&) {
   return finish(
     map_schema(right_schema(), R"({"type":["boolean","null"]})", by_type),
-    by_type.named("RightsPatch",
-                  "Gives or takes rights; `null` restores the default."));
+    by_type.named("RightsPatch", "Grants (`true`) or denies (`false`) "
+                                 "permissions. `null` restores the default."));
 }
 
 // -- objects ------------------------------------------------------------------

@@ -499,7 +499,8 @@ struct message_commands : state_machine {
     auto result = apply_once(command, content_hash(command),
                              [&] { return charge_target(edit(at, command)); });
     // A late edit changes nothing, but may have put old text into the log.
-    if (result.error != errc::forbidden && result.error != errc::refused)
+    if (without_reason(result.error) != errc::forbidden
+        && result.error != errc::refused)
       note_removed_text(snowflake::display_time(command.id, command.ts));
     return result;
   }

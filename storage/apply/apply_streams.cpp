@@ -38,7 +38,7 @@ struct stream_commands : state_machine {
     if (!view_.read(key, stream) || stream.author != append.from)
       return explain_refusal(at, append, command.now_ms);
     if (auto refusal = at.refusal_to_write(right::stream, command.now_ms))
-      return {refusal->error, std::move(refusal->reason)};
+      return {compatible_error(refusal->error), std::move(refusal->reason)};
     if (auto verdict = check_offset(command.conv, append, stream);
         verdict.error != errc::none)
       return verdict;

@@ -34,6 +34,7 @@ apply_result state_machine::apply(const command& command, log_index index,
                                 chosen.target_id))
           return {.error = errc::message_not_found};
       auto result = handle(chosen);
+      result.error = compatible_error(result.error);
       check_apply_result(result);
       return result;
     },
@@ -60,10 +61,10 @@ state_machine::context::refusal_to_write(right needed, unix_ms now_ms) const {
   if (privileged
       || !withheld_rights(conv->row, role, until_ms, now_ms).has(needed))
     return std::nullopt;
-  return refused(errc::forbidden, describe_missing(needed)
-                                    + (is_read_only_for(conv->row, role)
-                                         ? ": this conversation is read-only"
-                                         : ": you are muted here"));
+  if (!is_read_only_for(conv->row, role))
+    return refused_by_mute();
+  return refused(errc::forbidden,
+                 describe_missing(needed) + ": this conversation is read-only");
 }
 
 bool state_machine::is_fenced(const key_list& provenance) {

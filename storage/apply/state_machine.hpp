@@ -35,7 +35,7 @@ namespace caucus::storage {
 }
 
 [[nodiscard]] inline apply_result refused_by_mute() {
-  return refused(errc::forbidden, "you are muted here");
+  return refused(errc::muted, std::string{caucus::describe(errc::muted)});
 }
 
 /// The time of a command that adds an entry.
@@ -122,7 +122,7 @@ protected:
       return seq < conv->row.first_seq
              || (!privileged && self != nullptr && seq < self->row.first_seq);
     }
-    /// `forbidden` because of a block, a mute or a read-only conversation.
+    /// The error for a block, a timeout or a read-only conversation.
     /// Empty: the user may write.
     [[nodiscard]] std::optional<apply_result>
     refusal_to_write(right needed, unix_ms now_ms) const;
@@ -142,6 +142,12 @@ protected:
     conv_entry stored;
     return view_.read(keys_.message(conv, seq), stored)
            && stored.id != expected;
+  }
+
+  /// Errors travel to the caller's node, and 1.0 nodes cannot decode `muted`.
+  [[nodiscard]] errc compatible_error(errc error) const noexcept {
+    return error == errc::muted && version_ < version_1_1 ? errc::forbidden
+                                                          : error;
   }
 
   [[nodiscard]] bool has_sanctions() const noexcept {

@@ -90,14 +90,10 @@ second_factor_check::of_new_secret(const account_steps& steps,
                                    const user_id& user, std::string_view key,
                                    std::string_view otp) {
   const auto step = auth::find_totp_step(key, otp, steps.services().now());
-  // web/second_factor/parts.js looks for "new_otp" in the text.
-  return second_factor_check{
-    step != 0
-      ? account_success(user)
-      : refuse_second_factor(user, errc::bad_otp,
-                             "`new_otp` is no current code of `secret`. Is "
-                             "the clock of your device right?"),
-    steps.tokens().encrypt(key), step};
+  return second_factor_check{step != 0
+                               ? account_success(user)
+                               : refuse_second_factor(user, errc::bad_new_otp),
+                             steps.tokens().encrypt(key), step};
 }
 
 task<bool> requires_second_factor(account_steps& steps,

@@ -72,7 +72,8 @@ reply_task commit_or_escalate(command_context context, shard_id shard,
     co_return *reply;
   const auto code = code_of(reply);
   if (role != user_role::admin || is_direct(conv) || context.client.closing
-      || (code != errc::conv_not_found && code != errc::forbidden))
+      || (code != errc::conv_not_found
+          && without_reason(code) != errc::forbidden))
     co_return reply.error();
   context.audit(op);
   co_return AWAIT(context.call_log(shard, make(true)));

@@ -193,7 +193,7 @@ TEST_CASE_FIXTURE(buttons,
   set_read_only(read_only_mode::members);
   CHECK(click(bob, "yes").fresh);
   run(mute_member{group, ann, bob, INT64_MAX, next()});
-  CHECK(click(bob, "no").error == errc::forbidden);
+  CHECK(click(bob, "no").error == errc::muted);
   CHECK(click(bob, "").fresh);
   set_read_only(read_only_mode::all);
   CHECK(click(cat, "no").error == errc::forbidden);

@@ -184,7 +184,7 @@ TEST_CASE_FIXTURE(club, "a removal that would not hold fails") {
 
 TEST_CASE_FIXTURE(club, "a muted last owner can leave") {
   run(mute_member{group, dan, ann, INT64_MAX, next(), 0, true});
-  CHECK(give(ann, {bob}, member_role::owner).error == errc::forbidden);
+  CHECK(give(ann, {bob}, member_role::owner).error == errc::muted);
   CHECK(remove(ann, {ann}).fresh);
 }
 

@@ -134,8 +134,18 @@ TEST_CASE_FIXTURE(answer,
 
 TEST_CASE_FIXTURE(answer, "a muted writer can close, but not append") {
   run(mute_member{group, ann, bob, INT64_MAX, next()});
-  CHECK(append(2, "!").error == errc::forbidden);
+  CHECK(append(2, "!").error == errc::muted);
   CHECK(close(bob).fresh);
+}
+
+TEST_CASE_FIXTURE(answer, "nodes of 1.0 never receive the error `muted`") {
+  cluster_version = version_1_0;
+  run(mute_member{group, ann, bob, INT64_MAX, next()});
+  CHECK(append(2, "!").error == errc::forbidden);
+  run(mute_member{group, bob, ann, INT64_MAX, next(), 0, true});
+  const auto result = run(mute_member{group, ann, bob, 0, next()});
+  CHECK(result.error == errc::forbidden);
+  CHECK(result.reason == caucus::describe(errc::muted));
 }
 
 TEST_CASE_FIXTURE(answer, "each author has a share of the open messages") {
