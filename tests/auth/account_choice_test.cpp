@@ -107,7 +107,7 @@ TEST_CASE("only Ida gets her account, and she never gets a second one") {
 TEST_CASE("an issuer with a password is refused, and not quoted") {
   const auto error
     = parse_options("issuer=https://u:PASSW@a,client_id=c").error;
-  CHECK(has(error, "no password"));
+  CHECK(has(error, "or a password"));
   CHECK_FALSE(has(error, "PASSW"));
 }
 

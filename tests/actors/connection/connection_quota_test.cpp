@@ -168,7 +168,7 @@ TEST_CASE_FIXTURE(fixture, "a user over the daily limit can read and mark, and "
   CHECK(has(refused, R"("code":"quota_exceeded")"));
   CHECK(has(refused, R"("retry":false)"));
   CHECK(has(refused, R"("retry_after_ms":57600000)")); // 16 h, from 08:00 on
-  CHECK(has(refused, "You have written 62 KiB today, as much as one user may. "
+  CHECK(has(refused, "You have reached your daily write quota of 62 KiB. "
                      "You can write again in 16 h 1 min."));
   CHECK(has(answer(conn, R"({"op":"conv.create","rid":5,"kind":"group",)"
                          R"("members":["bob"]})"),

@@ -38,7 +38,7 @@ TEST_CASE("valid files are loaded; an error names its file") {
     cluster_files theirs;
     bad = theirs.node("n1");
     bad.ca = good.ca;
-    CHECK(says(load_tls(bad).error, "other nodes would refuse"));
+    CHECK(says(load_tls(bad).error, "other nodes would reject"));
   }
   SUBCASE("an expired certificate") {
     bad = ours.node("old", 0);

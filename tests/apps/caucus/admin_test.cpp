@@ -122,7 +122,7 @@ TEST_CASE_FIXTURE(port, "a token is created from the secret in a data folder") {
   const auto user
     = admin.tokens->issue({user_id{"admin"}, wall_now() + 60'000}, wall_now());
   CHECK(run({"status", "--token", user}) == 3);
-  CHECK(said("only operators and admins' keys may do that (forbidden)"));
+  CHECK(said("only operators and admin API keys may do that (forbidden)"));
 }
 
 TEST_CASE_FIXTURE(port, "the data folder of a running node has its address") {

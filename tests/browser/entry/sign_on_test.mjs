@@ -214,7 +214,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     await command(node.http, await setUp(node), "user.put", { user: "Dan" });
     const enter = (sub, name) => signOn(sub, { preferred_username: name }, [node, node]);
     assert.equal((await enter("7", "Dan")).user, "Dan");
-    for (const name of ["Dan", "olga"]) await assert.rejects(enter("8", name), /has another way to log in/);
+    for (const name of ["Dan", "olga"]) await assert.rejects(enter("8", name), /uses a different login method/);
   });
 
   it("shows why a login is refused, and takes a link for one person", async t => {

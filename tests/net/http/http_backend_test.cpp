@@ -154,7 +154,7 @@ TEST_CASE("many commands are answered in their order, with their own rids") {
   CHECK(body[1]["re"] == 7);
   CHECK(body[1]["err"]["code"] == "forbidden");
   CHECK(body[2]["re"] == 8);
-  CHECK(body[2]["err"]["text"] == "`hello` needs a WebSocket");
+  CHECK(body[2]["err"]["text"] == "`hello` requires a WebSocket connection");
   for (const auto at : {3, 4, 6}) {
     CHECK(body[at]["err"]["code"] == "bad_request");
     CHECK_FALSE(body[at].contains("re"));

@@ -28,7 +28,7 @@ TEST_CASE(
   constexpr std::size_t too_long = 9'000'000; // libcurl's limit is 8 MB
   const auto refused = ask(*sender, "http://" + std::string(too_long, 'x'));
   CHECK(refused.status == 0);
-  CHECK(refused.text.starts_with("libcurl refuses: "));
+  CHECK(refused.text.starts_with("libcurl rejected the request: "));
   const auto next = ask(*sender, "http://127.0.0.1:1/"); // nobody listens
   CHECK(next.status == 0);
   CHECK_FALSE(next.text.empty());

@@ -79,7 +79,8 @@ TEST_CASE("a list of objects is bounded, and refuses unknown fields") {
   CHECK(with_cups("[{},{},{}]") == "`cups` has more than 2 items");
   CHECK(with_cups("{}") == "`cups` must be a list");
   CHECK(with_cups("[null]") != "");
-  CHECK(with_cups(R"([{"milk":1}])").starts_with("`milk` is not a field"));
+  CHECK(
+    with_cups(R"([{"milk":1}])").starts_with("`milk` is not a known field"));
 }
 
 TEST_CASE("an enum that begins at 1 has no choice for 0") {

@@ -140,7 +140,7 @@ TEST_CASE("a command that changes something refuses unknown fields") {
           R"({"from":"ann","cid":"a","body":{},"ts":1,"thread":3}]})"}}) {
     const auto got = decode_frame(text);
     CHECK(std::get<frame::bad_command>(got.at(0)).text.ends_with(
-      "is not a field that this node knows here"));
+      "is not a known field"));
   }
 }
 
@@ -278,13 +278,13 @@ TEST_CASE("the text of a bad request names the field and what is wrong") {
     {R"("op":"hello")", "`token` is missing"},
     {R"("op":"hello","token":"")", "`token` is empty"},
     {R"("op":"typing","conv":"g:1","on":1)", "`on` must be true or false"},
-    {R"("op":"msg.delete","conv":"g:1","seq":0)", "`seq` begins at 1"},
+    {R"("op":"msg.delete","conv":"g:1","seq":0)", "`seq` must be at least 1"},
     {R"("op":"conv.add","conv":"g:1","members":[])", "`members` is empty"},
     {R"("op":"conv.create","kind":"x")", "`kind` must be direct or group"},
     {R"("op":"presence.set","status":"x")",
      "`status` must be online, away, busy or invisible"},
     {R"("op":"conv.update","conv":"g:1")",
-     "a setting such as `title`, or `role`, is missing"},
+     "specify `role`, or a setting such as `title`"},
   };
   for (const auto& [fields, text] : samples)
     CHECK(refused("{" + std::string{fields} + "}").text == text);
@@ -362,7 +362,7 @@ TEST_CASE("random changes never crash the decoder") {
 TEST_CASE("a body with a key twice is refused in CBOR too") {
   const auto frame = json_to_cbor(
     R"({"op":"msg.send","conv":"g:1","cid":"c","body":{"a":1,"a":2}})");
-  CHECK(refused(frame).text == "`body` has a key twice");
+  CHECK(refused(frame).text == "`body` has a duplicate key");
 }
 
 } // namespace caucus::net::frame_decode_test

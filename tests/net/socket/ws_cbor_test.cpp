@@ -47,7 +47,7 @@ TEST_CASE("a binary message is never read as JSON") {
     rig.send(text);
     const auto read = decode_frame(rig.owner->messages.back());
     REQUIRE(read.size() == 1);
-    CHECK(std::get<frame::bad_command>(read[0]).text == "not CBOR");
+    CHECK(std::get<frame::bad_command>(read[0]).text == "invalid CBOR");
   }
 }
 

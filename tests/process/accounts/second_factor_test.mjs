@@ -181,7 +181,7 @@ describe("one node", () => {
     await restored.login("gus"); // waits for a leader
     assert.equal(await logIn(restored, "hal"), "otp_required");
     const { body } = await call(restored, "", "POST", "login", { user: "hal", password, otp: "000000" });
-    assert.match(body.detail, /lost the key/);
+    assert.match(body.detail, /can no longer decrypt/);
     assert.equal(await logIn(restored, "hal", hal.recovery_codes[0]), "ok");
     const { secret } = await enroll(restored, { user: "hal", password, otp: hal.recovery_codes[1] });
     assert.equal(await logIn(restored, "hal", codeOf(secret, 1)), "ok");

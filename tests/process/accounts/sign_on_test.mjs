@@ -35,7 +35,7 @@ for (const [imported, options, claims, wanted] of [
   [email, "trust_user=true", entra, /preferred_username.*trust_email=true/],
   [email, "trust_user=true,trust_email=true", entra, email],
   ["Ida.Berg@ACME.example", "trust_user=true,user=email", google, "Ida.Berg@ACME.example"],
-  ["ida.berg", "trust_user=true", google, /not sent the claim `preferred_username`/],
+  ["ida.berg", "trust_user=true", google, /not send the claim `preferred_username`/],
   ["ida.berg", "trust_user=true,user=email", google, /like ida.berg exists/],
   ["ida.berg", "trust_user=true,user=email,domain=acme.example,strip_domain=true", google, "ida.berg"],
   ["ida_berg", "trust_user=true,user=email", google, /like ida.berg exists/],
@@ -58,7 +58,7 @@ test("the domain and the group count at every login", async t => {
   await expect("petr", petr);
   await expect(/`hd`/, { ...petr, hd: undefined });
   await expect(/domain/, { ...petr, hd: "notacme.example" });
-  await expect(/lacks the group/, { ...petr, groups: ["guests"] });
+  await expect(/does not contain the group/, { ...petr, groups: ["guests"] });
   await until("a reason in the log", () => /msg=oidc_refused.*claim/.test(node.said));
 });
 
@@ -86,9 +86,9 @@ test("an activation link opens an account that no claim matches, also after a re
   await expect(/not valid/, google, { activation: "a.b.c" });
   const used = await invite("iberg");
   await expect("iberg", google, used);
-  await expect(/another way/, { sub: "eve" }, used);
+  await expect(/different login method/, { sub: "eve" }, used);
   await shop.ask("user.remove", { user: "iberg", messages: "keep" });
-  await expect(/removed.*for a new name/, google, used);
+  await expect(/deleted.*with a new username/, google, used);
   await expect("ida", google, await invite("ida"));
   await expect("ida", google);
 });
@@ -98,7 +98,7 @@ test("people who delete their account get no new one", async t => {
   const ida = await Client.open(node, await expect(email, google));
   await ida.ask("account.remove", { messages: "keep" });
   await removalEnds(shop, email);
-  await expect(/was removed.*for a new name/, { ...google, email: "other@acme.example" });
+  await expect(/was deleted.*with a new username/, { ...google, email: "other@acme.example" });
 });
 
 test("revoking a key locks out whoever has signed on with its link", async t => {

@@ -100,5 +100,5 @@ test("with a new token.key, hooks and invites work but are no longer shown, and 
   await shop.ask("conv.put", { conv: "a:checked", members: ["cat"], check: "filter" });
   const cat = await Client.open(node, await node.login("cat"));
   await assert.rejects(cat.ask("msg.send", { conv: "a:checked", cid: "1", body: { text: "Hi" } }));
-  await until("the reason in the log", () => /check_failed.*another token\.key/.test(node.said));
+  await until("the reason in the log", () => /check_failed.*a different token\.key/.test(node.said));
 });

@@ -206,7 +206,7 @@ test("a file that cannot be read is named, with exit code 1", async t => {
     assert.equal(code, 1, text);
     assert.match(text, pattern);
   };
-  await fails(zipOfCase("slack-broken-day", dir), /general\/2023-11-15.json cannot be read: not JSON/);
+  await fails(zipOfCase("slack-broken-day", dir), /general\/2023-11-15.json cannot be read: invalid JSON/);
   await fails(
     zipOf("deep", { "users.json": "'[' * 200000 + ']' * 200000" }),
     /users.json cannot be read: nested too deep/,

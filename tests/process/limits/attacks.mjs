@@ -200,7 +200,7 @@ export const attacks = {
     await shop.ask("conv.put", { conv, check: "slow" });
     let isShareUsed = false;
     const onRefusal = ({ message }) => {
-      isShareUsed ||= /more than can be delivered/.test(message);
+      isShareUsed ||= /faster than they can be delivered/.test(message);
     };
     // Together more than a conversation holds. The answer to `conv.list` shows that the node has read them.
     await each(attackers, who =>

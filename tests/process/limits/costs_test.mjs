@@ -144,7 +144,7 @@ test("the daily limit of a user's bytes counts all connections and restarts", as
     assert.equal(refused.code, "quota_exceeded");
     assert.equal(refused.retry, false);
     assert(refused.retryAfterMs > 0 && refused.retryAfterMs <= 86400000);
-    assert.match(refused.message, /You have written 200 KiB today/);
+    assert.match(refused.message, /daily write quota of 200 KiB/);
     const posted = await fetch(`${small.http}/api/v1/conversations/${encodeURIComponent(conv)}/messages`, {
       method: "POST",
       headers,

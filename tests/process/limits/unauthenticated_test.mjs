@@ -59,7 +59,7 @@ test("wrong passwords from one IPv6 /56 wait, and fail2ban can read them", async
   const logIn = (address, typed) => visit(t, address).ask("POST", "/api/v1/login", { user: "ann", password: typed });
   const answers = [await logIn("198.51.100.7", "wrong")];
   for (let i = 1; i <= 20; ++i) answers.push(await logIn(`2001:db8:0:${i}::1`, "wrong"));
-  assert(answers.some(({ text }) => text.includes("Too many wrong passwords")));
+  assert(answers.some(({ text }) => text.includes("Too many incorrect passwords")));
   assert.equal((await logIn("2001:db8:1::1", password)).status, 200);
   const tried = answers.filter(({ status }) => status === 401).length;
   assert.deepEqual(await node.counters("wrong_passwords"), [tried]);

@@ -177,7 +177,7 @@ describe("on one node", () => {
       (await client.ask("conv.pins", { conv, ...fields })).messages.map(({ body }) => body.text);
     assert.deepEqual(await texts(bob, { seen: seq }), ["three", "one"]);
     assert.deepEqual(await texts(bob, { before: 3 }), ["one"]);
-    await assert.rejects(bob.ask("msg.pin", { conv, seq: 2 }), /forbidden: only owners and admins may change the pins/);
+    await assert.rejects(bob.ask("msg.pin", { conv, seq: 2 }), /forbidden: only owners and admins may pin or unpin/);
     await ann.ask("conv.update", { conv, open: true });
     await bob.ask("msg.pin", { conv, seq: 2 });
     await ann.ask("msg.pin", { conv, seq: 3, on: false });

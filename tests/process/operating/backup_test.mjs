@@ -191,9 +191,9 @@ test("backups go on after a failure, a dead writer and a lost majority", async t
       },
       { pause: 200 },
     );
-  await untilStatus(/the backup has failed: .*Not a directory/);
+  await untilStatus(/the backup failed: .*Not a directory/);
   rmSync(dir);
-  await untilStatus(/^(?![^]*has failed)/);
+  await untilStatus(/^(?![^]*backups? failed)/);
   await (await findWriter()).kill();
   await (await findWriter()).kill();
   await until("an incomplete backup", async () => (await adminAt(cluster.alive[0], "backup")).code === 3);

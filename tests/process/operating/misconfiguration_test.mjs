@@ -77,7 +77,7 @@ test("a push service that rejects requests", async t => {
 test("a push service that never responds", async t => {
   const { service, ann } = await startPushScene(t);
   service.serve = () => {};
-  await assert.rejects(ann.ask("push.test", {}), { code: "refused", message: /no response/ });
+  await assert.rejects(ann.ask("push.test", {}), { code: "refused", message: /timed out/ });
 });
 
 test("without push-contact, the VAPID subject is the server's address", async t => {

@@ -48,13 +48,13 @@ test("no body and no data may have a key twice", async () => {
       '{"\\ud800":1,"\\udc00":2}',
       ...(command.body ? ['{"text":"a","TEXT":"b"}'] : []),
     ])
-      assert.match(await askRaw(command, json), /bad_request.*twice/, `${command.op} ${json}`);
+      assert.match(await askRaw(command, json), /bad_request.*duplicate/, `${command.op} ${json}`);
     assert.match(await askRaw(command, '{"a":{"a":1},"A":[{"a":1},{"a":1}]}'), /"ok"/);
   }
 });
 
 test("a stream gets no `text` beside a `TEXT`", () =>
-  assert.rejects(shop.ask("msg.send", { conv, cid: "upper", body: { TEXT: "benign" }, stream: true }), /twice/));
+  assert.rejects(shop.ask("msg.send", { conv, cid: "upper", body: { TEXT: "benign" }, stream: true }), /duplicate/));
 
 test("a direct conversation takes no settings", async () => {
   for (const setting of [{ title: "Your bank" }, { data: { paid: true } }, { open: true }])

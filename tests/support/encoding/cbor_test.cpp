@@ -113,16 +113,18 @@ TEST_CASE("JSON is encoded as in the examples of RFC 8949") {
 }
 
 TEST_CASE("values that JSON does not have are refused") {
-  CHECK(fault_of_hex("4401020304") == "a byte string, which JSON has not");
-  CHECK(fault_of_hex("c11a514b67b0") == "a tag, which JSON has not");
-  CHECK(fault_of_hex("c249010000000000000000") == "a tag, which JSON has not");
-  CHECK(fault_of_hex("a201020304") == "a key that is no string");
-  CHECK(fault_of_hex("3bffffffffffffffff") == "an integer beyond 64 bits");
+  CHECK(fault_of_hex("4401020304") == "CBOR byte strings are not supported");
+  CHECK(fault_of_hex("c11a514b67b0") == "CBOR tags are not supported");
+  CHECK(fault_of_hex("c249010000000000000000")
+        == "CBOR tags are not supported");
+  CHECK(fault_of_hex("a201020304") == "map keys must be strings");
+  CHECK(fault_of_hex("3bffffffffffffffff")
+        == "an integer does not fit in 64 bits");
   for (auto hex : {"f97c00", "f97e00", "f9fc00", "fa7f800000", "fa7fc00000",
                    "fb7ff0000000000000", "fb7ff8000000000000"})
-    CHECK(fault_of_hex(hex) == "NaN or Infinity, which JSON has not");
+    CHECK(fault_of_hex(hex) == "NaN and Infinity are not supported");
   for (auto hex : {"f0", "f8ff"})
-    CHECK(fault_of_hex(hex) == "a simple value, which JSON has not");
+    CHECK(fault_of_hex(hex) == "this CBOR simple value is not supported");
 }
 
 TEST_CASE(
@@ -136,7 +138,7 @@ TEST_CASE(
   REQUIRE(flaws.size() == 4);
   CHECK(flaws[0].at == 3);
   CHECK(flaws[1].at == 9);
-  CHECK(flaws[1].why == "a key that is no string");
+  CHECK(flaws[1].why == "map keys must be strings");
 }
 
 TEST_CASE("invalid characters in text are kept, as in JSON") {
@@ -173,17 +175,19 @@ TEST_CASE("malformed CBOR is refused") {
                    "bbffffffffffffffff",
                    "7bffffffffffffffff"}) {
     CAPTURE(hex);
-    CHECK(fault_of_hex(hex) == "not CBOR");
+    CHECK(fault_of_hex(hex) == "invalid CBOR");
   }
-  CHECK(fault_of_hex("0000") == "bytes behind the CBOR");
+  CHECK(fault_of_hex("0000") == "trailing bytes after the CBOR value");
 }
 
 TEST_CASE("deeply nested CBOR is decoded only up to the limit") {
   for (auto byte : {'\x81', '\x9F'})
-    CHECK(fault_of(std::string(limits::frame_bytes_max, byte)) == "not CBOR");
-  CHECK(fault_of(std::string(limits::frame_bytes_max, '\x7F')) == "not CBOR");
+    CHECK(fault_of(std::string(limits::frame_bytes_max, byte))
+          == "invalid CBOR");
+  CHECK(fault_of(std::string(limits::frame_bytes_max, '\x7F'))
+        == "invalid CBOR");
   CHECK(fault_of(std::string(31, '\x81') + '\x80') == "");
-  CHECK(fault_of(std::string(32, '\x81') + '\x80') == "nested too deep");
+  CHECK(fault_of(std::string(32, '\x81') + '\x80') == "nested too deeply");
 }
 
 TEST_CASE("whole numbers that are encoded as doubles stay whole") {

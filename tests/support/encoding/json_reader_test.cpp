@@ -74,8 +74,8 @@ TEST_CASE("the depth is limited") {
     return std::string(levels, '[') + std::string(levels, ']');
   };
   CHECK(is_json(nested(depth)));
-  CHECK(json_fault(nested(depth + 1), depth) == "nested too deep");
-  CHECK(json_fault(std::string(1 << 20, '['), depth) == "not JSON");
+  CHECK(json_fault(nested(depth + 1), depth) == "nested too deeply");
+  CHECK(json_fault(std::string(1 << 20, '['), depth) == "invalid JSON");
 }
 
 TEST_CASE("values that nest too deeply are listed with their positions") {

@@ -85,7 +85,7 @@ TEST_CASE("a day that cannot be read is named, and the import fails") {
   const imported node{"slack-broken-day"};
   CHECK_FALSE(node.summary.is_complete());
   CHECK(node.summary.unreadable.lines
-        == texts{"general/2023-11-15.json cannot be read: not JSON"});
+        == texts{"general/2023-11-15.json cannot be read: invalid JSON"});
   CHECK(node.history(general) == texts{"ann: day one"});
 }
 

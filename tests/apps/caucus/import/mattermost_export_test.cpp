@@ -58,8 +58,8 @@ TEST_CASE("lines that cannot be read are named, and the import fails") {
                       + std::string(200'000, ']') + "\n{\"type\":\"post\"}"};
   CHECK_FALSE(node.summary.is_complete());
   CHECK(node.summary.unreadable.lines
-        == texts{"line 5 cannot be read: not JSON",
-                 "line 7 cannot be read: nested too deep",
+        == texts{"line 5 cannot be read: invalid JSON",
+                 "line 7 cannot be read: nested too deeply",
                  "line 8 cannot be read: not an export record"});
 }
 

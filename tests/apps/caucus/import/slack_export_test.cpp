@@ -120,7 +120,7 @@ TEST_CASE_FIXTURE(with_export, "a huge message is counted") {
 
 TEST_CASE_FIXTURE(with_export, "without its lists, the import does not begin") {
   files["dms.json"] = "{";
-  CHECK_THROWS_WITH(import_files(), "dms.json cannot be read: not JSON");
+  CHECK_THROWS_WITH(import_files(), "dms.json cannot be read: invalid JSON");
   files = {{"a.txt", ""}};
   CHECK_THROWS_WITH(import_files(),
                     "this is not a Slack export: it has no users.json");
