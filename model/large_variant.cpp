@@ -1,4 +1,4 @@
-// Compiles copy, move and destructor of each large_variant.
+// Compiles copy, move and destructor of the model's large variants once.
 #include "support/large_variant.hpp"
 
 #include "model/frames/frame.hpp"
@@ -6,25 +6,11 @@
 
 namespace caucus {
 
-template <class V>
-large_variant<V>::large_variant() = default;
-template <class V>
-large_variant<V>::large_variant(const large_variant&) = default;
-template <class V>
-large_variant<V>::large_variant(large_variant&&) noexcept = default;
-template <class V>
-large_variant<V>& large_variant<V>::operator=(const large_variant&) = default;
-template <class V>
-large_variant<V>&
-large_variant<V>::operator=(large_variant&&) noexcept = default;
-template <class V>
-large_variant<V>::~large_variant() = default;
-
-template struct large_variant<command::base>;
-template struct large_variant<entry_content::base>;
-template struct large_variant<result_content::base>;
-template struct large_variant<frame::event::base>;
-template struct large_variant<frame::op::base>;
-template struct large_variant<frame::reply::base>;
+template class large_variant<command::types>;
+template class large_variant<entry_content::types>;
+template class large_variant<result_content::types>;
+template class large_variant<frame::event::types>;
+template class large_variant<frame::op::types>;
+template class large_variant<frame::reply::types>;
 
 } // namespace caucus

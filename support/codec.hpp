@@ -14,6 +14,7 @@
 // docs/reference/storage_format.md describes the bytes.
 #pragma once
 
+#include "support/large_variant.hpp"
 #include "support/version_marks.hpp"
 
 #include <boost/pfr.hpp>
@@ -48,7 +49,7 @@ concept never_encoded_type = requires {
 /// Each alternative of a variant has its own `static constexpr unsigned
 /// wire_id`. That number is in the bytes, so the order of the list is free.
 template <class... Ts>
-consteval bool has_distinct_wire_ids() {
+consteval bool has_distinct_wire_ids(type_list<Ts...>) {
   std::array ids{Ts::wire_id...};
   std::sort(ids.begin(), ids.end());
   return std::adjacent_find(ids.begin(), ids.end()) == ids.end();
@@ -84,8 +85,9 @@ public:
       put_number(zigzag(x));
     } else if constexpr (strong_id_type<T>) {
       put(x.value());
-    } else if constexpr (requires { typename T::base; }) { // large_variant
-      put(static_cast<const typename T::base&>(x));
+    } else if constexpr (requires { typename T::types; }) { // large_variant
+      static_assert(has_distinct_wire_ids(typename T::types{}));
+      visit(alternative_writer{*this}, x);
     } else {
       const auto start = out_.size();
       out_.push_back('\0');
@@ -128,13 +130,8 @@ public:
 
   template <class... Ts>
   void put(const std::variant<Ts...>& x) {
-    static_assert(has_distinct_wire_ids<Ts...>(), "a wire_id is used twice");
-    std::visit(
-      [this](const auto& value) {
-        put_number(value.wire_id);
-        put(value);
-      },
-      x);
+    static_assert(has_distinct_wire_ids(type_list<Ts...>{}));
+    std::visit(alternative_writer{*this}, x);
   }
 
   /// Writes the only or the last value of some bytes: a struct needs no length
@@ -160,6 +157,15 @@ public:
   [[nodiscard]] version_number version() const noexcept { return version_; }
 
 private:
+  struct alternative_writer {
+    encoder& to;
+
+    void operator()(const auto& value) const {
+      to.put_number(value.wire_id);
+      to.put(value);
+    }
+  };
+
   void require(version_number version) {
     version_ = std::max(version_, version);
   }
@@ -247,8 +253,8 @@ public:
       typename T::rep value{};
       get(value);
       x = T{std::move(value)};
-    } else if constexpr (requires { typename T::base; }) { // large_variant
-      get(static_cast<typename T::base&>(x));
+    } else if constexpr (requires { typename T::types; }) { // large_variant
+      get_alternative(x, typename T::types{});
     } else {
       decoder fields{get_bytes(), refuses_unknown_};
       fields.get_fields(x);
@@ -297,11 +303,7 @@ public:
 
   template <class... Ts>
   void get(std::variant<Ts...>& x) {
-    const auto id = get_number();
-    const bool found
-      = ((id == Ts::wire_id && (get(x.template emplace<Ts>()), true)) || ...);
-    if (!found)
-      fail();
+    get_alternative(x, type_list<Ts...>{});
   }
 
   /// Reads what `put_last` wrote, up to the end of the input.
@@ -336,6 +338,15 @@ public:
   [[nodiscard]] bool done() const noexcept { return ok_ && rest_.empty(); }
 
 private:
+  template <class... Ts>
+  void get_alternative(auto& x, type_list<Ts...>) {
+    const auto id = get_number();
+    const bool found
+      = ((id == Ts::wire_id && (get(x.template emplace<Ts>()), true)) || ...);
+    if (!found)
+      fail();
+  }
+
   template <std::size_t First = 0, class T>
   void get_fields(T& x) {
     boost::pfr::for_each_field(x, [this](auto& field, auto index) {

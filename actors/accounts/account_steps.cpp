@@ -21,7 +21,7 @@ account_steps::find_credentials(user_id user) {
 task<user_row> account_steps::read_user(user_id user) {
   const auto reply
     = AWAIT(ask_router(user_call{user, {}, frame::user_info{user}}));
-  co_return std::get<frame::user_reply>(reply).row;
+  co_return get<frame::user_reply>(reply).row;
 }
 
 task<apply_result> account_steps::commit(shard_id shard, const command& command,

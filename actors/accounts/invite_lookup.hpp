@@ -18,7 +18,7 @@ namespace caucus {
 /// Null: there is no such link.
 [[nodiscard]] inline const frame::invite_info*
 invite_in(const frame::reply& reply) {
-  const auto* page = std::get_if<frame::invite_page>(&reply);
+  const auto* page = get_if<frame::invite_page>(&reply);
   return page == nullptr || page->invites.empty() ? nullptr
                                                   : &page->invites.front();
 }

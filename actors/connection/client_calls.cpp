@@ -13,7 +13,7 @@ const conv_call* as_send(const client_calls::call& call) {
   if (!call.message.match_elements<conv_call>())
     return nullptr;
   const auto& sent = call.message.get_as<conv_call>(0);
-  return std::holds_alternative<frame::msg_send>(sent.op) ? &sent : nullptr;
+  return holds_alternative<frame::msg_send>(sent.op) ? &sent : nullptr;
 }
 
 /// Whether the command is a read or delivery receipt. The leader may delay
@@ -25,8 +25,8 @@ bool is_mark(const frame::op& op) {
 std::size_t response_bytes_of(const frame::op& op) {
   if (!frame::declaration_of(op).is_paged)
     return 0;
-  return std::holds_alternative<frame::sync>(op) ? limits::sync_bytes_max
-                                                 : limits::page_bytes_max;
+  return holds_alternative<frame::sync>(op) ? limits::sync_bytes_max
+                                            : limits::page_bytes_max;
 }
 
 /// Only sends and stream appends bypass the admission queue. A long poll of the
@@ -94,11 +94,11 @@ void client_calls::call_conversation(command_ref ref, const person& by,
   if (by.rights)
     client_.note_recent(call.conv);
   call.privileged = by.role == user_role::service || by.needs_role;
-  if (ref.stats != nullptr && std::holds_alternative<frame::msg_send>(call.op))
+  if (ref.stats != nullptr && holds_alternative<frame::msg_send>(call.op))
     call.arrived_ms = client_.node().now() - in_ms(client_.now() - ref.since);
   // A REST API request disconnects at once, which must not clear its typing
   // indicator.
-  if (std::holds_alternative<frame::typing_set>(call.op) && client_.out
+  if (holds_alternative<frame::typing_set>(call.op) && client_.out
       && client_.out->wants_events())
     typing_.note(call, mono_now(client_.self));
   if (ref.is_page)
@@ -195,7 +195,7 @@ bool client_calls::is_behind(const conv_id& conv) {
 void client_calls::answered(ticket id, const frame::reply& reply) {
   // A stream append fails with `gap` if it overtakes an earlier append that is
   // being retried. Retry the later append too.
-  if (const auto* stream = std::get_if<frame::stream_reply>(&reply);
+  if (const auto* stream = get_if<frame::stream_reply>(&reply);
       stream != nullptr && stream->error == errc::gap
       && scheduler_.has_earlier(id))
     return failed(id, caf::make_error(errc::unavailable));
@@ -234,7 +234,7 @@ const caf::message& client_calls::message_to_send(ticket id) {
   std::optional<message_key> key;
   if (const auto* earlier = scheduler_.find_earlier(id, as_send)) {
     const auto* before = as_send(*earlier);
-    key = {before->user, std::get<frame::msg_send>(before->op).cid};
+    key = {before->user, get<frame::msg_send>(before->op).cid};
   }
   if (key || send->follows)
     own.message.get_mutable_as<conv_call>(0).follows = std::move(key);

@@ -38,7 +38,7 @@ void client_commands::audit(command_ref ref, const frame::op& op,
 }
 
 void client_commands::answer(command_ref ref, const frame::reply& reply) {
-  if (const auto* stream = std::get_if<frame::stream_reply>(&reply);
+  if (const auto* stream = get_if<frame::stream_reply>(&reply);
       stream != nullptr && stream->error != errc::none)
     return fail(ref, {stream->error, {}, 0, stream->state});
   // A page is charged by its encoded size, even if the client asked for no

@@ -40,7 +40,7 @@ client_session::~client_session() = default;
 
 bool client_session::hold_behind_hello(frame::command& command,
                                        std::size_t bytes) {
-  if (!hello_ || std::holds_alternative<frame::hello>(command.op))
+  if (!hello_ || holds_alternative<frame::hello>(command.op))
     return false;
   if (hello_->behind.size() < limits::commands_behind_hello_max
       && client_.may_buffer(held_bytes() + bytes)) {
@@ -147,7 +147,7 @@ void client_session::check_hello(caf::message question) {
           return check_first_token();
         if (reply == nullptr)
           return on_hello_check_failed(to_errc(why), text_of(why));
-        if (const auto* own = std::get_if<frame::user_reply>(reply)) {
+        if (const auto* own = get_if<frame::user_reply>(reply)) {
           hello_->units = presence_units(own->row.conversations.all);
           if (const auto& reset = own->row.last_reset;
               reset
@@ -165,7 +165,7 @@ void client_session::check_hello(caf::message question) {
 
 /// Updates the status, role and permissions from a `check_token` response.
 void client_session::learn_user_row(const frame::reply& reply) {
-  if (const auto* own = std::get_if<frame::user_reply>(&reply)) {
+  if (const auto* own = get_if<frame::user_reply>(&reply)) {
     client_.status = own->row.chosen;
     client_.role = own->row.role;
     client_.is_operator = own->row.is_operator;
@@ -388,7 +388,7 @@ void client_session::on_renew(command_ref ref,
     client_.login_ms = login_ms;
     client_.token_created_by = created_by;
     // A different API key may have issued the new token.
-    if (const auto* own = std::get_if<frame::user_reply>(reply);
+    if (const auto* own = get_if<frame::user_reply>(reply);
         own != nullptr && client_.role != user_role::member)
       merge_keys(client_.provenance, keys_behind_rights(own->row.grants));
     commands_.answer(ref, frame::token_renewed{set_expiry(expires_ms)});
@@ -422,7 +422,7 @@ void client_session::follow_settings() {
 /// Subscribes to the user's large groups again, in case this node missed a
 /// join.
 void client_session::follow_groups(const frame::reply* reply) {
-  if (const auto* own = std::get_if<frame::user_reply>(reply);
+  if (const auto* own = get_if<frame::user_reply>(reply);
       own != nullptr && !own->large_groups.empty())
     client_.self->send(client_.services->relay,
                        expect_session{client_.user, own->large_groups},

@@ -259,14 +259,14 @@ private:
       return true;
     // rc.1 nodes cannot store `mentions_nobody`. During an upgrade, treat an
     // empty mention list as absent instead of rejecting the message.
-    if (auto* send = std::get_if<frame::msg_send>(&command.op))
+    if (auto* send = get_if<frame::msg_send>(&command.op))
       send->mentions_nobody
         &= client_.node().settings.cluster_version() >= version_1_0;
     if (auto why = refusal_of(command, cost, bytes); why.code != errc::none) {
       commands_.fail(commands_.make_ref(command), std::move(why));
       return false;
     }
-    if (const auto* hello = std::get_if<frame::hello>(&command.op)) {
+    if (const auto* hello = get_if<frame::hello>(&command.op)) {
       session_.on_hello(commands_.make_ref(command), *hello);
       return true;
     }
@@ -289,7 +289,7 @@ private:
         why.code != errc::none)
       return why;
     const bool is_greeted = !client_.user.value().empty();
-    if (std::holds_alternative<frame::hello>(command.op)
+    if (holds_alternative<frame::hello>(command.op)
         && command.as.value().empty())
       return {is_greeted ? errc::already_hello : errc::none, {}};
     if (!is_greeted)
@@ -299,8 +299,7 @@ private:
     if (auto why = refusal_by_role(client_.role, command.op);
         why.code != errc::none)
       return why;
-    if (std::visit([this](const auto& one) { return is_behind(one); },
-                   command.op)) {
+    if (visit([this](const auto& one) { return is_behind(one); }, command.op)) {
       ++client_.node().metrics.frames.sends_refused;
       return {errc::rate_limited, "the node is overloaded"};
     }
@@ -340,13 +339,13 @@ private:
     const auto& declared = frame::declaration_of(command.op);
     const auto other = named_user(command);
     const auto& user = other.value().empty() ? client_.user : other;
-    if (const auto* choice = std::get_if<frame::presence_set>(&command.op);
+    if (const auto* choice = get_if<frame::presence_set>(&command.op);
         choice != nullptr && choice->status == presence_status::invisible
         && user == client_.user)
       client_.status = choice->status; // applies to the next command already
-    auto subject = std::visit(
-      [&](const auto& request) { return subject_of(request, user); },
-      command.op);
+    auto subject
+      = visit([&](const auto& request) { return subject_of(request, user); },
+              command.op);
     // Queue the lookup of the `as` or `from` user behind earlier commands for
     // that user, which may change the user's permissions.
     const auto first
@@ -355,8 +354,7 @@ private:
           : commands_.order().add(other.value(), overlaps::with_reads,
                                   {.command = {}, .by = {other}});
     // The group of an invite is unknown until the invite has been read.
-    const bool is_barrier
-      = std::holds_alternative<frame::invite_accept>(command.op);
+    const bool is_barrier = holds_alternative<frame::invite_accept>(command.op);
     const auto id = commands_.order().add(
       std::move(subject), declared.overlap,
       {std::move(command), {user}, client_.now()}, bytes);
@@ -425,7 +423,7 @@ private:
       {}, user, frame::user_info{user},
       [this, own, id](const frame::reply* reply, const caf::error& why) {
         auto& waiting = commands_.order().at(id);
-        const auto* found = std::get_if<frame::user_reply>(reply);
+        const auto* found = get_if<frame::user_reply>(reply);
         if (found == nullptr) {
           waiting.refusal = {to_errc(why), text_of(why)};
         } else if (found->row.removal) {
@@ -472,8 +470,7 @@ private:
     }
     if (auto why = refusal_to_start(waiting); why.code != errc::none)
       return commands_.fail(ref, std::move(why));
-    std::visit([&](auto& request) { on(ref, waiting.by, request); },
-               command.op);
+    visit([&](auto& request) { on(ref, waiting.by, request); }, command.op);
   }
 
   /// Checks the conditions that may have changed while the command was queued.

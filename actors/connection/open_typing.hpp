@@ -20,7 +20,7 @@ public:
       return known.until <= now
              || (known.end.conv == call.conv && known.end.user == call.user);
     });
-    if (!std::exchange(std::get<frame::typing_set>(call.op).on, false))
+    if (!std::exchange(get<frame::typing_set>(call.op).on, false))
       return open_.shrink_to_fit();
     if (open_.size() == limits::session_typing_max)
       open_.erase(open_.begin());

@@ -11,7 +11,7 @@ namespace {
 /// Returns the name of a service-only field that the command sets, or an empty
 /// string.
 std::string_view field_for_services(const frame::op& op) {
-  return std::visit(
+  return visit(
     [](const auto& command) -> std::string_view {
       if constexpr (requires { command.field_for_services(); })
         return command.field_for_services();
@@ -23,16 +23,16 @@ std::string_view field_for_services(const frame::op& op) {
 /// Returns the `from` field, with which a service writes on behalf of a user,
 /// or null if the command has none.
 const user_id* find_named_author(const frame::op& op) noexcept {
-  if (const auto* send = std::get_if<frame::msg_send>(&op))
+  if (const auto* send = get_if<frame::msg_send>(&op))
     return &send->from;
-  if (const auto* append = std::get_if<frame::msg_append>(&op))
+  if (const auto* append = get_if<frame::msg_append>(&op))
     return &append->from;
-  const auto* close = std::get_if<frame::msg_close>(&op);
+  const auto* close = get_if<frame::msg_close>(&op);
   return close != nullptr ? &close->from : nullptr;
 }
 
 bool names_direct_conversation(const frame::op& op) {
-  return std::visit(
+  return visit(
     [](const auto& command) {
       if constexpr (requires { command.conv; })
         return is_direct(command.conv);
@@ -195,7 +195,7 @@ frame::failure refusal_by_role(user_role role, const frame::op& op) {
   if (const auto field = field_for_services(op); !field.empty())
     return {errc::forbidden, "only services may set " + std::string{field}};
   if (sender == user_role::admin && names_direct_conversation(op)
-      && !std::holds_alternative<frame::report_close>(op))
+      && !holds_alternative<frame::report_close>(op))
     return {errc::forbidden,
             "only services may do that to a direct conversation"};
   return {errc::none, {}};
@@ -228,16 +228,16 @@ frame::failure refusal_by_version(version_number cluster_version,
 }
 
 bool needs_recent_login(const frame::op& op) {
-  if (const auto* put = std::get_if<frame::user_put>(&op))
+  if (const auto* put = get_if<frame::user_put>(&op))
     return put->role || put->is_operator.has_value()
            || put->disabled.has_value() || put->restricted.has_value()
            || put->rights;
-  if (const auto* put = std::get_if<frame::conv_put>(&op))
+  if (const auto* put = get_if<frame::conv_put>(&op))
     return put->policy && put->policy->check;
-  return std::holds_alternative<frame::user_reset>(op)
-         || std::holds_alternative<frame::user_remove>(op)
-         || std::holds_alternative<frame::conv_delete>(op)
-         || std::holds_alternative<frame::hook_create>(op);
+  return holds_alternative<frame::user_reset>(op)
+         || holds_alternative<frame::user_remove>(op)
+         || holds_alternative<frame::conv_delete>(op)
+         || holds_alternative<frame::hook_create>(op);
 }
 
 audit_step audit_of(user_role role, const frame::command& command) {
@@ -257,9 +257,8 @@ audit_step audit_of(user_role role, const frame::command& command) {
       || !field_for_services(command.op).empty();
   // Appends and typing indicators repeat many times per message, and the
   // `msg.send` is already audited.
-  const bool is_repeated
-    = std::holds_alternative<frame::msg_append>(command.op)
-      || std::holds_alternative<frame::typing_set>(command.op);
+  const bool is_repeated = holds_alternative<frame::msg_append>(command.op)
+                           || holds_alternative<frame::typing_set>(command.op);
   const bool is_ordinary = declared.audit == audited::unless_service
                            && (!acts_for_user || is_repeated);
   return is_own || is_ordinary ? audit_step::count : audit_step::log;
@@ -269,7 +268,7 @@ std::string audit_text(const frame::op& op, const user_id& as) {
   auto text = "op=" + std::string{frame::declaration_of(op).name};
   const audit_fields put{text};
   put("as", as);
-  std::visit(
+  visit(
     [&put](const auto& command) {
       write_targets(put, command);
       write_details(put, command);

@@ -54,9 +54,9 @@ public:
     --started_;
     if (!first.verdict || first.verdict->action == check_action::allow)
       return first;
-    if (auto* send = std::get_if<append_message>(&first.command))
+    if (auto* send = get_if<append_message>(&first.command))
       mark_command(*send, *first.verdict);
-    else if (auto* edit = std::get_if<edit_message>(&first.command))
+    else if (auto* edit = get_if<edit_message>(&first.command))
       mark_command(*edit, *first.verdict);
     else // it has no body that the check could replace
       first.error = errc::refused;
@@ -83,7 +83,7 @@ private:
   /// The next message must not wait for one that will never be stored.
   void skip_message(const append_message& refused) {
     for (auto& waiting : items_) {
-      auto* next = std::get_if<append_message>(&waiting.command);
+      auto* next = get_if<append_message>(&waiting.command);
       if (next != nullptr && next->follows
           && next->follows->from == refused.from
           && next->follows->cid == refused.cid)

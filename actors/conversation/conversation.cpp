@@ -76,7 +76,7 @@ private:
   [[nodiscard]] bool lacks_rows(const conv_call& call) const {
     return context_.cached && !context_.cached->is_complete()
            && (context_.cached->member(call.user) == nullptr
-               || std::holds_alternative<frame::conv_add>(call.op));
+               || holds_alternative<frame::conv_add>(call.op));
   }
 
   /// Reads the conversation from disk at the first call, and the rows that the
@@ -86,7 +86,7 @@ private:
     std::vector<user_id> users;
     for (const auto& [call, promise] : queued_) {
       users.push_back(call.user);
-      if (const auto* add = std::get_if<frame::conv_add>(&call.op))
+      if (const auto* add = get_if<frame::conv_add>(&call.op))
         users.insert(users.end(), add->members.begin(), add->members.end());
     }
     context_.self
@@ -140,11 +140,11 @@ private:
     if (call.privileged || context_.cached->member(call.user) != nullptr)
       return true;
     const auto& about = context_.cached->row();
-    if (std::holds_alternative<frame::invite_accept>(call.op))
+    if (holds_alternative<frame::invite_accept>(call.op))
       return true;
-    if (std::holds_alternative<frame::conv_join>(call.op))
+    if (holds_alternative<frame::conv_join>(call.op))
       return may_be_joined(about);
-    const auto* send = std::get_if<frame::msg_send>(&call.op);
+    const auto* send = get_if<frame::msg_send>(&call.op);
     return send != nullptr
            && (!send->hook.empty()
                || (may_write_first(about, call.user)
@@ -162,7 +162,7 @@ private:
 
   /// Outsiders get errc::conv_not_found, so they do not learn that it exists.
   void run_command(const conv_call& call, const reply_promise& promise) {
-    if (!std::holds_alternative<frame::conv_create>(call.op)
+    if (!holds_alternative<frame::conv_create>(call.op)
         && (!context_.cached || !lets_in(call))) {
       context_.unpaid_units = 0; // no member must pay for an outsider
       return context_.refuse(promise, errc::conv_not_found);
@@ -172,8 +172,7 @@ private:
                                : no_rights;
         !missing.empty())
       return entries_.refuse_unless_stored(call, missing, promise);
-    std::visit([&](const auto& request) { on(call, request, promise); },
-               call.op);
+    visit([&](const auto& request) { on(call, request, promise); }, call.op);
   }
 
   /// Passes a command without an overload below to the part that takes it.
@@ -212,7 +211,7 @@ private:
   void on(const conv_call& call, const frame::msg_close& request,
           const reply_promise& promise) {
     auto command = make_command(call, request);
-    std::get<close_message>(command).may_cancel
+    get<close_message>(command).may_cancel
       = rights_in(context_.cached->row(), call.rights, call.privileged)
           .has(right::cancel);
     checks_.check_and_add(call, std::move(command), promise);

@@ -101,11 +101,11 @@ command make_command(const conv_call& call, const frame::conv_add& request) {
 
 void note_rights(command& made, const conv_call& call, right_set held,
                  version_number version) {
-  if (auto* adds = std::get_if<add_people>(&made);
+  if (auto* adds = get_if<add_people>(&made);
       adds != nullptr && version >= version_1_0)
     adds->rights = call.rights;
   // The client's node may learn of `upgrade finish` before this one does.
-  if (auto* click = std::get_if<click_button>(&made);
+  if (auto* click = get_if<click_button>(&made);
       click != nullptr && version < version_1_1) {
     click->credential.reset();
     click->key = {};
@@ -114,13 +114,13 @@ void note_rights(command& made, const conv_call& call, right_set held,
     return;
   const auto allowed
     = held.has(right::mention_all) ? text_mentions::all : text_mentions::users;
-  if (auto* edit = std::get_if<edit_message>(&made);
+  if (auto* edit = get_if<edit_message>(&made);
       edit != nullptr && !edit->mentions)
     edit->from_text = allowed;
-  if (const auto* send = std::get_if<frame::msg_send>(&call.op);
+  if (const auto* send = get_if<frame::msg_send>(&call.op);
       send != nullptr && !send->mentions_nobody
       && (send->mentions.empty() || !send->hook.empty()))
-    std::get<append_message>(made).from_text = allowed;
+    get<append_message>(made).from_text = allowed;
 }
 
 command make_command(const conv_call& call, const frame::conv_remove& request) {
@@ -185,7 +185,7 @@ command make_command(const conv_call& call, const frame::msg_import& request) {
 
 void stamp_command(command& change, message_id id, unix_ms now) {
   const auto ts = snowflake::ts_beside(id, now);
-  std::visit(
+  visit(
     [id, ts](auto& command) {
       if constexpr (requires { command.id, command.ts; }) {
         command.id = id;

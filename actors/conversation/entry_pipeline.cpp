@@ -37,7 +37,7 @@ void entry_pipeline::add_entry(caucus::command command, const user_id& caller,
     return context_.refuse_for_overload(promise);
   context_.start_deadline(promise);
   find_users newcomers;
-  if (const auto* people = std::get_if<add_people>(&command)) {
+  if (const auto* people = get_if<add_people>(&command)) {
     newcomers = {people->users, adder_of(*people)};
     std::erase_if(newcomers.users, [this](const user_id& user) {
       return context_.cached->member(user) != nullptr;
@@ -51,7 +51,7 @@ void entry_pipeline::add_entry(caucus::command command, const user_id& caller,
     drafts_.push_back(made);
     propose_drafts();
   };
-  if (const auto* imported = std::get_if<import_messages>(&made->command))
+  if (const auto* imported = get_if<import_messages>(&made->command))
     reserve_unknown_names(authors_of(*imported), promise, queue_draft);
   else if (newcomers.users.empty())
     queue_draft(); // a send allocates no std::function
@@ -62,13 +62,13 @@ void entry_pipeline::add_entry(caucus::command command, const user_id& caller,
 void entry_pipeline::refuse_unless_stored(const conv_call& call,
                                           right_set missing,
                                           const reply_promise& promise) {
-  const auto* send = std::get_if<frame::msg_send>(&call.op);
+  const auto* send = get_if<frame::msg_send>(&call.op);
   if (send == nullptr || !send->hook.empty())
     return context_.refuse(promise, errc::forbidden, describe_missing(missing));
   if (!admit_entry(call.user))
     return context_.refuse_for_overload(promise);
   context_.start_deadline(promise);
-  const auto sent = std::get<append_message>(make_command(call, *send));
+  const auto sent = get<append_message>(make_command(call, *send));
   append_message retry{};
   retry.conv = sent.conv;
   retry.from = sent.from;
@@ -96,7 +96,7 @@ void entry_pipeline::propose_drafts() {
     check_invariant(*id > context_.cached->floor(),
                     "ids increase within a conversation");
     context_.cached->issued(*id);
-    auto* imported = std::get_if<import_messages>(&drafts_.front()->command);
+    auto* imported = get_if<import_messages>(&drafts_.front()->command);
     if (imported != nullptr && !number_next(*imported, *id))
       continue; // each message needs an id
     const auto next = std::move(drafts_.front());
@@ -214,11 +214,11 @@ void entry_pipeline::propose(const std::shared_ptr<draft>& made,
 /// `entry` is a conv_entry, or says which one the first try has made.
 frame::reply entry_pipeline::reply_of(const draft& made,
                                       const auto& entry) const {
-  if (std::holds_alternative<append_message>(made.command))
+  if (holds_alternative<append_message>(made.command))
     return frame::msg_sent{context_.conv, entry.seq, entry.id, entry.ts,
                            made.check_reason.has_value()};
   if constexpr (requires { entry.content; })
-    if (const auto* edit = std::get_if<edit_entry>(&entry.content);
+    if (const auto* edit = get_if<edit_entry>(&entry.content);
         edit != nullptr && edit->stream)
       return frame::stream_reply{*edit->stream};
   return frame::entry_made{context_.conv, entry.seq, entry.id, entry.ts};
@@ -273,7 +273,7 @@ void entry_pipeline::finish_entry(const draft& made,
   auto reply = frame::with_units(
     reply_of(made, entry), std::min<std::size_t>(units, limits::people_list_max)
                              + fan_out_units(row.member_count));
-  if (const auto* adds = std::get_if<add_people>(&made.command))
+  if (const auto* adds = get_if<add_people>(&made.command))
     answer_change(made, newcomers, membership_of(row, *adds), std::move(reply));
   else if (!changes.removed.empty())
     answer_change(made, changes.removed, ended_membership(row.conv, entry),
@@ -301,8 +301,7 @@ void entry_pipeline::finish_joins(const draft& made,
   for (const auto& member : changes.members)
     newcomers.push_back(member.user);
   answer_change(
-    made, newcomers,
-    membership_of(*changes.row, std::get<add_people>(made.command)),
+    made, newcomers, membership_of(*changes.row, get<add_people>(made.command)),
     frame::entry_made{
       .conv = context_.conv, .seq = {}, .id = {}, .has_joins = true});
   welcome(std::move(newcomers));
@@ -343,7 +342,7 @@ void entry_pipeline::send_edit_or_click(conv_entry entry) {
   if (auto* edit = entry.as<edit_entry>())
     *edit = {.target = target, .stream = edit->stream};
   else
-    std::get<click_entry>(entry.content) = {.target = target};
+    get<click_entry>(entry.content) = {.target = target};
   if (const auto others = context_.cached->kept_from(target);
       others.group || !others.users->empty())
     context_.send_frame(others, net::encode_event(context_.conv, entry),

@@ -33,7 +33,7 @@ void member_marks::add_mark(const conv_call& call, mark_pair wanted,
   auto tried = *member;
   const bool hidden = members_.is_hidden(call);
   const bool clears_unread
-    = tried.unread && std::holds_alternative<frame::mark_read>(call.op);
+    = tried.unread && holds_alternative<frame::mark_read>(call.op);
   if (!advance_marks(tried, wanted, context_.cached->head(), hidden)
       && !clears_unread)
     return context_.finish(promise, frame::done{});

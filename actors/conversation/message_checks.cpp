@@ -12,14 +12,14 @@ void message_checks::check_and_add(const conv_call& call,
                                    caucus::command&& command,
                                    const reply_promise& promise) {
   if (!call.privileged && !policy_of(context_.cached->row()).check.empty()) {
-    if (auto* send = std::get_if<append_message>(&command))
+    if (auto* send = get_if<append_message>(&command))
       return queue_check(call, std::move(*send), promise);
-    if (auto* edit = std::get_if<edit_message>(&command))
+    if (auto* edit = get_if<edit_message>(&command))
       return queue_check(call, std::move(*edit), promise);
-    if (auto* react = std::get_if<react_message>(&command);
+    if (auto* react = get_if<react_message>(&command);
         react != nullptr && react->on && !is_single_emoji(react->text))
       return queue_check(call, std::move(*react), promise);
-    if (auto* update = std::get_if<update_conversation>(&command);
+    if (auto* update = get_if<update_conversation>(&command);
         update != nullptr && (update->title || update->topic || update->data))
       return queue_check(call, std::move(*update), promise);
   }
@@ -52,7 +52,7 @@ void message_checks::advance_checks(const user_id& sender) {
 /// The name of a file is text that members see, so the check gets it too.
 void message_checks::start_check(const user_id& sender,
                                  sender_queue::item* item) {
-  const auto* message = std::get_if<append_message>(&item->command);
+  const auto* message = get_if<append_message>(&item->command);
   if (message == nullptr || message->files.empty()) {
     const auto encode
       = [](const auto& command) { return net::encode_check_request(command); };
@@ -70,7 +70,7 @@ void message_checks::start_check(const user_id& sender,
                 .user = sender})
     .then(
       [this, sender, item, message](const frame::reply& reply) {
-        const auto& files = std::get<frame::file_page>(reply);
+        const auto& files = get<frame::file_page>(reply);
         ask_checker(sender, item, net::encode_check_request(*message, files));
       },
       [this, sender, item](const caf::error&) {

@@ -160,7 +160,7 @@ void local_parts::check_large_image(const part_ptr& upload) {
               make_upload_query(upload->id, upload->user))
     .then(
       [this, upload](const frame::reply& reply) {
-        const auto* page = std::get_if<frame::file_page>(&reply);
+        const auto* page = get_if<frame::file_page>(&reply);
         if (page == nullptr || page->files.empty())
           return end_finish(upload,
                             {errc::message_not_found, unknown_file_text});
@@ -314,7 +314,7 @@ void local_parts::remove_if_ended(const part_ptr& upload) {
               make_upload_query(upload->id, upload->user))
     .then(
       [this, upload, asked_at = mono_now(self_)](const frame::reply& reply) {
-        const auto* page = std::get_if<frame::file_page>(&reply);
+        const auto* page = get_if<frame::file_page>(&reply);
         if (page == nullptr || upload->is_removed)
           return;
         if (page->files.empty()

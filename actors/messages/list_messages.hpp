@@ -4,6 +4,7 @@
 
 #include "model/frames/frame.hpp"
 #include "support/cancel_token.hpp"
+#include "support/large_variant.hpp"
 
 #include <string>
 #include <variant>
@@ -149,11 +150,10 @@ struct charged_files_query {
   user_id owner{};
 };
 
-using list_query
-  = std::variant<all_users_query, matching_users_query, people_query,
-                 profiles_query, groups_query, invites_query, reports_query,
-                 files_query, charged_files_query, messages_query, hooks_query,
-                 mentions_query, bans_query>;
+using list_query = large_variant<type_list<
+  all_users_query, matching_users_query, people_query, profiles_query,
+  groups_query, invites_query, reports_query, files_query, charged_files_query,
+  messages_query, hooks_query, mentions_query, bans_query>>;
 
 // -- reading a page -----------------------------------------------------------
 

@@ -77,7 +77,7 @@ private:
   /// published, so a crash or failover cannot bring the old status back.
   caf::result<frame::reply> on_call(const user_call& call) {
     ++handled_;
-    const auto* op = std::get_if<frame::presence_set>(&call.op);
+    const auto* op = get_if<frame::presence_set>(&call.op);
     if (op == nullptr || op->status == presence_status::offline)
       return caf::make_error(errc::bad_request);
     const auto status = op->status;

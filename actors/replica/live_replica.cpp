@@ -24,9 +24,9 @@ shared_bytes drop_retry_cid(const shared_bytes& encoded) {
   auto command = decode_command(*encoded);
   if (!command)
     return encoded;
-  if (auto* reaction = std::get_if<react_message>(&*command))
+  if (auto* reaction = get_if<react_message>(&*command))
     reaction->cid.clear();
-  else if (auto* click = std::get_if<click_button>(&*command);
+  else if (auto* click = get_if<click_button>(&*command);
            click != nullptr && click->action.empty())
     click->cid.clear();
   else

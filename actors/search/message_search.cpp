@@ -16,7 +16,7 @@ task<frame::reply> read_own_conversations(caf::scheduled_actor* self,
     ask(self, actors.reader(),
         read_memberships{list.user, {}, limits::search_conversations_max}));
   for (const auto& membership : found)
-    std::get<Query>(list.query).convs.push_back(membership.conv);
+    get<Query>(list.query).convs.push_back(membership.conv);
   auto page = AWAIT(ask(self, actors.router, std::move(list)));
   co_return frame::with_units(std::move(page), found.size() / rows_per_unit);
 }

@@ -67,8 +67,7 @@ struct actor_registry : actor_handles, actor_scoped {
   }
 
   [[nodiscard]] const reader_actor& reader_for(const read_list& list) const {
-    return std::holds_alternative<messages_query>(list.query) ? searcher
-                                                              : reader();
+    return holds_alternative<messages_query>(list.query) ? searcher : reader();
   }
 
   /// The first reader admits all adds to groups, because it must count those

@@ -15,7 +15,7 @@ namespace caucus {
 /// The rows in the answer to `presence_seen_by`.
 [[nodiscard]] inline std::vector<frame::presence_row>
 presence_in(const frame::reply& reply) {
-  const auto* list = std::get_if<frame::presence_list>(&reply);
+  const auto* list = get_if<frame::presence_list>(&reply);
   return list != nullptr ? list->rows : std::vector<frame::presence_row>{};
 }
 

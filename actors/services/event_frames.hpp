@@ -12,8 +12,8 @@ namespace caucus {
 
 /// Whether a slow reader gets the event itself, in addition to the head.
 [[nodiscard]] inline bool is_membership_event(const frame::event& event) {
-  return std::holds_alternative<frame::conv_added_event>(event)
-         || std::holds_alternative<frame::conv_removed_event>(event);
+  return holds_alternative<frame::conv_added_event>(event)
+         || holds_alternative<frame::conv_removed_event>(event);
 }
 
 /// An event at `seq` of a conversation. A slow reader gets only the head of the

@@ -40,7 +40,7 @@ public:
       // Decoding cannot fail: apply has read the same bytes before.
       const auto commands = decode_batch(*entry.payload);
       for (const auto& one : commands.value_or(std::vector<command>{}))
-        std::visit([this](const auto& known) { add_command(known); }, one);
+        visit([this](const auto& known) { add_command(known); }, one);
     }
   }
 

@@ -448,7 +448,7 @@ private:
   caf::result<frame::reply> on_user_call(const user_call& call) {
     if (!serving_)
       return caf::make_error(errc::unavailable);
-    if (std::holds_alternative<frame::presence_set>(call.op))
+    if (holds_alternative<frame::presence_set>(call.op))
       return set_presence(call);
     return commands_.handle(call);
   }

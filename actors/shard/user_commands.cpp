@@ -20,7 +20,7 @@ namespace caucus {
 caf::result<frame::reply> user_commands::handle(const user_call& call) {
   const caller from{call.user, call.by, call.provenance, call.hides_strangers,
                     self_->make_response_promise<frame::reply>()};
-  auto work = std::visit(
+  auto work = visit(
     [&]<class Request>(const Request& request) {
       if constexpr (requires { this->on(from, request); }) {
         return on(from, request);
@@ -164,7 +164,7 @@ task<frame::reply> user_commands::on(caller call, frame::presence_get request) {
     const frame::profile_get query{std::exchange(users, {})};
     const auto fellows = AWAIT(on(call, query));
     units = fellows.units;
-    for (const auto& fellow : std::get<frame::profile_page>(fellows).profiles)
+    for (const auto& fellow : get<frame::profile_page>(fellows).profiles)
       users.push_back(fellow.user);
   }
   auto seen = AWAIT(read_presence(call.user, std::move(users)));
@@ -188,7 +188,7 @@ task<frame::reply> user_commands::on(caller call,
 
 task<frame::reply> user_commands::on(caller call, frame::notifications_get) {
   const auto reply = AWAIT(read_row(call.user));
-  const auto& row = std::get<frame::user_reply>(reply).row;
+  const auto& row = get<frame::user_reply>(reply).row;
   co_return frame::notification_state{
     row.notifications.value_or(notification_settings{}),
     paused_until(row, services_->now()) != 0};
@@ -225,7 +225,7 @@ task<frame::reply> user_commands::change_block(caller call, user_id blocked,
                 {std::make_shared<const std::vector<user_id>>(1, call.user),
                  {block_frame({blocked, is_on})}});
   const note_block note{call.user, blocked, is_on,
-                        std::get<block_result>(result.content).version};
+                        get<block_result>(result.content).version};
   const auto copied
     = AWAIT_RESULT(copy_block(self_, services_->actors.router, note));
   if (!copied) // any other code would say that nothing was done
@@ -397,7 +397,7 @@ task<frame::reply> user_commands::on(caller call, frame::user_token) {
     co_return frame::token_made{call.user, {}, 0, login.tokens.epoch};
   const auto result = AWAIT(commit(call, grant));
   co_return frame::token_made{
-    call.user, {}, 0, std::get<grant_result>(result.content).epoch};
+    call.user, {}, 0, get<grant_result>(result.content).epoch};
 }
 
 task<> user_commands::tell_sessions(user_id user) {

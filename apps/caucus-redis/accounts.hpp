@@ -29,9 +29,9 @@ public:
                         ? net::encode_object(http_ops::account{got})
                         : net::encode_object(http_ops::login{got})));
     };
-    if (const auto* who = std::get_if<http_ops::account_register>(&op))
+    if (const auto* who = get_if<http_ops::account_register>(&op))
       return register_user(*who, call->from, respond);
-    if (const auto* who = std::get_if<http_ops::account_login>(&op))
+    if (const auto* who = get_if<http_ops::account_login>(&op))
       return login(*who, call->from, respond);
     if (call->declared.name.starts_with("second_factor.")
         && !is_privileged(call->declared.sender))
@@ -40,11 +40,11 @@ public:
         "This server does not support two-factor authentication."));
     if (call->declared.sender == http_ops::access::user)
       return respond(use_token(*call));
-    if (std::holds_alternative<http_ops::registration_info>(op))
+    if (holds_alternative<http_ops::registration_info>(op))
       return done(net::http_json(net::encode_object(http_ops::entry_points{})));
-    if (std::holds_alternative<http_ops::node_fallbacks>(op))
+    if (holds_alternative<http_ops::node_fallbacks>(op))
       return done(net::http_json(net::encode_object(http_ops::node_urls{})));
-    if (std::holds_alternative<http_ops::push_key>(op))
+    if (holds_alternative<http_ops::push_key>(op))
       return done(
         net::http_json(net::encode_object(http_ops::public_push_key{})));
     // There are no operators, back ends, links or other nodes.
@@ -103,7 +103,7 @@ private:
     if (const auto code = services_.tokens.verify(call.token, now_ms(), who);
         code != errc::none)
       return account_failure(code);
-    if (std::holds_alternative<http_ops::token_refresh>(call.op))
+    if (holds_alternative<http_ops::token_refresh>(call.op))
       return issue(who.user);
     return account_failure(
       errc::forbidden,

@@ -82,7 +82,7 @@ private:
   }
 
   void run(const frame::command& command) {
-    const auto is_hello = std::holds_alternative<frame::hello>(command.op);
+    const auto is_hello = holds_alternative<frame::hello>(command.op);
     if (in_flight_ >= limits::in_flight_max)
       fail(command.rid, errc::too_many_in_flight);
     else if (is_hello == (user_ != nullptr))
@@ -92,7 +92,7 @@ private:
     else if (!is_hello && !greeted_)
       hold(command);
     else
-      std::visit([&](const auto& op) { on(command.rid, op); }, command.op);
+      visit([&](const auto& op) { on(command.rid, op); }, command.op);
   }
 
   /// Keeps a command until `hello` has its answer.

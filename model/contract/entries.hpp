@@ -205,10 +205,9 @@ void describe_entry_events(auto take) {
     describe_entry(d, {{}, entry}, kind);
     take(d);
   };
-  [&]<class... Kinds>(
-    const std::variant<message_entry, tombstone_entry, Kinds...>&) {
+  [&]<class... Kinds>(type_list<message_entry, tombstone_entry, Kinds...>) {
     (describe_kind(Kinds{}), ...);
-  }(entry.content);
+  }(entry_content::types{});
   describe_kind(edit_entry{.stream = stream_state{}});
 }
 

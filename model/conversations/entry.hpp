@@ -249,16 +249,17 @@ struct settings_entry {
   bool operator==(const settings_entry&) const = default;
 };
 
-using entry_content = large_variant<std::variant<
+using entry_content = large_variant<type_list<
   message_entry, tombstone_entry, edit_entry, deletion_entry, reaction_entry,
   pin_entry, members_added_entry, members_removed_entry, roles_entry,
   settings_entry, mute_entry, click_entry>>;
+extern template class large_variant<entry_content::types>;
 
 /// The kinds that change a message, their `target`. Pages fold them into it.
 template <class Kind>
 concept is_change
-  = is_alternative<Kind, std::variant<edit_entry, deletion_entry,
-                                      reaction_entry, pin_entry, click_entry>>;
+  = is_alternative<Kind, type_list<edit_entry, deletion_entry, reaction_entry,
+                                   pin_entry, click_entry>>;
 
 /// An entry of a conversation's log.
 struct conv_entry {
@@ -281,11 +282,11 @@ struct conv_entry {
   /// Null: the entry is of another kind.
   template <class Kind>
   [[nodiscard]] const Kind* as() const noexcept {
-    return std::get_if<Kind>(&content);
+    return get_if<Kind>(&content);
   }
   template <class Kind>
   [[nodiscard]] Kind* as() noexcept {
-    return std::get_if<Kind>(&content);
+    return get_if<Kind>(&content);
   }
 
   /// A message, even a deleted one.
@@ -319,7 +320,7 @@ struct conv_entry {
   /// The message that an edit, a deletion, a reaction, a pin or a click
   /// changes. Empty for messages and notices.
   [[nodiscard]] std::optional<message_seq> target() const {
-    return std::visit(
+    return visit(
       []<class Kind>(const Kind& kind) -> std::optional<message_seq> {
         if constexpr (is_change<Kind>)
           return kind.target;

@@ -464,7 +464,7 @@ struct outbox_row {
   /// Null: the work is of another kind.
   template <class Kind>
   [[nodiscard]] const Kind* as() const noexcept {
-    return std::get_if<Kind>(&work);
+    return get_if<Kind>(&work);
   }
 
   bool operator==(const outbox_row&) const = default;

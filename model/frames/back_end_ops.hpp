@@ -8,8 +8,7 @@
 #include "model/frames/declaration.hpp"
 #include "model/ids.hpp"
 #include "model/limits/feed.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -424,7 +423,7 @@ struct msg_import {
 };
 
 using back_end_ops
-  = std::variant<user_put, user_info, user_list, user_token, user_reset,
-                 user_logout, conv_put, conv_delete, event_list, msg_import>;
+  = type_list<user_put, user_info, user_list, user_token, user_reset,
+              user_logout, conv_put, conv_delete, event_list, msg_import>;
 
 } // namespace caucus::frame

@@ -3,8 +3,7 @@
 
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -64,6 +63,6 @@ struct msg_act {
   }
 };
 
-using button_ops = std::variant<msg_act>;
+using button_ops = type_list<msg_act>;
 
 } // namespace caucus::frame

@@ -3,8 +3,7 @@
 
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -434,7 +433,7 @@ struct conv_members {
 };
 
 using conversation_ops
-  = std::variant<conv_create, conv_add, conv_remove, conv_join, conv_leave,
-                 conv_update, conv_roles, conv_info, conv_list, conv_members>;
+  = type_list<conv_create, conv_add, conv_remove, conv_join, conv_leave,
+              conv_update, conv_roles, conv_info, conv_list, conv_members>;
 
 } // namespace caucus::frame

@@ -3,8 +3,7 @@
 
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -162,7 +161,7 @@ struct group_list {
 };
 
 using directory_ops
-  = std::variant<profile_set, profile_get, user_search, group_list>;
+  = type_list<profile_set, profile_get, user_search, group_list>;
 
 // -- replies and events -------------------------------------------------------
 

@@ -5,9 +5,8 @@
 #include "model/files/file.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
+#include "support/type_list.hpp"
 #include "support/version_marks.hpp"
-
-#include <variant>
 
 namespace caucus::frame {
 
@@ -183,7 +182,7 @@ struct file_link {
 };
 
 using file_ops
-  = std::variant<file_begin, file_info, file_cancel, file_list, file_link>;
+  = type_list<file_begin, file_info, file_cancel, file_list, file_link>;
 
 // -- replies ------------------------------------------------------------------
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "model/frames/replies.hpp"
+#include "support/large_variant.hpp"
 
 namespace caucus::frame {
 
@@ -253,11 +254,13 @@ struct conv_expired_event {
   }
 };
 
-using event = large_variant<std::variant<
-  entry_event, mark_event, rights_event, presence_event, typing_event,
-  conv_added_event, heads_event, resync_event, goaway_event, error_event,
-  conv_removed_event, presence_batch_event, user_changed_event,
-  preferences_event, block_event, profile_event, conv_expired_event,
-  appended_event, conv_joined_event>>;
+using event = large_variant<
+  type_list<entry_event, mark_event, rights_event, presence_event, typing_event,
+            conv_added_event, heads_event, resync_event, goaway_event,
+            error_event, conv_removed_event, presence_batch_event,
+            user_changed_event, preferences_event, block_event, profile_event,
+            conv_expired_event, appended_event, conv_joined_event>>;
 
 } // namespace caucus::frame
+
+extern template class caucus::large_variant<caucus::frame::event::types>;

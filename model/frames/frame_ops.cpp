@@ -10,20 +10,20 @@ namespace caucus::frame {
 namespace {
 
 template <declared_command... Commands>
-std::vector<declaration> collect(const std::variant<Commands...>*) {
+std::vector<declaration> collect(type_list<Commands...>) {
   return {Commands::declared...};
 }
 
 } // namespace
 
 const declaration& declaration_of(const op& command) {
-  return std::visit(
+  return visit(
     [](const auto& one) -> const declaration& { return one.declared; },
     command);
 }
 
 quota_cost cost_of(const op& command) {
-  return std::visit([](const auto& one) { return one.cost(); }, command);
+  return visit([](const auto& one) { return one.cost(); }, command);
 }
 
 version_number version_of(const op& command) {
@@ -31,7 +31,7 @@ version_number version_of(const op& command) {
 }
 
 std::span<const declaration> all_declarations() noexcept {
-  static const auto all = collect(static_cast<const op::base*>(nullptr));
+  static const auto all = collect(op::types{});
   return all;
 }
 

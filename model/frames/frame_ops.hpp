@@ -37,10 +37,10 @@ namespace caucus::frame {
 
 /// The decoder's search is linear, so frequent commands come first.
 using op = large_variant<
-  joined_variant<session_ops, message_ops, stream_ops, button_ops,
-                 conversation_ops, moderation_ops, presence_ops, preference_ops,
-                 directory_ops, search_ops, file_ops, invite_ops, hook_ops,
-                 report_ops, removal_ops, back_end_ops, link_ops>::type>;
+  joined_lists<session_ops, message_ops, stream_ops, button_ops,
+               conversation_ops, moderation_ops, presence_ops, preference_ops,
+               directory_ops, search_ops, file_ops, invite_ops, hook_ops,
+               report_ops, removal_ops, back_end_ops, link_ops>>;
 
 [[nodiscard]] const declaration& declaration_of(const op& command);
 [[nodiscard]] quota_cost cost_of(const op& command);
@@ -74,3 +74,5 @@ struct bad_command {
 using incoming = std::vector<std::variant<command, bad_command>>;
 
 } // namespace caucus::frame
+
+extern template class caucus::large_variant<caucus::frame::op::types>;

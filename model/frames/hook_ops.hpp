@@ -4,8 +4,7 @@
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 #include "model/integrations/hook.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -105,7 +104,7 @@ struct hook_revoke {
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
-using hook_ops = std::variant<hook_create, hook_list, hook_revoke>;
+using hook_ops = type_list<hook_create, hook_list, hook_revoke>;
 
 // -- replies ------------------------------------------------------------------
 

@@ -5,8 +5,7 @@
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 #include "model/limits/invites.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -155,7 +154,7 @@ struct invite_accept {
 };
 
 using invite_ops
-  = std::variant<invite_create, invite_list, invite_revoke, invite_accept>;
+  = type_list<invite_create, invite_list, invite_revoke, invite_accept>;
 
 // -- replies ------------------------------------------------------------------
 

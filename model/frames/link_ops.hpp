@@ -5,8 +5,7 @@
 #include "model/frames/cost.hpp"
 #include "model/frames/file_ops.hpp"
 #include "model/limits/link_previews.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -57,7 +56,7 @@ struct link_preview {
   }
 };
 
-using link_ops = std::variant<link_preview>;
+using link_ops = type_list<link_preview>;
 
 // -- replies ------------------------------------------------------------------
 

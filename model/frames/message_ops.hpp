@@ -7,8 +7,7 @@
 #include "model/frames/declaration.hpp"
 #include "model/limits/link_previews.hpp"
 #include "support/encoding/utf8.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -554,8 +553,8 @@ struct typing_set {
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
 
-using message_ops = std::variant<msg_send, msg_edit, msg_delete, msg_react,
-                                 msg_pin, msg_history, msg_get, conv_pins,
-                                 mark_delivered, mark_read, typing_set>;
+using message_ops
+  = type_list<msg_send, msg_edit, msg_delete, msg_react, msg_pin, msg_history,
+              msg_get, conv_pins, mark_delivered, mark_read, typing_set>;
 
 } // namespace caucus::frame

@@ -3,9 +3,9 @@
 
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
+#include "support/type_list.hpp"
 
 #include <string>
-#include <variant>
 #include <vector>
 
 namespace caucus::frame {
@@ -80,7 +80,7 @@ struct conv_bans {
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
-using moderation_ops = std::variant<conv_mute, conv_bans>;
+using moderation_ops = type_list<conv_mute, conv_bans>;
 
 struct ban_info {
   user_id user{};

@@ -4,8 +4,7 @@
 
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -249,7 +248,7 @@ struct mark_thread {
 };
 
 using preference_ops
-  = std::variant<block_add, block_remove, block_list, conv_notify, conv_move,
-                 conv_draft, mark_unread, mark_thread>;
+  = type_list<block_add, block_remove, block_list, conv_notify, conv_move,
+              conv_draft, mark_unread, mark_thread>;
 
 } // namespace caucus::frame

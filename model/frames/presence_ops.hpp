@@ -3,9 +3,9 @@
 
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
+#include "support/type_list.hpp"
 
 #include <optional>
-#include <variant>
 
 namespace caucus::frame {
 
@@ -235,7 +235,7 @@ struct contact_list {
 };
 
 using presence_ops
-  = std::variant<presence_set, presence_watch, presence_unwatch, contact_add,
-                 contact_remove, contact_list, presence_get>;
+  = type_list<presence_set, presence_watch, presence_unwatch, contact_add,
+              contact_remove, contact_list, presence_get>;
 
 } // namespace caucus::frame

@@ -3,8 +3,7 @@
 
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -72,6 +71,6 @@ struct account_remove {
   [[nodiscard]] static quota_cost cost() { return user_remove::cost(); }
 };
 
-using removal_ops = std::variant<user_remove, account_remove>;
+using removal_ops = type_list<user_remove, account_remove>;
 
 } // namespace caucus::frame

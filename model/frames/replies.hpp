@@ -624,7 +624,7 @@ struct import_done {
   }
 };
 
-using reply_content = large_variant<std::variant<
+using reply_content = large_variant<type_list<
   done, hello_ok, conv_created, msg_sent, history_page, conv_page, member_page,
   sync_page, entry_made, conv_summary, presence_row, presence_list,
   contact_page, token_renewed, user_reply, user_page, token_made, event_page,
@@ -676,3 +676,5 @@ struct failure {
 };
 
 } // namespace caucus::frame
+
+extern template class caucus::large_variant<caucus::frame::reply::types>;

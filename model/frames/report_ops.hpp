@@ -5,8 +5,7 @@
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 #include "model/limits/reports.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -142,7 +141,7 @@ struct report_close {
 };
 
 using report_ops
-  = std::variant<msg_report, report_list, report_count, report_close>;
+  = type_list<msg_report, report_list, report_count, report_close>;
 
 // -- replies ------------------------------------------------------------------
 

@@ -5,8 +5,7 @@
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 #include "model/limits/search.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -95,7 +94,7 @@ struct mention_list {
   [[nodiscard]] static quota_cost cost() { return {4}; }
 };
 
-using search_ops = std::variant<msg_search, mention_list>;
+using search_ops = type_list<msg_search, mention_list>;
 
 struct match_place {
   std::uint32_t start = 0;

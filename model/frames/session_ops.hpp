@@ -4,8 +4,7 @@
 #include "model/accounts/token_rule.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -352,7 +351,7 @@ struct push_test {
 };
 
 using session_ops
-  = std::variant<hello, session_set, token_renew, sync, notifications_get,
-                 notifications_set, push_register, push_unregister, push_test>;
+  = type_list<hello, session_set, token_renew, sync, notifications_get,
+              notifications_set, push_register, push_unregister, push_test>;
 
 } // namespace caucus::frame

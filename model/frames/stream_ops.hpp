@@ -4,8 +4,7 @@
 #include "model/conversations/stream.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::frame {
 
@@ -124,7 +123,7 @@ struct msg_close {
   }
 };
 
-using stream_ops = std::variant<msg_append, msg_close>;
+using stream_ops = type_list<msg_append, msg_close>;
 
 /// The answer to both commands.
 struct stream_reply {

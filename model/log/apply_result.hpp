@@ -155,10 +155,11 @@ struct otp_result {
 };
 
 using result_content = large_variant<
-  std::variant<no_result, written_rows, entry_result, duplicate_result,
-               import_result, kept_result, new_user_result, grant_result,
-               purge_result, admission_result, identity_result, block_result,
-               file_result, stream_result, login_result, otp_result>>;
+  type_list<no_result, written_rows, entry_result, duplicate_result,
+            import_result, kept_result, new_user_result, grant_result,
+            purge_result, admission_result, identity_result, block_result,
+            file_result, stream_result, login_result, otp_result>>;
+extern template class large_variant<result_content::types>;
 
 /// The result of applying one command. It is the same on every replica.
 struct apply_result {
@@ -180,7 +181,7 @@ struct apply_result {
   /// Null: the result is of another kind.
   template <class Kind>
   [[nodiscard]] const Kind* as() const noexcept {
-    return std::get_if<Kind>(&content);
+    return get_if<Kind>(&content);
   }
 
   bool operator==(const apply_result&) const = default;

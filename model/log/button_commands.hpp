@@ -3,8 +3,7 @@
 #pragma once
 
 #include "model/conversations/buttons.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus {
 
@@ -35,6 +34,6 @@ struct click_button {
     added_field{&click_button::key, 4}};
 };
 
-using commands_of_buttons = std::variant<click_button>;
+using commands_of_buttons = type_list<click_button>;
 
 } // namespace caucus

@@ -29,7 +29,6 @@
 #include "support/large_variant.hpp"
 
 #include <span>
-#include <variant>
 
 namespace caucus {
 
@@ -860,37 +859,37 @@ struct start_directory {
 // header of its own has its list there.
 
 using commands_of_accounts
-  = std::variant<create_user, put_user, grant_tokens, end_all_tokens, end_token,
-                 set_password, rehash_password, log_out_user, start_reset,
-                 finish_reset, sign_on, bind_identity, register_device,
-                 unregister_device, fence_key, revoke_grants, reserve_names,
-                 try_code, set_second_factor, remove_second_factor>;
+  = type_list<create_user, put_user, grant_tokens, end_all_tokens, end_token,
+              set_password, rehash_password, log_out_user, start_reset,
+              finish_reset, sign_on, bind_identity, register_device,
+              unregister_device, fence_key, revoke_grants, reserve_names,
+              try_code, set_second_factor, remove_second_factor>;
 using commands_of_control
-  = std::variant<admit_node, set_node_state, set_node_address, place_shards,
-                 set_setting, raise_version, forget_node>;
+  = type_list<admit_node, set_node_state, set_node_address, place_shards,
+              set_setting, raise_version, forget_node>;
 using commands_of_conversations
-  = std::variant<create_conversation, finish_outbox, trim_feed, stop_feed,
-                 delete_conversation, add_people, remove_people, mute_member,
-                 set_roles, update_conversation>;
-using commands_of_directory = std::variant<set_profile, start_directory>;
-using commands_of_jobs = std::variant<advance_job, start_purge>;
+  = type_list<create_conversation, finish_outbox, trim_feed, stop_feed,
+              delete_conversation, add_people, remove_people, mute_member,
+              set_roles, update_conversation>;
+using commands_of_directory = type_list<set_profile, start_directory>;
+using commands_of_jobs = type_list<advance_job, start_purge>;
 using commands_of_messages
-  = std::variant<append_message, import_messages, advance_mark, edit_message,
-                 delete_message, react_message, pin_message,
-                 advance_mark_batch>;
-using commands_of_retention = std::variant<expire_entries>;
+  = type_list<append_message, import_messages, advance_mark, edit_message,
+              delete_message, react_message, pin_message, advance_mark_batch>;
+using commands_of_retention = type_list<expire_entries>;
 using commands_of_users
-  = std::variant<set_last_seen, choose_status, count_bytes, put_membership,
-                 add_contact, remove_contact, note_watcher, note_reach,
-                 queue_push, finish_unpushed, finish_push, note_notification>;
+  = type_list<set_last_seen, choose_status, count_bytes, put_membership,
+              add_contact, remove_contact, note_watcher, note_reach, queue_push,
+              finish_unpushed, finish_push, note_notification>;
 
-using command = large_variant<joined_variant<
+using command = large_variant<joined_lists<
   commands_of_accounts, commands_of_buttons, commands_of_control,
   commands_of_conversations, commands_of_directory, commands_of_files,
   commands_of_hooks, commands_of_invites, commands_of_jobs, commands_of_logins,
   commands_of_messages, commands_of_preferences, commands_of_removals,
   commands_of_reports, commands_of_retention, commands_of_streams,
-  commands_of_users>::type>;
+  commands_of_users>>;
+extern template class large_variant<command::types>;
 
 /// Whether a replica takes the command although its disk is nearly full. These
 /// take access or data away, or replace a small row.

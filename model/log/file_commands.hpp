@@ -4,9 +4,8 @@
 
 #include "model/files/file.hpp"
 #include "model/rights/user_rights.hpp"
+#include "support/type_list.hpp"
 #include "support/version_marks.hpp"
-
-#include <variant>
 
 namespace caucus {
 
@@ -93,7 +92,7 @@ struct refund_file {
 };
 
 using commands_of_files
-  = std::variant<begin_file, start_storing, finish_storing, cancel_file,
-                 expire_files, forget_file, charge_file, refund_file>;
+  = type_list<begin_file, start_storing, finish_storing, cancel_file,
+              expire_files, forget_file, charge_file, refund_file>;
 
 } // namespace caucus

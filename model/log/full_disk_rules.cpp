@@ -163,7 +163,7 @@ struct full_disk_rules {
 } // namespace
 
 bool works_on_full_disk(const command& command) {
-  return std::visit(full_disk_rules{}, command);
+  return visit(full_disk_rules{}, command);
 }
 
 } // namespace caucus

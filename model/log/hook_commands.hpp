@@ -4,8 +4,7 @@
 
 #include "model/integrations/hook.hpp"
 #include "model/rights/user_rights.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus {
 
@@ -52,6 +51,6 @@ struct hide_hook_token {
 };
 
 using commands_of_hooks
-  = std::variant<create_hook, note_hook_refusal, revoke_hook, hide_hook_token>;
+  = type_list<create_hook, note_hook_refusal, revoke_hook, hide_hook_token>;
 
 } // namespace caucus

@@ -4,8 +4,7 @@
 
 #include "model/accounts/invite.hpp"
 #include "model/rights/user_rights.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus {
 
@@ -64,7 +63,7 @@ struct hide_invite_code {
 };
 
 using commands_of_invites
-  = std::variant<create_invite, revoke_invite, reserve_invite, settle_invite,
-                 hide_invite_code>;
+  = type_list<create_invite, revoke_invite, reserve_invite, settle_invite,
+              hide_invite_code>;
 
 } // namespace caucus

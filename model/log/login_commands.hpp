@@ -5,9 +5,9 @@
 #include "model/accounts/logins.hpp"
 #include "model/accounts/token_rule.hpp"
 #include "model/ids.hpp"
+#include "support/type_list.hpp"
 
 #include <optional>
-#include <variant>
 
 namespace caucus {
 
@@ -45,6 +45,6 @@ struct expire_logins {
   unix_ms now_ms = 0;
 };
 
-using commands_of_logins = std::variant<record_login, end_login, expire_logins>;
+using commands_of_logins = type_list<record_login, end_login, expire_logins>;
 
 } // namespace caucus

@@ -4,8 +4,7 @@
 
 #include "model/notifications/notification_settings.hpp"
 #include "model/notifications/preferences.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus {
 
@@ -93,7 +92,7 @@ struct mark_replies {
 };
 
 using commands_of_preferences
-  = std::variant<set_block, note_block, set_notify, set_notifications,
-                 set_folder, set_draft, set_unread, mark_replies>;
+  = type_list<set_block, note_block, set_notify, set_notifications, set_folder,
+              set_draft, set_unread, mark_replies>;
 
 } // namespace caucus

@@ -3,8 +3,7 @@
 #pragma once
 
 #include "model/conversations/message.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus {
 
@@ -67,8 +66,7 @@ struct finish_sweep {
   removal_mode mode = removal_mode::keep;
 };
 
-using commands_of_removals
-  = std::variant<remove_user, start_sweep, blank_reaction, note_sweep,
-                 finish_sweep>;
+using commands_of_removals = type_list<remove_user, start_sweep, blank_reaction,
+                                       note_sweep, finish_sweep>;
 
 } // namespace caucus

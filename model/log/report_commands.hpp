@@ -3,8 +3,7 @@
 #pragma once
 
 #include "model/conversations/message.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus {
 
@@ -34,6 +33,6 @@ struct close_reports {
   unix_ms now_ms = 0;
 };
 
-using commands_of_reports = std::variant<report_message, close_reports>;
+using commands_of_reports = type_list<report_message, close_reports>;
 
 } // namespace caucus

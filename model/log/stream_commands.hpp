@@ -2,8 +2,7 @@
 #pragma once
 
 #include "model/conversations/stream.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus {
 
@@ -52,6 +51,6 @@ struct close_message {
     added_field{&close_message::target_id, 4}};
 };
 
-using commands_of_streams = std::variant<append_texts, close_message>;
+using commands_of_streams = type_list<append_texts, close_message>;
 
 } // namespace caucus

@@ -33,7 +33,7 @@ struct right_collector {
 
 needed_rights rights_needed_by(const frame::op& op, const user_id& sender) {
   right_collector need{sender};
-  std::visit(
+  visit(
     [&need]<class Command>(const Command& command) {
       // Admins and services have every right.
       if constexpr (Command::declared.sender == user_role::member)

@@ -4,8 +4,7 @@
 
 #include "model/contract/visitor.hpp"
 #include "net/http/http_message.hpp"
-
-#include <variant>
+#include "support/type_list.hpp"
 
 namespace caucus::net {
 
@@ -28,7 +27,7 @@ struct command_route {
 class route_collector : public api::visitor<route_collector> {
 public:
   template <class... Commands>
-  std::vector<command_route> collect(const std::variant<Commands...>*) {
+  std::vector<command_route> collect(type_list<Commands...>) {
     (add<Commands>(), ...);
     return std::move(all_);
   }
@@ -66,10 +65,10 @@ private:
   std::size_t index_ = 0;
 };
 
-/// The routes of all commands in a std::variant.
-template <class Variant>
+/// The routes of all commands in a `type_list`.
+template <class List>
 [[nodiscard]] std::vector<command_route> routes_of() {
-  return route_collector{}.collect(static_cast<const Variant*>(nullptr));
+  return route_collector{}.collect(List{});
 }
 
 /// Joins the query, the body and the parts of the path into the object `json`,

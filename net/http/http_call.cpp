@@ -23,7 +23,7 @@ constexpr auto feed_op = frame::event_list::declared.name;
 
 /// The route without an `op` has its commands in the body.
 std::vector<command_route> make_command_routes() {
-  auto routes = routes_of<frame::op::base>();
+  auto routes = routes_of<frame::op::types>();
   routes.push_back({http_method::post, "/api/v1/commands"});
   return routes;
 }

@@ -41,15 +41,14 @@ constexpr command_entry make_entry() {
 }
 
 template <class... Commands>
-constexpr auto make_entries(const std::variant<Commands...>*) {
+constexpr auto make_entries(type_list<Commands...>) {
   return std::array{make_entry<Commands>()...};
 }
 
 /// Null: there is no such command.
 const command_entry* find_command(std::string_view name,
                                   const field_reader& in) {
-  static constexpr auto all
-    = make_entries(static_cast<const frame::op::base*>(nullptr));
+  static constexpr auto all = make_entries(frame::op::types{});
   const auto* found = std::ranges::find(all, name, &command_entry::name);
   if (found == all.end())
     return nullptr;

@@ -73,7 +73,7 @@ void write(std::string& out, const tombstone_entry& tombstone) {
 /// In a page, a message has no `ev`.
 void write_entry(std::string& out, const conv_id& conv, const conv_entry& entry,
                  bool as_event) {
-  std::visit(
+  visit(
     [&]<class Kind>(const Kind& content) {
       if constexpr (std::same_as<
                       Kind,
@@ -198,7 +198,7 @@ std::string encode_event(const conv_id& conv, const conv_entry& entry) {
 }
 
 std::string encode_event(const frame::event& event) {
-  return std::visit(
+  return visit(
     []<class Event>(const Event& one) {
       if constexpr (std::same_as<Event, frame::entry_event>)
         return encode_event(one.conv, one.entry);
@@ -213,8 +213,7 @@ std::string encode_reply(std::uint64_t rid, const frame::reply& reply) {
   json_fields put{result};
   put("re", rid);
   put.object("ok", [&] {
-    std::visit([&](const auto& one) { field_encoder{result}.include(one); },
-               reply);
+    visit([&](const auto& one) { field_encoder{result}.include(one); }, reply);
   });
   result.push_back('}');
   return result;

@@ -195,7 +195,7 @@ def alternatives_in(kind):
     """The structs of the variants in a type."""
     kind = kind.get_canonical()
     arguments = [kind.get_template_argument_type(i) for i in range(kind.get_num_template_arguments())]
-    if kind.get_declaration().spelling == "variant":
+    if kind.get_declaration().spelling in ("variant", "type_list"):
         return [one.get_declaration() for one in arguments]
     return [struct for one in arguments for struct in alternatives_in(one)]
 

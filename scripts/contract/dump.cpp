@@ -10,16 +10,6 @@
 #include <cctype>
 #include <cstdio>
 
-namespace caucus {
-
-// model/large_variant.cpp has these too, but takes long to compile.
-template <class V>
-large_variant<V>::large_variant() = default;
-template <class V>
-large_variant<V>::~large_variant() = default;
-
-} // namespace caucus
-
 namespace caucus::api {
 
 /// The words of "conv.member_added" or of "pin(conv, seq)".
@@ -182,11 +172,11 @@ void add_command() {
   add_operation(added);
 }
 
-template <class Variant>
+template <class List>
 void add_operations() {
-  []<class... Commands>(const std::variant<Commands...>*) {
+  []<class... Commands>(type_list<Commands...>) {
     (add_command<Commands>(), ...);
-  }(static_cast<const Variant*>(nullptr));
+  }(List{});
 }
 
 json operation_json(const operation& one) {
@@ -243,7 +233,7 @@ void add_event(description added) {
 
 /// The first alternative stands for all kinds of entries.
 template <class... Events>
-void add_other_events(const std::variant<frame::entry_event, Events...>*) {
+void add_other_events(type_list<frame::entry_event, Events...>) {
   (add_event(describe_struct<Events>()), ...);
 }
 
@@ -255,7 +245,7 @@ void define_union(const char* name, const char* about, const strings& refs) {
 json events_json() {
   describe_entry_events<description>(add_event);
   const auto entry_count = events.size();
-  add_other_events(static_cast<const frame::event::base*>(nullptr));
+  add_other_events(frame::event::types{});
   strings rows;
   strings refs;
   for (const auto& one : events) {
@@ -307,8 +297,8 @@ json contract_json() {
 
 int main() try {
   using namespace caucus;
-  api::add_operations<frame::op::base>();
-  api::add_operations<http_ops::operation>();
+  api::add_operations<frame::op::types>();
+  api::add_operations<http_ops::operation::types>();
   std::puts(api::contract_json().c_str());
 } catch (const std::logic_error& error) {
   std::fprintf(stderr, "invalid declaration: %s\n", error.what());

@@ -7,7 +7,7 @@ trap 'rm -rf "$folder"' EXIT
 
 # One unit, with the sources that the functions `describe` call.
 printf '#include "%s"\n' scripts/contract/dump.cpp model/error.cpp \
-  model/rights/right.cpp model/rights/conv_policy.cpp \
+  model/large_variant.cpp model/rights/right.cpp model/rights/conv_policy.cpp \
   model/ids.cpp model/accounts/key_grant.cpp cluster/activity/activity_history.cpp \
   support/encoding/json_escape.cpp support/encoding/utf8.cpp support/scripts.cpp |
   "${CXX:-g++}" -std=c++20 -Wall -Wextra -I. -x c++ - -lunistring -o "$folder/dump"

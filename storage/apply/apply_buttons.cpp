@@ -81,7 +81,7 @@ struct button_commands : state_machine {
       return {};
     view_.put(keys_.message(command.conv, command.target), target);
     auto result = put_entry(at, std::move(entry));
-    std::get<entry_result>(result.content).entry.as<click_entry>()->counts
+    get<entry_result>(result.content).entry.as<click_entry>()->counts
       = std::move(buttons.counts);
     return result;
   }

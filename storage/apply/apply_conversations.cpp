@@ -120,7 +120,7 @@ struct conversation_commands : state_machine {
       open_channel(*group, command.now_ms); // it has no members yet
     index_group(command.conv);
     auto result = put_members(command);
-    if (auto* changes = std::get_if<written_rows>(&result.content))
+    if (auto* changes = get_if<written_rows>(&result.content))
       changes->row = view_.conversation(keys_, command.conv)->row;
     return result;
   }

@@ -570,7 +570,7 @@ struct message_commands : state_machine {
       result.units += result.outbox_rows * conv.reachable;
     }
     change.body = std::move(message.body);
-    std::get<entry_result>(result.content).entry.content = std::move(change);
+    get<entry_result>(result.content).entry.content = std::move(change);
     return result;
   }
 

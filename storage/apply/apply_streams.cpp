@@ -173,7 +173,7 @@ struct stream_commands : state_machine {
       result.units += result.outbox_rows * at.conv->row.reachable;
     }
     change.body = std::move(message.body);
-    std::get<entry_result>(result.content).entry.content = std::move(change);
+    get<entry_result>(result.content).entry.content = std::move(change);
     return result;
   }
 

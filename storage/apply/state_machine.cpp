@@ -20,7 +20,7 @@ apply_result state_machine::apply(const command& command, log_index index,
   number_ = index == index_ ? number_ + 1 : 0;
   index_ = index;
   version_ = version;
-  return std::visit(
+  return visit(
     [this]<class Command>(const Command& chosen) -> apply_result {
       if (is_alternative<Command,
                          commands_of_control> != (shard_ == control_shard))

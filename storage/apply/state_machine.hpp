@@ -60,20 +60,20 @@ template <class Subject>
 class command_view;
 
 template <class... Commands>
-class command_view<std::variant<Commands...>> {
+class command_view<type_list<Commands...>> {
 public:
   template <class Command>
-  requires is_alternative<Command, std::variant<Commands...>>
+  requires is_alternative<Command, type_list<Commands...>>
   command_view(const Command& command) : command_(&command) {}
 
   /// Calls `handlers.on` with the command's own type.
   apply_result pass_to(auto handlers) const {
-    return std::visit(
-      [&](const auto* command) { return handlers.on(*command); }, command_);
+    return visit([&](const auto* command) { return handlers.on(*command); },
+                 command_);
   }
 
 private:
-  std::variant<const Commands*...> command_;
+  large_variant<type_list<const Commands*...>> command_;
 };
 
 /// Applies the commands of one shard. Cheap to create: one for each run of

@@ -152,9 +152,9 @@ private:
       return;
     const auto batch = decode_batch(*entry.payload);
     for (const auto& change : batch.value())
-      if (const auto* stored = std::get_if<finish_storing>(&change))
+      if (const auto* stored = get_if<finish_storing>(&change))
         inspect_row(key_in(data_table::file, stored->id.value()));
-      else if (const auto* removal = std::get_if<remove_user>(&change))
+      else if (const auto* removal = get_if<remove_user>(&change))
         inspect_row(key_in(data_table::user, removal->user.value()));
   }
 

@@ -119,7 +119,7 @@ struct entry_scan {
   }
 
   void add_open_text(conv_entry& row) {
-    bytes -= std::get<message_entry>(row.content).body.size();
+    bytes -= get<message_entry>(row.content).body.size();
     load_open_text(handles, keys, conv, row);
     if (const auto* message = row.as<message_entry>())
       bytes += message->body.size();

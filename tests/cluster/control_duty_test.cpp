@@ -41,14 +41,14 @@ cluster_map placed_on_both() {
 TEST_CASE("a new cluster first gets the highest version of its first node") {
   auto known = facts_of(node_id{4});
   known.program = {3, 5, 32};
-  const auto first = std::get<raise_version>(next_duty({}, known).value());
+  const auto first = get<raise_version>(next_duty({}, known).value());
   CHECK(first.format == cluster_format{5, 32});
 }
 
 TEST_CASE("then the leading controller adds its own node to the map") {
   const auto next = next_duty({.format = {1, 64}}, facts_of(node_id{4}));
   REQUIRE(next);
-  const auto& admit = std::get<admit_node>(*next);
+  const auto& admit = get<admit_node>(*next);
   CHECK(admit.wanted == node_id{4});
   CHECK(admit.cluster_address == "a:1");
   CHECK(admit.now_ms == 42);
@@ -60,16 +60,16 @@ TEST_CASE("next it updates nodes that have moved, unless they were removed") {
   known.said[node_id{1}] = {"b:2", "http://b"};
   const auto next = next_duty(map, known);
   REQUIRE(next);
-  CHECK(std::get<set_node_address>(*next).node == node_id{1});
+  CHECK(get<set_node_address>(*next).node == node_id{1});
   map.nodes[1].state = node_state::removed;
-  CHECK(std::holds_alternative<place_shards>(*next_duty(map, known)));
+  CHECK(holds_alternative<place_shards>(*next_duty(map, known)));
 }
 
 TEST_CASE("then it places shards until the plan is reached") {
   auto map = two_nodes();
   const auto next = next_duty(map, facts_of(node_id{0}));
   REQUIRE(next);
-  CHECK(std::get<place_shards>(*next).rows.size() == limits::raft_group_count);
+  CHECK(get<place_shards>(*next).rows.size() == limits::raft_group_count);
   CHECK_FALSE(next_duty(placed_on_both(), facts_of(node_id{0})));
 }
 
@@ -95,7 +95,7 @@ TEST_CASE("an overdue node is forgotten only if nothing needs it") {
   known.plan.overdue = {lost};
   for (const auto& row : map.placement)
     known.plan.led[row.shard] = {row.nodes.front(), row.nodes};
-  CHECK(std::get<forget_node>(next_duty(map, known).value()).node == lost);
+  CHECK(get<forget_node>(next_duty(map, known).value()).node == lost);
   SUBCASE("it still votes") {
     known.plan.led[shard_id{3}].voters.push_back(lost);
   }

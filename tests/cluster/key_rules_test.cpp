@@ -79,7 +79,7 @@ TEST_CASE("the last use of a key is written down once a day") {
   const auto now = 7 * day + 1000;
   const auto next = next_key_use(map_with({key}), {report, report}, now);
   REQUIRE(next);
-  const auto& change = std::get<set_setting>(*next);
+  const auto& change = get<set_setting>(*next);
   CHECK(change.name == "key/billing");
   CHECK(change.before == store_key(key).value);
   service_key written;
@@ -96,7 +96,7 @@ TEST_CASE("a wrong clock cannot move the last use of a key into the future") {
   const auto next = next_key_use(map_with({key}), {report}, now);
   REQUIRE(next);
   service_key written;
-  REQUIRE(from_bytes(std::get<set_setting>(*next).value, written));
+  REQUIRE(from_bytes(get<set_setting>(*next).value, written));
   CHECK(written.used_ms == 7 * day);
   CHECK_FALSE(next_key_use(map_with({written}), {report}, now + 1000));
 }

@@ -29,7 +29,7 @@ void check_frame(std::string_view text) {
     std::abort();
   for (const auto& one : in)
     if (const auto* good = std::get_if<frame::command>(&one))
-      if (const auto* sent = std::get_if<frame::msg_send>(&good->op))
+      if (const auto* sent = get_if<frame::msg_send>(&good->op))
         if (!json_whole(sent->body)
             || !json_fault(sent->body, limits::json_depth_max).empty())
           std::abort();

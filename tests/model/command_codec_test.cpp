@@ -153,7 +153,7 @@ std::string batch_of(const std::vector<command>& commands) {
 
 TEST_CASE("every command is the same after encoding and decoding") {
   auto commands = one_of_each();
-  REQUIRE(commands.size() == std::variant_size_v<command::base>);
+  REQUIRE(commands.size() == command::types::size);
   for (const auto& one : commands) {
     CAPTURE(one.index());
     auto bytes = encode_command(one);
@@ -202,7 +202,7 @@ TEST_CASE("missing or additional bytes are refused") {
 }
 
 TEST_CASE("a newer kind or version is refused") {
-  std::string kind(1, static_cast<char>(std::variant_size_v<command::base>));
+  std::string kind(1, static_cast<char>(command::types::size));
   CHECK_FALSE(decode_command(kind));
   auto batch = encode_batch({});
   batch[0] = newest_version + 1;

@@ -67,7 +67,7 @@ second_factor_check::of_code(account_steps& steps,
   // counted tells nothing.
   const auto applied = AWAIT(steps.commit(shard_of(credentials.user), attempt));
   auto answer
-    = answer_to_code(credentials.user, std::get<otp_result>(applied.content));
+    = answer_to_code(credentials.user, get<otp_result>(applied.content));
   answer.second_factor.checked_code
     = attempt.recovery_hash.empty() ? "totp" : "recovery_code";
   co_return second_factor_check{answer, attempt.secret};

@@ -30,7 +30,7 @@ task<std::vector<user_row>> find_similar_accounts(account_steps& steps,
                            "yours. Ask the operator for an activation link.");
     const auto reply = AWAIT(
       steps.ask_router(read_list{matching_users_query{texts.back()}, after}));
-    const auto& page = std::get<frame::user_page>(reply);
+    const auto& page = get<frame::user_page>(reply);
     for (const auto& row : page.users)
       if (auth::oidc::may_belong_to(person.newcomer, row.user))
         found.push_back(row);
@@ -133,7 +133,7 @@ task<user_id> find_bound_account(account_steps& steps, sign_on_account person,
                                       : admit_by_activation(steps, person));
   const auto linked
     = AWAIT(steps.commit(shard, bind_identity{person.identity, user, removed}));
-  co_return std::get<identity_result>(linked.content).user;
+  co_return get<identity_result>(linked.content).user;
 }
 
 /// Returns the account, with the role that the provider gives it.

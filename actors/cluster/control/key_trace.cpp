@@ -101,7 +101,7 @@ task<key_trace> trace_key(caf::scheduled_actor* self, services_ptr services,
     auto reply = AWAIT(
       ask(job.self, job.router,
           read_list{all_users_query{}, page.next, limits::list_page_max}));
-    auto& found = std::get<frame::user_page>(reply);
+    auto& found = get<frame::user_page>(reply);
     std::vector<task<>> revocations;
     for (auto& row : found.users) {
       std::erase_if(row.grants, [&](const key_grant& grant) {

@@ -100,7 +100,7 @@ reply_task run_in_connection(command_context context,
   request.by_token = context.client.token;
   request.by_operator = context.client.is_operator;
   const auto reply = AWAIT(context.call_user(request.user, request));
-  const auto& link = std::get<frame::reset_made>(reply).link;
+  const auto& link = get<frame::reset_made>(reply).link;
   const auto code
     = auth::make_reset_code(*context.client.services->tokens, link);
   co_return frame::reset_made{link, code};
@@ -157,7 +157,7 @@ reply_task run_in_connection(command_context context,
 reply_task run_in_connection(command_context context,
                              frame::user_token request) {
   const auto allowed = AWAIT(context.call_user(request.user, request));
-  const auto epoch = std::get<frame::token_made>(allowed).epoch;
+  const auto epoch = get<frame::token_made>(allowed).epoch;
   constexpr auto longest = in_ms(limits::token_lifetime);
   const auto now = context.client.node().now();
   auto expires = now + longest;
@@ -202,7 +202,7 @@ reply_task run_in_connection(command_context context, frame::conv_put request) {
     create.policy = request.policy;
     auto reply
       = AWAIT(context.call_conversation(context.by, request.conv, create));
-    const auto* made = std::get_if<frame::conv_created>(&reply);
+    const auto* made = get_if<frame::conv_created>(&reply);
     if (made != nullptr && made->created)
       co_return reply;
   }

@@ -59,7 +59,7 @@ reply_task refuse_command(errc code, std::string_view text) {
 
 task<user_row> read_account(command_context context, user_id user) {
   const auto reply = AWAIT(context.call_user(user, frame::user_info{user}));
-  co_return std::get<frame::user_reply>(reply).row;
+  co_return get<frame::user_reply>(reply).row;
 }
 
 reply_task commit_or_escalate(command_context context, shard_id shard,

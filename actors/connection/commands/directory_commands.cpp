@@ -34,7 +34,7 @@ reply_task run_in_connection(command_context context,
     const auto fellows = AWAIT(context.call_user(
       context.by.user,
       frame::profile_get{{request.user}, context.client.recent}));
-    if (std::get<frame::profile_page>(fellows).profiles.empty())
+    if (get<frame::profile_page>(fellows).profiles.empty())
       co_return error_with(errc::user_not_found,
                            "no such user: " + request.user.value());
   }

@@ -108,15 +108,15 @@ reply_task begin_upload(command_context context, frame::file_begin request,
   };
   const auto begun
     = AWAIT(commit_or_escalate(context, shard, request.conv, request, make));
-  co_return AWAIT(charge_upload(
-    context, std::get<frame::file_status>(begun).file, terms.quota));
+  co_return AWAIT(
+    charge_upload(context, get<frame::file_status>(begun).file, terms.quota));
 }
 
 reply_task run_in_connection(command_context context,
                              frame::file_info request) {
   const auto reply
     = AWAIT(context.call_list({files_query{{request.id}, context.by.user}}));
-  const auto& found = std::get<frame::file_page>(reply).files;
+  const auto& found = get<frame::file_page>(reply).files;
   if (found.empty() || found.front().file.owner != context.by.user)
     co_return error_with(errc::message_not_found, unknown_file_text);
   co_return found.front();
@@ -143,14 +143,14 @@ reply_task run_in_connection(command_context context,
                           request.limit,
                           {shard_of(owner)}};
   const auto first = AWAIT(context.call_list(charges));
-  const auto& charged = std::get<frame::file_page>(first);
+  const auto& charged = get<frame::file_page>(first);
   if (charged.files.empty())
     co_return charged;
   files_query wanted{.viewer = owner};
   for (const auto& row : charged.files)
     wanted.ids.push_back(row.file.id);
   auto second = AWAIT(context.call_list({wanted}));
-  auto& page = std::get<frame::file_page>(second);
+  auto& page = get<frame::file_page>(second);
   // Both lists are sorted by file id, so their cursors are interchangeable.
   if (page.next.empty())
     page.next = charged.next;
@@ -161,7 +161,7 @@ reply_task run_in_connection(command_context context,
                              frame::file_link request) {
   auto reply
     = AWAIT(context.call_list({files_query{request.ids, context.by.user}}));
-  auto& page = std::get<frame::file_page>(reply);
+  auto& page = get<frame::file_page>(reply);
   // An avatar is visible only to users who may read its owner's profile.
   frame::profile_get owners{.recent = context.client.recent};
   for (const auto& row : page.files)
@@ -169,7 +169,7 @@ reply_task run_in_connection(command_context context,
       owners.users.push_back(row.file.owner);
   if (!context.by.may_find() && !owners.users.empty()) {
     const auto known = AWAIT(context.call_user(context.by.user, owners));
-    const auto& fellows = std::get<frame::profile_page>(known).profiles;
+    const auto& fellows = get<frame::profile_page>(known).profiles;
     std::erase_if(page.files, [&](const frame::file_status& row) {
       return row.file.conv.value().empty()
              && std::ranges::count(fellows, row.file.owner,

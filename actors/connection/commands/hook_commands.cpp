@@ -11,7 +11,7 @@ task<frame::hook_page> read_group_hooks(command_context context, conv_id conv) {
   const auto reply = AWAIT(context.call_list(
     {.query = hooks_query{.conv = conv, .viewer = context.by.user},
      .shards = {shard_of(conv)}}));
-  auto page = std::get<frame::hook_page>(reply);
+  auto page = get<frame::hook_page>(reply);
   for (auto& [hook, is_active] : page.hooks)
     auth::reveal_secret(*context.client.services->tokens, hook.secret,
                         hook.token);

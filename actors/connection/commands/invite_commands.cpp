@@ -97,7 +97,7 @@ reply_task run_in_connection(command_context context,
   auto reply = AWAIT(context.call_list(std::move(list)));
   // Read the creators' accounts sequentially: most pages have only a few.
   std::map<user_id, user_row> creators;
-  for (auto& info : std::get<frame::invite_page>(reply).invites) {
+  for (auto& info : get<frame::invite_page>(reply).invites) {
     auto& invite = info.invite;
     if (!creators.contains(invite.creator)) {
       context.commands.pay(1);

@@ -24,7 +24,7 @@ task<file_id> store_picture(command_context context,
                                  request.cid};
   const auto begun
     = AWAIT(begin_upload(context, upload, fetched.picture_sha256));
-  const auto file = std::get<frame::file_status>(begun).file;
+  const auto file = get<frame::file_status>(begun).file;
   if (file.sha256 != fetched.picture_sha256) // `cid` was used for another file
     co_return error_with(errc::conflict);
   if (file.state != file_state::begun)

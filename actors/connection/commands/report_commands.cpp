@@ -22,7 +22,7 @@ reply_task run_in_connection(command_context context,
 reply_task run_in_connection(command_context context, frame::report_count) {
   const auto found = AWAIT(
     context.call_list({reports_query{}, {}, limits::counted_reports_max}));
-  const auto& page = std::get<frame::report_page>(found);
+  const auto& page = get<frame::report_page>(found);
   co_return frame::report_total{static_cast<std::uint32_t>(page.reports.size()),
                                 !page.next.empty()};
 }
@@ -37,7 +37,7 @@ reply_task run_in_connection(command_context context,
     context.call_list({.query = reports_query{request.conv, request.seq},
                        .limit = 1,
                        .shards = {shard}}));
-  const auto& reports = std::get<frame::report_page>(found).reports;
+  const auto& reports = get<frame::report_page>(found).reports;
   if (request.target_id != message_id{} && !reports.empty()
       && reports.front().message.id != request.target_id)
     co_return error_with(errc::message_not_found);

@@ -52,7 +52,7 @@ public:
       },
       [this](const user_call& call) {
         return respond_with(
-          self_, send_test(call.user, std::get<frame::push_test>(call.op)));
+          self_, send_test(call.user, get<frame::push_test>(call.op)));
       },
       [this](push_done& done) { answered(done); },
       [this](caf::tick_atom) { check_due_shards(); },
@@ -399,8 +399,7 @@ private:
     const user_call call{user, {}, frame::user_info{user}};
     const auto reply = AWAIT_RESULT(
       ask(self_, deps_.actors.router, call, limits::command_timeout));
-    const auto* info
-      = reply ? std::get_if<frame::user_reply>(&*reply) : nullptr;
+    const auto* info = reply ? get_if<frame::user_reply>(&*reply) : nullptr;
     if (info == nullptr || info->row.name == user.value())
       co_return std::string{};
     co_return info->row.name;

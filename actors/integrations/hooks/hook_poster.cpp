@@ -88,7 +88,7 @@ private:
       .shards = {shard_of_hook(request_.token)},
       .user
       = hook_author(std::to_string(net::ip_prefix_of(request_.address)))}));
-    const auto& found = std::get<frame::hook_page>(reply).hooks;
+    const auto& found = get<frame::hook_page>(reply).hooks;
     if (found.empty())
       co_return error_with(errc::conv_not_found, unknown_hook_text);
     hook_ = found.front().hook;
@@ -104,7 +104,7 @@ private:
                           wait);
     const auto account = AWAIT(ask_router(
       user_call{hook_.creator, {}, frame::user_info{hook_.creator}}));
-    creator_ = std::get<frame::user_reply>(account).row;
+    creator_ = get<frame::user_reply>(account).row;
     if (!hook_.is_backed_by(creator_))
       co_return error_with(errc::forbidden, inactive_hook_text);
     if (const auto wait = wait_for_quota(); wait != 0)

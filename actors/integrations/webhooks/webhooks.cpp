@@ -400,7 +400,7 @@ private:
                 list_events{job->job.question()})
       .then(
         [this, job](frame::reply& reply) {
-          job->job.found(std::get<frame::event_page>(std::move(reply)),
+          job->job.found(get<frame::event_page>(std::move(reply)),
                          outbound::new_webhook_id(), mono_now(self_),
                          deps_.services->now());
           run(job);

@@ -16,11 +16,11 @@ public:
     const auto next = find_command(shard);
     if (!next)
       co_return limits::job_poll;
-    const bool is_large = !std::holds_alternative<start_purge>(*next);
+    const bool is_large = !holds_alternative<start_purge>(*next);
     charge({is_large ? limits::job_step_entries : 0, 1});
     AWAIT(commit_here(shard, *next));
     if (!is_large)
-      purge_started_ms_[shard.value()] = std::get<start_purge>(*next).now_ms;
+      purge_started_ms_[shard.value()] = get<start_purge>(*next).now_ms;
     co_return limits::job_step_pause;
   }
 

@@ -71,7 +71,7 @@ private:
     if (!reply && code_of(reply) != errc::user_not_found)
       AWAIT(failed_task(reply.error()));
     shards_[shard.value()].sweep->note_candidate(
-      user, reply && !std::get<frame::user_reply>(*reply).row.disabled);
+      user, reply && !get<frame::user_reply>(*reply).row.disabled);
   }
 
   std::array<shard_progress, limits::shard_count> shards_{};

@@ -20,7 +20,7 @@ namespace {
 
 /// Back ends may start the list of all users after any id.
 bool has_plain_cursor(const read_list& request) {
-  return std::holds_alternative<all_users_query>(request.query);
+  return holds_alternative<all_users_query>(request.query);
 }
 
 std::optional<std::string> start_position(const read_list& request) {
@@ -165,10 +165,10 @@ list_part load_matches(storage::state_store& store, const messages_query& query,
 
 bool lacks_matches(const read_list& request,
                    const std::vector<list_part>& parts) {
-  return std::get<messages_query>(request.query).convs.size()
+  return get<messages_query>(request.query).convs.size()
            >= limits::search_conversations_max
          || std::ranges::any_of(parts, [](const list_part& part) {
-              const auto* page = std::get_if<frame::match_page>(&part.page);
+              const auto* page = get_if<frame::match_page>(&part.page);
               return page == nullptr || page->incomplete;
             });
 }
@@ -188,7 +188,7 @@ Page merge_pages(const read_list& request, std::vector<list_part>& parts) {
   auto stop = first_stop(parts);
   std::map<std::string_view, decltype(rows_in_page(filler.page).data())> sorted;
   for (auto& part : parts) {
-    auto* page = std::get_if<Page>(&part.page);
+    auto* page = get_if<Page>(&part.page);
     if (page == nullptr || rows_in_page(*page).size() != part.positions.size())
       continue; // the peer is faulty
     for (std::size_t i = 0; i < part.positions.size(); ++i)
@@ -218,16 +218,16 @@ bool has_valid_cursor(const read_list& request) {
 std::vector<shard_id> shards_to_ask(const read_list& request) {
   if (!request.shards.empty())
     return request.shards;
-  if (const auto* profiles = std::get_if<profiles_query>(&request.query))
+  if (const auto* profiles = get_if<profiles_query>(&request.query))
     return shards_of_ids(profiles->users);
-  if (const auto* people = std::get_if<people_query>(&request.query);
+  if (const auto* people = get_if<people_query>(&request.query);
       people != nullptr && people->among)
     return shards_of_ids(*people->among);
-  if (const auto* messages = std::get_if<messages_query>(&request.query))
+  if (const auto* messages = get_if<messages_query>(&request.query))
     return shards_of_ids(messages->convs);
-  if (const auto* mentions = std::get_if<mentions_query>(&request.query))
+  if (const auto* mentions = get_if<mentions_query>(&request.query))
     return shards_of_ids(mentions->convs);
-  if (const auto* wanted = std::get_if<files_query>(&request.query))
+  if (const auto* wanted = get_if<files_query>(&request.query))
     return shards_of_ids(wanted->ids);
   std::vector<shard_id> all;
   for (std::uint16_t i = 0; i < limits::shard_count; ++i)
@@ -236,7 +236,7 @@ std::vector<shard_id> shards_to_ask(const read_list& request) {
 }
 
 read_list narrow_to_shards(read_list request, std::vector<shard_id> shards) {
-  std::visit(
+  visit(
     [&shards](auto& query) {
       if constexpr (requires { query.convs; })
         std::erase_if(query.convs, [&shards](const conv_id& conv) {
@@ -250,7 +250,7 @@ read_list narrow_to_shards(read_list request, std::vector<shard_id> shards) {
 
 list_part load_list_part(storage::state_store& store, const read_list& request,
                          search::node_index* index) {
-  return std::visit(
+  return visit(
     [&]<class Query>(const Query& query) {
       if constexpr (std::is_same_v<Query, messages_query>)
         return load_matches(store, query, request, index);
@@ -265,7 +265,7 @@ frame::reply merge_list_parts(const read_list& request,
   reading work;
   for (const auto& part : parts)
     work += part.work;
-  return std::visit(
+  return visit(
     [&]<class Query>(const Query&) {
       return frame::with_units(
         merge_pages<typename Query::page>(request, parts), work.units());

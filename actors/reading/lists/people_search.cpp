@@ -84,7 +84,7 @@ task<co_member_search> add_matching_members(caf::scheduled_actor* self,
   std::vector<user_id> matches;
   for (std::size_t i = 0; i < limits::member_search_pages_max; ++i) {
     const auto reply = AWAIT(ask(self, actors.router, list));
-    const auto& page = std::get<frame::search_page>(reply);
+    const auto& page = get<frame::search_page>(reply);
     search.work.rows += reply.units * rows_per_unit + page.profiles.size();
     for (const auto& profile : page.profiles)
       matches.push_back(profile.user);

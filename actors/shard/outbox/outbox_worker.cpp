@@ -302,13 +302,12 @@ private:
       co_return;
     if (!account)
       AWAIT(failed_task(account.error()));
-    const auto rights
-      = rights_of_user(std::get<frame::user_reply>(*account).row,
-                       services_->settings.get().denied_rights);
+    const auto rights = rights_of_user(get<frame::user_reply>(*account).row,
+                                       services_->settings.get().denied_rights);
     if (!own_rights(rights).has(right::find)) {
       const auto fellows
         = AWAIT(ask_router(user_call{viewer, {}, frame::profile_get{{user}}}));
-      if (std::get<frame::profile_page>(fellows).profiles.empty())
+      if (get<frame::profile_page>(fellows).profiles.empty())
         co_return;
     }
     AWAIT(show_presence(viewer, user, is_blocked));

@@ -161,11 +161,11 @@ private:
     const auto query = [&](const auto& request) {
       return read_history{call.user, request, call.by, call.privileged};
     };
-    if (const auto* page = std::get_if<frame::msg_history>(&call.op))
+    if (const auto* page = get_if<frame::msg_history>(&call.op))
       return query(*page);
-    if (const auto* pins = std::get_if<frame::conv_pins>(&call.op))
+    if (const auto* pins = get_if<frame::conv_pins>(&call.op))
       return query(*pins);
-    if (const auto* messages = std::get_if<frame::msg_get>(&call.op))
+    if (const auto* messages = get_if<frame::msg_get>(&call.op))
       return query(*messages);
     return std::nullopt;
   }
@@ -177,7 +177,7 @@ private:
     auto query = history_query(call);
     if (!query)
       return ask_shard(shard, call);
-    const auto* page = std::get_if<frame::msg_history>(&call.op);
+    const auto* page = get_if<frame::msg_history>(&call.op);
     const bool needs_leader = page != nullptr && page->linearizable;
     const auto admitted
       = needs_leader ? std::nullopt : services_->status.reads.admit(shard);

@@ -69,7 +69,7 @@ task<new_reset_link> serve(api_context at, reset_create op) {
   const frame::op command
     = frame::user_reset{op.user, at.sender.user, true, at.sender.token};
   const auto reply = AWAIT(at.ask_router(user_call{op.user, {}, command}));
-  const auto& link = std::get<frame::reset_made>(reply).link;
+  const auto& link = get<frame::reset_made>(reply).link;
   co_return new_reset_link{link.user,
                            auth::make_reset_code(*at.parts->tokens, link),
                            link.expires_ms, at.parts->page_url};

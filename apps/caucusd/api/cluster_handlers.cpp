@@ -113,7 +113,7 @@ task<purge_report> serve(const api_context& at, const purge&) {
 task<erasure_page> serve(api_context at, erasure_list op) {
   const auto reply
     = AWAIT(at.ask_router(read_list{all_users_query{}, op.after.value()}));
-  const auto& found = std::get<frame::user_page>(reply);
+  const auto& found = get<frame::user_page>(reply);
   erasure_page page{{}, found.next};
   for (const auto& row : found.users)
     if (row.removal)

@@ -77,7 +77,7 @@ task<auth::claims> check_operator(api_context at, std::string token) {
 
 /// The user whom a failed request names, in its body or by its token.
 std::string find_claimed_user(const api_context& at) {
-  return std::visit(
+  return visit(
     [&at]<class Op>(const Op& op) -> std::string {
       if constexpr (std::derived_from<Op, net::credentials>)
         return valid_user_id(op.user) ? op.user : "";
@@ -203,7 +203,7 @@ void serve_call(const api_context& at, const on_response& done) {
   }
   if (call.declared.audit == http_ops::logged::yes)
     at.audit(call.line.text);
-  std::visit(
+  visit(
     [&]<class Op>(const Op& op) {
       send_result<typename Op::answer>(serve(at, op), at, done);
     },
@@ -216,7 +216,7 @@ concept served_by_task = requires(api_context at, Op op) {
 };
 
 template <class... Ops>
-bool needs_actor(const std::variant<Ops...>& op) {
+bool needs_actor(const large_variant<type_list<Ops...>>& op) {
   return std::array{served_by_task<Ops>...}[op.index()];
 }
 

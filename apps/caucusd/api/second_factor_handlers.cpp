@@ -16,7 +16,7 @@ task<second_factor_page> serve(api_context at, second_factor_list op) {
   const read_list request{all_users_query{.with_second_factor = true},
                           op.after.value()};
   const auto reply = AWAIT(at.ask_router(request));
-  const auto& found = std::get<frame::user_page>(reply);
+  const auto& found = get<frame::user_page>(reply);
   second_factor_page page{{}, found.next};
   for (const auto& row : found.users)
     if (!row.removal && row.role != user_role::service)

@@ -40,9 +40,9 @@ bool is_setting_used(const set_setting& setting) {
 
 /// The commands that a node writes by itself do not count. Unreadable ones do.
 bool is_batch_used(std::string_view payload) {
-  using own_commands = joined_variant<
+  using own_commands = joined_lists<
     commands_of_control, commands_of_jobs, commands_of_retention,
-    std::variant<start_directory, expire_files, trim_feed, stop_feed>>::type;
+    type_list<start_directory, expire_files, trim_feed, stop_feed>>;
   const auto is_used = []<class Command>(const Command& one) {
     if constexpr (std::is_same_v<Command, set_setting>)
       return is_setting_used(one);
@@ -51,7 +51,7 @@ bool is_batch_used(std::string_view payload) {
   };
   const auto commands = decode_batch(payload);
   return !commands || std::ranges::any_of(*commands, [&](const command& one) {
-    return std::visit(is_used, static_cast<const command::base&>(one));
+    return visit(is_used, one);
   });
 }
 
@@ -119,6 +119,7 @@ bool is_shard_used(storage::database& db, shard_id shard) {
   constexpr storage::data_table tables[]{
 #define CAUCUS_TABLE(number, name, ...) storage::data_table::name,
 #include "storage/format/table_list.hpp"
+#include "support/type_list.hpp"
   };
   for (const auto table : tables)
     if (!storage::owners_of(table).of_shard

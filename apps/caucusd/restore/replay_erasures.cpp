@@ -42,7 +42,7 @@ public:
       for (const auto& [target, change] : work.commits)
         commit(target, change);
       for (const auto& call : work.calls)
-        std::visit(
+        visit(
           [&]<class Request>(const Request& request) {
             if constexpr (adds_entry<Request>)
               add_entry(call.conv, make_command(call, request));

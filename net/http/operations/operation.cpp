@@ -25,12 +25,11 @@ void decode_operation(net::field_reader& in, call& into) {
 }
 
 template <class... Ops>
-constexpr auto kinds_of(const std::variant<Ops...>*) {
+constexpr auto kinds_of(type_list<Ops...>) {
   return std::array{operation_kind{Ops::declared, decode_operation<Ops>}...};
 }
 
-constexpr auto operation_kinds
-  = kinds_of(static_cast<const operation*>(nullptr));
+constexpr auto operation_kinds = kinds_of(operation::types{});
 
 /// Proxies log queries, so a request with a body may have only its cursor
 /// there.
@@ -72,7 +71,7 @@ void audit_line::add(std::string_view key, std::string_view value) {
 }
 
 const std::vector<net::command_route>& all_routes() {
-  static const auto routes = net::routes_of<operation>();
+  static const auto routes = net::routes_of<operation::types>();
   return routes;
 }
 

@@ -7,10 +7,11 @@
 #include "net/http/operations/cluster.hpp"
 #include "net/http/operations/logins.hpp"
 #include "net/http/operations/second_factor.hpp"
+#include "support/large_variant.hpp"
 
 namespace caucus::http_ops {
 
-using operation = std::variant<
+using operation = large_variant<type_list<
   registration_info, account_register, account_login, token_refresh,
   account_logout, login_list, login_end, password_change, reset_check,
   password_reset, invite_preview, sign_on_start, sign_on_finish, node_route,
@@ -21,7 +22,7 @@ using operation = std::variant<
   token_key_rotate, reset_create, webhook_list, webhook_put, webhook_remove,
   webhook_rotate, webhook_retire, webhook_rewind, second_factor_info,
   second_factor_start, second_factor_enable, second_factor_disable,
-  second_factor_renew, second_factor_list, second_factor_remove>;
+  second_factor_renew, second_factor_list, second_factor_remove>>;
 
 struct call {
   operation op;

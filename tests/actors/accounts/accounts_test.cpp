@@ -16,7 +16,7 @@ struct fixture : connection_fixture {
     REQUIRE(auth::initialise());
     script.on_propose = [this](const propose& proposal) {
       made.push_back(
-        std::get<create_user>(decode_command(*proposal.command).value()));
+        get<create_user>(decode_command(*proposal.command).value()));
       return apply_result{outcome};
     };
   }

@@ -89,7 +89,7 @@ TEST_CASE_FIXTURE(fixture, "a logout revokes one token") {
   const auto mine = token();
   CHECK(answer(logout_account{mine, false}).error == errc::none);
   REQUIRE(commands.size() == 1);
-  const auto& end = std::get<end_token>(commands[0]);
+  const auto& end = get<end_token>(commands[0]);
   auth::claims who;
   REQUIRE(tokens->verify(mine, now, who) == errc::none);
   CHECK(end.hash == who.token.hash);
@@ -105,7 +105,7 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(ok.error == errc::none);
   CHECK(ok.user == user_id{"alice"});
   CHECK(ok.token.empty());
-  CHECK(std::holds_alternative<end_all_tokens>(commands.at(0)));
+  CHECK(holds_alternative<end_all_tokens>(commands.at(0)));
   CHECK(out->closed == net::close_code::unauthorized);
 }
 
@@ -137,7 +137,7 @@ TEST_CASE_FIXTURE(fixture, "changing the password requires the old password") {
   raises = 1;
   const auto ok = answer(change_password{token(), password, "a new one"});
   REQUIRE(ok.error == errc::none);
-  const auto& set = std::get<set_password>(commands.at(0));
+  const auto& set = get<set_password>(commands.at(0));
   CHECK(auth::verify_password(set.password_hash, "a new one"));
   CHECK(set.epoch == 0);
   CHECK(out->closed == net::close_code::unauthorized);

@@ -51,7 +51,7 @@ struct fixture : test::deterministic {
                 return caf::make_error(errc::timeout);
               --writes_left;
               const auto row
-                = std::get<create_user>(*decode_command(*proposal.command));
+                = get<create_user>(*decode_command(*proposal.command));
               logins[row.user.value()]
                 = {.password_hash = row.password_hash, .used_setup = true};
               return apply_result{};

@@ -240,7 +240,7 @@ TEST_CASE_FIXTURE(fixture,
   auto text = hello("alice");
   text.insert(text.size() - 1, R"(,"status":"invisible")");
   script.on_user = [this](const user_call& call) -> caf::result<frame::reply> {
-    CHECK(std::get<frame::presence_set>(call.op).status
+    CHECK(get<frame::presence_set>(call.op).status
           == presence_status::invisible);
     CHECK(script.ups.empty());
     return frame::reply{frame::done{}};

@@ -32,7 +32,7 @@ struct fixture : connection_fixture {
     };
     script.on_user
       = [this](const user_call& call) -> caf::result<frame::reply> {
-      if (!std::holds_alternative<frame::user_info>(call.op))
+      if (!holds_alternative<frame::user_info>(call.op))
         return frame::reply{frame::done{}};
       if (user_error != errc::none)
         return caf::make_error(user_error);
@@ -410,7 +410,7 @@ struct with_groups : fixture {
   with_groups() {
     script.on_conv
       = [this](const conv_call& call) -> caf::result<frame::reply> {
-      if (std::holds_alternative<frame::conv_create>(call.op))
+      if (holds_alternative<frame::conv_create>(call.op))
         return frame::reply{frame::conv_created{call.conv, fresh}};
       return frame::reply{frame::entry_made{call.conv, {}, {}}};
     };
@@ -426,7 +426,7 @@ TEST_CASE_FIXTURE(with_groups, "conv.put creates a group in one step") {
   CHECK(has(told, R"("conv":"a:order-1")"));
   CHECK(has(told, R"("created":true)"));
   REQUIRE(script.conv_calls.size() == 1);
-  const auto& made = std::get<frame::conv_create>(script.conv_calls[0].op);
+  const auto& made = get<frame::conv_create>(script.conv_calls[0].op);
   CHECK(made.members.size() == 3);
   CHECK(made.title == "t");
 }
@@ -438,11 +438,11 @@ TEST_CASE_FIXTURE(with_groups,
   const auto count = limits::people_change_max + 1;
   CHECK(has(answer(conn, put("a:order-1", count)), R"("created":false)"));
   REQUIRE(script.conv_calls.size() == 4);
-  CHECK(std::get<frame::conv_update>(script.conv_calls[1].op).title == "t");
+  CHECK(get<frame::conv_update>(script.conv_calls[1].op).title == "t");
   std::size_t added = 0;
   for (const auto at : {2, 3}) {
     const auto& people
-      = std::get<frame::conv_add>(script.conv_calls[std::size_t(at)].op);
+      = get<frame::conv_add>(script.conv_calls[std::size_t(at)].op);
     CHECK(people.members.size() <= limits::people_change_max);
     added += people.members.size();
   }
@@ -452,7 +452,7 @@ TEST_CASE_FIXTURE(with_groups,
 TEST_CASE_FIXTURE(with_groups,
                   "conv.put creates no group with another kind of id") {
   script.on_conv = [](const conv_call& call) -> caf::result<frame::reply> {
-    CHECK(std::holds_alternative<frame::conv_update>(call.op));
+    CHECK(holds_alternative<frame::conv_update>(call.op));
     return caf::make_error(errc::forbidden);
   };
   auto conn = enter_as(user_role::service);

@@ -16,8 +16,8 @@ struct fixture : connection_fixture {
     script.on_propose = [this](const propose& proposal) {
       const auto command = decode_command(*proposal.command);
       REQUIRE(command);
-      REQUIRE(std::holds_alternative<count_bytes>(*command));
-      told.push_back(std::get<count_bytes>(*command));
+      REQUIRE(holds_alternative<count_bytes>(*command));
+      told.push_back(get<count_bytes>(*command));
       return apply_result{.error = count_answer, .fresh = true};
     };
   }

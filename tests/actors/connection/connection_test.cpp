@@ -74,7 +74,7 @@ TEST_CASE_FIXTURE(connection_fixture,
   REQUIRE(script.conv_calls.size() == 1);
   CHECK(script.conv_calls[0].user == user_id{"alice"});
   CHECK(script.conv_calls[0].conv == conv_id{"d:alice:bob"});
-  const auto& op = std::get<frame::msg_send>(script.conv_calls[0].op);
+  const auto& op = get<frame::msg_send>(script.conv_calls[0].op);
   CHECK(op.body == R"({"text":"hi"})");
   const auto frames = out->take();
   REQUIRE(frames.size() == 1);
@@ -207,7 +207,7 @@ TEST_CASE_FIXTURE(connection_fixture,
   say(conn, R"({"op":"presence.watch","users":["bob","bob","carol"]})");
   say(conn, R"({"op":"presence.watch","users":["dan"]})");
   REQUIRE(script.user_calls.size() == 2); // requests for their rows
-  const auto& asked = std::get<frame::presence_watch>(script.user_calls[0].op);
+  const auto& asked = get<frame::presence_watch>(script.user_calls[0].op);
   CHECK(asked.users.size() == 2);
   CHECK(told("bob") == 1);
   CHECK(told("dan") == 1);

@@ -25,7 +25,7 @@ TEST_CASE(
   CHECK_FALSE(queue.pop().has_value());
   first->verdict = check_verdict{check_action::refuse};
   CHECK(queue.pop().value().caller == 1);
-  const auto second = std::get<append_message>(queue.pop().value().command);
+  const auto second = get<append_message>(queue.pop().value().command);
   CHECK(second.follows->cid == "0");
   CHECK(queue.empty());
 }

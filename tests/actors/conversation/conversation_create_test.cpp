@@ -35,7 +35,7 @@ struct with_people : fake_node {
 
 bool created(const caf::expected<frame::reply>& x) {
   REQUIRE(error_of(x) == errc::none);
-  return std::get<frame::conv_created>(*x).created;
+  return get<frame::conv_created>(*x).created;
 }
 
 } // namespace
@@ -152,7 +152,7 @@ TEST_CASE("two users who create the same conversation at once both get it") {
     node.run_shuffled(rng);
     REQUIRE(node.answers->size() == 2);
     for (const auto& one : *node.answers)
-      CHECK(std::get<frame::conv_created>(one.reply).created);
+      CHECK(get<frame::conv_created>(one.reply).created);
     CHECK(node.events("conv.added").size() == 2); // one for each
     CHECK(node.disk->count(storage::data_table::user_conversation) == 2);
   }

@@ -29,7 +29,7 @@ struct in_a_club : fake_node {
   frame::entry_made made(const std::string& user, frame::op op) {
     const auto answer = ask_conv(user, room, std::move(op));
     REQUIRE(error_of(answer) == errc::none);
-    return std::get<frame::entry_made>(*answer);
+    return get<frame::entry_made>(*answer);
   }
 
   /// The text of the only event of this kind.
@@ -70,7 +70,7 @@ TEST_CASE_FIXTURE(in_a_club,
   CHECK(how.kind == net::traffic::message);
   CHECK(how.seq == message_seq{2});
   const auto next = ask_conv("ann", room, message(room, "c2"));
-  CHECK(std::get<frame::msg_sent>(*next).seq == message_seq{3});
+  CHECK(get<frame::msg_sent>(*next).seq == message_seq{3});
 }
 
 TEST_CASE_FIXTURE(
@@ -168,7 +168,7 @@ TEST_CASE_FIXTURE(in_a_club, "the cached members are the rows on disk") {
                                          .op = frame::conv_members{room, {}, 0},
                                          .privileged = true});
     std::vector<member_row> cached;
-    for (const auto& row : std::get<frame::member_page>(*page).members)
+    for (const auto& row : get<frame::member_page>(*page).members)
       cached.push_back(row.member);
     CHECK(cached == disk->conversation(room).members);
     advance(limits::mark_pause_max);
@@ -241,7 +241,7 @@ TEST_CASE_FIXTURE(in_a_club,
   made("ann", frame::conv_update{room, {}, true});
   CHECK(has(text_of("conv.updated"), R"("title":"new","open":true)"));
   const auto page = ask_conv("ann", room, frame::conv_members{room, {}, 0});
-  const auto& rows = std::get<frame::member_page>(*page).members;
+  const auto& rows = get<frame::member_page>(*page).members;
   REQUIRE(rows.size() == 2);
   CHECK(rows[0].member.role == member_role::owner);
   CHECK(rows[1].member.role == member_role::admin);
@@ -251,7 +251,7 @@ TEST_CASE_FIXTURE(in_a_club,
                   "information about a conversation is read from disk") {
   const auto answer = ask_conv("ann", room, frame::conv_info{room});
   REQUIRE(error_of(answer) == errc::none);
-  CHECK(std::get<frame::conv_summary>(*answer).conv.conv == room);
+  CHECK(get<frame::conv_summary>(*answer).conv.conv == room);
 }
 
 TEST_CASE_FIXTURE(in_a_club,

@@ -155,7 +155,7 @@ TEST_CASE_FIXTURE(
   "the user who creates a direct conversation sees both members") {
   const auto answer = ask_conv("ann", pair, frame::conv_members{pair, {}, 0});
   REQUIRE(answer);
-  const auto& page = std::get<frame::member_page>(*answer);
+  const auto& page = get<frame::member_page>(*answer);
   REQUIRE(page.members.size() == 2);
   CHECK(page.members[0].member.user == user_id{"ann"});
   CHECK(page.members[1].member.user == user_id{"bob"});

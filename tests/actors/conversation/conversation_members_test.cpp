@@ -39,7 +39,7 @@ struct with_rooms : fake_node {
                              const frame::conv_members& request) {
     const auto page = ask_conv(user, request.conv, request);
     REQUIRE(error_of(page) == errc::none);
-    return std::get<frame::member_page>(*page);
+    return get<frame::member_page>(*page);
   }
 };
 

@@ -35,7 +35,7 @@ struct with_service : fake_node {
                                       .open = true,
                                       .data = R"({"n":1})"});
     REQUIRE(made);
-    return std::get<frame::conv_created>(*made).created;
+    return get<frame::conv_created>(*made).created;
   }
 };
 
@@ -47,7 +47,7 @@ TEST_CASE_FIXTURE(with_service,
         == errc::conv_not_found);
   const auto sent = act(tea, message(tea, "c1"));
   REQUIRE(sent);
-  CHECK(std::get<frame::msg_sent>(*sent).seq == message_seq{1});
+  CHECK(get<frame::msg_sent>(*sent).seq == message_seq{1});
   const auto told = events("message");
   REQUIRE(told.size() == 1);
   CHECK(names(*told[0].users) == std::vector<std::string>{"ann", "bob"});
@@ -69,14 +69,14 @@ TEST_CASE_FIXTURE(with_service,
   reads->history = [&](const read_history& query) -> caf::result<frame::reply> {
     privileged = query.privileged;
     return frame::reply{frame::history_page{
-      std::get<frame::msg_history>(query.request).conv, {}, false}};
+      get<frame::msg_history>(query.request).conv, {}, false}};
   };
   CHECK(act(tea, frame::msg_history{tea, {}, {}, 0, {}, true}));
   CHECK(privileged);
   CHECK(act(tea, frame::conv_info{tea}));
   const auto page = act(tea, frame::conv_members{tea, {}, 0});
   REQUIRE(page);
-  CHECK(std::get<frame::member_page>(*page).members.size() == 2);
+  CHECK(get<frame::member_page>(*page).members.size() == 2);
   CHECK(error_of(act(order, frame::conv_info{order})) == errc::conv_not_found);
 }
 
@@ -144,7 +144,7 @@ TEST_CASE_FIXTURE(with_service,
                             .ts = 1'500'000'000'000 + i});
   const auto done = act(tea, old);
   REQUIRE(done);
-  CHECK(std::get<frame::import_done>(*done).added == 5);
+  CHECK(get<frame::import_done>(*done).added == 5);
   const auto logged = disk->logged<import_messages>();
   REQUIRE(logged.size() == 1);
   CHECK(logged[0].privileged);
@@ -162,7 +162,7 @@ TEST_CASE_FIXTURE(with_service,
         != std::string::npos);
   const auto next = act(tea, message(tea, "new"));
   REQUIRE(next);
-  CHECK(std::get<frame::msg_sent>(*next).id > last);
+  CHECK(get<frame::msg_sent>(*next).id > last);
 }
 
 TEST_CASE_FIXTURE(with_service,

@@ -15,7 +15,7 @@ const conv_id room{"g:1"};
 
 frame::msg_sent sent(const caf::expected<frame::reply>& x) {
   REQUIRE(error_of(x) == errc::none);
-  return std::get<frame::msg_sent>(*x);
+  return get<frame::msg_sent>(*x);
 }
 
 struct in_a_room : fake_node {
@@ -74,7 +74,7 @@ TEST_CASE_FIXTURE(in_a_room,
   commit();
   REQUIRE(answers->size() == 2);
   for (const auto& one : *answers)
-    CHECK(std::get<frame::msg_sent>(one.reply).seq == message_seq{1});
+    CHECK(get<frame::msg_sent>(one.reply).seq == message_seq{1});
   CHECK(disk->entries(room).size() == 1);
   CHECK(events("message").size() == 1);
 }
@@ -143,8 +143,7 @@ TEST_CASE_FIXTURE(in_a_room, "calls wait while the conversation is loaded") {
   run();
   REQUIRE(answers->size() == 10);
   for (std::uint64_t i = 0; i < 10; ++i)
-    CHECK(std::get<frame::msg_sent>((*answers)[i].reply).seq
-          == message_seq{i + 1});
+    CHECK(get<frame::msg_sent>((*answers)[i].reply).seq == message_seq{i + 1});
   CHECK(disk->conversation_reads == 1);
 }
 
@@ -196,7 +195,7 @@ TEST_CASE_FIXTURE(in_a_room,
 TEST_CASE_FIXTURE(in_a_room, "members can read the history, through a reader") {
   const auto page = ask_conv("ann", room, frame::msg_history{room, {}, {}, 0});
   REQUIRE(error_of(page) == errc::none);
-  CHECK(std::get<frame::history_page>(*page).conv == room);
+  CHECK(get<frame::history_page>(*page).conv == room);
 }
 
 TEST_CASE_FIXTURE(in_a_room, "a linearizable history is read after a barrier") {
@@ -206,7 +205,7 @@ TEST_CASE_FIXTURE(in_a_room, "a linearizable history is read after a barrier") {
     CHECK(query.user == user_id{"ann"});
     ++reads_done;
     return frame::reply{frame::history_page{
-      std::get<frame::msg_history>(query.request).conv, {}, false}};
+      get<frame::msg_history>(query.request).conv, {}, false}};
   };
   frame::msg_history all{room, {}, {}, 0};
   all.linearizable = true;

@@ -47,7 +47,7 @@ struct slow_node : fake_node {
 
 message_seq seq_of(const outcome& outcome) {
   REQUIRE(outcome.error == errc::none);
-  return std::get<frame::msg_sent>(outcome.reply).seq;
+  return get<frame::msg_sent>(outcome.reply).seq;
 }
 
 } // namespace

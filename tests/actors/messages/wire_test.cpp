@@ -63,7 +63,7 @@ TEST_CASE("fields of all kinds survive the link") {
   CHECK(cross(some_map()) == some_map());
   const auto history = cross(call(frame::msg_history{
     conv_id{"g:1"}, message_seq{4}, {}, 9, message_seq{7}, true}));
-  const auto& op = std::get<frame::msg_history>(history.op);
+  const auto& op = get<frame::msg_history>(history.op);
   CHECK(op.before == message_seq{4});
   CHECK_FALSE(op.after);
   CHECK(op.limit == 9);
@@ -80,7 +80,7 @@ TEST_CASE("fields of all kinds survive the link") {
                  {some_summary().conv, {{user_id{"ann"}}}, {user_id{"bob"}}}}};
   CHECK(cross(did) == did);
   CHECK(cross(std::vector{some_summary()})[0].conv == some_summary().conv);
-  const auto page = std::get<frame::history_page>(cross(
+  const auto page = get<frame::history_page>(cross(
     frame::reply{frame::history_page{conv_id{"g:1"}, {some_entry()}, 1}}));
   CHECK(page.messages == std::vector{some_entry()});
   const membership_row link{

@@ -44,7 +44,7 @@ struct fixture {
     }
     const auto reply = merge_list_parts(request, std::move(parts));
     units = reply.units;
-    return std::get<typename Query::page>(reply);
+    return get<typename Query::page>(reply);
   }
 
   template <class Query>

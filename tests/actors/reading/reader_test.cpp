@@ -31,7 +31,7 @@ struct fixture : caucus::test::deterministic {
   frame::history_page page_of(decltype(read_history::request) request) {
     auto got = ask<frame::reply>(reader, read_history{ann, std::move(request)});
     REQUIRE(got);
-    return std::get<frame::history_page>(*got);
+    return get<frame::history_page>(*got);
   }
 
   static std::vector<std::uint64_t> seqs(const frame::history_page& page) {
@@ -385,7 +385,7 @@ TEST_CASE_FIXTURE(fixture, "the check of a token returns the user's row") {
   const check_token request{ann, {5, 0, 1, 0}};
   const auto answer = ask<frame::reply>(reader, request);
   REQUIRE(answer);
-  const auto& row = std::get<frame::user_reply>(*answer).row;
+  const auto& row = get<frame::user_reply>(*answer).row;
   CHECK(row.user == ann);
   CHECK(row.chosen == presence_status::busy);
   CHECK(row.role == user_role::admin);
@@ -403,7 +403,7 @@ TEST_CASE_FIXTURE(
   CHECK(ask<frame::reply>(reader, page).error() == errc::conv_not_found);
   page.privileged = true;
   CHECK(ask<frame::reply>(reader, page));
-  std::get<frame::msg_history>(page.request).conv = conv_id{"g:99"};
+  get<frame::msg_history>(page.request).conv = conv_id{"g:99"};
   CHECK(ask<frame::reply>(reader, page).error() == errc::conv_not_found);
   const auto rows = ask<std::vector<frame::conv_summary>>(
     reader, read_summaries{cat, {here}, {}, true});

@@ -148,7 +148,7 @@ struct world : test::chat_cluster {
   void take(device& own, const test::outcome& answer) {
     own.is_waiting = false;
     REQUIRE(answer.error != errc::cursor_expired);
-    const auto* page = std::get_if<frame::sync_page>(&answer.reply);
+    const auto* page = get_if<frame::sync_page>(&answer.reply);
     own.must_sync |= page == nullptr || page->more || page->is_partial;
     if (page == nullptr)
       return;
@@ -309,7 +309,7 @@ TEST_CASE_FIXTURE(world,
     any_router(),
     user_call{users[0], {}, frame::conv_list{"", 0, list_order::recent}});
   REQUIRE(reply);
-  const auto& page = std::get<frame::conv_page>(*reply);
+  const auto& page = get<frame::conv_page>(*reply);
   CHECK(page.conversations.size() == groups.size());
   CHECK(page.is_partial);
 }

@@ -46,7 +46,7 @@ TEST_CASE("commands wait until the entry before them is applied, and then "
   REQUIRE(commands);
   REQUIRE(commands->size() == 10);
   for (std::size_t i = 0; i < 10; ++i)
-    CHECK(std::get<advance_mark>(commands->at(i)).read == message_seq{i + 3});
+    CHECK(get<advance_mark>(commands->at(i)).read == message_seq{i + 3});
 }
 
 TEST_CASE("a full entry is sent even if others are in flight") {

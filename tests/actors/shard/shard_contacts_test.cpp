@@ -20,13 +20,13 @@ struct with_people : fake_node {
   frame::presence_row add(const std::string& contact) {
     const auto reply = ask_user("ann", frame::contact_add{user_id{contact}});
     REQUIRE(error_of(reply) == errc::none);
-    return std::get<frame::presence_row>(*reply);
+    return get<frame::presence_row>(*reply);
   }
 
   frame::contact_page page(const std::string& after, std::uint32_t limit) {
     const auto reply = ask_user("ann", frame::contact_list{after, limit});
     REQUIRE(error_of(reply) == errc::none);
-    return std::get<frame::contact_page>(*reply);
+    return get<frame::contact_page>(*reply);
   }
 
   static std::vector<std::string>
@@ -89,7 +89,7 @@ TEST_CASE_FIXTURE(with_people, "contacts are listed in pages by name") {
   CHECK(found.next.empty());
   const auto gone = ask_user("ann", frame::contact_remove{user_id{"cat"}});
   REQUIRE(error_of(gone) == errc::none);
-  CHECK(std::holds_alternative<frame::done>(*gone));
+  CHECK(holds_alternative<frame::done>(*gone));
   CHECK(users(page("", 0).contacts) == list{"bob", "dan"});
 }
 
@@ -100,7 +100,7 @@ TEST_CASE_FIXTURE(
     "ann",
     frame::presence_watch{{user_id{"cat"}, user_id{"eve"}, user_id{"bob"}}});
   REQUIRE(error_of(reply) == errc::none);
-  const auto& rows = std::get<frame::presence_list>(*reply).rows;
+  const auto& rows = get<frame::presence_list>(*reply).rows;
   CHECK(users(rows) == list{"bob", "cat"});
   CHECK(rows[0].status == presence_status::online);
 }

@@ -28,7 +28,7 @@ struct with_room : fake_node {
   std::uint64_t post(const std::string& cid) {
     const auto reply = ask_conv("ann", room, message(room, cid));
     REQUIRE(error_of(reply) == errc::none);
-    return std::get<frame::msg_sent>(*reply).seq.value();
+    return get<frame::msg_sent>(*reply).seq.value();
   }
 };
 
@@ -139,7 +139,7 @@ TEST_CASE_FIXTURE(with_room, "a user's list comes in pages") {
   do {
     const auto reply = ask_user("ann", frame::conv_list{after, 4});
     REQUIRE(error_of(reply) == errc::none);
-    const auto& page = std::get<frame::conv_page>(*reply);
+    const auto& page = get<frame::conv_page>(*reply);
     for (const auto& row : page.conversations)
       seen.push_back(row.conv.conv.value());
     after = page.next;
@@ -158,7 +158,7 @@ TEST_CASE_FIXTURE(with_room,
   do {
     const auto reply = ask_user("ann", frame::conv_list{after, 4});
     REQUIRE(error_of(reply) == errc::none);
-    const auto& page = std::get<frame::conv_page>(*reply);
+    const auto& page = get<frame::conv_page>(*reply);
     CHECK(page.conversations.size() <= 3);
     for (const auto& row : page.conversations)
       seen.push_back(row.conv.conv.value());
@@ -178,7 +178,7 @@ TEST_CASE_FIXTURE(with_room, "sync reads all memberships, not only one page") {
   };
   const auto reply = ask_user("ann", frame::sync{});
   REQUIRE(error_of(reply) == errc::none);
-  const auto& page = std::get<frame::sync_page>(*reply);
+  const auto& page = get<frame::sync_page>(*reply);
   CHECK(page.conversations.size() == 251);
   CHECK(!page.more);
 }
@@ -193,7 +193,7 @@ TEST_CASE_FIXTURE(with_room, "sync stops at its limit and reports more") {
     return std::optional{row};
   };
   const auto reply = ask_user("ann", frame::sync{});
-  const auto& page = std::get<frame::sync_page>(*reply);
+  const auto& page = get<frame::sync_page>(*reply);
   CHECK(page.conversations.size() == limits::sync_messages_max / 50);
   CHECK(page.more);
 }
@@ -212,7 +212,7 @@ TEST_CASE_FIXTURE(with_room, "sync in pages returns each conversation once") {
   do {
     const auto reply = ask_user("ann", request);
     REQUIRE(error_of(reply) == errc::none);
-    const auto& page = std::get<frame::sync_page>(*reply);
+    const auto& page = get<frame::sync_page>(*reply);
     CHECK(page.more == !page.next.empty());
     for (const auto& row : page.conversations)
       seen.push_back(row.summary.conv.conv);
@@ -236,7 +236,7 @@ TEST_CASE_FIXTURE(with_room,
     request.since = {{room, message_seq{seen}}};
     const auto reply = ask_user("ann", request);
     REQUIRE(error_of(reply) == errc::none);
-    const auto& page = std::get<frame::sync_page>(*reply);
+    const auto& page = get<frame::sync_page>(*reply);
     CHECK(page.conversations.size() == 1);
     return page.gone;
   };

@@ -37,13 +37,13 @@ TEST_CASE_FIXTURE(with_relay, "the answer has the user's row, and whether the "
                               "user is new") {
   auto reply = put({.user = ann, .name = "Ann"});
   REQUIRE(reply);
-  auto user = std::get<frame::user_reply>(*reply);
+  auto user = get<frame::user_reply>(*reply);
   CHECK(user.created);
   CHECK(user.row.user == ann);
   CHECK(user.row.name == "Ann");
   reply = put({.user = ann, .name = ""});
   REQUIRE(reply);
-  user = std::get<frame::user_reply>(*reply);
+  user = get<frame::user_reply>(*reply);
   CHECK_FALSE(user.created);
   CHECK(user.row.name == ann.value());
   CHECK(disk->logged<put_user>().front().now_ms == start_ms);
@@ -74,8 +74,8 @@ TEST_CASE_FIXTURE(with_relay, "a user can be read") {
   put({.user = ann, .name = "Ann"});
   const auto reply = ask_user(ann.value(), frame::user_info{ann});
   REQUIRE(reply);
-  CHECK(std::get<frame::user_reply>(*reply).row.name == "Ann");
-  CHECK_FALSE(std::get<frame::user_reply>(*reply).created);
+  CHECK(get<frame::user_reply>(*reply).row.name == "Ann");
+  CHECK_FALSE(get<frame::user_reply>(*reply).created);
 }
 
 TEST_CASE_FIXTURE(with_relay, "disabling a user ends the sessions on all "

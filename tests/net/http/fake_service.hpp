@@ -33,7 +33,7 @@ public:
   /// The operation of the last call. Throws if it is another one.
   template <class Op>
   const Op& last() const {
-    return std::get<Op>(calls.at(calls.size() - 1)->op);
+    return get<Op>(calls.at(calls.size() - 1)->op);
   }
 
   std::string_view last_name() const { return calls.back()->declared.name; }

@@ -97,8 +97,8 @@ TEST_CASE_FIXTURE(rig, "a token can be revoked or exchanged") {
   REQUIRE(service.calls.size() == 4);
   CHECK(service.calls[0]->token == "t.old");
   CHECK_FALSE(
-    std::get<http_ops::account_logout>(service.calls[1]->op).everywhere);
-  CHECK(std::get<http_ops::account_logout>(service.calls[2]->op).everywhere);
+    caucus::get<http_ops::account_logout>(service.calls[1]->op).everywhere);
+  CHECK(caucus::get<http_ops::account_logout>(service.calls[2]->op).everywhere);
   CHECK(service.last<http_ops::password_change>().password == "one");
   CHECK(service.last<http_ops::password_change>().new_password == "two");
 }

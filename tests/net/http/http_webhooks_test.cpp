@@ -46,15 +46,15 @@ TEST_CASE_FIXTURE(fixture,
     ask(http_method::post, "/api/v1/webhooks/crm/rewind", R"({"to":17})").status
     == 200);
   REQUIRE(service.calls.size() == 5);
-  const webhook first = std::get<http_ops::webhook_put>(service.calls[1]->op);
+  const webhook first = get<http_ops::webhook_put>(service.calls[1]->op);
   CHECK(first
         == webhook{"crm",
                    "https://a.example/",
                    {"message"},
                    {conv_id{"g:1"}, conv_id{"a:order-1"}},
                    {}});
-  CHECK(std::get<http_ops::webhook_put>(service.calls[2]->op).types.empty());
-  CHECK(std::get<http_ops::webhook_remove>(service.calls[3]->op).name == "crm");
+  CHECK(get<http_ops::webhook_put>(service.calls[2]->op).types.empty());
+  CHECK(get<http_ops::webhook_remove>(service.calls[3]->op).name == "crm");
   CHECK(service.last<http_ops::webhook_rewind>().to_ms == 17);
 }
 

@@ -53,9 +53,9 @@ std::string fields_of(std::string_view target, std::string_view body) {
   request.target = target;
   request.body = body;
   std::string json;
-  CHECK(read_route_fields(request, routes_of<std::variant<order>>().at(0), json,
-                          true)
-          .empty());
+  CHECK(
+    read_route_fields(request, routes_of<type_list<order>>().at(0), json, true)
+      .empty());
   return json;
 }
 

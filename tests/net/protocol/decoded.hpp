@@ -17,7 +17,7 @@ Op good(std::string_view text) {
   REQUIRE(in.size() == 1);
   auto command = std::get_if<frame::command>(&in.front());
   REQUIRE_MESSAGE(command != nullptr, std::string{text});
-  auto op = std::get_if<Op>(&command->op);
+  auto op = get_if<Op>(&command->op);
   REQUIRE(op != nullptr);
   return *op;
 }

@@ -653,7 +653,7 @@ struct meaning {
   }
 
   json operator()(const frame::command& command) const {
-    auto result = with_rid(std::visit(*this, command.op), command.rid);
+    auto result = with_rid(visit(*this, command.op), command.rid);
     put(result, "as", command.as.value());
     return result;
   }
@@ -687,7 +687,7 @@ private:
 json meaning_of(const std::string& bytes) {
   auto result = json::array();
   for (const auto& one : decode_frame(bytes))
-    result.push_back(std::visit(meaning{}, one));
+    result.push_back(visit(meaning{}, one));
   return result;
 }
 

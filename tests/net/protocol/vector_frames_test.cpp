@@ -581,7 +581,7 @@ TEST_CASE("events are encoded as the test vectors say") {
   for (const auto& vector : load_vectors("events.json")) {
     auto event = event_of(vector["value"]);
     if (vector.contains("body"))
-      std::get<frame::entry_event>(event).entry.as<message_entry>()->body
+      get<frame::entry_event>(event).entry.as<message_entry>()->body
         = vector["body"];
     check(vector, encode_event(event));
   }

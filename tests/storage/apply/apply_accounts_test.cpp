@@ -293,8 +293,7 @@ TEST_CASE("the first link of an identity stays") {
   test::machine_fixture shard{shard_of_identity("1")};
   CHECK(shard.run(bind_identity{"1"}) == apply_result{});
   for (const auto& user : {ann, user_id{"bob"}, user_id{}})
-    CHECK(std::get<identity_result>(shard.run(bind_identity{"1", user}).content)
-            .user
+    CHECK(get<identity_result>(shard.run(bind_identity{"1", user}).content).user
           == ann);
 }
 

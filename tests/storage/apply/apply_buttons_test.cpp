@@ -47,7 +47,7 @@ struct buttons : test::machine_fixture {
     return run(click_of(from, action));
   }
   message_entry message() {
-    return std::get<message_entry>(
+    return get<message_entry>(
       row<conv_entry>(keys.message(group, target)).value().content);
   }
   std::size_t vote_rows() {

@@ -53,7 +53,7 @@ struct talk : test::machine_fixture {
   }
   template <class Kind>
   Kind content(std::uint64_t seq) {
-    return std::get<Kind>(entry(seq).content);
+    return get<Kind>(entry(seq).content);
   }
   message_entry message(std::uint64_t seq) {
     return content<message_entry>(seq);

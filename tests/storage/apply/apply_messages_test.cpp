@@ -66,7 +66,7 @@ TEST_CASE_FIXTURE(chat,
   auto kept = row<conv_entry>(keys.message(group, message_seq{1}));
   REQUIRE(kept);
   CHECK(kept->from == ann);
-  CHECK(std::get<message_entry>(kept->content)
+  CHECK(get<message_entry>(kept->content)
         == message_entry{"c1", first.body, first.mentions});
   kept->seq = written.seq; // on disk, it is in the key
   CHECK(kept == written);

@@ -67,7 +67,7 @@ TEST_CASE_FIXTURE(club,
   CHECK(test::position_in(done).seq == message_seq{2});
   CHECK(test::members_in(done) == people{dan}); // bob is a member already
   CHECK(done.outbox_rows == 1);
-  CHECK(std::get<members_added_entry>(entry(2).content).users == people{dan});
+  CHECK(get<members_added_entry>(entry(2).content).users == people{dan});
   CHECK(conv().member_count == 4);
   REQUIRE(member(dan));
   CHECK(member(dan)->role == member_role::member);
@@ -203,7 +203,7 @@ TEST_CASE_FIXTURE(club, "only an owner can change roles") {
   CHECK(give(ann, {dan}, member_role::admin).error == errc::not_member);
   const auto done = give(ann, {bob, cat}, member_role::admin);
   CHECK(test::position_in(done).seq == message_seq{1});
-  CHECK(std::get<roles_entry>(entry(1).content)
+  CHECK(get<roles_entry>(entry(1).content)
         == roles_entry{{bob, cat}, member_role::admin});
   CHECK(give(ann, {bob}, member_role::admin) == apply_result{});
   CHECK(remove(bob, {cat}).error == errc::forbidden); // cat is an admin, too
@@ -218,8 +218,7 @@ TEST_CASE_FIXTURE(club, "an update changes only the given fields") {
   CHECK(open(ann).fresh);
   CHECK(conv().title == "new");
   CHECK(conv().open);
-  CHECK(std::get<settings_entry>(entry(2).content)
-        == settings_entry{"new", true});
+  CHECK(get<settings_entry>(entry(2).content) == settings_entry{"new", true});
   CHECK(open(ann) == apply_result{});
 }
 

@@ -180,7 +180,7 @@ TEST_CASE_FIXTURE(named, "new data is an entry that has all of it") {
   CHECK(row_now().title == "Order");
   const auto entry
     = row<conv_entry>(keys.message(conv, message_seq{1})).value();
-  CHECK(std::get<settings_entry>(entry.content)
+  CHECK(get<settings_entry>(entry.content)
         == settings_entry{"Order", false, R"({"n":2})"});
 }
 

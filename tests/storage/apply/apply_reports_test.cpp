@@ -84,7 +84,7 @@ TEST_CASE_FIXTURE(club, "an author cannot change or delete a report's copy") {
             .fresh);
   REQUIRE(run(delete_message{group, ann, seq, next_id()}).fresh);
   const auto kept = row<report_row>(keys.report(group, seq, bob)).value();
-  CHECK(std::get<message_entry>(kept.message.content).body == "{}");
+  CHECK(get<message_entry>(kept.message.content).body == "{}");
 }
 
 TEST_CASE_FIXTURE(club,

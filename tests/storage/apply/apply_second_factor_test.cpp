@@ -28,7 +28,7 @@ struct enrolled : test::machine_fixture {
     code.secret = "box";
     if (code.attempt == 0)
       code.attempt = ++attempts;
-    return std::get<otp_result>(run(code).content);
+    return get<otp_result>(run(code).content);
   }
   void use_free_guesses(bool with_reset_link = false) {
     for (std::uint32_t i = 0; i < limits::wrong_codes_free; ++i)

@@ -42,14 +42,14 @@ struct answer : test::machine_fixture {
   }
   stream_outcome append(std::uint64_t offset, const std::string& text) {
     const auto result = run(append_texts{group, {{bob, first, offset, text}}});
-    return std::get<stream_result>(result.content).outcomes.at(0);
+    return get<stream_result>(result.content).outcomes.at(0);
   }
   apply_result close(const user_id& from,
                      std::optional<stream_status> status = {}) {
     return run(close_message{group, from, first, status, next()});
   }
   message_entry message() {
-    return std::get<message_entry>(
+    return get<message_entry>(
       row<conv_entry>(keys.message(group, first)).value().content);
   }
   bool has_rows_in(data_table table) {
@@ -189,8 +189,7 @@ TEST_CASE_FIXTURE(answer, "a late append to a deleted message needs a purge") {
 TEST_CASE_FIXTURE(answer, "a report of an open message has its text so far") {
   run(report_message{group, ann, first});
   const auto report = row<report_row>(keys.report(group, first, ann)).value();
-  CHECK(std::get<message_entry>(report.message.content).body
-        == body_with("Hi"));
+  CHECK(get<message_entry>(report.message.content).body == body_with("Hi"));
 }
 
 TEST_CASE_FIXTURE(answer,

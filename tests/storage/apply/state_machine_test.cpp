@@ -42,7 +42,7 @@ const create_conversation create_group{group, conv_kind::group, bob,
 TEST_CASE("a command is either for the control group or for the shards") {
   // With empty names, a command for this shard fails, but not as unknown.
   const shard_id shard = shard_of(conv_id{});
-  const auto try_all = [&]<std::size_t... I>(std::index_sequence<I...>) {
+  const auto try_all = [&]<class... Commands>(type_list<Commands...>) {
     const auto try_one = [&](const command& command) {
       CAPTURE(command.index());
       const auto here = test::machine_fixture{shard}.run(command);
@@ -51,9 +51,9 @@ TEST_CASE("a command is either for the control group or for the shards") {
       CHECK((here.error == errc::internal)
             != (control.error == errc::internal));
     };
-    (try_one(std::variant_alternative_t<I, command::base>{}), ...);
+    (try_one(Commands{}), ...);
   };
-  try_all(std::make_index_sequence<std::variant_size_v<command::base>>{});
+  try_all(command::types{});
 }
 
 TEST_CASE_FIXTURE(of_ann, "a new user gets a row and credentials") {

@@ -75,7 +75,7 @@ std::vector<conv_entry> all_entries() {
     roles_entry{users, member_role::admin},
     settings_entry{"title", true, "{}"},
   };
-  REQUIRE(contents.size() == std::variant_size_v<entry_content::base>);
+  REQUIRE(contents.size() == entry_content::types::size);
   std::vector<conv_entry> entries;
   for (const auto& content : contents)
     entries.push_back({{}, message_id{9}, user_id{"ann"}, content, 7, 4});

@@ -32,7 +32,7 @@ TEST_CASE_FIXTURE(two_nodes, "a request is answered by the peer's actor") {
   b.got->answer = [](const caf::message&) { return sent_reply(7); };
   const auto reply = ask<frame::reply>(to_b(), call("g:1"));
   REQUIRE(reply);
-  CHECK(std::get<frame::msg_sent>(*reply).seq == message_seq{7});
+  CHECK(get<frame::msg_sent>(*reply).seq == message_seq{7});
   CHECK(b.got->who_got<conv_call>() == std::vector<std::string>{"shard"});
 }
 
@@ -63,7 +63,7 @@ TEST_CASE_FIXTURE(two_nodes,
   connect();
   const std::string huge(limits::link_batch_bytes_hard, 'x');
   auto request = call("g:1");
-  std::get<frame::msg_send>(request.op).body = huge;
+  get<frame::msg_send>(request.op).body = huge;
   CHECK(ask<frame::reply>(to_b(), request).error() == errc::too_large);
   b.got->answer = [&](const caf::message&) {
     return caf::make_message(frame::reply{frame::conv_page{{}, huge}});

@@ -197,7 +197,7 @@ struct with_node : test::deterministic, with_tables {
   frame::event_page page(frame::event_list request) {
     const auto got = list(std::move(request));
     REQUIRE(got);
-    return std::get<frame::event_page>(*got);
+    return get<frame::event_page>(*got);
   }
 
   services_ptr services = std::make_shared<node_services>();
@@ -230,7 +230,7 @@ struct with_readers : with_node {
     std::string all;
     REQUIRE(got->has_value());
     REQUIRE(**got);
-    for (const auto& event : std::get<frame::event_page>(***got).events)
+    for (const auto& event : get<frame::event_page>(***got).events)
       all += name_of(event.json) + " ";
     return all;
   }
@@ -334,7 +334,7 @@ TEST_CASE_FIXTURE(with_readers,
   CHECK_FALSE(some->has_value());
   announce(typing, net::traffic::ephemeral);
   CHECK(names(some) == "typing ");
-  const auto& page = std::get<frame::event_page>(***some);
+  const auto& page = get<frame::event_page>(***some);
   CHECK(page.events.at(0).cursor == page.next);
   CHECK_FALSE(all->has_value());
   CHECK((services->status.feed_awaited & node_status::live_event) == 0);

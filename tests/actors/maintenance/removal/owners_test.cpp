@@ -73,7 +73,7 @@ struct node_tables {
       for (const auto& [target, change] : work.commits)
         run(target, change);
       for (const auto& call : work.calls)
-        std::visit(
+        visit(
           [&]<class Request>(const Request& request) {
             if constexpr (adds_entry<Request>)
               run(where, make_command(call, request));

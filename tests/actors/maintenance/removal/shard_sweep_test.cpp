@@ -36,7 +36,7 @@ struct scene {
     for (const auto& [shard, change] : work.commits)
       REQUIRE(filler.put(shard, change).error == errc::none);
     for (const auto& call : work.calls)
-      std::visit(
+      visit(
         [&]<class Request>(const Request& request) {
           if constexpr (adds_entry<Request>)
             at_group(make_command(call, request));

@@ -158,7 +158,7 @@ frame::user_page list(with_router& node, const std::string& after,
   const auto page = node.ask<frame::reply>(
     node.router, read_list{all_users_query{}, after, limit});
   REQUIRE(page);
-  return std::get<frame::user_page>(*page);
+  return get<frame::user_page>(*page);
 }
 
 } // namespace
@@ -286,7 +286,7 @@ struct with_histories : with_router {
       if (reader_error != errc::none)
         return caf::make_error(reader_error);
       return frame::reply{frame::history_page{
-        std::get<frame::msg_history>(query.request).conv, {}, true}};
+        get<frame::msg_history>(query.request).conv, {}, true}};
     };
   }
 
@@ -296,7 +296,7 @@ struct with_histories : with_router {
     const auto got = ask<frame::reply>(
       router, conv_call{conv, user_id{"ann"}, session_id{1}, request});
     REQUIRE(got);
-    return std::holds_alternative<frame::history_page>(*got);
+    return holds_alternative<frame::history_page>(*got);
   }
 
   const conv_id conv{"g:1"};
