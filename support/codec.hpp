@@ -1,5 +1,5 @@
 // Converts structs to bytes and back, for the log, the disk and the links. No
-// struct needs code of its own: Boost.PFR finds its fields.
+// struct needs code of its own: support/fields.hpp finds its fields.
 //
 // THE RULE for every struct that is stored or sent:
 // - A new field goes at the end. Its default is 0, false or empty.
@@ -10,16 +10,15 @@
 // And an older program reads newer bytes that use nothing new. Both also hold
 // inside lists. scripts/check/formats.py checks the rule.
 //
-// Only source files include this file, because Boost.PFR takes long to compile.
 // docs/reference/storage_format.md describes the bytes.
 #pragma once
 
+#include "support/fields.hpp"
 #include "support/large_variant.hpp"
 #include "support/version_marks.hpp"
 
-#include <boost/pfr.hpp>
-
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -27,6 +26,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -63,8 +63,8 @@ const Field* find_field([[maybe_unused]] const T& x) {
   if constexpr (std::is_same_v<T, Field>)
     found = &x;
   else if constexpr (std::is_aggregate_v<T>)
-    boost::pfr::for_each_field(x, [&found](const auto& field) {
-      found = found ? found : find_field<Field>(field);
+    with_fields(x, [&](const auto&... fields) {
+      ((found = found ? found : find_field<Field>(fields)), ...);
     });
   return found;
 }
@@ -78,7 +78,9 @@ public:
 
   template <class T>
   void put(const T& x) {
-    if constexpr (std::is_enum_v<T>) {
+    if constexpr (never_encoded_type<T>) {
+      return;
+    } else if constexpr (std::is_enum_v<T>) {
       note_version_of_value(x);
       put_number(static_cast<std::uint64_t>(x));
     } else if constexpr (std::is_integral_v<T>) {
@@ -166,6 +168,19 @@ private:
     }
   };
 
+  /// Unlike a lambda, compiles once for all structs with the same field types.
+  template <std::size_t Skip>
+  struct field_writer {
+    encoder& to;
+
+    void operator()(const auto&... fields) const requires(Skip == 0) {
+      (to.put(fields), ...);
+    }
+    void operator()(const auto&, const auto&... rest) const requires(Skip > 0) {
+      field_writer<Skip - 1>{to}(rest...);
+    }
+  };
+
   void require(version_number version) {
     version_ = std::max(version_, version);
   }
@@ -194,11 +209,7 @@ private:
     static_assert(std::is_aggregate_v<T>,
                   "the codec does not support this type");
     note_version_of_struct(x);
-    boost::pfr::for_each_field(x, [this](const auto& field, auto index) {
-      using field_type = std::remove_cvref_t<decltype(field)>;
-      if constexpr (index + 1 > First && !never_encoded_type<field_type>)
-        put(field);
-    });
+    with_fields(x, field_writer<First>{*this});
   }
 
   /// Small negative numbers become small positive ones.
@@ -338,6 +349,24 @@ public:
   [[nodiscard]] bool done() const noexcept { return ok_ && rest_.empty(); }
 
 private:
+  template <std::size_t Skip>
+  struct field_reader {
+    decoder& from;
+
+    void operator()(auto&... fields) const requires(Skip == 0) {
+      (from.get_field(fields), ...);
+    }
+    void operator()(auto&, auto&... rest) const requires(Skip > 0) {
+      field_reader<Skip - 1>{from}(rest...);
+    }
+  };
+
+  template <class T>
+  void get_field(T& field) {
+    if constexpr (!never_encoded_type<T>)
+      rest_.empty() ? complete(field) : get(field);
+  }
+
   template <class... Ts>
   void get_alternative(auto& x, type_list<Ts...>) {
     const auto id = get_number();
@@ -349,11 +378,7 @@ private:
 
   template <std::size_t First = 0, class T>
   void get_fields(T& x) {
-    boost::pfr::for_each_field(x, [this](auto& field, auto index) {
-      using field_type = std::remove_cvref_t<decltype(field)>;
-      if constexpr (index + 1 > First && !never_encoded_type<field_type>)
-        rest_.empty() ? complete(field) : get(field);
-    });
+    with_fields(x, field_reader<First>{*this});
     if (refuses_unknown_ && rest_.find_first_not_of('\0') != rest_.npos)
       fail();
     rest_ = {}; // fields that only a newer program knows
@@ -365,7 +390,7 @@ private:
     if constexpr (requires { field.use_count(); })
       field = std::make_shared<typename T::element_type>();
     else if constexpr (std::is_aggregate_v<T> && !requires { field.size(); })
-      boost::pfr::for_each_field(field, [](auto& part) { complete(part); });
+      with_fields(field, [](auto&... parts) { (complete(parts), ...); });
   }
 
   std::string_view get_bytes() {

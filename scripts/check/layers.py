@@ -87,7 +87,6 @@ NOT_IN_HEADERS = {".cpp", ".ipp", ".c"}
 LIBRARIES = {
     "caf": ({"actors", NODE, REDIS}, ANYWHERE),
     "boost": ({"net", NODE, CLI, REDIS}, NOT_IN_HEADERS),
-    "boost/pfr.hpp": ({"support"}, ANYWHERE),
     "nlohmann": ({"auth", "net", "net/outbound", NODE, CLI}, NOT_IN_HEADERS),
     "nlohmann/json_fwd.hpp": ({CLI}, ANYWHERE),  # declares only names
     "rocksdb": ({"storage"}, {".cpp"}),
