@@ -1,7 +1,7 @@
 // Registers our message types and error codes with CAF.
 #include "actors/messages/type_ids.hpp"
 
-#include "actors/runtime/text_inspector.hpp"
+#include "actors/runtime/meta_objects.hpp"
 #include "support/bytes.hpp"
 #include "support/codec.hpp"
 
@@ -47,40 +47,22 @@ constexpr bool is_carried_by_caf
 /// Encodes a message with support/codec.hpp, and passes it to CAF as one
 /// string.
 template <class T>
-struct message_access {
-  static bool apply(caf::binary_serializer& sink,
-                    T& message) requires is_carried_by_caf<T> {
-    std::string bytes;
-    encoder{bytes}.put_last(message);
-    return sink.value(bytes);
-  }
+bool save_for_caf(caf::binary_serializer& sink, const void* message) {
+  std::string bytes;
+  encoder{bytes}.put_last(*static_cast<const T*>(message));
+  return sink.value(bytes);
+}
 
-  static bool apply(caf::binary_deserializer& source,
-                    T& message) requires is_carried_by_caf<T> {
-    std::size_t size = 0;
-    if (!source.begin_sequence(size) || size > source.remaining())
-      return refuse(source);
-    decoder fields{{reinterpret_cast<const char*>(source.current()), size}};
-    source.skip(size);
-    fields.get_last(message);
-    return fields.done() || refuse(source);
-  }
-
-  /// For CAF's own log lines.
-  static bool apply(text_inspector& text, T&) {
-    return text.value(caf::type_name_v<T>);
-  }
-
-  /// Links use none of CAF's other formats.
-  static bool apply(auto&, T&) { return false; }
-};
-
-} // namespace caucus
-
-template <caucus::own_message T>
-struct caf::inspector_access<T> : caucus::message_access<T> {};
-
-namespace caucus {
+template <class T>
+bool load_for_caf(caf::binary_deserializer& source, void* message) {
+  std::size_t size = 0;
+  if (!source.begin_sequence(size) || size > source.remaining())
+    return refuse(source);
+  decoder fields{{reinterpret_cast<const char*>(source.current()), size}};
+  source.skip(size);
+  fields.get_last(*static_cast<T*>(message));
+  return fields.done() || refuse(source);
+}
 
 namespace {
 
@@ -115,13 +97,13 @@ std::optional<caf::message> decode_as(std::string_view bytes) {
 }
 
 template <caf::type_id_t Id>
-concept used_wire_id = requires {
+concept used_type_id = requires {
   typename caf::type_by_id<Id>::type;
 };
 
 template <caf::type_id_t Id>
 constexpr wire_codec make_wire_codec() {
-  if constexpr (used_wire_id<Id>) {
+  if constexpr (used_type_id<Id>) {
     using type = caf::type_by_id_t<Id>;
     if constexpr (own_message<type>)
       return {encode_as<type>, decode_as<type>};
@@ -144,22 +126,29 @@ wire_codec find_wire_codec(std::uint64_t id) {
                                                    : wire_codec{};
 }
 
-/// CAF registers only blocks of ids without a gap.
-template <caf::type_id_t Id>
-struct single_id_block {
-  static constexpr caf::type_id_t begin = Id;
-  static constexpr caf::type_id_t end = Id + 1;
-};
-
-template <caf::type_id_t Id>
-void register_wire_id() {
-  if constexpr (used_wire_id<Id>)
-    caf::init_global_meta_objects<single_id_block<Id>>();
+template <class T>
+meta_object meta_object_of() {
+  if constexpr (own_message<T>) {
+    auto meta = make_opaque_meta_object<T>();
+    if constexpr (is_carried_by_caf<T>) {
+      meta.save_binary = save_for_caf<T>;
+      meta.load_binary = load_for_caf<T>;
+    }
+    return meta;
+  } else {
+    return make_default_meta_object<T>();
+  }
 }
 
-template <caf::type_id_t... Offsets>
-void register_wire_ids(std::integer_sequence<caf::type_id_t, Offsets...>) {
-  (register_wire_id<wire_ids_begin + Offsets>(), ...);
+template <caf::type_id_t Id>
+void register_type_id() {
+  if constexpr (used_type_id<Id>)
+    register_meta_object(Id, meta_object_of<caf::type_by_id_t<Id>>());
+}
+
+template <std::size_t... Offsets>
+void register_type_ids(std::index_sequence<Offsets...>) {
+  (register_type_id<wire_ids_begin + Offsets>(), ...);
 }
 
 constexpr std::size_t wire_id_bytes = sizeof(caf::type_id_t);
@@ -227,8 +216,8 @@ std::string text_of(const caf::error& why) {
 void init_meta_objects() {
   caf::core::init_global_meta_objects();
   caf::io::middleman::init_global_meta_objects();
-  register_wire_ids(wire_id_offsets{});
-  caf::init_global_meta_objects<caf::id_block::caucus>();
+  register_type_ids(
+    std::make_index_sequence<caf::id_block::caucus::end - wire_ids_begin>{});
 }
 
 } // namespace caucus

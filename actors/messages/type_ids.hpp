@@ -133,22 +133,3 @@ CAF_BEGIN_TYPE_ID_BLOCK(caucus, caucus::wire_ids_end)
 CAF_END_TYPE_ID_BLOCK(caucus)
 
 CAF_ERROR_CODE_ENUM(caucus::errc)
-
-// These types never leave the process: they hold handles, functions or the
-// state of a socket, which the codec cannot write.
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::apply_job)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::change_password)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::read_second_factor)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::change_second_factor)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::remove_users_second_factor)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::upload_step)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::download_step)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::file_work)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::link_answer)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::log_job)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::login_account)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::open_reset_link)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::register_account)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::sign_on_account)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::net::sign_on_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::socket_closed)
