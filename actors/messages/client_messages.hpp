@@ -4,6 +4,7 @@
 // support/codec.hpp holds: new fields go at the end and have a default.
 #pragma once
 
+#include "actors/messages/id_lease.hpp"
 #include "auth/oidc/account_choice.hpp"
 #include "model/accounts/token_rule.hpp"
 #include "model/conversations/large_groups.hpp"
@@ -335,12 +336,6 @@ struct push_done {
 struct lease_ids {
   std::uint32_t count = 1;
   message_id floor;
-};
-
-/// Ids first, first+1, ..., first+count-1. They share one `ts`.
-struct id_lease {
-  message_id first;
-  std::uint32_t count = 0;
 };
 
 // -- accounts -----------------------------------------------------------------

@@ -1,7 +1,7 @@
 // Chooses the next message ids. Time is an argument.
 #pragma once
 
-#include "actors/messages/client_messages.hpp"
+#include "actors/messages/id_lease.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "support/invariant.hpp"

@@ -4,7 +4,6 @@
 #include "model/accounts/token_rule.hpp"
 #include "model/cluster/cluster.hpp"
 #include "model/conversations/message.hpp"
-#include "model/frames/frame.hpp"
 #include "model/integrations/feed.hpp"
 #include "model/log/command.hpp"
 #include "model/log/job.hpp"
