@@ -124,7 +124,7 @@ export class CaucusError extends Error {
   length?: number;
   /** Only with "closed". */
   status?: ClosedStatus;
-  /** Only with "bad_token", if `message` has news for the person. */
+  /** Refines `code`, for example "muted" for "forbidden". Use it instead of matching `message`, which may change. */
   reason?: TokenReason;
   /** Whether the same request may succeed later. */
   retry: boolean;

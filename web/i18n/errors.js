@@ -14,11 +14,12 @@ function textsByCode(detail) {
   return {
     bad_request: t("The server does not accept this: {detail}", { detail }),
     refused: t("This message is not allowed here: {detail}", { detail }),
-    // The node has no code or reason for a mute.
-    forbidden: detail.includes("you are muted") ? t("You are muted here.") : t("You may not do that."),
+    muted: t("You are muted here."),
+    forbidden: t("You may not do that."),
     bad_credentials: t("Unknown username or wrong password."),
     otp_required: needsCode,
     bad_otp: needsCode,
+    bad_new_otp: needsCode,
     second_factor_required: t("This server requires a second factor."),
     user_exists: t("This username is taken. Choose another one, or log in."),
     user_not_found: t("There is no such user."),

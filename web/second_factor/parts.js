@@ -10,9 +10,7 @@ import { h } from "../ui/dom.js";
 import "./second_factor.css";
 
 function explain(error) {
-  // `bad_otp` covers both fields. The node's text says which one has failed.
-  if (error.code === "bad_otp" && error.message.includes("new_otp"))
-    return t("This code is wrong. Check that the clock of your phone is right.");
+  if (error.reason === "bad_new_otp") return t("This code is wrong. Check that the clock of your phone is right.");
   return (
     {
       bad_credentials: t("This is not your password."),

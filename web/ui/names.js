@@ -48,19 +48,26 @@ export function foldName(name) {
     .trim();
 }
 
-/** Runs `action(names)` with the names as they were typed, because `Bob` and
- * `bob` can be two people. But a phone begins a word with a capital. So if the
- * node knows no `Bob`, this tries again with `bob`. */
-export async function withNames(names, action) {
+/** Runs `action(names)` with the usernames as typed, because `Bob` and `bob` can be different users.
+ * Phone keyboards capitalise the first letter, so if `Bob` does not exist, retries with `bob`. */
+export async function withNames(store, names, action) {
   try {
     return await action(names);
   } catch (error) {
-    const unknown =
-      error.code === "user_not_found" && names.find(name => names.length === 1 || error.message.endsWith(`: ${name}`));
-    if (!unknown || !/^[A-Z][^A-Z]*$/.test(unknown)) throw error;
-    const next = names.map(name => (name === unknown ? name.toLowerCase() : name));
-    return withNames([...new Set(next)], action);
+    if (error.code !== "user_not_found") throw error;
+    const capitalised = names.filter(name => /^[A-Z][^A-Z]*$/.test(name));
+    const unknown = names.length === 1 ? capitalised : await findUnknown(store, capitalised).catch(() => []);
+    if (unknown.length === 0) throw error;
+    return action([...new Set(names.map(name => (unknown.includes(name) ? name.toLowerCase() : name)))]);
   }
+}
+
+/** Returns the usernames that certainly have no account. */
+async function findUnknown(store, names) {
+  // Without the `find` permission, `profile.get` also omits users who exist.
+  if (names.length === 0 || !store.may("find")) return [];
+  const { profiles } = await store.client.profiles(names);
+  return names.filter(name => !profiles.some(({ user }) => user === name));
 }
 
 /** Splits a text at commas, semicolons and blanks. Returns {good: [name], bad:

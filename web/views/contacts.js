@@ -89,7 +89,7 @@ export class ContactsDialog {
   }
 
   #add(user) {
-    return this.#attempt(() => withNames([user], ([id]) => this.#store.contacts.add(id)), user);
+    return this.#attempt(() => withNames(this.#store, [user], ([id]) => this.#store.contacts.add(id)), user);
   }
 
   /** "Ann Lee" is one person, not two ids. But "ann" leads to her only if it

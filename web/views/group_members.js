@@ -132,7 +132,7 @@ export class GroupMembers {
   #add() {
     if (!this.#picker.takeTyped() || this.#picker.isEmpty) return;
     this.#change(async () => {
-      await withNames(this.#picker.users, names => this.#store.client.addMembers(this.#group.conv, names));
+      await withNames(this.#store, this.#picker.users, names => this.#store.client.addMembers(this.#group.conv, names));
       this.#picker.clear();
     });
   }

@@ -119,7 +119,7 @@ export class NewConversation {
     this.#isCreating = true;
     this.#draw();
     try {
-      const one = await withNames(this.#people, members =>
+      const one = await withNames(this.#store, this.#people, members =>
         client.create({
           kind: this.#isGroup ? "group" : "direct",
           members,

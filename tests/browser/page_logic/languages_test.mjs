@@ -30,7 +30,6 @@ const NOT_SHOWN = [
   "Bearer ",
   "Files",
   "no pushes",
-  "you are muted",
   "The page belongs to another build.",
   "Edge",
   "Opera",

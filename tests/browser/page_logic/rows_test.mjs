@@ -245,14 +245,20 @@ describe("texts", () => {
   });
 
   it("drop a capital only from a name that the node does not know", async () => {
+    const exists = name => ["Bob", "bob", "ann"].includes(name);
+    const profiles = async names => ({ profiles: names.filter(exists).map(user => ({ user })) });
+    const store = { may: () => true, client: { profiles } };
     const find = async names => {
-      const unknown = names.find(name => !["Bob", "bob", "ann"].includes(name));
+      const unknown = names.find(name => !exists(name));
       if (unknown) throw Object.assign(new Error(`no such user: ${unknown}`), { code: "user_not_found" });
       return names;
     };
-    assert.deepEqual(await withNames(["Bob", "Ann"], find), ["Bob", "ann"]);
-    await assert.rejects(withNames(["Bob", "Eve"], find), /user: eve/);
-    await assert.rejects(withNames(["BOB"], find), /user: BOB/);
+    assert.deepEqual(await withNames(store, ["Bob", "Ann"], find), ["Bob", "ann"]);
+    await assert.rejects(withNames(store, ["Bob", "Eve"], find), /user: eve/);
+    await assert.rejects(withNames(store, ["BOB"], find), /user: BOB/);
+    store.may = () => false;
+    assert.deepEqual(await withNames(store, ["Ann"], find), ["ann"]);
+    await assert.rejects(withNames(store, ["Bob", "Ann"], find), /user: Ann/);
   });
 
   it("recognise names and links of groups", () => {

@@ -43,10 +43,10 @@ describe("one node", () => {
     const [old] = await node.accounts("ann");
     const session = await Client.open(node, old);
     const [secret, secretBytes] = ["GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ", "12345678901234567890"];
-    assert.equal(
-      await outcome(node, "second-factor/enable", { user: "ann", password, secret, new_otp: wrongCodeOf(secret) }),
-      "bad_otp",
-    );
+    const mistyped = { user: "ann", password, secret, new_otp: wrongCodeOf(secret) };
+    const { body: problem } = await call(node, "", "POST", "second-factor/enable", mistyped);
+    assert.deepEqual([problem.code, problem.reason], ["bad_otp", "bad_new_otp"]);
+    assert.match(problem.detail, /new_otp/, "the web client of 1.0.0 matches this word");
     await enroll(node, { user: "ann", password, secret }); // as if its answer were lost
     const ann = await enroll(node, { user: "ann", password, secret });
     await session.end();

@@ -12,6 +12,7 @@ export class Refused extends Error {
   constructor(op, err) {
     super(`${op}: ${err.code}: ${err.text}`);
     this.code = err.code;
+    this.reason = err.reason;
     this.retry = err.retry;
     this.retryAfterMs = err.retry_after_ms ?? 0;
   }

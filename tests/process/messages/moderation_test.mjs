@@ -60,6 +60,16 @@ for (const [reason, op, begin, end] of [
     await bob.send(conv, "again");
   });
 
+test("errors keep the words that the web client of 1.0.0 matches, and a timeout has a reason", async () => {
+  const conv = await createGroup();
+  await ann.ask("conv.mute", { conv, user: "bob", until: later });
+  await assert.rejects(bob.send(conv, "x"), { code: "forbidden", reason: "muted", message: /you are muted/ });
+  await assert.rejects(ann.ask("conv.add", { conv, members: ["eve", "Zed"] }), {
+    code: "user_not_found",
+    message: /: Zed$/,
+  });
+});
+
 test("without `send`, only the retry of a stored message succeeds, and nobody sees typing", async () => {
   const conv = await createGroup();
   const { seq } = await bob.send(conv, "early", { cid: "early" });

@@ -18,13 +18,24 @@ class CaucusError(Exception):
     "disconnected". `retry` says whether the same request may succeed later, and
     `retry_after` after how many seconds. For the code "refused", `text` is the reason
     that the check gave. "gap" and "closed" have the message's `length` in bytes.
+
+    `reason` refines some codes, for example "muted" for "forbidden". Use it instead of
+    matching `text`, which may change.
     """
 
     def __init__(
-        self, code: str, text: str = "", *, retry: bool = False, retry_after: float = 0, length: int | None = None
+        self,
+        code: str,
+        text: str = "",
+        *,
+        retry: bool = False,
+        retry_after: float = 0,
+        length: int | None = None,
+        reason: str | None = None,
     ) -> None:
         super().__init__(f"{code}: {text}" if text else code)
         self.code = code
+        self.reason = reason
         self.text = text
         self.retry = retry
         self.retry_after = retry_after
@@ -39,6 +50,7 @@ class CaucusError(Exception):
             retry=error.get("retry", False),
             retry_after=error.get("retry_after_ms", 0) / 1000,
             length=error.get("length"),
+            reason=error.get("reason"),
         )
 
     @classmethod
