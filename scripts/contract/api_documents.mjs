@@ -148,7 +148,7 @@ function describeRoute(contract, operation, route, schemas) {
     parameters,
     requestBody,
     responses: {
-      [route.status]: { description: "Done.", ...jsonOf(ref(operation.answer)) },
+      [route.status]: { description: "Success.", ...jsonOf(ref(operation.answer)) },
       ...refusals(security.length > 0),
     },
   };

@@ -27,7 +27,7 @@ export const javascriptMethods = contract => `\
 import { checkedOptions } from "./checks.js";
 import { randomId } from "./timers.js";
 
-/** Commands whose answer is a page. The node takes only a few at a time. */
+/** Paginated commands. The server allows only a few of them in flight at a time. */
 export const PAGE_OPS = new Set([
 ${contract.listPagedOps("  ")}]);
 
@@ -109,7 +109,7 @@ ${names
   .filter(name => name !== "Body")
   .map(name => declaration(contract, name))
   .join("\n")}
-/** The events that the feed can have. */
+/** The events that can appear in the event feed. */
 export type EventOfFeed<B = Body> = ${contract.events
     .filter(({ feed }) => feed)
     .map(({ schema }) => type(schema))
@@ -125,7 +125,7 @@ ${contract.commands
 export interface Events<B = Body> {
 ${contract.events.map(({ name, schema }) => `  ${quote(name)}: ${type(schema)};\n`).join("")}}
 
-/** The methods of both CaucusClient and CaucusServer. */
+/** The methods shared by CaucusClient and CaucusServer. */
 export interface Methods<B = Body> {
 ${contract.methods.map(method => signature(contract, method)).join("")}}
 `;

@@ -1,33 +1,33 @@
-# The parts of docs/reference/openapi.yaml that no declaration gives: the requests that
-# are not one JSON object in and one out, and what all requests share.
+# The hand-written parts of docs/reference/openapi.yaml: shared components, and endpoints
+# whose request or response is not a single JSON object.
 openapi: 3.1.0
 info:
-  title: Caucus over HTTP
+  title: Caucus REST API
   version: "1"
   license: { name: MIT, identifier: MIT }
   description: |
-    HTTP uses the same port as the WebSocket of `asyncapi.yaml`. Bodies are JSON
-    objects of at most 128 KiB, or 8 KiB for logins and without a token.
+    The REST API uses the same port as the WebSocket API (`asyncapi.yaml`). Bodies are JSON
+    objects of at most 128 KiB, or 8 KiB for logins and unauthenticated requests.
 
-    Clients MUST ignore fields that they do not know. The node refuses unknown
-    fields in requests that change something.
+    Clients MUST ignore unknown fields. The server rejects unknown
+    fields in requests that modify data.
 
-    Answers that any request may get:
+    Any request can return these errors:
 
-    - 403: the request comes from another site's page, or the caller may not do that.
-    - 404 and 405: problem documents under `/api/`, plain text elsewhere. 405 has `Allow`.
-    - 429, perhaps without a body: the caller's address has too many connections or requests.
+    - 403: the request's origin is not allowed, or the caller lacks permission.
+    - 404 and 405: problem documents under `/api/`, plain text elsewhere. 405 includes an `Allow` header.
+    - 429, possibly without a body: too many connections or requests from the caller's IP address.
 servers:
   - url: /
-    description: Any node of the cluster.
+    description: Any node in the cluster.
 tags:
   - { name: accounts, description: "Users, passwords and tokens." }
-  - { name: commands, description: Commands of `asyncapi.yaml` for back ends and other programs without a WebSocket. }
-  - { name: files, description: "Uploads by tus 1.0.0, and downloads." }
-  - { name: webhooks, description: "These need a service key, or an operator's token. `asyncapi.yaml` has the requests that a webhook gets." }
-  - { name: hooks, description: For tools that post to Slack or Mattermost. }
-  - { name: operators, description: "These need an operator's token, from `caucus admin token`. Those about the cluster and its nodes also take an admin's key." }
-  - { name: probes, description: For load balancers and Prometheus. }
+  - { name: commands, description: The WebSocket API's commands for backends and other HTTP clients. }
+  - { name: files, description: "Resumable uploads (tus 1.0.0), and downloads." }
+  - { name: webhooks, description: "Webhook management. Requires an API key with the `service` role, or an operator token. `asyncapi.yaml` describes the requests that a webhook receives." }
+  - { name: hooks, description: Incoming webhooks that are compatible with Slack and Mattermost. }
+  - { name: operators, description: "Administration. Requires an operator token from `caucus admin token`. Cluster and node endpoints also accept an API key with the `admin` role." }
+  - { name: probes, description: Health checks and metrics for load balancers and Prometheus. }
 paths:
   /hooks/{token}:
     parameters:
@@ -35,8 +35,8 @@ paths:
     post:
       operationId: postToHook
       tags: [hooks]
-      summary: Posts a message in Slack's format, and answers `ok`
-      description: It also takes a form whose field `payload` has the same JSON.
+      summary: Posts a message in Slack's format, and responds with `ok`
+      description: Also accepts a form with the same JSON in its `payload` field.
       requestBody:
         required: true
         content:
@@ -56,7 +56,7 @@ paths:
     options:
       operationId: describeUploads
       tags: [files]
-      summary: Says what the node knows of tus
+      summary: Returns the server's tus capabilities
       responses:
         "204": { description: "See `Tus-Version`, `Tus-Extension` and `Tus-Max-Size`." }
     post:
@@ -73,7 +73,7 @@ paths:
           description: "`conv`, `cid`, `filename` and `filetype` in base64, like `filename YS5wbmc=,conv Zzox`."
           schema: { type: string }
       responses:
-        "201": { description: "`Location` is relative, and ends with the file's id." }
+        "201": { description: "The upload was created. `Location` is a relative URL that ends with the file id." }
         "400": { $ref: "#/components/responses/Problem" }
         "401": { $ref: "#/components/responses/Unauthorized" }
         "403": { $ref: "#/components/responses/Problem" }
@@ -93,21 +93,21 @@ paths:
     head:
       operationId: findUploadOffset
       tags: [files]
-      summary: Says where to continue
+      summary: Returns the offset at which to resume an upload
       security: [{ session: [] }]
       responses:
         "200":
           description: The upload exists.
           headers: { Upload-Offset: { $ref: "#/components/headers/Upload-Offset" } }
-        "401": { description: The token is missing or wrong. }
-        "403": { description: The caller may not act for this user. }
-        "404": { description: Create a new upload. }
-        "412": { description: "`Tus-Resumable` is wrong." }
+        "401": { description: The token is missing or invalid. }
+        "403": { description: The caller may not act on behalf of this user. }
+        "404": { description: The upload does not exist. Create a new upload. }
+        "412": { description: "`Tus-Resumable` must be 1.0.0." }
         "423": { description: Try again later. }
     patch:
       operationId: continueUpload
       tags: [files]
-      summary: Appends bytes
+      summary: Appends data to an upload
       security: [{ session: [] }]
       parameters:
         - { name: Upload-Offset, in: header, required: true, schema: { type: integer, minimum: 0 } }
@@ -115,7 +115,7 @@ paths:
         content: { application/offset+octet-stream: { schema: { type: string, format: binary } } }
       responses:
         "204":
-          description: The node has the bytes.
+          description: The server received the data.
           headers: { Upload-Offset: { $ref: "#/components/headers/Upload-Offset" } }
         "400": { $ref: "#/components/responses/Problem" }
         "401": { $ref: "#/components/responses/Unauthorized" }
@@ -135,7 +135,7 @@ paths:
       summary: Cancels an upload
       security: [{ session: [] }]
       responses:
-        "204": { description: It is cancelled. }
+        "204": { description: The upload was cancelled. }
         "401": { $ref: "#/components/responses/Unauthorized" }
         "403": { $ref: "#/components/responses/Problem" }
         "404": { $ref: "#/components/responses/Problem" }
@@ -147,17 +147,17 @@ paths:
         "504": { $ref: "#/components/responses/Problem" }
   /api/v1/files/{code}:
     parameters:
-      - { name: code, in: path, required: true, description: "`file.link` gives the whole path.", schema: { type: string } }
-      - { name: download, in: query, description: Makes browsers save the file., schema: { type: string } }
+      - { name: code, in: path, required: true, description: "The signed download code. `file.link` returns the complete path.", schema: { type: string } }
+      - { name: download, in: query, description: Makes browsers save the file instead of displaying it., schema: { type: string } }
     get:
       operationId: downloadFile
       tags: [files]
-      summary: Reads a file
+      summary: Downloads a file
       parameters:
         - { name: Range, in: header, schema: { type: string } }
       responses:
-        "200": { description: The file., content: { "*/*": { schema: { type: string, format: binary } } } }
-        "206": { description: The range., content: { "*/*": { schema: { type: string, format: binary } } } }
+        "200": { description: The file content., content: { "*/*": { schema: { type: string, format: binary } } } }
+        "206": { description: The requested byte range., content: { "*/*": { schema: { type: string, format: binary } } } }
         "403": { $ref: "#/components/responses/Problem" }
         "404": { $ref: "#/components/responses/Problem" }
         "416": { $ref: "#/components/responses/Problem" }
@@ -165,18 +165,18 @@ paths:
     head:
       operationId: describeFile
       tags: [files]
-      summary: Gives the headers of a file
+      summary: Returns a file's headers
       responses:
         "200": { description: The file exists. }
-        "403": { description: The address is wrong or has expired. }
-        "404": { description: The file is gone. }
+        "403": { description: The URL is invalid or has expired. }
+        "404": { description: The file no longer exists. }
         "503": { description: Try again later. }
   /api/v1/commands:
     parameters: [{ $ref: "#/components/parameters/CaucusUser" }]
     post:
       operationId: commands
       tags: [commands]
-      summary: "Runs a command of the WebSocket, or up to 64 of them"
+      summary: "Runs a WebSocket API command, or a batch of up to 64"
       security: [{ session: [] }]
       requestBody:
         required: true
@@ -185,7 +185,7 @@ paths:
             schema: { $ref: "#/components/schemas/Commands" }
       responses:
         "200":
-          description: "The same as the command's answer."
+          description: "The command's response, as on the WebSocket."
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Answers" }
@@ -204,18 +204,18 @@ paths:
     get:
       operationId: healthz
       tags: [probes]
-      summary: The process answers
+      summary: Liveness probe
       responses:
         "200": { $ref: "#/components/responses/Text" }
   /readyz:
     get:
       operationId: readyz
       tags: [probes]
-      summary: Whether this node should get clients
+      summary: Readiness probe, which reports whether this node should receive client traffic
       responses:
         "200": { $ref: "#/components/responses/Text" }
         "503":
-          description: "The node is starting, catching up, cut off, quarantined, draining or stopping, or its disk is stalled."
+          description: "The node is starting, catching up, partitioned, quarantined, draining or stopping, or its disk is stalled."
           headers: { Retry-After: { $ref: "#/components/headers/Retry-After" } }
           content:
             text/plain:
@@ -224,8 +224,8 @@ paths:
     get:
       operationId: metrics
       tags: [probes]
-      summary: Prometheus text, version 0.0.4
-      description: A key with the role `admin` may read it too.
+      summary: Returns metrics in the Prometheus text format, version 0.0.4
+      description: Also accepts an API key with the `admin` role.
       security: [{ metrics: [] }, { operator: [] }]
       responses:
         "200": { $ref: "#/components/responses/Text" }
@@ -238,7 +238,7 @@ components:
       type: http
       scheme: bearer
       bearerFormat: JWT
-      description: The token of `login`, or the key of a program.
+      description: An access token from `login`, or an API key.
     metrics:
       type: http
       scheme: bearer
@@ -247,7 +247,7 @@ components:
       type: http
       scheme: bearer
       bearerFormat: JWT
-      description: The login of an operator, or a token from `caucus admin token`. For the cluster and its nodes also a key with the role `admin`.
+      description: An operator's access token, or a token from `caucus admin token`. Cluster and node endpoints also accept an API key with the `admin` role.
   parameters:
     TusResumable:
       name: Tus-Resumable
@@ -257,15 +257,15 @@ components:
     CaucusUser:
       name: Caucus-User
       in: header
-      description: For whom a service acts, with this user's rights and no more. Others may not use it.
+      description: The user on whose behalf a service acts, with only that user's permissions. Only services may set this header.
       schema: { $ref: "#/components/schemas/UserId" }
   headers:
     Retry-After:
-      description: Seconds.
+      description: Seconds to wait before retrying.
       required: true
       schema: { type: integer, minimum: 1 }
     Upload-Offset:
-      description: Bytes so far. It is the file's size only when the file is durable.
+      description: The number of bytes received. Equals the file size only once the file is stored durably.
       required: true
       schema: { type: integer, minimum: 0 }
     WWW-Authenticate:
@@ -278,18 +278,18 @@ components:
         text/plain:
           schema: { type: string }
     Problem:
-      description: Why it was refused.
+      description: The request was rejected.
       content:
         application/problem+json:
           schema: { $ref: "#/components/schemas/Problem" }
     Unauthorized:
-      description: The token or password is missing or wrong.
+      description: The token or password is missing or invalid.
       headers: { WWW-Authenticate: { $ref: "#/components/headers/WWW-Authenticate" } }
       content:
         application/problem+json:
           schema: { $ref: "#/components/schemas/Problem" }
     TryAgain:
-      description: Nothing was done. The same request may succeed later.
+      description: The request was not applied. A later retry may succeed.
       headers: { Retry-After: { $ref: "#/components/headers/Retry-After" } }
       content:
         application/problem+json:
@@ -304,7 +304,7 @@ components:
         blocks: { type: array, items: {} }
         attachments: { type: array, items: {} }
     Wait:
-      description: "How many seconds to wait for changes, plus up to one more. Values above 30 count as 30."
+      description: "The long-polling timeout in seconds. The server may wait up to one second longer. Values above 30 are treated as 30."
       type: integer
       minimum: 0
     Problem:
@@ -313,11 +313,11 @@ components:
       required: [type, title, status, detail, code]
       properties:
         type: { type: string, const: "about:blank" }
-        title: { type: string, minLength: 1, description: The meaning of the status. }
+        title: { type: string, minLength: 1, description: The HTTP status text. }
         status: { type: integer, minimum: 400, maximum: 599 }
-        detail: { type: string, minLength: 1, description: For people. }
-        re: { $ref: "#/components/schemas/Rid", description: Only from `/api/v1/commands`. }
-        err: { $ref: "#/components/schemas/Failure", description: Only from `/api/v1/commands`. }
+        detail: { type: string, minLength: 1, description: A human-readable message. The wording may change. }
+        re: { $ref: "#/components/schemas/Rid", description: Returned only by `/api/v1/commands`. }
+        err: { $ref: "#/components/schemas/Failure", description: Returned only by `/api/v1/commands`. }
         code: { $ref: "#/components/schemas/ErrorCode" }
         reason: { $ref: "#/components/schemas/TokenReason" }
     Commands:
@@ -329,7 +329,7 @@ components:
           maxItems: 64
           items: { $ref: "#/components/schemas/Command" }
     Answers:
-      description: "An array of commands gets an array of answers, in the same order."
+      description: "An array of commands returns an array of responses, in the same order."
       oneOf:
         - $ref: "#/components/schemas/Answer"
         - type: array

@@ -51,7 +51,7 @@ export function pythonTypes(contract) {
   const names = contract
     .typesFor(["Event", ...requests, ...contract.operations.map(({ answer }) => answer)])
     .filter(name => !requests.includes(name));
-  return `"""The objects of the protocol. Newer servers may add fields to all of them."""
+  return `"""Protocol types. Newer servers may add fields to any of them."""
 
 from typing import Any, Literal, NotRequired, TypedDict, Union
 
@@ -103,7 +103,10 @@ function methodCode(contract, method) {
   if (options.length > 0) parameters.splice(1 + positional.length, 0, "*");
   const type = typeOf(contract, rows ? contract.resolve(rows.schema).items : ref(method.command.answer), "types.");
   const fields = `**{\n${items.map(item => `            ${item},\n`).join("")}        }`;
-  const text = joinGiven([method.docstring, rows && "Yields the rows of all pages.", describeFields(all)], "\n\n");
+  const text = joinGiven(
+    [method.docstring, rows && "Paginates automatically, and yields each item.", describeFields(all)],
+    "\n\n",
+  );
   return `    ${rows ? "def" : "async def"} ${snakeCase(method.name)}(
 ${parameters.map(parameter => `        ${parameter},\n`).join("")}    ) -> ${rows ? `AsyncIterator[${type}]` : type}:
 ${docstring(text, "        ")}        return ${
@@ -113,7 +116,7 @@ ${docstring(text, "        ")}        return ${
   }\n`;
 }
 
-export const pythonMethods = contract => `"""The commands of the protocol as methods."""
+export const pythonMethods = contract => `"""SDK methods for the protocol's commands."""
 
 from collections.abc import AsyncIterator, Iterable
 from types import EllipsisType
@@ -125,11 +128,11 @@ from .sender import Sender, cid_or_new
 
 PAGE_OPS = {
 ${contract.listPagedOps("    ")}}
-"""Commands whose answer is a page. The node takes only a few at a time."""
+"""Paginated commands. The server allows only a few of them in flight at a time."""
 
 
 class Commands(Sender):
-    """The plain methods of \`CaucusClient\` and \`CaucusServer\`."""
+    """The generated methods shared by \`CaucusClient\` and \`CaucusServer\`."""
 
 ${contract.methods
   .filter(({ name }) => !HAND_WRITTEN.includes(name))

@@ -2,12 +2,12 @@
 import { joinGiven, nameOf, quote, ref, usedSchemas } from "./contract.mjs";
 
 const CALLERS = {
-  anybody: "anybody",
-  visitor: "anybody",
-  user: "a user, with their token",
+  anybody: "anyone",
+  visitor: "anyone",
+  user: "an authenticated user",
   operators: "operators",
-  admin_keys: "operators, and admins' keys",
-  service_keys: "operators, and services' keys",
+  admin_keys: "operators, and API keys with the `admin` role",
+  service_keys: "operators, and API keys with the `service` role",
 };
 
 const code = text => `\`${text}\``;
@@ -42,7 +42,7 @@ function typeOf(schema) {
 
 const fieldTable = (contract, objectName) =>
   table(
-    ["field", "type", "notes"],
+    ["Field", "Type", "Description"],
     contract
       .fieldsOf(objectName)
       .map(({ name, schema, isRequired }) => [
@@ -54,11 +54,11 @@ const fieldTable = (contract, objectName) =>
 
 function operationSection(contract, operation) {
   const facts = [
-    `Answer: ${typeOf(ref(operation.answer))}`,
+    `Response: ${typeOf(ref(operation.answer))}`,
     ...operation.routes.map(({ method, path }) => `HTTP: ${code(`${method} ${path}`)}`),
     ...(operation.transport === "http" ? [`Caller: ${CALLERS[operation.sender]}`] : []),
-    ...operation.methods.map(({ name }) => `Method: ${code(name)}`),
-    ...operation.rights.map(({ right, when }) => joinGiven([`Right: ${code(right)}`, when])),
+    ...operation.methods.map(({ name }) => `SDK method: ${code(name)}`),
+    ...operation.rights.map(({ right, when }) => joinGiven([`Permission: ${code(right)}`, when])),
     ...operation.errors.map(error => `Error ${code(error.code)}: ${error.when}`),
   ];
   return paragraphs(
@@ -98,8 +98,8 @@ export function operationsPage(contract) {
     .sort();
   return `${paragraphs(
     "# Operations, events and types",
-    "[The protocol](protocol.md) explains how they work together, and has the errors that any operation\n" +
-      "can get. [Rights](permissions.md) says who may send what. A field with `?` is optional.",
+    "[The protocol](protocol.md) explains how operations and events work together, and lists the errors that any operation\n" +
+      "can return. [Permissions](permissions.md) lists who may call each operation. Fields marked `?` are optional.",
     sections("## Commands", "any"),
     sections("## Only over a WebSocket", "websocket"),
     sections("## Only over HTTP", "http"),
@@ -117,8 +117,8 @@ export function operationsPage(contract) {
 const SENDERS = { member: "everybody", admin: "admins, services", service: "services" };
 const PRIVILEGED = {
   operators: "operators",
-  admin_keys: "operators, admins' keys",
-  service_keys: "operators, service keys",
+  admin_keys: "operators, admin API keys",
+  service_keys: "operators, service API keys",
 };
 const WORDS = {
   nothing: "",
@@ -156,11 +156,11 @@ export function rightsPage({ declarations, commands }, page) {
           "command",
           "runs at",
           "who may send it",
-          "in the conversation",
+          "required role",
           "effect",
           "paged",
-          "overlaps with",
-          "a service's use is",
+          "runs concurrently with",
+          "audit of service calls",
         ],
         rows,
       ),
