@@ -431,7 +431,8 @@ struct conversation_commands : state_machine {
   }
 
   static apply_result not_a_group() {
-    return refused(errc::forbidden, "that works only in a group");
+    return refused(errc::forbidden,
+                   "this operation is only available in groups");
   }
 
   static apply_result no_owner_left() {

@@ -60,7 +60,8 @@ struct invite_commands : state_machine {
       if (at.error != errc::none)
         return {.error = at.error};
       if (!at.is_group())
-        return refused(errc::forbidden, "that works only in a group");
+        return refused(errc::forbidden,
+                       "this operation is only available in groups");
       if (!rights_in(at.conv->row, command.rights, invite.privileged)
              .has(right::invite))
         return refused(errc::forbidden, describe_missing(right::invite));
