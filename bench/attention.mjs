@@ -1,5 +1,5 @@
-// Counts what marks, reconnects and logins cost with the real JavaScript client, and
-// fails if a count is above its limit. The process tests count the same in small.
+// Counts what receipts, reconnects and logins cost with the JavaScript SDK, and
+// fails if a count is above its limit. The process tests run smaller versions.
 //
 // Usage: node attention.mjs RESULTS
 import { writeFileSync } from "node:fs";
@@ -12,7 +12,7 @@ import { isSmokeTest, sized } from "./smoke.mjs";
 
 const rows = [];
 
-/// Each count gets a new node, because some include all that the node does.
+/// Each measurement starts a new node, because some counters are node-wide.
 async function measure(count, sizes) {
   const node = await Node.start({ args: ["--commands-per-second", "0", "--user-commands-per-second", "0"] });
   return count(node, sizes).finally(() => node.remove());
@@ -25,7 +25,7 @@ function addRow(name, value, unit, max) {
   if (!isMet && !isSmokeTest) process.exitCode = 1;
 }
 
-// Half the people get half the limits, so that the cost is linear.
+// The limits scale with the group size, to check that the cost is linear.
 for (const people of sized([50, 100], [10])) {
   const readers = people / 5;
   const { events, bytes } = await measure(countMessageMarks, { people, readers, spreadMs: 1000 });

@@ -1,6 +1,6 @@
 """Measures the table of docs/guides/choose.md and prints it: caucus-redis, with
-two settings of Redis, beside caucusd. In each, eight people write for 80 s. One
-client is away for a minute of it. Then the store is killed (kill -9) and started
+two settings of Redis, beside caucusd. In each, eight users write for 80 s. One
+client is offline for the first minute. Then the store is killed (kill -9) and started
 again. Takes about 7 minutes.
 
 Usage: python3 bench/choose.py BUILD_DIR        (or ./dev bench --choose)
@@ -26,7 +26,7 @@ PEERS = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / "
 
 
 class Refused(Exception):
-    """The server answered that it cannot do this, now or ever."""
+    """The server rejected the request, temporarily or permanently."""
 
 
 def free_ports(count):
@@ -107,7 +107,7 @@ class Server:
 
 
 class Person:
-    """Somebody who uses HTTP, and tries again like any client."""
+    """A REST API client that retries failed requests."""
 
     def __init__(self, server, user):
         self.port, self.link, self.token = server.port, None, ""
@@ -151,7 +151,7 @@ class Person:
                 time.sleep(0.1)
 
     def read(self, conv, seq, last=float("inf")):
-        """The cids of all messages behind SEQ, until the message LAST."""
+        """The cids of all messages after SEQ, up to the message LAST."""
         found = set()
         while seq < last:
             page = self.retry(lambda after=seq: self.ask("msg.history", conv=conv, after=after, limit=100))["messages"]
@@ -163,7 +163,7 @@ class Person:
 
 
 def write(person, conv, number, over, confirmed):
-    """Sends one message after the other. A message whose answer is lost is sent
+    """Sends one message after the other. A message whose response is lost is sent
     again, as clients do. Adds (cid, seq) to CONFIRMED."""
     count = 0
     while not over.is_set():
@@ -250,11 +250,11 @@ def main(build):
                 server.stop()
             columns.append(cells + rooms(build, peer, folder))
     names = (
-        "Messages that a client gets after a minute away",
-        "Confirmed messages lost by `kill -9` of the store",
-        "Messages a second, 16 people",
-        "Deliveries a second, 100 people",
-        "CPU for each delivery",
+        "Messages that a client receives after a minute offline",
+        "Acknowledged messages lost by `kill -9` of the store",
+        "Messages per second, 16 users",
+        "Deliveries per second, 100 users",
+        "CPU per delivery",
     )
     print("| | `caucus-redis` | with `appendfsync always` | `caucusd` |\n|---|---|---|---|")
     for row in zip(names, *columns):

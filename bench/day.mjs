@@ -1,4 +1,4 @@
-// Finds how many people can be online for each core, while 99 % of the deliveries
+// Finds the maximum concurrent users per core at which 99 % of the deliveries
 // take at most 100 ms. All nodes share one core, and the generator has another.
 // scripts/bench/day.sh runs it, and explains the options.
 import assert from "node:assert/strict";
@@ -15,12 +15,12 @@ import { Generator, UNLIMITED } from "./generator.mjs";
 import { isSmokeTest } from "./smoke.mjs";
 
 const P99_MAX_US = 100_000;
-/// A run also fails if pages, searches and reconnects are slower than this.
+/// A run also fails if history reads, searches and reconnects are slower than this.
 const ANSWER_P99_MAX_US = 1_000_000;
 const COMPANY = 300; // habits::company_size
 /// The search ends when the bounds are this close, or one company apart.
 const PRECISION = 0.12;
-/// Each person needs a descriptor and a port in the generator.
+/// Each user needs a file descriptor and a port in the generator.
 const PEOPLE_MAX = COMPANY * Math.floor(Math.min(25_000, 0.9 * execFileSync("sh", ["-c", "ulimit -n"])) / COMPANY);
 
 const {
@@ -44,12 +44,12 @@ const save = (name, report) => writeFileSync(join(results, `${name}.json`), JSON
 const startDay = (generator, users, seconds) =>
   generator.start("--scenario", "day", "--users", users, "--seconds", seconds);
 
-/// The next number of people to try, or 0 at the end. `best` is the report of the
+/// The next number of users to try, or 0 at the end. `best` is the report of the
 /// largest run that passed, and `failed` the size of the smallest that did not.
 function chooseSize(best, failed) {
   const passed = best?.users ?? 0;
   if (failed - passed <= Math.max(COMPANY, PRECISION * passed) || passed >= PEOPLE_MAX) return 0;
-  // Waits grow quickly once the core is four fifths busy.
+  // Latency rises quickly above 80 % CPU utilisation.
   const guess = !best
     ? failed / (1 + PRECISION)
     : failed < Infinity
@@ -65,15 +65,15 @@ async function findCapacity(generator, firstSize) {
   let failed = Infinity;
   for (let users = firstSize; users > 0; users = chooseSize(best, failed)) {
     const report = await startDay(generator, users, options.seconds).report;
-    if (isSmokeTest) return report ?? assert.fail("the people did not come online");
+    if (isSmokeTest) return report ?? assert.fail("the users failed to connect");
     if (report?.good && report.delivery.p99_us <= P99_MAX_US && report.errand.p99_us <= ANSWER_P99_MAX_US)
       best = report;
     else failed = users;
   }
   assert(best, "even the smallest run was too slow");
   console.log(
-    `\n${generator.nodes.length} node(s): ${best.users} people online for each core (${
-      failed < Infinity ? `${failed} are too many` : "the generator can open no more sessions"
+    `\n${generator.nodes.length} node(s): ${best.users} concurrent users per core (${
+      failed < Infinity ? `${failed} are too many` : "the generator can open no more connections"
     })\n`,
   );
   return best;
@@ -115,7 +115,7 @@ async function recordTimeline(generator) {
   });
   purged.catch(() => {}); // awaited below
   const report = await day.report;
-  assert(report, "the people did not come online");
+  assert(report, "the users failed to connect");
   const nodes = generator.nodes.length;
   save(`long-day-${nodes}`, { ...report, nodes, purge_s: await purged });
   assert(report.good, "the run had errors or losses");

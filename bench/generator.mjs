@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import { addKey } from "../tests/process/lib/back_end.mjs";
 import { binary } from "../tests/process/lib/node.mjs";
 
-/// Options of a node: the generator sends more than a single client may.
+/// Node options that disable the rate limits, which the load generator would exceed.
 export const UNLIMITED = [
   "--connections-per-user",
   "0",
@@ -24,9 +24,9 @@ export class Generator {
     return Object.assign(new Generator(), { nodes, wrap, measured, key });
   }
 
-  /// Returns { begun, report, stop }. `begun` resolves when all sessions talk, or
-  /// at the end. `report` resolves to null if they never did. Later runs reuse the
-  /// people of earlier ones.
+  /// Returns { begun, report, stop }. `begun` resolves when the load has started, or
+  /// the generator exits. `report` resolves to null if the load never started. Later
+  /// runs reuse the accounts of earlier runs.
   start(...options) {
     const file = join(this.nodes[0].data, "load.json");
     rmSync(file, { force: true });

@@ -1,5 +1,5 @@
-// Measures a quiet pair beside overload. Fails if the pair is refused, or if its
-// wait grows. scripts/bench/overload.sh runs it.
+// Measures two well-behaved users (the bystander chat) on an overloaded node. Fails if their
+// messages are rejected, or if their latency grows. scripts/bench/overload.sh runs it.
 //
 // Usage: node overload.mjs RESULTS SHAPE...
 // A SHAPE is in `SHAPES`, or `failover`. Each writes RESULTS/overload-SHAPE.json.
@@ -14,7 +14,7 @@ import { Generator, UNLIMITED } from "./generator.mjs";
 import { isSmokeTest, sized } from "./smoke.mjs";
 
 const [SESSIONS, ROOM] = sized([2000, 3000], [64, 8]);
-/// Senders who ignore `rate_limited`. The window finds their node's capacity.
+/// Workloads that ignore `rate_limited`. A first run with `window` messages in flight measures the capacity.
 const SHAPES = {
   pairs: { window: 1024, options: ["--connections", SESSIONS, "--users", 64] },
   room: { window: 128, options: ["--scenario", "fanout", "--connections", ROOM, "--members", ROOM] },
@@ -24,14 +24,14 @@ const TIMES_CAPACITY = 3;
 const PEAK_SECONDS = sized(15, 1);
 const OVERLOAD_SECONDS = sized(60, 1);
 const FAILOVER_PEOPLE = sized(9000, 300);
-/// The last third of a run may be so much slower than the first. With a queue
+/// The last third of a run may be this many times slower than the first. With a queue
 /// that grows steadily, it is five times as slow.
 const GROWTH_MAX = 2;
 const NOISE_MS = 50;
 
 const [results, ...shapes] = process.argv.slice(2);
 
-/// Returns the times of the pair from now on, and its median in each third.
+/// Returns the pair's latency percentiles, and the median of each third of the period.
 async function timePair(pair, seconds) {
   const thirds = [];
   for (let i = 0; i < 3; ++i) {
@@ -69,7 +69,7 @@ async function flood({ window, options }) {
   };
 }
 
-/// One of three nodes dies during the day, and its people return at once.
+/// Kills one of three nodes during the `day` scenario. Its users all reconnect at once.
 async function failOver() {
   const cluster = await Cluster.start(3, { args: UNLIMITED });
   const [survivor, , victim] = cluster.nodes;
@@ -94,7 +94,7 @@ async function failOver() {
     await victim.kill();
     const quiet_ms = await timePair(pair, OVERLOAD_SECONDS);
     await until(
-      "the people to be back", // a few are always away
+      "the users to reconnect", // a few are always offline
       async () => (await countConnections()) > 0.95 * FAILOVER_PEOPLE,
     );
     return { quiet_ms };
@@ -107,9 +107,10 @@ async function failOver() {
 for (const shape of shapes) {
   const result = await (shape === "failover" ? failOver() : flood(SHAPES[shape]));
   const { max, thirds } = result.quiet_ms;
-  console.log(
-    `${shape}: the quiet pair waited ${max} ms at most, and ${thirds.join(", ")} ms in the median of each third\n`,
-  );
+  console.log(`${shape}: bystander latency: max ${max} ms, median ${thirds.join(", ")} ms in each third of the run\n`);
   writeFileSync(join(results, `overload-${shape}.json`), JSON.stringify(result));
-  assert(isSmokeTest || thirds[2] <= GROWTH_MAX * thirds[0] + NOISE_MS, "the quiet pair's wait grows");
+  assert(
+    isSmokeTest || thirds[2] <= GROWTH_MAX * thirds[0] + NOISE_MS,
+    "the latency of the bystander chat keeps growing",
+  );
 }

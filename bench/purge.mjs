@@ -1,5 +1,5 @@
-// Measures the bytes that a node writes to purge one edit, with a history and with
-// ten times as much. scripts/bench/purge.sh runs it.
+// Measures the bytes that a node writes to purge one edit, with MESSAGES stored messages
+// and with ten times as many. scripts/bench/purge.sh runs it.
 //
 // Usage: node purge.mjs RESULTS MESSAGES
 import assert from "node:assert/strict";
@@ -19,8 +19,8 @@ const wordAt = rank => ((rank * 2654435761) % 36 ** 5).toString(36);
 const sentence = () => range(10, () => wordAt(Math.floor(Math.exp(10 * Math.random())))).join(" ");
 const written = ({ pid }) => Number(/wchar: (\d+)/.exec(readFileSync(`/proc/${pid}/io`))[1]);
 
-/// Returns the megabytes of four purges. The first one also moves the new history
-/// out of RocksDB's memory and its level 0.
+/// Returns the megabytes written by each of four purges. The first one also moves the new history
+/// out of RocksDB's memtables and level 0.
 async function measure(node, count) {
   const client = await Client.open(node, { user: "shop", token: await makeKey(node, "shop") });
   await client.ask("conv.put", { conv });

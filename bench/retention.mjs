@@ -12,7 +12,7 @@ import { rest } from "../tests/process/lib/wait.mjs";
 
 const [results, seconds] = process.argv.slice(2);
 const [groupCount, sendsPerGroup, periodS] = [8, 25, 20];
-// Seconds stand for months here. The feed keeps at least a day, so it is off.
+// The benchmark compresses months into seconds. The event feed is disabled, because its minimum retention is a day.
 const args = [
   "--purge-interval",
   `${periodS}s`,
@@ -26,7 +26,7 @@ const args = [
 
 const megabytesOf = ({ data }) => Math.round(parseInt(spawnSync("du", ["-sb", data]).stdout, 10) / 1e5) / 10;
 
-/// Returns the largest size of the data folder in each period.
+/// Returns the largest size of the data directory in each period.
 async function measure(node) {
   const client = await Client.open(node, ...(await node.accounts("writer")));
   const groups = await Promise.all(

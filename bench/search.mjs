@@ -1,4 +1,4 @@
-// Measures `msg.search`, and what its index adds to a send.
+// Measures `msg.search`, and the indexing cost per message.
 // scripts/bench/search.sh runs it.
 //
 // Usage: node search.mjs RESULTS MESSAGES
@@ -38,11 +38,11 @@ function cpuOf({ pid }, name) {
 }
 
 async function indexed(node) {
-  await rest(1100); // the next round
+  await rest(1100); // wait for the indexer's next round
   await until("the index", async () => /^caucus_search_shards_behind 0$/m.test(await node.metrics()), { ms: 3600e3 });
 }
 
-/// Times the search until it has 20 messages or all. That may take several pages.
+/// Times the search until it has 20 results or there are no more. That may take several pages.
 async function timeSearch(client, text) {
   let pages;
   const times = await parallel(

@@ -1,5 +1,5 @@
-// Measures a cluster in which each person is on a random node: the bytes between
-// the nodes and their CPU time for one send. scripts/bench/spread.sh runs it.
+// Measures a cluster in which each user is on a random node: the bytes between
+// the nodes and their CPU time per message. scripts/bench/spread.sh runs it.
 // It takes the cluster and the client from the process tests.
 //
 // Usage: node spread.mjs RESULTS NODES SECONDS SHAPE...
@@ -15,11 +15,11 @@ import { linkBytes } from "../tests/process/lib/traffic/link_bytes.mjs";
 import { Random } from "../tests/process/lib/traffic/random.mjs";
 import { parallel, rest, until } from "../tests/process/lib/wait.mjs";
 
-const WINDOW = 256; // sends without an answer
+const WINDOW = 256; // messages in flight
 const TICK_US = 10000; // the unit of CPU times in /proc
 
 const [results, count, seconds, ...shapes] = process.argv.slice(2);
-const random = new Random(1); // every run places the people in the same way
+const random = new Random(1); // every run places the users in the same way
 const crowd = new Crowd();
 let cluster;
 
@@ -47,7 +47,7 @@ async function idle() {
   return { cpu_percent_per_node: percent };
 }
 
-/// Connects two people. Adds the ms that each message takes to `times`.
+/// Connects two users. Adds each message's latency in ms to `times`.
 async function openPair(name, times) {
   const nodes = [random.pick(cluster.nodes), random.pick(cluster.nodes)];
   const people = await Promise.all(nodes.map((node, i) => Client.open(node, crowd.account(`${name}-${i}`))));
@@ -99,9 +99,9 @@ async function talk(shape) {
   console.log(
     `${count} nodes, ${pairCount} pairs, ${bytes} bytes: ${Math.round(
       result.link_bytes_per_send,
-    )} bytes between nodes and ${Math.round(result.server.cpu_us_per_unit)} us of CPU for one send; ${Math.round(
+    )} bytes between nodes and ${Math.round(result.server.cpu_us_per_unit)} us of CPU per message; ${Math.round(
       result.acks_per_s,
-    )} sends a second; generator ${Math.round(100 * used.ownShare)} % of a core`,
+    )} messages per second; generator ${Math.round(100 * used.ownShare)} % of a core`,
   );
   return result;
 }

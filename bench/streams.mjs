@@ -15,11 +15,11 @@ const WebSocket = createRequire(new URL("../tests/process/", import.meta.url))("
 const results = process.argv[2];
 const [count, seconds] = process.argv.slice(3).map(Number);
 const [rate, word, streamsPerWriter, unansweredMax] = [30, "a word, ", 50, 5];
-const delays = []; // from the time when a word was due until its reader has it
+const delays = []; // from a word's scheduled send time until the reader receives it
 const counts = { appends: 0, refused: 0, events: 0 };
 let start;
 
-/// Without the checks of `Client`, which would be the bottleneck.
+/// Opens a raw WebSocket, because the validation in `Client` would be the bottleneck.
 async function connect(node, token, onItem) {
   const socket = new WebSocket(node.ws, ["caucus.v1.json"], {
     perMessageDeflate: false,
@@ -47,7 +47,7 @@ async function openStream(node, service, number) {
   return { conv, seq, phase, sent: 0, confirmed: 0, unanswered: 0, isRefused: false };
 }
 
-/// A back end with its own key. Returns a function that sends the words that are due.
+/// Connects a backend with its own API key. Returns a function that sends the words that are due.
 async function openWriter(node, first) {
   const user = `writer${first}`;
   const token = await addKey(node, user);

@@ -1,4 +1,4 @@
-// Measures what uploads of 100 MB do to the sends of other people, and to the
+// Measures how 100 MB uploads affect other users' message latency and the
 // node's memory. Quiet and busy rounds alternate. curl sends the bytes, so that
 // this process only measures. scripts/bench/upload.sh runs it.
 import { execFile } from "node:child_process";
@@ -18,7 +18,7 @@ const run = promisify(execFile);
 const round = number => Math.round(10 * number) / 10;
 const percentile = (times, share) => round(times.sort((a, b) => a - b)[Math.floor(share * times.length)]);
 
-/// `rate`: bytes per second; 0: as fast as the node takes them.
+/// `rate`: bytes per second; 0: unlimited.
 async function upload(node, token, conv, rate) {
   const headers = { authorization: `Bearer ${token}`, "tus-resumable": "1.0.0" };
   const made = await fetch(`${node.http}/api/v1/uploads`, {

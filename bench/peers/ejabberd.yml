@@ -1,5 +1,5 @@
-# ejabberd with one thing to do: a group chat over WebSocket for people without
-# a name. @port@ is put in by bench/peers/servers.sh.
+# A minimal ejabberd: one group chat over WebSocket, with anonymous logins.
+# bench/peers/servers.sh substitutes @port@.
 hosts: [localhost]
 loglevel: warning
 auth_method: anonymous
@@ -9,7 +9,7 @@ listen:
   - port: @port@
     ip: "127.0.0.1"
     module: ejabberd_http
-    backlog: 1024 # many come at once
+    backlog: 1024 # many clients connect at once
     request_handlers:
       /websocket: ejabberd_http_ws
 acl:
@@ -31,7 +31,7 @@ modules:
       persistent: false
       logging: false
       mam: false
-      # Without this each newcomer costs a word to everybody, and a thousand
-      # are not seated in a minute.
+      # Otherwise each join is broadcast to all members, and 1,000 clients
+      # take over a minute to join.
       presence_broadcast: []
       max_users: 5000

@@ -2,7 +2,7 @@
 # Downloads the chat servers that the benchmarks compare with into the cache of
 # Caucus. Debian packages are unpacked there, not installed, so that no service
 # starts and the machine stays unchanged. A second run is instant. If a server
-# cannot be fetched, the script says so and goes on.
+# cannot be fetched, the script reports it and continues.
 #
 # Usage: install.sh           Prints nothing if everything is there.
 set -euo pipefail
@@ -59,7 +59,7 @@ install_npm() {
 install_go() {
   [ ! -x "$peers/bin/$1" ] || return 0
   command -v go >/dev/null || { echo "    skipping $1: Go is not installed"; return 0; }
-  say "building $1, only this time: some minutes"
+  say "building $1 (first run only; takes several minutes)"
   GOBIN="$peers/bin" go install -trimpath -ldflags '-s -w' "$2" >"$peers/go.log" 2>&1 \
     || { tail -n 5 "$peers/go.log" >&2; echo "    skipping $1: it does not build"; }
 }

@@ -21,7 +21,7 @@ const serverCpuUs = () =>
     return sum + (Number(fields[11]) + Number(fields[12])) * TICK_US;
   }, 0);
 
-/// Tries again for a minute, because the servers first have to elect leaders.
+/// Retries for a minute, because the servers first have to elect leaders.
 async function createStream(name) {
   for (const end = Date.now() + 60000; ; await rest(200)) {
     try {

@@ -1,8 +1,8 @@
-// Socket.IO with its Redis adapter: everybody is in one room.
+// Socket.IO with its Redis adapter: all clients are in one room.
 //
-// What it does not do: nothing is kept, nothing has an order across servers,
-// who was away is told nothing. The acknowledgement means that the server has
-// passed the message on, not that anybody has it.
+// It has no persistence, no ordering across servers and no offline delivery. An
+// acknowledgement means that the server has forwarded the message, not that a
+// client has received it.
 //
 // Usage: node socketio.mjs PORT REDIS_PORT
 import http from "node:http";
@@ -13,7 +13,7 @@ import { Server } from "socket.io";
 const [port, redisPort] = process.argv.slice(2).map(Number);
 const publisher = createClient({
   url: `redis://127.0.0.1:${redisPort}`,
-  // Under load answers wait in this process for seconds, which is no failure.
+  // Under load, Redis replies queue in this process for seconds, and must not time out.
   commandOptions: { timeout: 60_000 },
 });
 const subscriber = publisher.duplicate();

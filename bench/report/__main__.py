@@ -1,16 +1,16 @@
-"""Turns the results of the benchmarks into tables, a page and a comparison.
+"""Turns the results of the benchmarks into tables, an HTML report and a comparison.
 
 Exit code 1: a node lost messages or reported errors, or a full run lacks a
 figure.
 
 Usage: python3 bench/report actors PROGRAM   runs caucus_bench, and prints one table
-       python3 bench/report begin FOLDER     notes the state of the machine
+       python3 bench/report begin FOLDER     records the state of the machine
        python3 bench/report table FOLDER     prints the tables
        python3 bench/report write FOLDER PAGE.html NUMBERS.json
        python3 bench/report compare BEFORE.json AFTER.json
-       python3 bench/report document NUMBERS.json   updates scaling.md, and the day in README.md
+       python3 bench/report document NUMBERS.json   updates scaling.md, and the capacity table in README.md
        python3 bench/report readme FOLDER    updates README.md and docs/speed
-       python3 bench/report timelines FOLDER TO     draws each long day
+       python3 bench/report timelines FOLDER TO     plots each long `day` run
 """
 
 import json
@@ -32,7 +32,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 def show(run):
     print(f"machine: {run.facts['cores']} cores, Linux {run.facts['kernel']}; the load generator shares them")
-    # The column of guarantees is too wide for a terminal; the page has it.
+    # The column of guarantees is too wide for a terminal, so only the HTML report has it.
     short_peers = [row[:-1] for row in peer_rows(run)]
     for found in (list(figure_rows(run)), short_peers, list(scenario_rows(run))):
         if len(found) > 1:

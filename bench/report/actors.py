@@ -17,22 +17,22 @@ REQUEST = Limit("CAF request", "bare_request")
 ENQUEUE = Limit("CAF message", "bare_enqueue/1000")
 SOCKET = Limit("TCP socket", "bare_socket/4096")
 ROWS = (
-    Row("connection", "check and answer a send", "send_through_connection", REQUEST),
-    Row("presence", "tell 1 of 1,000 peers", "presence_to_peers/1000", ENQUEUE),
+    Row("connection", "validate and ack a send", "send_through_connection", REQUEST),
+    Row("presence", "notify 1 of 1,000 users", "presence_to_peers/1000", ENQUEUE),
     Row("conversation", "store a message in memory", "post_messages/0", REQUEST),
     Row("sequencer", "lease a message id", "lease_ids_by_actor/1", REQUEST),
-    Row("fan-out", "reach 1 of 1,000 sessions", "fan_out_to_connections/1000", ENQUEUE),
+    Row("fan-out", "reach 1 of 1,000 clients", "fan_out_to_connections/1000", ENQUEUE),
     Row("link", "carry 200 bytes, no TLS", "link_plain/4096", SOCKET),
 )
 
-# The benchmarks take turns, so that a slow moment of the machine moves no median.
+# The benchmarks run round-robin, so that a brief slowdown of the machine does not skew a median.
 ROUNDS = 5
 SECONDS_MAX = 30
 
 
 def measure_ns(program, name, seconds_max=SECONDS_MAX):
-    """The time of one operation. Exits if the benchmark gives none. Each has a
-    process of its own, so that the error can name the one that hangs or crashes."""
+    """Returns the time per operation, or exits if there is no result. Each benchmark runs
+    in its own process, so that an error can name the benchmark that hung or crashed."""
 
     def fail(why):
         sys.exit(f"\nerror: the benchmark {name} {why}".rstrip())
@@ -74,7 +74,7 @@ def measure_medians(program):
 
 
 def actor_rows(times):
-    yield "actor", "one operation", "time", "bare limit", "ratio"
+    yield "actor", "one operation", "time", "baseline", "ratio"
     for row in ROWS:
         time, limit = times[row.name], times[row.limit.name]
         yield (

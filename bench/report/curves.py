@@ -7,14 +7,14 @@ def scaled(points, by):
 
 def by_members(run):
     yield (
-        "Throughput over sessions in one group",
-        "sessions",
-        "a second",
+        "Throughput by connections in one group",
+        "connections",
+        "per second",
         {"deliveries": run.curve("members", "deliveries_per_s"), "messages": run.curve("members", "acks_per_s")},
     )
     yield (
-        "CPU over sessions in one group",
-        "sessions",
+        "CPU by connections in one group",
+        "connections",
         "us",
         {"server CPU per delivery": run.curve("members", "server", "cpu_us_per_unit")},
     )
@@ -22,22 +22,22 @@ def by_members(run):
 
 def by_load(run):
     yield (
-        "Latency over load, durable sends",
-        "sends a second",
+        "Latency by load, durable messages",
+        "messages per second",
         "ms until acknowledged",
         {key: scaled(run.curve("rate", "ack", f"{key}_us"), 1e-3) for key in ("p50", "p99", "p99.9")},
     )
     yield (
-        "CPU over load, durable sends",
-        "sends a second",
+        "CPU by load, durable messages",
+        "messages per second",
         "us",
-        {"server CPU per send": run.curve("rate", "server", "cpu_us_per_unit")},
+        {"server CPU per message": run.curve("rate", "server", "cpu_us_per_unit")},
     )
     yield (
-        "Memory over connections",
-        "sessions",
+        "Memory by number of connections",
+        "connections",
         "bytes",
-        {"memory per idle session": run.curve("idle", "rss_bytes_per_session")},
+        {"memory per idle connection": run.curve("idle", "rss_bytes_per_session")},
     )
 
 
@@ -52,13 +52,13 @@ def by_nodes(run):
         if run.get(f"cluster-{n}-links", "bytes")
     ]
     yield (
-        "Cost over cluster size, all on this machine",
+        "Cost by cluster size, all on this machine",
         "nodes",
         "",
         {
-            "sends per second": points("acks_per_s"),
-            "CPU of all nodes per send, us": points("server", "cpu_us_per_unit"),
-            "bytes between nodes per send": sent,
+            "messages per second": points("acks_per_s"),
+            "CPU of all nodes per message, us": points("server", "cpu_us_per_unit"),
+            "bytes between nodes per message": sent,
         },
     )
 
@@ -66,9 +66,9 @@ def by_nodes(run):
 def by_spread(run):
     many = "spread-2000x100"
     yield (
-        "Bytes between nodes, each person on a random node",
+        "Bytes between nodes, each user on a random node",
         "nodes",
-        "bytes between nodes per send",
+        "bytes between nodes per message",
         {
             "128 pairs, 1,000 bytes": run.curve("spread-128x1000", "link_bytes_per_send"),
             "2,000 pairs, 100 bytes": run.curve(many, "link_bytes_per_send"),
@@ -79,8 +79,8 @@ def by_spread(run):
         "nodes",
         "2,000 pairs",
         {
-            "sends per second": run.curve(many, "acks_per_s"),
-            "CPU of all nodes per send, us": run.curve(many, "server", "cpu_us_per_unit"),
+            "messages per second": run.curve(many, "acks_per_s"),
+            "CPU of all nodes per message, us": run.curve(many, "server", "cpu_us_per_unit"),
             "delivery p99, ms": run.curve(many, "delivery_ms", "p99"),
         },
     )
@@ -95,13 +95,13 @@ def by_spread(run):
 def by_store(run):
     ready = [(n, sorted(times)[len(times) // 2]) for n, times in run.curve("start", "ready_ms")]
     yield (
-        "What is stored, one node",
+        "Cost by stored messages, one node",
         "messages stored",
         "",
         {
-            "ready after a start, ms": ready,
+            "startup time, ms": ready,
             "page of 50, p99, us": run.curve("pages", "page", "p99_us"),
-            "durable sends per second": run.curve("full-send", "acks_per_s"),
+            "durable messages per second": run.curve("full-send", "acks_per_s"),
             "bytes on disk per message": [(n, size / n) for n, size in run.curve("start", "bytes")],
         },
     )

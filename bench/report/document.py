@@ -9,7 +9,7 @@ from tables import figure_rows, peer_rows
 
 
 def curve_rows(run):
-    yield "what", "from", "measured", "grows as"
+    yield "metric", "sizes", "measured", "grows as"
     for _, x_name, y_name, series in all_curves(run):
         for name, points in series.items():
             points = [(x, y) for x, y in points if y > 0]
@@ -26,7 +26,7 @@ def peers_in_short(run):
     """The peers' rows without their guarantees, which bench/peers/README.md
     has."""
     rows = [row[:6] + row[8:9] for row in peer_rows(run)]
-    rows[0] = rows[0][:-1] + ("the same, 1000 people, 20 sends a second",)
+    rows[0] = rows[0][:-1] + ("CPU per delivery, 1000 users, 20 messages per second",)
     return rows
 
 
@@ -38,7 +38,7 @@ def measured(run, *path):
 
 
 def day_rows(run):
-    yield "", "people online for each core", "all runs", "memory"
+    yield "", "concurrent users per core", "all runs", "memory"
     for name, part in (("one node", "day-1"), ("three nodes", "day-3")):
         yield (
             name,
@@ -49,17 +49,17 @@ def day_rows(run):
 
 
 def need_rows(run, users):
-    """Estimates what USERS cost from the day on three nodes, with the
+    """Estimates the resources for USERS from the three-node `day` run, with the
     assumptions of scaling.md."""
     online, nodes = users / 10, max(SPREAD_NODES)
     cpu = ("server", "cpu_us_per_unit")
     people = measured(run, "day-3", "users")
     memory = measured(run, "day-3", "server", "rss_bytes") / people
     growth = measured(run, f"spread-2000x100-{nodes}", *cpu) / measured(run, "spread-2000x100-3", *cpu)
-    yield "what", "cost of one", "in all"
-    yield (f"{number(online)} people online", f"a core for {number(people)}", f"{number(online / people)} cores")
+    yield "item", "unit cost", "total"
+    yield (f"{number(online)} concurrent users", f"{number(people)} per core", f"{number(online / people)} cores")
     yield (
-        f"with the cost of a send on {nodes} nodes instead of 3",
+        f"with the cost of a message on {nodes} nodes instead of 3",
         f"{growth:.2f} times",
         f"{number(online / people * growth)} cores",
     )
@@ -70,7 +70,7 @@ def need_rows(run, users):
     )
     yield (
         "disk, three replicas",
-        f"200 bytes (the filler's text packs to {number(packed(run))})",
+        f"200 bytes (the benchmark's text compresses to {number(packed(run))})",
         f"{users * 40 * 200 * 3 / 1e9:,.0f} GB a day",
     )
 

@@ -15,7 +15,7 @@ class Figure:
     unit: str
     goal: str = ""
     reached: bool | None = None  # None: no goal, or not measured
-    beside: str = ""  # what the value is compared with: a limit or a peer
+    beside: str = ""  # what the value is compared with: a baseline or another server
     limit: float | None = None  # the value of `beside`, in the same unit
 
     @property
@@ -36,7 +36,7 @@ def at_least(name, value, unit, least, beside="", limit=None):
 
 
 def by_ratio(name, value, unit, beside, limit, most=None, least=None):
-    """A figure whose goal is its ratio to the limit."""
+    """A figure whose goal is its ratio to the baseline."""
     made = Figure(name, value, unit, beside=beside, limit=limit)
     made.goal = f"<= {most}x" if most else f">= {least}x"
     if made.ratio:
@@ -59,10 +59,10 @@ def sync_us(run, *names):
 
 def fan_out(run):
     cost = run.get("fanout-1000", "server", "cpu_us_per_unit")
-    name = "F1 CPU per delivery, 1 -> 1000, paced"
-    yield Figure(name, cost, "us", beside="a loop of send", limit=run.get("sockets-send", "cpu_us_per_send"))
-    yield by_ratio(name, cost, "us", "a loop over io_uring", run.get("sockets-uring", "cpu_us_per_send"), most=1.5)
-    yield Figure("   delivery p99, 1 -> 1000, paced", run.get("fanout-1000", "delivery", "p99_us"), "us")
+    name = "F1 CPU per delivery, 1 -> 1000, fixed rate"
+    yield Figure(name, cost, "us", beside="a send() loop", limit=run.get("sockets-send", "cpu_us_per_send"))
+    yield by_ratio(name, cost, "us", "an io_uring loop", run.get("sockets-uring", "cpu_us_per_send"), most=1.5)
+    yield Figure("   delivery p99, 1 -> 1000, fixed rate", run.get("fanout-1000", "delivery", "p99_us"), "us")
     yield at_least("F2 deliveries, 1 -> 100, saturated", run.get("fanout-100", "deliveries_per_s"), "/s", 600_000)
     for size in (100, 1000):
         yield against_cheapest_peer(run, size)
@@ -79,7 +79,7 @@ def against_cheapest_peer(run, size):
     ours = costs.pop("caucus", None)
     cost, peer = min(((cost, peer) for peer, cost in costs.items() if cost), default=(None, "none"))
     return by_ratio(
-        f"F2 CPU per delivery in the room of {size}", ours, "us", f"the cheapest peer, {peer}", cost, most=1
+        f"F2 CPU per delivery in the room of {size}", ours, "us", f"the best other server, {peer}", cost, most=1
     )
 
 
@@ -87,17 +87,17 @@ def peers_durable(run):
     """Compares with Redis that, like Caucus, syncs before it acknowledges."""
     peer = "room-redis_chat_durable-"
     yield Figure(
-        "   16 people who all write, durable",
+        "   16 users who all send, durable",
         run.get("room-caucus-16", "messages_per_s"),
         "/s",
-        beside="Redis that syncs",
+        beside="Redis with fsync",
         limit=run.get(peer + "16", "messages_per_s"),
     )
     yield Figure(
-        "   ack p50 between 2 people, durable",
+        "   ack p50 between 2 users, durable",
         run.get("room-caucus-2", "ack", "p50_us"),
         "us",
-        beside="Redis that syncs",
+        beside="Redis with fsync",
         limit=run.get(peer + "2", "ack", "p50_us"),
     )
 
@@ -108,7 +108,7 @@ def sends(run):
         "F3 ack p50, 1 in flight", run.get("send-1", "ack", "p50_us"), "us", (sync or 0) + 500, "one fdatasync", sync
     )
     yield at_least(
-        "F3 durable sends, 256 in flight",
+        "F3 durable messages, 256 in flight",
         run.get("send-256", "acks_per_s"),
         "/s",
         20_000,
@@ -116,7 +116,7 @@ def sends(run):
         1e6 / sync if sync else None,
     )
     yield by_ratio(
-        "   server CPU per send, nobody reads the event feed",
+        "   server CPU per message, event feed without consumers",
         run.get("send-256", "server", "cpu_us_per_unit"),
         "us",
         "without the feed",
@@ -126,12 +126,12 @@ def sends(run):
 
 
 def idle(run):
-    yield at_most("F4 memory per idle session", run.get("idle", "rss_bytes_per_session"), "bytes", 6 * 1024)
-    yield at_most("F4 CPU per idle session with pings", run.get("idle", "server", "cpu_us_per_unit"), "us/s", 1.5)
+    yield at_most("F4 memory per idle connection", run.get("idle", "rss_bytes_per_session"), "bytes", 6 * 1024)
+    yield at_most("F4 CPU per idle connection with pings", run.get("idle", "server", "cpu_us_per_unit"), "us/s", 1.5)
 
 
 def cluster(run):
-    yield at_least("F5 sends, 3 replicas, 5,500 /s offered", run.get("cluster-3-paced", "acks_per_s"), "/s", 5000)
+    yield at_least("F5 messages, 3 replicas, 5,500 /s offered", run.get("cluster-3-paced", "acks_per_s"), "/s", 5000)
     p99 = run.get("cluster-3-paced", "ack", "p99_us")
     yield at_most(
         "F5 ack p99 at that rate",
@@ -142,15 +142,15 @@ def cluster(run):
         (run.get("disk-cluster", "max_us") or 0) / 1000 or None,
     )
     sent = run.get("cluster-3-links", "bytes")
-    messages = run.get("cluster-3-many", "expected")  # each has one listener
-    yield Figure("   bytes between nodes per send", sent / messages if sent and messages else None, "bytes")
+    messages = run.get("cluster-3-many", "expected")  # each has one recipient
+    yield Figure("   bytes between nodes per message", sent / messages if sent and messages else None, "bytes")
 
 
 def replication(run):
     cpu = ("server", "cpu_us_per_unit")
     three = "cluster-3-many"
     yield by_ratio(
-        "F10 CPU per send, 3 replicas",
+        "F10 CPU per message, 3 replicas",
         run.get(three, *cpu),
         "us",
         "one node",
@@ -158,15 +158,15 @@ def replication(run):
         most=2.3,
     )
     for peer, name in (
-        ("replicas-jetstream_3_durable", "JetStream that syncs"),
-        ("replicas-jetstream_3", "JetStream that does not sync"),
+        ("replicas-jetstream_3_durable", "JetStream with fsync"),
+        ("replicas-jetstream_3", "JetStream without fsync"),
     ):
         if run.get(peer):
             yield Figure(
-                "   CPU per send, 3 replicas", run.get(three, *cpu), "us", beside=name, limit=run.get(peer, *cpu)
+                "   CPU per message, 3 replicas", run.get(three, *cpu), "us", beside=name, limit=run.get(peer, *cpu)
             )
             yield Figure(
-                "   sends, 3 replicas",
+                "   messages, 3 replicas",
                 run.get(three, "acks_per_s"),
                 "/s",
                 beside=name,
@@ -178,7 +178,7 @@ def replication(run):
 def spread(run):
     for nodes in SPREAD_NODES:
         yield at_most(
-            f"F11 bytes between {nodes} nodes per send of 1,000 bytes",
+            f"F11 bytes between {nodes} nodes per message of 1,000 bytes",
             run.get(f"spread-128x1000-{nodes}", "link_bytes_per_send"),
             "bytes",
             7000,
@@ -188,26 +188,24 @@ def spread(run):
 def large_groups(run):
     for members, online in ((20_000, 5_000), (100_000, 10_000)):
         part, name = f"group-{members}", f"Group of {members:,}"
-        yield at_least(
-            f"{name}: got every message across kill -9", run.get(part, "got_every_message"), "people", online
-        )
+        yield at_least(f"{name}: got every message across kill -9", run.get(part, "got_every_message"), "users", online)
         yield by_ratio(
-            f"{name}, six online: bytes between nodes per send",
+            f"{name}, six online: bytes between nodes per message",
             run.get(part, "link_bytes_per_send", "large"),
             "bytes",
             "a group of six",
             run.get(part, "link_bytes_per_send", "six"),
             most=2,
         )
-        yield at_most(f"{name}: longest wait of a quiet pair", run.get(part, "quiet_pair_max_ms"), "ms", 1000)
+        yield at_most(f"{name}: max latency of a bystander chat", run.get(part, "quiet_pair_max_ms"), "ms", 1000)
 
 
 def quiet_pairs(run):
     yield at_most(
-        "CPU per send, 3 replicas, 400 pairs, 1,000 /s", run.get("pairs-400", "server", "cpu_us_per_unit"), "us", 700
+        "CPU per message, 3 replicas, 400 pairs, 1,000 /s", run.get("pairs-400", "server", "cpu_us_per_unit"), "us", 700
     )
     yield by_ratio(
-        "sends, 3 replicas, 2,000 pairs",
+        "messages, 3 replicas, 2,000 pairs",
         run.get("pairs-2000", "acks_per_s"),
         "/s",
         "16 pairs",
@@ -221,12 +219,18 @@ def overload(run):
         ("pairs", "overload in 32 pairs"),
         ("room", "overload in a room of 3,000"),
         ("commands", "overload in 1,000 pairs"),
-        ("failover", "a dead node's 3,000 people return"),
+        ("failover", "3,000 users reconnect after a node failure"),
     ):
         part = f"overload-{shape}"
-        yield at_most(f"F12 longest wait of a quiet pair, {name}", run.get(part, "quiet_ms", "max"), "ms", 500)
+        yield at_most(f"F12 max latency of a bystander chat, {name}", run.get(part, "quiet_ms", "max"), "ms", 500)
         first, _, last = run.get(part, "quiet_ms", "thirds") or (None,) * 3
-        yield Figure(f"   its median in the last third ({shape})", last, "ms", beside="the first third", limit=first)
+        yield Figure(
+            f"   median latency in the last third of the run ({shape})",
+            last,
+            "ms",
+            beside="the first third",
+            limit=first,
+        )
         if shape != "failover":
             yield by_ratio(
                 f"F12 deliveries, {name}",
@@ -239,16 +243,20 @@ def overload(run):
 
 
 def killed(run):
-    """Reads the part even if it is bad: run.get() would hide lost messages."""
+    """Reads the result even if the benchmark failed: run.get() would hide lost messages."""
     part = run.measured.get("cluster-kill", {})
     gap = part.get("ack", {}).get("max_us")
-    wait = at_most("F6 longest wait after a node was killed", gap and gap / 1e6, "s", 0.5)
+    wait = at_most("F6 max latency after a node was killed", gap and gap / 1e6, "s", 0.5)
     wait.reached = wait.reached and part.get("good")
     yield wait
     found = part.get("read_back")
     wrong = found["lost"] + found["doubled"] if found and found.get("whole", True) else None
     yield Figure(
-        "F6 acknowledged messages lost or doubled by it", wrong, "", "0", None if wrong is None else wrong == 0
+        "F6 acknowledged messages lost or duplicated in the failover",
+        wrong,
+        "",
+        "0",
+        None if wrong is None else wrong == 0,
     )
 
 
@@ -257,7 +265,7 @@ def growth(run):
     page = run.get(f"pages-{most}", "page", "p99_us")
     yield at_most(f"F7 page of 50 out of {most / 1e7:g} M messages, p99", page, "us", 1000)
     yield Figure(
-        f"   durable sends with {most / 1e6:g} M messages stored",
+        f"   durable messages with {most / 1e6:g} M messages stored",
         run.get(f"full-send-{most}", "acks_per_s"),
         "/s",
         beside="an empty node",
@@ -265,7 +273,7 @@ def growth(run):
     )
     ready = run.get(f"start-{most}", "ready_ms")
     yield at_most(
-        f"F9 ready with {most / 1e7:g} M conversations, {most / 1e6:g} M messages",
+        f"F9 startup time with {most / 1e7:g} M conversations, {most / 1e6:g} M messages",
         ready and sorted(ready)[len(ready) // 2] / 1000,
         "s",
         1,
@@ -288,7 +296,7 @@ def actors(run):
         bare and 64 * bare,
     )
     yield at_least(
-        "F8 link with TLS, 200 B",
+        "F8 cluster link with TLS, 200 B",
         run.actor("link_tls/4096"),
         "/s",
         500_000,
@@ -299,7 +307,7 @@ def actors(run):
 
 def real_clients(run):
     for nodes, people in run.curve("day", "users"):
-        yield Figure(f"people online for each core, {nodes} node(s)", people, "")
+        yield Figure(f"concurrent users per core, {nodes} node(s)", people, "")
     for row in run.get("attention", "rows") or []:
         yield at_most(row["name"], row["value"], row["unit"], row["max"])
 

@@ -54,11 +54,11 @@ def page(run):
 <h1>Caucus: benchmarks</h1>
 <p>{html.escape(str(facts["when"]))}, commit {html.escape(facts["commit"])},
 {facts["cores"]} cores, Linux {html.escape(facts["kernel"])}, load average before
-{facts["load_average"]}. Servers and the load generator share these cores: the
-ratios are what to keep.</p>
-<h2>Figures to reach</h2>{table(figure_rows(run))}
-<h2>Peers</h2><p>The same generator, the same room; the unit of CPU is that of
-all processes of the server.</p>{table(peer_rows(run))}
+{facts["load_average"]}. Servers and the load generator share these cores, so
+compare ratios rather than absolute values.</p>
+<h2>Performance goals</h2>{table(figure_rows(run))}
+<h2>Other servers</h2><p>All servers get the same load. CPU time is summed over
+all processes of a server.</p>{table(peer_rows(run))}
 <h2>Scenarios</h2>{table(scenario_rows(run))}
 <h2>Curves</h2><div class="plots">{"".join(plots_of(run))}</div>
 {f"<h2>Problems</h2><ul>{bad}</ul>" if bad else ""}

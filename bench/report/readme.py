@@ -6,11 +6,11 @@ import math
 from document import measured, with_table
 
 # Each panel has a title, the value that it shows, and bars. A bar has a name,
-# a part of the run, and whether the server syncs before it confirms. Caucus is
+# a part of the run, and whether the server syncs before it acknowledges. Caucus is
 # first.
 PANELS = (
     (
-        "Three replicas: messages stored a second",
+        "Three replicas: messages stored per second",
         "acks_per_s",
         (
             ("Caucus", "cluster-3-many", True),
@@ -19,7 +19,7 @@ PANELS = (
         ),
     ),
     (
-        "One server, a room of 100 people: deliveries a second",
+        "One server, a room of 100 users: deliveries per second",
         "deliveries_per_s",
         (
             ("Caucus", "room-caucus-100", True),
@@ -33,22 +33,22 @@ PANELS = (
 )
 
 # Each row has a name, the path of its value, the part of Caucus, and two other
-# servers: one that syncs before it confirms, and one that does not.
+# servers: one that syncs before it acknowledges, and one that does not.
 ROWS = (
     (
-        "Messages stored a second, three replicas",
+        "Messages stored per second, three replicas",
         ("acks_per_s",),
         "cluster-3-many",
         (("NATS JetStream", "replicas-jetstream_3_durable"), ("NATS JetStream", "replicas-jetstream_3")),
     ),
     (
-        "Deliveries a second, room of 100",
+        "Deliveries per second, room of 100",
         ("deliveries_per_s",),
         "room-caucus-100",
         (("a chat on Redis", "room-redis_chat_durable-100"), ("Centrifugo", "room-centrifugo-100")),
     ),
     (
-        "Time to confirm a message",
+        "Acknowledgement latency",
         ("ack", "p50_us"),
         "room-caucus-2",
         (("a chat on Redis", "room-redis_chat_durable-2"), ("Centrifugo", "room-centrifugo-2")),
@@ -76,8 +76,8 @@ def rounded(value, digits):
 
 
 def times(ratio):
-    """One digit, because runs differ widely. Two if the first is 1 or 2,
-    where rounding would change the ratio by as much."""
+    """Formats RATIO with one significant digit, because runs vary widely. Uses two
+    digits if the first is 1 or 2, where the rounding error would be too large."""
     return rounded(ratio, 2 if f"{ratio:e}"[0] in "12" else 1) + "×"
 
 
@@ -116,7 +116,7 @@ def chart(run):
         elements += panel(run, y, title, key, bars)
         y += LINE * (len(bars) + 1) + 18
     for x, style, text in (
-        (MARGIN, "synced", "on disk when it is confirmed"),
+        (MARGIN, "synced", "on disk when acknowledged"),
         (270, "unsynced", "on disk later, or never"),
     ):
         elements += bar(x, y, 16, style), label(x + 24, y, text)

@@ -55,7 +55,7 @@ class Report(unittest.TestCase):
         self.assertEqual(list(all_figures(run_of(idle=part))), [])
         run = Run({**FACTS, "whole": True}, {"idle": part})
         rows = {row[0]: row for row in figure_rows(run)}
-        self.assertEqual(rows["F4 memory per idle session"][-1], "not measured")
+        self.assertEqual(rows["F4 memory per idle connection"][-1], "not measured")
         self.assertEqual(sum(name.startswith("F") for name in rows), 30)
 
     def test_messages_lost_with_a_killed_node_are_reported(self):

@@ -1,4 +1,4 @@
-"""One run of the benchmarks: what each program measured, by name."""
+"""One run of the benchmarks: the results of each part (a single benchmark), by name."""
 
 import datetime
 import json
@@ -28,7 +28,7 @@ class Run:
                 measured[path.stem] = json.loads(path.read_text())
             except ValueError:
                 pass  # the program was killed while it wrote this file
-        # The context has the machine's name and folders, which stay private.
+        # The context has the host name and paths, which stay private.
         measured.get("actors", {}).pop("context", None)
         return cls(measured.pop("facts", None) or facts_of_here(), measured)
 
@@ -79,7 +79,7 @@ class Run:
 
 
 def was_only_slowed(part):
-    """Whether the node refused sends because of overload, and nothing else
+    """Whether the node rejected messages because of overload, and nothing else
     went wrong."""
     return (
         list(part.get("errors", ())) == ["rate_limited"]

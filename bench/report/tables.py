@@ -1,4 +1,4 @@
-"""Makes the tables of the report, for the terminal and the page."""
+"""Makes the tables of the report, for the terminal and for HTML."""
 
 from figures import all_figures, number
 
@@ -6,21 +6,21 @@ from figures import all_figures, number
 PEERS = {
     "caucus": (
         "Caucus",
-        "synced to disk before the acknowledgement; one order for all; a retry is stored once; who was away gets all",
+        "synced to disk before the acknowledgement; total order; retries are deduplicated; offline delivery",
     ),
-    "redis_chat": ("Redis approach", "not on disk; one order for all; a retry is stored once"),
+    "redis_chat": ("Redis approach", "not on disk; total order; retries are deduplicated"),
     "redis_chat_durable": (
         "Redis approach, appendfsync always",
-        "on disk before the acknowledgement; one order for all; a retry is stored once",
+        "on disk before the acknowledgement; total order; retries are deduplicated",
     ),
-    "socketio": ("Socket.IO with its Redis adapter", "nothing is kept; the acknowledgement means passed on"),
-    "centrifugo": ("Centrifugo, history in memory", "not on disk; a retry is doubled"),
-    "nats": ("NATS", "nothing is kept, nothing is acknowledged"),
+    "socketio": ("Socket.IO with its Redis adapter", "nothing is stored; acknowledged when forwarded"),
+    "centrifugo": ("Centrifugo, history in memory", "not on disk; retries create duplicates"),
+    "nats": ("NATS", "nothing is stored, nothing is acknowledged"),
     "jetstream": (
         "NATS with a stream (JetStream)",
         "acknowledged when written, synced every 2 minutes; no conversations or members",
     ),
-    "ejabberd": ("ejabberd, group chat without an archive", "nothing is kept, nothing is acknowledged"),
+    "ejabberd": ("ejabberd, group chat without an archive", "nothing is stored, nothing is acknowledged"),
 }
 
 
@@ -29,7 +29,7 @@ def with_unit(value, unit):
 
 
 def figure_rows(run):
-    yield "figure", "measured", "beside it, same run", "ratio", "goal", ""
+    yield "figure", "measured", "baseline from the same run", "ratio", "goal", ""
     for each in all_figures(run):
         beside = each.beside and f"{each.beside}: " + with_unit(each.limit, each.unit)
         yield (
@@ -45,15 +45,15 @@ def figure_rows(run):
 def peer_rows(run):
     yield (
         "server",
-        "2 people: heard p50",
+        "2 users: delivery p50",
         "ack p50",
-        "16 people: sends",
-        "100 people: deliveries",
+        "16 users: messages",
+        "100 users: deliveries",
         "CPU per delivery",
-        "1000, 20 sends/s: heard p50",
+        "1000 users, 20 messages/s: delivery p50",
         "p99",
-        "CPU there",
-        "promises",
+        "CPU per delivery",
+        "guarantees",
     )
     for key, (name, promises) in PEERS.items():
         rooms = [f"room-{key}-{size}" for size in (2, 16, 100, 1000)]
@@ -82,10 +82,10 @@ def peer_rows(run):
 def scenario_rows(run):
     yield (
         "scenario",
-        "sessions",
-        "sends",
+        "connections",
+        "messages",
         "deliveries",
-        "answers",
+        "other requests",
         "p50",
         "p99",
         "p99.9",

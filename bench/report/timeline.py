@@ -1,4 +1,4 @@
-"""Draws the latency, memory and CPU time of a long day as one SVG file."""
+"""Draws the latency, memory and CPU time of a long `day` run as one SVG file."""
 
 import math
 
@@ -54,7 +54,7 @@ def timeline(day):
     began, ended = map(x_of, day["purge_s"])
     parts = [
         '<rect width="100%" height="100%" fill="#fff"/>',
-        f'<text x="{LEFT}" y="20" font-weight="600">{day["users"]:,} people on '
+        f'<text x="{LEFT}" y="20" font-weight="600">{day["users"]:,} users on '
         f"{day['nodes']} node(s) and one core</text>",
         f'<rect x="{began}" y="{TOP}" width="{max(ended - began, 2):.1f}" height="{bottom - TOP}" fill="#f3e3b5"/>',
         f'<text x="{began}" y="{TOP - 10}">purge</text>',
