@@ -1,6 +1,6 @@
-// Measures a `msg.send` in the connection actor, from the client's JSON to that
-// of the answer, on one thread. The router is fake and answers at once. The
-// baseline is `bare_request` in conversation_bench.cpp.
+// Measures `msg.send` in the connection actor, from request JSON to response
+// JSON, on one thread. A fake router responds immediately. The baseline is
+// `bare_request` in conversation_bench.cpp.
 #include "bench/io_fixture.hpp"
 #include "bench/sample_send.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
@@ -12,7 +12,7 @@ namespace caucus::bench {
 
 namespace {
 
-/// A connection on which a user without quotas has said `hello`.
+/// An authenticated connection of a user without rate limits.
 class greeted_connection : public test::deterministic {
 public:
   greeted_connection() {
@@ -39,7 +39,7 @@ public:
 
   ~greeted_connection() { services_->actors.clear(); }
 
-  /// Returns the answer. It is empty if there is none.
+  /// Returns the response, or an empty string if there is none.
   const std::string& send_frame(std::string text) {
     sink_->frames.clear();
     tell(connection_, frame_in{std::move(text)});

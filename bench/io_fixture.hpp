@@ -48,7 +48,7 @@ private:
   std::atomic<std::uint64_t> wanted_{0};
 };
 
-/// A fake socket: it counts frames, and no bytes ever wait in it.
+/// A fake socket that counts frames and never buffers.
 class counting_sink : public net::frame_sink {
 public:
   explicit counting_sink(frame_counter& counter) : counter_(counter) {}
@@ -66,7 +66,8 @@ private:
   frame_counter& counter_;
 };
 
-/// A fake router: it ignores sessions, confirms sends, and gives empty answers.
+/// A fake router that acknowledges messages, and otherwise returns empty
+/// results.
 class quiet_router_state {
 public:
   static inline const char* name = "quiet_router";
@@ -107,7 +108,7 @@ public:
   }
 };
 
-/// Creates `people` users, each with one connected session.
+/// Creates `people` users, each with one connection.
 class io_fixture {
 public:
   explicit io_fixture(std::size_t people)

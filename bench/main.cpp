@@ -8,5 +8,5 @@ int main(int argc, char** argv) {
   benchmark::Initialize(&argc, argv);
   if (benchmark::ReportUnrecognizedArguments(argc, argv))
     return 2;
-  return benchmark::RunSpecifiedBenchmarks() == 0 ? 1 : 0; // none has matched
+  return benchmark::RunSpecifiedBenchmarks() == 0 ? 1 : 0; // 0: nothing matched
 }

@@ -1,5 +1,5 @@
-// Measures a status change: a user goes busy and back, and the presence actor
-// tells N peers, each with one session.
+// Measures presence fan-out: a user toggles between busy and online, and the
+// presence actor notifies N peers, each with one connection.
 #include "actors/presence/presence.hpp"
 #include "bench/io_fixture.hpp"
 
@@ -9,7 +9,7 @@ namespace caucus::bench {
 
 namespace {
 
-/// A fake reader. It only knows who the peers are.
+/// A fake reader that only returns the list of peers.
 class peers_reader_state {
 public:
   static inline const char* name = "peers_reader";

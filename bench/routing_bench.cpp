@@ -30,7 +30,7 @@ void find_owner(benchmark::State& state) {
 }
 BENCHMARK(find_owner);
 
-/// Puts commands of 200 bytes into shared entries, from `add` to the answer.
+/// Batches 200-byte commands into Raft log entries, from `add` to the response.
 void batch_commands(benchmark::State& state) {
   const auto count = static_cast<std::size_t>(state.range(0));
   const auto command = std::make_shared<const std::string>(200, 'x');

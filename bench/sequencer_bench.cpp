@@ -15,7 +15,7 @@ void lease_ids_by_actor(benchmark::State& state) {
   const auto count = static_cast<std::uint32_t>(state.range(0));
   event_log events;
   test::deterministic services;
-  // Answers at once, because this benchmark does not measure the disk.
+  // Responds immediately, because this benchmark does not measure the disk.
   const auto keeper = services.system().spawn(
     []() -> high_water_mark_writer_actor::behavior_type {
       return {[](std::int64_t horizon_ms) { return horizon_ms; }};

@@ -1,5 +1,5 @@
-// Registers users and logs them in, over HTTP. The hash `user:bob` has Bob's
-// password, as Argon2id.
+// Handles registration and login over HTTP. The Redis hash `user:bob` stores
+// Bob's Argon2id password hash.
 #pragma once
 
 #include "apps/caucus-redis/client.hpp"
@@ -47,7 +47,8 @@ public:
     if (holds_alternative<http_ops::push_key>(op))
       return done(
         net::http_json(net::encode_object(http_ops::public_push_key{})));
-    // There are no operators, back ends, links or other nodes.
+    // This server has no operators, API keys, invite links or cluster
+    // endpoints.
     done(is_privileged(call->declared.sender)
            ? net::http_error(errc::bad_token, {})
            : net::http_no_endpoint());
@@ -70,7 +71,7 @@ private:
       return done(account_failure(errc::bad_request, std::string{problem}));
     take_turn(from, std::move(done), [this, who] {
       const auto hash = auth::hash_password(who.password);
-      if (hash.empty()) // no memory
+      if (hash.empty()) // out of memory
         return account_failure(errc::unavailable);
       const auto is_new = ask({"HSETNX", "user:" + who.user, "password", hash});
       auto out = account_failure(is_new.error);
@@ -90,14 +91,14 @@ private:
       const auto hash = ask({"HGET", "user:" + who.user, "password"});
       if (hash.error != errc::none)
         return account_failure(hash.error);
-      // Takes as long for a user who does not exist.
+      // Verification takes equally long if the user does not exist.
       return auth::verify_password(hash.text, who.password)
                ? issue(user_id{who.user})
                : account_failure(errc::bad_credentials);
     });
   }
 
-  /// Gives a new token for a valid one. No token can be revoked.
+  /// Refreshes a valid token. This server cannot revoke tokens.
   net::account_answer use_token(const http_ops::call& call) const {
     auth::claims who;
     if (const auto code = services_.tokens.verify(call.token, now_ms(), who);
@@ -110,7 +111,7 @@ private:
       "This server does not support session management or password changes.");
   }
 
-  /// Answers with the result of `work`, which runs on a worker's thread.
+  /// Runs `work` on a password worker thread, and passes its result to `done`.
   template <class F>
   void take_turn(const net::caller& from, on_account done, F work) {
     workers_.push(from, [done = std::move(done), work](bool has_turn) {
@@ -118,7 +119,7 @@ private:
     });
   }
 
-  /// Blocks until Redis has answered.
+  /// Runs a Redis command, and blocks until the reply arrives.
   [[nodiscard]] answer ask(command words) const {
     answer out{.error = errc::unavailable};
     caf::scoped_actor self{sys_};

@@ -1,5 +1,4 @@
-// The commands of one client. The numbered steps are those of the case study
-// (README.md).
+// Handles one client's commands. The step numbers refer to README.md.
 #include "apps/caucus-redis/client.hpp"
 
 #include "apps/caucus-redis/schema.hpp"
@@ -14,13 +13,14 @@ namespace caucus::redis {
 
 namespace {
 
-/// What `hello` tells clients: the page hides everything else.
+/// The commands advertised in `hello`. The web client hides other features.
 constexpr std::string_view known_commands
   = R"(,"commands":["hello","conv.create","conv.list","conv.info",)"
     R"("conv.members","msg.send","msg.history","mark.read","sync","typing",)"
     R"("presence.set"])";
 
-/// Seqs above this have no exact score. No room has so many messages.
+/// Seqs are clamped to this value, so that a Redis score (a double) represents
+/// them exactly. No room has this many messages.
 constexpr std::uint64_t seq_max = 1'000'000'000'000'000;
 
 std::string text_of(std::optional<message_seq> seq) {
@@ -31,21 +31,20 @@ std::string text_of(std::uint32_t limit, std::size_t otherwise) {
   return std::to_string(limit == 0 ? otherwise : limit);
 }
 
-/// How much a script may cause.
+/// How much work a script may cause in Redis.
 enum class load {
   light, // a few rows
-  heavy, // up to thousands
-  page,  // heavy, changes nothing, and has a long answer
+  heavy, // up to thousands of rows
+  page,  // heavy and read-only, with a large response
 };
 
-/// A frame of the client; or its socket has closed.
+/// Receives the client's frames, and `close_atom` when its socket closes.
 using client_actor = caf::typed_actor<caf::result<void>(std::string),
                                       caf::result<void>(caf::close_atom)>;
 
-/// The client's commands are the overloads of `on`. Whatever has none is
-/// answered `unknown_op`. Each is one script, which also checks the membership.
-/// Redis runs them in their order, so each sees the effect of those before it.
-///
+/// Each supported command has an overload of `on`; others get `unknown_op`. A
+/// command runs as one Lua script, which also checks membership. Redis runs a
+/// user's scripts in order, so each sees the effects of the earlier ones.
 /// Thread: the I/O thread.
 class client_state {
 public:
@@ -59,7 +58,7 @@ public:
     client_.leave();
     if (user_ != nullptr)
       services_.here.leave(*user_, socket_.get());
-    socket_->close(net::close_code::internal); // unless it has closed
+    socket_->close(net::close_code::internal); // no-op if already closed
   }
 
   client_actor::behavior_type make_behavior() {
@@ -95,7 +94,7 @@ private:
       visit([&](const auto& op) { on(command.rid, op); }, command.op);
   }
 
-  /// Keeps a command until `hello` has its answer.
+  /// Queues a command until `hello` has completed.
   void hold(const frame::command& command) {
     if (held_.size() >= limits::commands_behind_hello_max)
       return fail(command.rid, errc::too_many_in_flight);
@@ -121,7 +120,7 @@ private:
     push(net::encode_failure(rid, {why, {}, retry_after_ms}));
   }
 
-  /// Runs a script. Calls `then` with its result, or tells the client why not.
+  /// Runs a script. Calls `then` with the result, or sends the client an error.
   template <class F>
   void ask(rid_type rid, load kind, const std::string& script,
            command arguments, F then) {
@@ -143,12 +142,12 @@ private:
         if (got.error == errc::none)
           return then(got.items);
         fail(rid, got.error, got.retry_after_ms);
-        if (!greeted_) // the client comes back and says hello again
+        if (!greeted_) // `hello` failed: make the client reconnect
           socket_->close(net::close_code::going_away);
       });
   }
 
-  /// For commands whose answer is empty.
+  /// Runs a script for a command whose response is empty.
   void change(rid_type rid, const std::string& script, command arguments) {
     ask(rid, load::light, script, std::move(arguments),
         [=, this](const found&) { reply(rid, frame::done{}); });
@@ -156,7 +155,7 @@ private:
 
   // -- stage 1: Bob opens the chat --------------------------------------------
 
-  /// Steps 1 and 2: the WebSocket is open, and the token says who it is.
+  /// Steps 1 and 2: the WebSocket is open, and the token identifies the user.
   void on(rid_type rid, const frame::hello& hello) {
     auth::claims who;
     const auto code = services_.tokens.verify(hello.token, now_ms(), who);
@@ -188,18 +187,18 @@ private:
     if (hello.status || chosen != presence_status::offline)
       ok.status = hello.status.value_or(chosen);
     auto text = net::encode_reply(rid.value_or(0), ok);
-    text.insert(text.size() - 2, known_commands); // into `ok`
+    text.insert(text.size() - 2, known_commands); // inside the `ok` object
     push(std::move(text));
     for (const auto& room : found[1].items)
       services_.here.add_room(*user_, room.text);
     user_->sockets.push_back(socket_.get());
-    if (!hello.quiet) // step 7: Bob is published to those who share a room
+    if (!hello.quiet) // step 7: publish Bob's presence to his rooms
       services_.here.show(topic_member_add, *user_, ok.status);
     for (const auto& command : std::exchange(held_, {}))
       run(command);
   }
 
-  // -- steps 5 and 6: the rooms, who is in them, and what was said ------------
+  // -- steps 5 and 6: rooms, members and history ------------------------------
 
   template <class F>
   void read_rooms(rid_type rid, load kind, command range, F then) {
@@ -224,7 +223,8 @@ private:
       });
   }
 
-  /// Rows without messages: the client fetches them from the history.
+  /// Returns rows without messages. The client fetches those with
+  /// `msg.history`.
   void on(rid_type rid, const frame::sync& wanted) {
     read_rooms(
       rid, load::page, {wanted.after, text_of(0, limits::list_page_max)},
@@ -284,7 +284,7 @@ private:
 
   // -- stage 2: Bob writes to Alice -------------------------------------------
 
-  /// Steps 1 and 2. Alice gets the message from the topic (hub.cpp).
+  /// Steps 1 and 2. Alice receives the message through pub/sub (hub.cpp).
   void on(rid_type rid, const frame::msg_send& message) {
     if (message.reply_to != message_seq{} || !message.files.empty()
         || !message.card_code.empty() || message.buttons || message.stream)
@@ -300,10 +300,10 @@ private:
         });
   }
 
-  // -- rooms and people -------------------------------------------------------
+  // -- rooms and presence -----------------------------------------------------
 
   void on(rid_type rid, const frame::mark_delivered&) {
-    if (rid) // clients report each message, and expect no answer
+    if (rid) // delivery receipts without a `rid` are silently ignored
       fail(rid, errc::unknown_op);
   }
 
@@ -341,7 +341,7 @@ private:
       create.push_back(user.value());
     ask(rid, load::heavy, script_create, std::move(create),
         [=, this](const found& is_new) {
-          services_.here.add_room(*user_, room); // the topic may be slower
+          services_.here.add_room(*user_, room); // pub/sub may be slower
           reply(rid, frame::conv_created{conv_of(room), is_new[0].text == "1"});
         });
   }

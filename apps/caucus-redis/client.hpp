@@ -1,4 +1,4 @@
-// One client's WebSocket: reads its commands and asks Redis.
+// Serves one client's WebSocket by translating its commands to Redis queries.
 #pragma once
 
 #include "apps/caucus-redis/hub.hpp"
@@ -7,7 +7,8 @@
 
 namespace caucus::redis {
 
-/// What all clients and accounts share. Lives as long as the process.
+/// State shared by all connections and by `accounts`. Lives as long as the
+/// process.
 struct hub_services {
   data_actor data;
   std::string secret;

@@ -1,4 +1,4 @@
-// Turns what Redis publishes into events for the clients of this process.
+// Converts Redis pub/sub messages into events for the clients of this process.
 #include "apps/caucus-redis/hub.hpp"
 
 #include "actors/services/event_frames.hpp"
@@ -13,10 +13,10 @@ namespace {
 using net::field_reader;
 using enum presence_status;
 
-/// Well below the 300 s after which Redis forgets a presence, so that one lost
-/// heartbeat does no harm.
+/// Well below the 300 s TTL of a presence key, so that one lost heartbeat does
+/// no harm.
 constexpr auto heartbeat = std::chrono::seconds{100};
-/// A user's own rooms, and those of others.
+/// The rooms that a user has created, plus those the user was added to.
 constexpr std::size_t rooms_max = 2 * limits::redis_rooms_max;
 
 net::outgoing frame_of(const frame::event& event, net::traffic kind,
@@ -32,7 +32,7 @@ void push(const person& person, const net::outgoing& event) {
 
 } // namespace
 
-// -- who is here --------------------------------------------------------------
+// -- connected users ----------------------------------------------------------
 
 person& hub::enter(const user_id& user) {
   auto& person = people_[user];
@@ -85,7 +85,7 @@ void hub::say_goodbye() {
   }
 }
 
-// -- what was published -------------------------------------------------------
+// -- pub/sub messages ---------------------------------------------------------
 
 void hub::tell(const std::string& room, const net::outgoing& event,
                const user_id& except) const {
@@ -98,7 +98,7 @@ void hub::tell(const std::string& room, const net::outgoing& event,
 void hub::take(const publication& heard) {
   if (heard.topic.empty())
     return on_gap();
-  auto in = field_reader::of_body(heard.text); // anybody may publish anything
+  auto in = field_reader::of_body(heard.text); // untrusted input
   if (heard.topic == topic_messages)
     on_message(in, heard.text);
   else if (heard.topic == topic_room_add)
@@ -109,19 +109,19 @@ void hub::take(const publication& heard) {
     on_presence(in);
 }
 
-/// Clients ask for what they have missed.
+/// Pub/sub messages may have been lost, so all clients must resync.
 void hub::on_gap() {
   const auto event = frame_of(frame::resync_event{static_cast<std::uint32_t>(
                                 in_ms(limits::resync_spread))},
                               net::traffic::control);
   for (auto& [user, person] : people_) {
     push(person, event);
-    if (person.status != offline) // Redis may have lost it
+    if (person.status != offline) // Redis may have lost the presence key
       show("", person, person.status);
   }
 }
 
-/// Stage 2, step 3: Alice's clients get the message.
+/// Stage 2, step 3: Alice's clients receive the message.
 void hub::on_message(field_reader& in, const std::string& text) {
   const auto room = in.text("room", limits::conv_bytes_max);
   const auto seq = in.seq("seq", 1);
@@ -166,13 +166,13 @@ void hub::on_presence(field_reader& in) {
     return;
   if (const auto own = people_.find(row.user);
       own != people_.end() && own->second.status != offline) {
-    if (row.status == offline) // gone from another process, but still here
+    if (row.status == offline) // left another process, but is still here
       return show(topic_presence, own->second, own->second.status);
     own->second.status = row.status;
   }
   if (row.status == invisible)
     row.status = offline;
-  std::set<const person*> told; // each once, and not all of a large room
+  std::set<const person*> told; // recipients; large rooms are skipped
   for (const auto& room : rooms)
     if (const auto found = rooms_.find(room);
         found != rooms_.end()

@@ -1,5 +1,5 @@
-// Who is connected to this process, and who of them hears what. Other processes
-// on the same Redis have a hub of their own.
+// Tracks the users connected to this process, and routes events to them. Each
+// process that shares the Redis server has its own hub.
 #pragma once
 
 #include "actors/runtime/pinned.hpp"
@@ -18,31 +18,30 @@ namespace caucus::redis {
 struct person {
   user_id user{};
   std::size_t clients = 0;
-  std::vector<net::frame_sink*> sockets{}; // of clients that have said hello
+  std::vector<net::frame_sink*> sockets{}; // authenticated clients
   std::set<std::string> rooms{};
-  /// `offline`: no client here has shown the user to others.
+  /// `offline` until a client of this process publishes the user's presence.
   presence_status status = presence_status::offline;
 };
 
-/// Turns what Redis publishes into events for the right clients.
-///
-/// Thread: the I/O thread, like the clients and their sockets. So nothing here
-/// needs a lock or a message.
+/// Converts Redis pub/sub messages into events for the affected clients.
+/// Thread: the I/O thread, like the clients and their sockets, so no locking is
+/// needed.
 class hub {
 public:
   explicit hub(data_actor data) : data_(std::move(data)) {}
 
-  /// Counts a client. From now on its user can be added to rooms.
+  /// Registers a connection. Its user can then be added to rooms.
   person& enter(const user_id& user);
-  /// If it was the user's last client here, others see the user go.
+  /// Unregisters a connection. After the last one, the user goes offline.
   void leave(person& person, net::frame_sink* socket);
   void add_room(person& person, const std::string& room);
-  /// Publishes the user's status to those who share a room.
+  /// Publishes the user's status to the members of the user's rooms.
   void show(const char* topic, person& person, presence_status status);
 
-  /// Turns one published text into events.
+  /// Converts one pub/sub message into events.
   void take(const publication& heard);
-  /// The heartbeat: without it, Redis forgets that these users are online.
+  /// Renews the TTL of the connected users' presence keys.
   void renew();
   void say_goodbye();
 
@@ -60,7 +59,7 @@ private:
   std::unordered_map<std::string, std::vector<person*>> rooms_;
 };
 
-/// The actor that hears the topics.
+/// Spawns the actor that passes pub/sub messages to `here`.
 [[nodiscard]] hub_actor spawn_hub(caf::actor_system& sys, io_unit& unit,
                                   hub& here);
 

@@ -1,5 +1,5 @@
-// The program caucus-redis: the first approach of the case study. README.md
-// follows its steps through these files.
+// Entry point of caucus-redis, the first approach in docs/case_study.md.
+// README.md maps the steps of the case study to these files.
 #include "apps/caucus-redis/accounts.hpp"
 #include "apps/caucus-redis/schema.hpp"
 #include "auth/password.hpp"
@@ -24,11 +24,11 @@ namespace {
 using namespace caucus;
 using namespace std::chrono_literals;
 
-/// Time for clients to answer the close frame.
+/// How long shutdown waits for clients to complete the close handshake.
 constexpr std::chrono::milliseconds farewell = 2s;
 constexpr int cannot_start = 2;
 
-/// Ends the process at once: Redis has everything, so nothing needs an order.
+/// Exits immediately. All state is in Redis, so no cleanup is needed.
 [[noreturn]] void end(int code, std::string_view why = {}) {
   if (!why.empty())
     std::cerr << "caucus-redis: " << why << '\n';
@@ -48,7 +48,7 @@ net::server_options options_of(const host_port& listen) {
   net::server_options out;
   out.host = listen.host;
   out.port = listen.port;
-  for (const auto* own : {"127.0.0.0/8", "::1"}) // have no limits
+  for (const auto* own : {"127.0.0.0/8", "::1"}) // exempt from IP limits
     out.addresses.free.push_back(*net::parse_network(own));
   return out;
 }
@@ -61,8 +61,8 @@ sigset_t take_signals() {
   for (const int one : {SIGINT, SIGTERM, SIGQUIT})
     sigaddset(&signals, one);
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-  // A closing terminal sends SIGHUP. Tools such as logrotate ask with it, or
-  // with the next two, to open files again, and this program has none.
+  // Ignore SIGHUP from a closing terminal, and the signals that logrotate sends
+  // to reopen log files: this server has none.
   for (const int one : {SIGHUP, SIGUSR1, SIGUSR2, SIGPIPE})
     std::signal(one, SIG_IGN);
   return signals;
@@ -85,12 +85,12 @@ void add_limits(CLI::App& app, client_limits& into) {
     ->capture_default_str();
 }
 
-/// Serves clients until a signal comes.
+/// Serves clients until a stop signal arrives.
 [[noreturn]] void run(const host_port& listen, const redis::address& where,
                       const client_limits& allowed, const sigset_t& signals) {
   using namespace redis;
   const auto secret = shared_secret(where);
-  if (secret.empty()) // the log says why
+  if (secret.empty()) // the reason is logged
     end(cannot_start, "cannot use Redis at " + where.host + ':'
                         + std::to_string(where.port)
                         + "; start Redis, or set its address with --redis");
@@ -109,8 +109,8 @@ void add_limits(CLI::App& app, client_limits& into) {
                  boost::asio::post(server.context(0), std::move(work));
                }};
   const auto hub = spawn_hub(sys, unit, shared.here);
-  // A client must hear of a room before its first message, so these two share a
-  // connection. What may come late has its own.
+  // A new room must reach clients before its first message, so these two topics
+  // share a connection. Presence and typing need no such ordering.
   spawn_subscriber(sys, where, {topic_messages, topic_room_add}, hub);
   spawn_subscriber(sys, where, {topic_member_add, topic_presence, topic_typing},
                    hub);
@@ -166,7 +166,7 @@ int main(int argc, char** argv) {
   const auto signals = take_signals();
   rlimit files{};
   ::getrlimit(RLIMIT_NOFILE, &files);
-  files.rlim_cur = files.rlim_max; // each client needs one
+  files.rlim_cur = files.rlim_max; // one descriptor per client
   ::setrlimit(RLIMIT_NOFILE, &files);
   spdlog::set_default_logger(spdlog::stderr_logger_mt("caucus-redis"));
   spdlog::set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %l %v",

@@ -1,4 +1,4 @@
-// The threads that hash passwords. Addresses take turns.
+// The thread pool for password hashing. Serves client IP prefixes round-robin.
 #pragma once
 
 #include "actors/runtime/fair_queue.hpp"
@@ -17,8 +17,8 @@ namespace caucus::redis {
 /// Thread safe.
 class password_workers {
 public:
-  /// Is called exactly once. `has_turn` is false if the client has left, or if
-  /// too many passwords wait, or for too long.
+  /// Called exactly once. `has_turn` is false if the client has disconnected,
+  /// the queue is full, or the job has timed out.
   using work = std::function<void(bool has_turn)>;
 
   explicit password_workers(std::size_t threads) {
@@ -62,7 +62,7 @@ private:
   std::mutex mutex_;
   std::condition_variable_any has_job_;
   fair_queue<net::address_key, job> jobs_{limits::passwords_waiting_max};
-  std::vector<std::jthread> threads_; // last, so that they end first
+  std::vector<std::jthread> threads_; // last, so they are joined first
 };
 
 } // namespace caucus::redis

@@ -1,5 +1,4 @@
-// Decides whose queries Redis gets next, and what they cost. Plain class: time
-// is an argument.
+// Schedules and rate-limits Redis queries. The caller passes the current time.
 #pragma once
 
 #include "actors/runtime/fair_queue.hpp"
@@ -12,8 +11,8 @@
 
 namespace caucus::redis {
 
-/// Redis runs one query at a time for everybody. So users take turns, and each
-/// pays for the work that was done. The queries of one user stay in order.
+/// Redis runs one query at a time. For fairness, users are served round-robin
+/// and charged for the work that they cause. One user's queries stay in order.
 class query_queue {
 public:
   using time = rate_bucket::time;
@@ -23,7 +22,7 @@ public:
     std::function<void(answer)> done; // is called exactly once
   };
 
-  /// `units_per_second`: for each user; 0: no limit.
+  /// `units_per_second` is the rate limit per user; 0 means unlimited.
   explicit query_queue(std::uint32_t units_per_second)
     : quotas_({.uses = rate::per_second(units_per_second)}) {}
 
@@ -61,7 +60,7 @@ public:
     return batch;
   }
 
-  /// Charges the user, whether or not a client still waits for the answer.
+  /// Charges the user, even if the client no longer waits for the response.
   void finish(const job& ended, answer got, time now) {
     quotas_.enter(ended.asked.user, now)
       .held.owe(now, rate_cost_of(ended.asked, got));
@@ -71,11 +70,11 @@ public:
   [[nodiscard]] bool empty() const noexcept { return jobs_.empty(); }
 
 private:
-  /// The units beyond the one that `take_batch` has taken. No command has a
-  /// price of its own, so none can have a wrong one.
+  /// The rate-limit cost in addition to the one unit that `take_batch` charged.
+  /// It is derived from the measured work, so commands need no cost table.
   static std::uint32_t rate_cost_of(const query& asked, const answer& got) {
     auto bytes = bytes_of(got);
-    for (std::size_t i = 2; i < asked.words.size(); ++i) // not the script
+    for (std::size_t i = 2; i < asked.words.size(); ++i) // skip EVAL and script
       bytes += asked.words[i].size();
     return static_cast<std::uint32_t>(got.rows / limits::redis_rows_per_unit
                                       + bytes / limits::redis_bytes_per_unit);
@@ -93,7 +92,7 @@ private:
       waiting_.erase(gone.asked.user);
   }
 
-  /// Has room for a heartbeat of each user.
+  /// Large enough for one heartbeat per user.
   fair_queue<user_id, job> jobs_{limits::connections_max};
   std::unordered_map<user_id, std::size_t> waiting_; // jobs of each user
   net::quota_table<user_id> quotas_;

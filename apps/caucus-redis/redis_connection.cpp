@@ -19,17 +19,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Redis is away if it does not answer in this time, given in seconds.
+/// Timeout in seconds, after which Redis is considered down.
 constexpr timeval patience{5, 0};
 constexpr std::chrono::milliseconds retry_min = 100ms, retry_max = 2s;
 constexpr const char* secret_key = "chat:token_secret";
 
-/// How often the connection for data was opened again. It may lead to another
-/// Redis now, so the connections that listen follow it.
+/// Counts reconnects of the data connection. It may now point to another Redis
+/// server, so the subscriber connections reconnect when this changes.
 std::atomic<std::uint64_t> reconnects{0};
 
-/// After a failover, the old primary is a replica and refuses writes. Redis 6
-/// puts the code into the middle of a script's error.
+/// After a failover, the old primary is a replica and rejects writes. Redis 6
+/// puts the error code in the middle of a script's error message.
 bool is_from_replica(const answer& got) {
   return got.error == errc::unavailable
          && (got.text.find("READONLY") != std::string::npos
@@ -38,7 +38,7 @@ bool is_from_replica(const answer& got) {
 
 answer copy_of(const redisReply& reply) {
   answer out;
-  if (reply.type == REDIS_REPLY_ERROR) // for example, it has no memory left
+  if (reply.type == REDIS_REPLY_ERROR) // such as out of memory
     out.error = errc::unavailable;
   if (reply.type == REDIS_REPLY_INTEGER)
     out.text = std::to_string(reply.integer);
@@ -50,7 +50,7 @@ answer copy_of(const redisReply& reply) {
   return out;
 }
 
-/// One connection, which closes at its first fault.
+/// A Redis connection that closes on the first I/O error.
 class wire {
 public:
   explicit wire(const address& where) : where_(where) {}
@@ -59,8 +59,8 @@ public:
   /// How long to wait before the next `open`.
   [[nodiscard]] std::chrono::milliseconds pause() const { return pause_; }
 
-  /// Connects, and returns the answer to this first command. Closes again if it
-  /// fails, for example because Redis still loads its data.
+  /// Connects, and returns the reply to `first`. Closes the connection if that
+  /// command fails, for example because Redis is still loading its data.
   answer open(const command& first) {
     context_.reset(
       redisConnectWithTimeout(where_.host.c_str(), where_.port, patience));
@@ -73,7 +73,7 @@ public:
         append({"AUTH", where_.password});
       append(first);
       if (!where_.password.empty())
-        (void)read(); // if it is wrong, the next answer says so
+        (void)read(); // if AUTH fails, so does the next command
       got = read();
     }
     if (got.error != errc::none)
@@ -94,7 +94,7 @@ public:
                            words.data(), sizes.data());
   }
 
-  /// Writes what was appended, and waits for the next answer.
+  /// Flushes the appended commands, and waits for the next reply.
   answer read() {
     void* reply = nullptr;
     if (!context_ || redisGetReply(context_.get(), &reply) != REDIS_OK) {
@@ -122,7 +122,7 @@ public:
 
   void close() { context_.reset(); }
 
-  /// Logs a problem once, and its end. Empty: there is none.
+  /// Logs a problem only when it changes. An empty string means recovery.
   void note(const std::string& problem) {
     if (std::exchange(problem_, problem) != problem)
       spdlog::warn("msg=redis_{} reason=\"{}\"",
@@ -167,7 +167,7 @@ private:
       ++reconnects;
   }
 
-  /// Notices a failover also while no client writes.
+  /// Detects a failover even when no client is writing.
   void probe() {
     if (wire_) {
       wire_.append(store_secret_);
@@ -194,7 +194,8 @@ private:
     return promise;
   }
 
-  /// The queries in the mailbox enter the queue first, and so get their turn.
+  /// Flushes through the mailbox, so that pending queries join the fair queue
+  /// first.
   void flush_later() {
     if (!queue_.empty() && !std::exchange(will_flush_, true))
       self_->send(self_, caf::tick_atom_v);
@@ -260,7 +261,7 @@ data_actor spawn_redis_connection(caf::actor_system& sys, const address& where,
   return sys.spawn<impl, caf::detached>(where, secret, units_per_second);
 }
 
-// -- step 4: the connections that listen --------------------------------------
+// -- step 4: the subscriber connections ---------------------------------------
 
 void spawn_subscriber(caf::actor_system& sys, const address& where,
                       const std::vector<std::string>& topics,

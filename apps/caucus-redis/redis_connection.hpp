@@ -1,6 +1,6 @@
-// The connections to Redis: one for data and for publishing (step 3 of the case
-// study), the others for subscriptions (step 4). Each has a thread of its own,
-// because hiredis waits for answers.
+// The Redis connections: one for data and publishing (step 3 in README.md), and
+// the others for subscriptions (step 4). Each has its own thread, because
+// hiredis calls block.
 #pragma once
 
 #include "model/error.hpp"
@@ -20,29 +20,29 @@ using command = std::vector<std::string>;
 
 struct query {
   command words;
-  /// Who waits for a turn and pays. Empty: a login or a registration.
+  /// The user who is charged for the query. Empty for logins and registrations.
   user_id user{};
-  /// A client has asked for it, and can try again.
+  /// Whether limits may reject the query, because a client can retry it.
   bool may_refuse = false;
-  /// It reads and writes only a few rows.
+  /// The query reads and writes only a few rows.
   bool is_light = false;
-  /// It is skipped if this client has left.
+  /// The query is skipped if this client has disconnected.
   cancel_token client{};
 };
 
-/// What Redis answers. Numbers are text, nil is empty.
+/// A Redis reply. Numbers become strings, and nil becomes an empty string.
 struct answer {
   std::string text{};
   std::vector<answer> items{};
-  /// `unavailable`: nothing was done. `timeout`: the connection was lost, and
-  /// nobody knows.
+  /// `unavailable`: the query did not run. `timeout`: the connection was lost,
+  /// so the outcome is unknown.
   errc error = errc::none;
-  std::uint32_t retry_after_ms = 0; // only of an error; 0: unknown
-  std::size_t rows = 0;             // that a script has read or written
+  std::uint32_t retry_after_ms = 0; // errors only; 0: unknown
+  std::size_t rows = 0;             // read or written by a script
 };
 
-/// What was published. No topic: the connection is new, and what was published
-/// before may be lost.
+/// A pub/sub message. An empty topic means that the subscriber has just
+/// connected, so earlier messages may be lost.
 struct publication {
   std::string topic{};
   std::string text{};
@@ -54,30 +54,30 @@ struct address {
   std::string password{}; // empty: none
 };
 
-/// Whether the connection for data works. Any thread.
+/// Whether the data connection is up. Readable from any thread.
 inline std::atomic<bool> redis_is_up{false};
 
-/// Answers each query exactly once. Those of one user run in their order.
+/// Responds to each query exactly once. One user's queries run in order.
 using data_actor = caf::typed_actor<caf::result<answer>(query),
                                     caf::result<void>(caf::tick_atom)>;
-/// Hears the topics. `tick`: time for a heartbeat. `close`: send all clients
-/// away.
+/// Receives pub/sub messages. `tick` triggers the presence heartbeat, and
+/// `close` disconnects all clients.
 using hub_actor = caf::typed_actor<caf::result<void>(publication),
                                    caf::result<void>(caf::tick_atom),
                                    caf::result<void>(caf::close_atom)>;
 
-/// Returns the secret that signs tokens. The first process creates it, and all
-/// share it. Empty: Redis cannot be reached, and the log says why.
+/// Returns the token signing key, which the first process creates and all
+/// share. If Redis is unreachable, logs the reason and returns an empty string.
 [[nodiscard]] std::string shared_secret(const address& where);
 
-/// `secret`: stored again if Redis has lost its data. `units_per_second`: the
-/// work that one user may cause; 0: no limit.
+/// `secret` is the signing key, which is stored again if Redis loses its data.
+/// `units_per_second` is the rate limit per user; 0 means unlimited.
 [[nodiscard]] data_actor spawn_redis_connection(caf::actor_system& sys,
                                                 const address& where,
                                                 const std::string& secret,
                                                 std::uint32_t units_per_second);
 
-/// Sends `hub` everything that is published on these topics, in that order.
+/// Forwards all messages on these topics to `hub`, in publication order.
 void spawn_subscriber(caf::actor_system& sys, const address& where,
                       const std::vector<std::string>& topics,
                       const hub_actor& hub);

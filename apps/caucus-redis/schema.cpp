@@ -19,7 +19,8 @@ std::string text_body(std::string_view text) {
   return json_of([&](json_fields& put) { put("text", text); });
 }
 
-/// Whether no other key has the name of this room's messages.
+/// Whether the room name is valid: its key must not collide with another room's
+/// `:members`, `:info` or `:read` key.
 bool is_room(const std::string& room) {
   if (room.starts_with("d:"))
     return std::ranges::all_of(
@@ -58,8 +59,8 @@ std::uint64_t number_of(const answer& answer) noexcept {
 unix_ms ms_of(const std::string& score) {
   const auto seconds = std::strtod(score.c_str(), nullptr);
   constexpr double earliest = 0.001;
-  constexpr double latest = 4e9; // of other programs anything may come
-  // `!(>)` also holds for "nan", which has no whole number.
+  constexpr double latest = 4e9; // other applications may store any score
+  // `!(>)` also catches NaN, which cannot be converted to an integer.
   return static_cast<unix_ms>(
     !(seconds > earliest) ? 1 : std::min(seconds, latest) * 1000);
 }
@@ -92,9 +93,9 @@ conv_entry read_message(std::string_view json, message_seq seq, unix_ms ts) {
     = in.has("body")
         ? in.object("body", limits::body_bytes_max)
         : text_body(in.opaque("msg", limits::body_bytes_max, optional));
-  if (out.from.value().empty()) // not a message of a chat
+  if (out.from.value().empty()) // not a chat message
     out.from = user_id{"unknown"};
-  if (message.cid.empty()) // other programs store none
+  if (message.cid.empty()) // other applications store no `cid`
     message.cid = std::to_string(seq.value());
   if (message.body.empty())
     message.body = "{}";
@@ -114,7 +115,7 @@ frame::history_page read_page(const conv_id& conv,
                                         ms_of(found[i + 1].text)));
   out.range = frame::seq_range{message_seq{from}, message_seq{seq - 1}};
   if (forward)
-    out.changed.emplace(); // no message ever changes here
+    out.changed.emplace(); // messages are immutable on this server
   if (!out.messages.empty())
     out.more = forward ? out.messages.back().seq.value() < head
                        : out.messages.front().seq.value() > 1;
@@ -171,8 +172,8 @@ std::string constant(const char* name, std::size_t value) {
   return "local " + std::string{name} + " = " + std::to_string(value) + '\n';
 }
 
-/// Makes a script that counts its work: its `redis.call` is not the real one.
-/// `body` returns a table, or the code of an error.
+/// Wraps a script so that `redis.call` counts rows for rate limiting. `body`
+/// must return a table or an error code.
 std::string counted(const std::string& body) {
   return R"lua(
 local rows, call = 0, redis.call
@@ -190,7 +191,7 @@ return {rows, result}
 )lua";
 }
 
-// Publishes a text for the members of a room. Telling them is work, too.
+// Publishes an event to a room, and adds the fan-out to the script's cost.
 const std::string tell
   = constant("people_per_row", limits::redis_people_per_row) + R"lua(
 local function tell(room, topic, text)
@@ -199,7 +200,7 @@ local function tell(room, topic, text)
 end
 )lua";
 
-// Adds to the bytes that the user has stored today. False: they are too many.
+// Charges the user's daily storage quota. Returns false if it is exceeded.
 const std::string may_store = R"lua(
 local function may_store(bytes, bytes_max)
   if bytes_max == '0' then return true end
@@ -212,8 +213,8 @@ local function may_store(bytes, bytes_max)
 end
 )lua";
 
-// Sorts `names`, and returns the page after `after`. Then: where the next page
-// begins; empty: there is none.
+// Sorts `names`. Returns the page after `after`, and the cursor for the next
+// page, which is empty at the end.
 const std::string page_of = R"lua(
 local function page_of(names, after, limit)
   table.sort(names)
@@ -247,10 +248,10 @@ answer read_script_answer(answer got) {
   return result;
 }
 
-// Stage 2, step 2: stores the message and publishes it. A retry finds the same
-// text and gets the first answer. Scores rise strictly, so a message's `seq` is
-// its rank + 1.
-// ARGV: user, room, message, beginning of the JSON to publish, bytes per day.
+// Stage 2, step 2: stores and publishes a message. A retry finds the identical
+// JSON and gets the original response. Scores increase strictly, so a message's
+// `seq` is its rank + 1.
+// ARGV: user, room, message, prefix of the JSON to publish, bytes per day.
 // Returns seq and score.
 const std::string script_send = counted(tell + may_store + R"lua(
 local room = 'chat:room:' .. ARGV[2]
@@ -271,10 +272,9 @@ tell(room, 'messages', string.format('%s,"seq":%d,"score":"%s",%s',
 return {seq, score}
 )lua");
 
-// ARGV: user, room, after, before, limit; empty: not given.
-// Returns the head, the seq of the first message, and messages with scores.
-// Reads one at a time, away from where the client asked, until the page is
-// full.
+// ARGV: user, room, after, before, limit (empty if absent).
+// Returns the latest seq, the seq of the first message, and the messages with
+// their scores. Reads one message at a time until the page is full.
 const std::string script_page = counted(page_bytes + R"lua(
 local room = 'chat:room:' .. ARGV[2]
 if redis.call('SISMEMBER', room .. ':members', ARGV[1]) == 0 then return 'conv_not_found' end
@@ -327,9 +327,9 @@ redis.call('PUBLISH', 'room_add', cjson.encode({room = room, title = ARGV[3],
 return {1}
 )lua");
 
-// ARGV: user, after, limit, 'last' to get the last messages; or user, room.
-// Returns where the next page begins, and a row for each room that the user is
-// in.
+// ARGV: user, after, limit, and optionally 'last' to include each room's last
+// message. For a single room: user, room.
+// Returns the next page's cursor, and a row for each of the user's rooms.
 const std::string script_rooms = counted(page_bytes + page_of + R"lua(
 local rooms, next = {ARGV[2]}, ''
 if ARGV[3] then
@@ -353,8 +353,9 @@ if #found == 0 and not ARGV[3] then return 'conv_not_found' end
 return {next, found}
 )lua");
 
-// ARGV: user, room, after, limit. Returns where the next page begins, and name,
-// status and time of each member.
+// ARGV: user, room, after, limit.
+// Returns the next page's cursor, and each member's name, status and last-seen
+// time.
 const std::string script_members = counted(page_of + R"lua(
 local key = 'chat:room:' .. ARGV[2] .. ':members'
 if redis.call('SISMEMBER', key, ARGV[1]) == 0 then return 'conv_not_found' end
@@ -366,8 +367,8 @@ end
 return {next, users}
 )lua");
 
-// ARGV: user. Returns the status that the user has chosen, and the rooms.
-// `bad_token`: Redis has lost the user.
+// ARGV: user. Returns the user's chosen status and rooms, or `bad_token` if the
+// account no longer exists in Redis.
 const std::string script_hello = counted(R"lua(
 local user = 'user:' .. ARGV[1]
 if redis.call('HEXISTS', user, 'password') == 0 then return 'bad_token' end
@@ -390,7 +391,7 @@ tell(room, 'typing', ARGV[3])
 return {}
 )lua");
 
-// Stores how present a user is, and tells those who share a room.
+// Stores a user's presence, and publishes it to the user's rooms.
 // ARGV: user, topic, status.
 const std::string script_show = counted(R"lua(
 local user, status, now = 'user:' .. ARGV[1], ARGV[3], redis.call('TIME')[1]

@@ -1,5 +1,4 @@
-// How the chat looks in Redis: its keys, its topics, and the JSON of its
-// messages. README.md shows the same with redis-cli.
+// The Redis schema: keys, pub/sub topics and message JSON. See also README.md.
 #pragma once
 
 #include "apps/caucus-redis/redis_connection.hpp"
@@ -12,7 +11,7 @@
 
 namespace caucus::redis {
 
-// The topics. `messages` and `member_add` are those of the case study.
+// Pub/sub topics. `messages` and `member_add` come from the case study.
 
 inline constexpr const char* topic_messages = "messages";     // a new message
 inline constexpr const char* topic_room_add = "room_add";     // a new room
@@ -20,8 +19,8 @@ inline constexpr const char* topic_member_add = "member_add"; // who is online
 inline constexpr const char* topic_presence = "presence"; // away, offline, ...
 inline constexpr const char* topic_typing = "typing";
 
-/// The room of a conversation: `123` for `a:123`, but `d:ann:bob` as it is.
-/// Empty: this program never has such a conversation.
+/// Maps a conversation ID to a room name: `a:123` becomes `123`, and
+/// `d:ann:bob` is unchanged. Empty if this server does not support the ID.
 [[nodiscard]] std::string room_of(const conv_id& conv);
 [[nodiscard]] conv_id conv_of(std::string_view room);
 [[nodiscard]] conv_kind kind_of(std::string_view room) noexcept;
@@ -37,16 +36,16 @@ inline constexpr const char* topic_typing = "typing";
 
 // -- messages -----------------------------------------------------------------
 
-/// `{"user":"bob","msg":"Hello","cid":"c1"}`, followed by the `body` as the
-/// client sent it if that says more than the text.
+/// Encodes a message as `{"user":"bob","msg":"Hello","cid":"c1"}`. Adds the
+/// client's `body` if it contains more than text.
 [[nodiscard]] std::string write_message(const user_id& from,
                                         const frame::msg_send& message);
 
-/// Reads such a text, also one that another program has stored.
+/// Decodes a stored message, which another application may have written.
 [[nodiscard]] conv_entry read_message(std::string_view json, message_seq seq,
                                       unix_ms ts);
 
-/// Reads the answer of `script_page`.
+/// Parses the result of `script_page`.
 [[nodiscard]] frame::history_page
 read_page(const conv_id& conv, const std::vector<answer>& page, bool forward);
 
@@ -54,7 +53,7 @@ read_page(const conv_id& conv, const std::vector<answer>& page, bool forward);
 [[nodiscard]] frame::conv_summary read_row(const user_id& user,
                                            const answer& row);
 
-/// A row of `sync` that covers nothing, and says where the client reads on.
+/// A `sync` row without messages. Its range shows where the client must resume.
 [[nodiscard]] frame::sync_row empty_sync_row(frame::conv_summary summary,
                                              std::optional<message_seq> since);
 
@@ -66,8 +65,8 @@ read_page(const conv_id& conv, const std::vector<answer>& page, bool forward);
 [[nodiscard]] command eval(const std::string& script, const user_id& user,
                            command arguments);
 
-/// Each script answers with the rows that it has read or written, and its
-/// result. Returns the result, with `rows` and perhaps the script's `error`.
+/// Unwraps a script's reply, a pair of row count and result. Returns the result
+/// with `rows` set, and with `error` if the script returned an error code.
 [[nodiscard]] answer read_script_answer(answer got);
 
 extern const std::string script_send, script_page, script_create, script_rooms,

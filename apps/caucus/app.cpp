@@ -1,4 +1,4 @@
-// The program `caucus`: reads the flags and runs a sub-command.
+// Parses the `caucus` command line and runs a subcommand.
 #include "apps/caucus/app.hpp"
 
 #include "apps/caucus/admin/diagnosis.hpp"
@@ -52,7 +52,7 @@ int run_command(int argc, const char* const* argv) {
   } catch (const CLI::ParseError& error) {
     std::cerr << usage_text(app, error) << " (see --help)\n";
     if (app.get_subcommand("admin")->got_subcommand("status"))
-      return monitor_unknown; // a monitor would take 2 for an outage
+      return monitor_unknown; // to a monitoring system, 2 means an outage
     return usage_error;
   }
   const auto name = app.get_subcommands().front()->get_name();

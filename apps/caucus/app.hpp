@@ -1,4 +1,4 @@
-// Runs the program `caucus` with the arguments of `main`.
+// Runs the `caucus` CLI with the arguments of `main`.
 #pragma once
 
 namespace caucus::cli {

@@ -11,8 +11,8 @@
 
 namespace caucus::cli {
 
-/// Call it after the flags are parsed. Returns the exit code. Throws
-/// `wrong_options` or std::runtime_error, with a text for the user.
+/// Runs a subcommand after option parsing, and returns the exit code. Throws
+/// `wrong_options` or std::runtime_error with a user-facing message.
 using runner = std::function<int()>;
 using wrong_options = std::invalid_argument;
 
@@ -20,11 +20,11 @@ namespace chat {
 /// Exit code 1: a failure, or unsent messages.
 [[nodiscard]] runner add_chat(CLI::App& app);
 } // namespace chat
-/// Exit code 1: the node did not do what `good` in load/report.hpp demands.
+/// Exit code 1: the run had errors or losses (see `good` in load/report.hpp).
 [[nodiscard]] runner add_load(CLI::App& app);
 [[nodiscard]] runner add_probe(CLI::App& app);
 [[nodiscard]] runner add_admin(CLI::App& app);
-/// Exit code 1: the node has refused a part.
+/// Exit code 1: some records were not imported.
 [[nodiscard]] runner add_import(CLI::App& app);
 /// Exit code 1: files are missing.
 [[nodiscard]] runner add_export(CLI::App& app);

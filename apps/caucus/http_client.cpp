@@ -15,7 +15,7 @@ namespace caucus::cli {
 
 namespace {
 
-/// A longer answer is an error. A node's answers are far shorter.
+/// Response size limit. A node's responses are far smaller.
 constexpr std::size_t answer_bytes_max = 8 << 20;
 
 /// Returning 0 ends the transfer.
@@ -96,7 +96,7 @@ struct http_client::impl {
 
   void set_body(std::string_view method, const std::string& body) {
     if (body.empty() && (method == "GET" || method == "DELETE"))
-      return set(CURLOPT_HTTPGET, 1L); // also forgets the previous body
+      return set(CURLOPT_HTTPGET, 1L); // also clears the previous body
     set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
     set(CURLOPT_POSTFIELDS, body.data());
   }
@@ -115,7 +115,7 @@ struct http_client::impl {
     if (!token.empty())
       add_header(headers, "Authorization: Bearer " + token);
     set(CURLOPT_HTTPHEADER, headers.get());
-    // Not as part of the URL, where libcurl would take `..` for a folder.
+    // Set separately from the URL, in which libcurl would resolve `..`.
     set(CURLOPT_REQUEST_TARGET, (base + path).c_str());
     set(CURLOPT_CUSTOMREQUEST, std::string{method}.c_str());
     set_body(method, body);

@@ -16,12 +16,12 @@ struct http_reply {
   unsigned status = 0;
   std::string body;
 
-  /// The node's reason for an error, with its code.
+  /// The error message and code from the response.
   [[nodiscard]] std::string problem() const;
 };
 
-/// One keep-alive connection, for one thread. Each call blocks until the answer
-/// or the deadline, and throws std::runtime_error with a text for the user.
+/// One keep-alive connection. Not thread safe. Each call blocks until the
+/// response or the deadline, and throws std::runtime_error on failure.
 class http_client {
 public:
   using clock = std::chrono::steady_clock;
@@ -35,8 +35,8 @@ public:
   http_client(const http_client&) = delete;
   http_client& operator=(const http_client&) = delete;
 
-  /// `method`: such as GET. `headers`: whole lines. Without any, `body` is JSON
-  /// or empty.
+  /// `headers` are complete header lines. If there are none, a non-empty `body`
+  /// is sent as JSON.
   [[nodiscard]] http_reply send(std::string_view method,
                                 const std::string& path, std::string body,
                                 const std::vector<std::string>& headers = {});
@@ -44,7 +44,7 @@ public:
     return send("POST", path, std::move(body));
   }
 
-  /// A header of the last answer. Empty if it has none.
+  /// Returns a header of the last response, or an empty string.
   [[nodiscard]] std::string header(const char* name) const;
 
   void set_deadline(clock::time_point deadline);

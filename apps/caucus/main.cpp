@@ -1,4 +1,4 @@
-// Starts the program `caucus`. See app.hpp.
+// Entry point of the `caucus` CLI. See app.hpp.
 #include "apps/caucus/app.hpp"
 
 int main(int argc, char** argv) {

@@ -1,4 +1,4 @@
-// The node that a command talks to: its address, and whom TLS trusts.
+// The URL and TLS configuration of the node that a command connects to.
 #include "apps/caucus/target.hpp"
 
 #include "net/admission/client_address.hpp"

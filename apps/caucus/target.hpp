@@ -1,4 +1,4 @@
-// The node that a command talks to: its address, and whom TLS trusts.
+// The URL and TLS configuration of the node that a command connects to.
 #pragma once
 
 #include <memory>
@@ -18,8 +18,8 @@ struct target {
   std::string host; // without brackets
   std::string port;
   bool tls = false;
-  /// The address comes from a data folder on this machine, so it is trusted.
-  /// Its certificate names the host that clients use, so we do not check it.
+  /// The URL comes from a local data directory, so it is trusted. Certificate
+  /// verification is skipped, because the certificate names the public host.
   bool own = false;
   /// The path under which a proxy serves the node, such as `/chat`.
   std::string base{};
@@ -27,9 +27,9 @@ struct target {
   bool operator==(const target&) const = default;
 };
 
-/// Reads `http://`, `https://`, `ws://` and `wss://` URLs. The page and its
-/// WebSocket have the same target, so either address works. The default port is
-/// 80, or 443 with TLS. Empty if the URL has another form.
+/// Parses an `http://`, `https://`, `ws://` or `wss://` URL. The web client's
+/// URL and the WebSocket URL yield the same target. The default port is 80, or
+/// 443 with TLS. Returns nullopt for an invalid URL.
 [[nodiscard]] std::optional<target> parse_url(std::string_view url);
 
 /// Whether requests would cross the network unencrypted.
@@ -38,9 +38,9 @@ struct target {
 /// `host:port`. An IPv6 address gets brackets.
 [[nodiscard]] std::string authority(const target& where);
 
-/// Makes a client context for TLS 1.2 or newer. It trusts the certificates in
-/// `ca_file`, or those of the system if `ca_file` is empty. Throws
-/// std::runtime_error with a text for the user if the file cannot be read.
+/// Creates a client context for TLS 1.2 or newer. It trusts the CAs in
+/// `ca_file`, or the system's CAs if that is empty. Throws std::runtime_error
+/// if the file is unreadable.
 [[nodiscard]] std::shared_ptr<boost::asio::ssl::context>
 make_client_tls(const std::string& ca_file);
 

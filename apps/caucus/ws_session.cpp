@@ -89,7 +89,7 @@ private:
       return stream_.next_layer();
   }
 
-  /// Makes a handler that calls `step`, or ends the session after an error.
+  /// Returns a handler that calls `step`, or closes the connection on an error.
   auto then(const char* doing, void (ws_session::*step)()) {
     return [self = this->shared_from_this(), doing, step](error_code ec,
                                                           const auto&...) {
@@ -154,7 +154,7 @@ private:
       asio::buffer(waiting_.front()),
       [self = this->shared_from_this()](error_code ec, std::size_t) {
         if (ec || self->ended_)
-          return; // `read` reports it
+          return; // `read` reports the error
         self->waiting_.pop_front();
         if (!self->waiting_.empty())
           self->write();

@@ -25,18 +25,18 @@ public:
   /// Sends a close frame. `on_closed` follows, perhaps during this call.
   virtual void close() = 0;
 
-  /// Closes the socket at once, without a close frame. The owner hears no more.
+  /// Closes the socket immediately, without a close frame or further callbacks.
   virtual void cut() = 0;
 };
 
-/// How a session ended.
+/// Why a connection closed.
 struct closing {
   std::uint16_t code = 1006; // 1006: no close frame came
   std::string why{};         // one line for the user
 };
 
-/// Receives the events of a session, on the loop's thread. The owner must live
-/// until the loop has ended or the owner has cut the session.
+/// Receives a connection's events on the loop's thread. The owner must stay
+/// alive until the loop ends or it calls `cut`.
 class session_owner {
 public:
   virtual ~session_owner() = default;
@@ -44,7 +44,7 @@ public:
   virtual void on_open() = 0;
   /// `frame` is valid only during the call.
   virtual void on_frame(std::string_view frame) = 0;
-  /// The last call. It also comes if the session never opened.
+  /// The final callback. It is also called if the connection never opened.
   virtual void on_closed(const closing& how) = 0;
 };
 

@@ -1,6 +1,6 @@
-// caucus_fill: writes conversations and messages into the data folder of a
-// stopped node, much faster than a client could. With --pages, it measures how
-// fast pages of history are read. For benchmarks only.
+// caucus_fill: writes conversations and messages directly into a stopped node's
+// data directory, much faster than a client could. With --pages, it measures
+// history reads instead. For benchmarks only.
 #include "actors/reading/history.hpp"
 #include "apps/caucus/load/histogram.hpp"
 #include "auth/password.hpp"
@@ -35,7 +35,7 @@ struct flags {
   std::string data;
   std::uint64_t conversations = 100'000;
   std::uint64_t messages = 1'000'000; // in all conversations together
-  std::uint64_t long_one = 100'000;   // of them, in one conversation
+  std::uint64_t long_one = 100'000;   // messages in the long conversation
   std::uint64_t users = 1000;
   std::uint64_t busy_user = 0; // further conversations of the last user
   bool random_words = false;
@@ -57,7 +57,7 @@ conv_id conversation_at(std::uint64_t number) {
 }
 
 constexpr std::size_t entries_per_apply = 16;
-/// Entries to leave in the log. A real node finds some there too.
+/// Entries to leave in the Raft log, as a real node would.
 constexpr std::size_t tail_entries = 64;
 
 void check(const storage::io_status& status) {
@@ -65,9 +65,9 @@ void check(const storage::io_status& status) {
     throw std::runtime_error{status.error};
 }
 
-/// Applies commands as the next entries of the shard. The log keeps only the
-/// newest entries, after a snapshot, as on a node that has run for long. Call
-/// `finish` at the end: without it a node does not start on this folder.
+/// Applies commands as the shard's next Raft log entries. As on a long-running
+/// node, the log keeps only a snapshot and the newest entries. Call `finish` at
+/// the end, or no node will start on this data directory.
 class shard_log_writer {
 public:
   /// A node must have started the shard and then stopped cleanly. Otherwise

@@ -1,4 +1,4 @@
-// The protocol of one chat server, as far as a room needs it.
+// Adapts one chat server's protocol to the room benchmark.
 #pragma once
 
 #include "apps/caucus/load/lean_session.hpp"
@@ -10,15 +10,15 @@
 
 namespace caucus::bench {
 
-/// What a dialect sends, and what it finds in a frame. Sessions are numbered
-/// from 0.
+/// The callbacks through which a dialect sends data and reports events.
+/// Connections (`session`) are numbered from 0.
 class room_events {
 public:
   virtual ~room_events() = default;
   virtual void send(std::size_t session, std::string words) = 0;
-  /// A session has joined the room and will get its messages.
+  /// A connection has joined the room and will receive its messages.
   virtual void on_joined() = 0;
-  /// The session has received message `number`.
+  /// The connection has received message `number`.
   virtual void on_message(std::size_t session, std::uint64_t number) = 0;
   /// The server has acknowledged message `number`.
   virtual void on_acknowledged(std::uint64_t number) = 0;
@@ -26,21 +26,21 @@ public:
   virtual void on_error(std::string_view words) = 0;
 };
 
-/// There is one object for each run.
+/// A protocol adapter. Each run creates one instance.
 class dialect {
 public:
   virtual ~dialect() = default;
 
   [[nodiscard]] virtual cli::dialing how() const = 0;
 
-  /// Called before any session is opened. May block, and may throw.
+  /// Called before any connection is opened. May block, and may throw.
   virtual void prepare(const cli::target&, std::size_t) {}
 
-  /// The session's socket is open. Sends what is needed to join the room.
+  /// Called when a socket opens. Sends the commands that join the room.
   virtual void open(std::size_t session, room_events& room) = 0;
 
-  /// All sessions have joined. If the first one must do one more step, starts
-  /// it and returns true; `on_joined` is then called once more at its end.
+  /// Called when all connections have joined. Returns true if it starts an
+  /// extra setup step, which must end with one more `on_joined` call.
   virtual bool gathered(room_events&) { return false; }
 
   virtual void read(std::size_t session, std::string_view frame,

@@ -23,13 +23,13 @@ std::string body_of(std::uint64_t number, const std::string& padding) {
          + R"("})";
 }
 
-/// docs/reference/protocol.md. `caucus-redis` speaks it too.
+/// Implements docs/reference/protocol.md, for `caucusd` and `caucus-redis`.
 class caucus_dialect final : public dialect {
 public:
   cli::dialing how() const override { return {}; }
 
   void prepare(const cli::target& where, std::size_t sessions) override {
-    // Sessions share accounts, because each account costs two password hashes.
+    // Connections share accounts, because each costs two password hashes.
     accounts_
       = cli::make_accounts(where, "room", std::min<std::size_t>(sessions, 100),
                            std::chrono::seconds{60});
@@ -61,7 +61,7 @@ public:
       else if (item.rid >= first_rid)
         room.on_acknowledged(item.rid - first_rid);
       else if (item.type == kind::reply)
-        room.on_joined(); // to `hello` or `conv.create`
+        room.on_joined(); // response to `hello` or `conv.create`
       if (item.rid == 2)
         conv_ = cli::string_after(item.text, R"("conv")");
     }
@@ -75,13 +75,13 @@ public:
   }
 
 private:
-  static constexpr std::uint64_t first_rid = 10; // of message 0
+  static constexpr std::uint64_t first_rid = 10; // request ID of message 0
 
   std::vector<cli::account> accounts_;
   std::string conv_;
 };
 
-/// Centrifugo's JSON protocol: one line for each command and answer.
+/// Centrifugo's JSON protocol: one line per command or response.
 class centrifugo_dialect final : public dialect {
 public:
   cli::dialing how() const override {
@@ -113,7 +113,7 @@ public:
   }
 
 private:
-  static constexpr std::uint64_t first_id = 10; // of message 0
+  static constexpr std::uint64_t first_id = 10; // request ID of message 0
 
   static void read_line(std::size_t session, std::string_view line,
                         room_events& room) {
@@ -174,7 +174,7 @@ public:
 
   std::string message(std::uint64_t number,
                       const std::string& padding) override {
-    // Session 0 gets all acknowledgements: all sessions are in this process.
+    // Connection 0 receives all acknowledgements, on behalf of every sender.
     return publish(durable_ ? "room ack.0." + std::to_string(number) : "room",
                    body_of(number, padding));
   }
@@ -219,12 +219,12 @@ private:
       return room.on_error(payload);
     const auto subject = line.substr(4, line.find(' ', 4) - 4);
     const auto number = subject.substr(subject.rfind('.') + 1);
-    if (number != "stream") // the answer to the stream's creation
+    if (number != "stream") // ignore the response to STREAM.CREATE
       room.on_acknowledged(leading_number(number));
   }
 
   bool durable_;
-  std::vector<std::string> rest_; // per session: an incomplete command
+  std::vector<std::string> rest_; // incomplete input, per connection
 };
 
 /// Engine.IO 4 and Socket.IO 5 in text frames: one or two digits for the kind
@@ -245,12 +245,12 @@ public:
             room_events& room) override {
     if (frame.starts_with("42")) // an event
       room.on_message(session, number_after(frame, R"("n")"));
-    else if (frame.starts_with("43")) // an answer, with our number
+    else if (frame.starts_with("43")) // an ack, with the message number
       room.on_acknowledged(leading_number(frame.substr(2)));
     else if (frame.starts_with("44"))
       room.on_error(frame);
     else if (frame.starts_with("40"))
-      room.on_joined(); // the server adds everybody to the room
+      room.on_joined(); // the server adds every client to the room
     else if (frame.starts_with("0"))
       room.send(session, "40");
     else if (frame.starts_with("2"))
@@ -264,9 +264,9 @@ public:
   }
 };
 
-/// XMPP over a WebSocket (RFC 7395), with one stanza per message. Every session
-/// logs in anonymously and joins one group chat (XEP-0045), which acknowledges
-/// nothing.
+/// XMPP over a WebSocket (RFC 7395), with one stanza per message. Each client
+/// logs in anonymously and joins one group chat (XEP-0045), which has no
+/// acknowledgements.
 class xmpp_dialect final : public dialect {
 public:
   cli::dialing how() const override {
@@ -285,7 +285,7 @@ public:
   void read(std::size_t session, std::string_view frame,
             room_events& room) override {
     if (frame.starts_with("<message")) {
-      // Each new member is sent the room's subject. It does not count.
+      // Ignore the room subject, which each new member receives as a message.
       if (has(frame, "n=") && has(frame, "<body"))
         room.on_message(session,
                         number_after(frame.substr(frame.find("<body")), "n="));

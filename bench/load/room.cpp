@@ -1,4 +1,5 @@
-// Runs one chat room full of sessions, some of which send messages.
+// The room benchmark: many clients join one room, and some of them send
+// messages. The workload is the same for every server.
 #include "bench/load/room.hpp"
 
 #include <algorithm>
@@ -11,7 +12,7 @@ namespace {
 using clock = cli::loop::clock;
 using std::chrono::seconds;
 
-/// Several, so that the rate limit of one session does not limit the room.
+/// Several senders, so that per-connection rate limits do not cap throughput.
 constexpr std::size_t speakers_max = 16;
 constexpr std::size_t opening_max = 64;
 constexpr auto joining_max = seconds{60};
@@ -51,7 +52,7 @@ public:
       return fail("received a message that was never sent");
     auto& message = sent_[number];
     if (message.speaker == session)
-      return; // whether the speaker hears itself is the server's choice
+      return; // only some servers echo a message to its sender
     if (message.missing == 0)
       return fail("received a duplicate message");
     const auto now = clock::now();
@@ -97,7 +98,7 @@ private:
   struct message {
     clock::time_point due;
     std::uint32_t speaker;
-    std::uint32_t missing; // listeners that have not heard it
+    std::uint32_t missing; // recipients still waiting for the message
   };
 
   void open_all() {
@@ -184,7 +185,7 @@ private:
   std::vector<std::unique_ptr<guest>> guests_;
   std::vector<message> sent_; // by number
   std::size_t joined_ = 0;
-  std::size_t waiting_ = 0; // messages that some listener has not received
+  std::size_t waiting_ = 0; // messages in flight
   bool speaking_ = true;
   clock::time_point from_ = clock::time_point::max();
   clock::time_point to_ = clock::time_point::max();

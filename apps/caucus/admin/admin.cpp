@@ -44,9 +44,9 @@ namespace {
 using nlohmann::json;
 using std::chrono::seconds;
 
-/// Longest wait for a backup. The node itself times out 15 s earlier.
+/// Timeout for a backup. The node itself times out 15 s earlier.
 constexpr seconds backup_time = limits::backup_time + seconds{15};
-/// Longest wait for a purge. The node itself answers earlier.
+/// Timeout for a purge. The node responds before it expires.
 constexpr seconds purge_time
   = limits::purge_removal_wait + limits::purge_time + seconds{60};
 
@@ -109,7 +109,7 @@ std::string find_web_client_url(const admin_options& local) {
   return urls.empty() || std::ranges::count(urls, own) > 0 ? own : urls.front();
 }
 
-/// Signs the link itself, so no key or token can make an operator.
+/// Signs the link locally, so that no API key or token can create an operator.
 int print_setup_link(const admin_options& options) {
   const auto code = auth::make_setup_code(
     authority_of(options.data), node::now_ms(), auth::setup_source::terminal);
@@ -136,7 +136,7 @@ std::string user_path(const admin_options& options) {
 int print_reset_link(const admin_options& options) {
   const auto answer
     = json::parse(ask(options, "POST", user_path(options) + "/reset"));
-  // Behind a proxy, the node may not know the address that people use.
+  // Behind a reverse proxy, the node may not have its public URL.
   const auto& page = options.url;
   std::cout << (page.empty()
                   ? answer.at("link").get<std::string>()
@@ -174,7 +174,7 @@ int remove_second_factor(const admin_options& options) {
   return 0;
 }
 
-/// Prints the node's answer as JSON, or as `show` writes it for people.
+/// Prints the response as JSON, or as text formatted by `show`.
 template <class Show>
 void print(const admin_options& options, const std::string& answer, Show show) {
   std::cout << (options.json ? answer + '\n' : show(json::parse(answer)))
@@ -185,8 +185,8 @@ void print(const admin_options& options, const std::string& answer, Show show) {
 
 constexpr const char* cluster_path = "/api/v1/admin/cluster";
 
-/// Ignores the other nodes, because whoever watches a container may restart
-/// it, and that must not happen to the nodes that still work.
+/// Checks only this node. An orchestrator restarts unhealthy containers, and
+/// must not restart a working node because its peers are down.
 int check_health(const admin_options& options) {
   std::cout << ask(options, "GET", "/healthz") << '\n';
   return 0;
@@ -199,7 +199,7 @@ std::string change_node(const admin_options& options, const std::string& verb) {
                + verb);
 }
 
-/// Blocks until the node is drained. Prints what is left when that changes.
+/// Blocks until the node is drained, and prints the progress.
 void wait_for_drain(const admin_options& options, std::string answer) {
   const auto name = "node " + std::to_string(options.node);
   std::string said;
@@ -260,11 +260,11 @@ int finish_upgrade(const admin_options& options) {
   return 0;
 }
 
-// -- service keys -------------------------------------------------------------
+// -- API keys -----------------------------------------------------------------
 
 constexpr const char* keys_path = "/api/v1/admin/keys";
 
-/// Reads a time such as `90d` or `12h`. Empty: 0.
+/// Parses a duration such as `90d` or `12h`. An empty string means 0.
 seconds read_life(const std::string& text) {
   static const std::regex form{"([1-9][0-9]{0,4})([dh])"};
   std::smatch found;
@@ -325,7 +325,7 @@ int remove_key(const admin_options& options) {
   return 0;
 }
 
-/// Prints all pages of `trace` or `revoke`. Returns whether they had anything.
+/// Prints all pages of `trace` or `revoke`. Returns whether anything was found.
 bool print_trace(const admin_options& options, std::string_view method,
                  const std::string& verb) {
   check_name(options.name);
@@ -349,8 +349,8 @@ int trace_key(const admin_options& options) {
   return 0;
 }
 
-/// Ends only after a pass that finds nothing, because a node may accept the key
-/// for a moment after its removal.
+/// Repeats until a pass finds nothing, because a node may briefly accept the
+/// API key after its deletion.
 int revoke_key(const admin_options& options) {
   constexpr int passes_max = 10;
   for (int pass = 1; print_trace(options, "POST", "revoke"); ++pass)
@@ -449,7 +449,7 @@ int backup(const admin_options& options) {
 
 int restore(const admin_options& options) {
   const auto folder = std::filesystem::absolute(options.data);
-  if (std::filesystem::exists(folder)) // before the long download
+  if (std::filesystem::exists(folder)) // fail before a long download
     throw std::runtime_error{
       options.data
       + ": the directory already exists; choose a new one with --data"};
@@ -482,7 +482,7 @@ int move_files_to_store(const admin_options& options) {
                       limits::store_answer_time + seconds{15}));
   for (std::string said;
        options.wait && cluster.at("files").at("stores").size() > 1;) {
-    // The first answer has the nodes' problems from before the command.
+    // The node problems in the first response predate the move, so omit them.
     if (auto lines
         = said.empty() ? line_of_file_store(cluster) : lines_of_files(cluster);
         lines != said) {
@@ -528,7 +528,7 @@ void add_data(CLI::App& command, admin_options& into) {
     "(default: CAUCUS_DATA, or `data` in /etc/caucus/caucus.conf)");
 }
 
-/// Adds the flags for the node's address and for the operator's token.
+/// Adds the options for the node's URL and for authentication.
 void add_access(CLI::App& command, admin_options& into) {
   command.add_option("--url", into.url,
                      "http(s)://HOST:PORT of any node (default: the node that "
@@ -554,7 +554,7 @@ CLI::App& add_request(CLI::App& parent, admin_options& into, const char* name,
   return command;
 }
 
-/// Adds a command that can also print the node's answer as it is.
+/// Like `add_request`, but also adds `--json`.
 CLI::App& add_query(CLI::App& parent, admin_options& into, const char* name,
                     int (*run)(const admin_options&), const char* help) {
   auto& command = add_request(parent, into, name, run, help);

@@ -12,19 +12,19 @@ namespace caucus::cli {
 
 /// The options of all admin commands. Each command reads only its own.
 struct admin_options {
-  int (*command)(const admin_options&) = nullptr; // the chosen one
+  int (*command)(const admin_options&) = nullptr; // selected subcommand
   // -- requests to a node
   std::string url{};     // empty: see `node_to_ask`
   std::string ca_file{}; // certificates to trust; empty: the system's
-  std::string data{};    // data folder of a node; has its secret
+  std::string data{};    // data directory with the signing key
   std::string token{};   // used if `data` is empty
   bool allow_remote = false;
-  bool json = false; // print the answer as it is
+  bool json = false; // print the raw response
   // -- drain, undrain, remove
   std::uint16_t node = 0;
   bool wait = true;
   // -- upgrade check
-  int node_to_stop = -1; // negative: any one
+  int node_to_stop = -1; // negative: any node
   unsigned wait_s = 0;
   // -- explain, which also takes `user`
   std::string conv{};
@@ -38,7 +38,7 @@ struct admin_options {
   // -- key, webhook
   std::string name{};
   std::string role = "service";
-  std::string life{}; // of the key; empty: for ever
+  std::string life{}; // API key lifetime; empty: unlimited
   std::string receiver{};
   std::vector<std::string> types{}; // events; empty: all
   std::vector<std::string> convs{}; // conversations; empty: all
@@ -59,7 +59,7 @@ struct admin_options {
   // -- backup, restore
   std::string dir{};
   std::vector<std::string> from{};
-  std::string cluster{}; // its id in hex
+  std::string cluster{}; // cluster ID in hex
   std::string backup{};
   std::string backup_key_file{};
   std::string erasures{}; // a file; empty: none

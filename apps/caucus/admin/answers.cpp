@@ -1,4 +1,4 @@
-// Shows the answers of a node to the operator.
+// Formats admin API responses for the terminal.
 #include "apps/caucus/admin/answers.hpp"
 
 #include <nlohmann/json.hpp>
@@ -16,7 +16,7 @@ namespace {
 using nlohmann::json;
 using row = std::vector<std::string>;
 
-/// One line for each row. All columns but the last have a fixed width.
+/// Formats rows as a table with aligned columns.
 std::string aligned(const std::vector<row>& rows) {
   std::vector<std::size_t> widths(rows.front().size());
   for (const auto& one : rows)
@@ -37,7 +37,7 @@ std::string field_text(const json& object, const char* field) {
   return value.is_string() ? value.get<std::string>() : value.dump();
 }
 
-/// A field with Unix milliseconds, in UTC. By default only the day.
+/// Formats a Unix timestamp in ms as UTC. The default format is the date only.
 std::string field_time(const json& object, const char* field,
                        const char* format = "%Y-%m-%d") {
   const auto ms = object.value(field, unix_ms{0});
@@ -56,7 +56,7 @@ std::string joined_shards(const json& shards) {
   return out;
 }
 
-/// Empty if there is no job and no purge.
+/// Formats the running jobs and purges. Empty if there are none.
 std::string lines_of_jobs(const json& cluster) {
   std::vector<row> rows{{"SHARD", "JOB", "DONE", "QUEUED JOBS"}};
   for (const auto& job : cluster.value("jobs", json::array()))
@@ -74,7 +74,7 @@ std::string lines_of_jobs(const json& cluster) {
   return out;
 }
 
-/// `1-2`, or `?` if the node has not told them.
+/// The node's supported cluster versions, such as `1-2`, or `?` if unknown.
 std::string versions_text(const json& node) {
   const auto found = node.find("versions");
   return found == node.end()
@@ -82,7 +82,7 @@ std::string versions_text(const json& node) {
            : field_text(*found, "lowest") + '-' + field_text(*found, "highest");
 }
 
-/// Empty unless a node knows a higher version than the cluster uses.
+/// A hint to finish the upgrade, if a node supports a newer cluster version.
 std::string line_of_upgrade(const json& cluster) {
   const auto is_newer = [&cluster](const json& node) {
     return node.contains("versions")
@@ -94,7 +94,7 @@ std::string line_of_upgrade(const json& cluster) {
            : "";
 }
 
-/// Empty if there is none.
+/// Empty if the cluster has no backup.
 std::string line_of_last_backup(const json& cluster) {
   if (!cluster.contains("last_backup"))
     return {};
@@ -120,7 +120,7 @@ std::string joined_phrases(const row& phrases, const char* separator = "; ") {
   return out;
 }
 
-/// A value such as `given_up`, as words.
+/// Replaces underscores with spaces: `given_up` becomes `given up`.
 std::string field_words(const json& object, const char* field) {
   auto text = field_text(object, field);
   std::ranges::replace(text, '_', ' ');
@@ -153,7 +153,7 @@ std::string notes_on_member(const json& member) {
     notes.emplace_back(member.at("notify") == "mentions"
                          ? "has muted all but mentions"
                          : "has muted the conversation");
-  // Users choose these texts. Quoted and in ASCII, they cannot fake a line.
+  // Users control these strings. Escaping prevents forged output lines.
   for (const auto& failed : member.value("given_up", json::array()))
     notes.push_back("push to " + failed.at("device").dump(-1, ' ', true)
                     + " given up at " + timestamp_text(failed) + ": "
@@ -247,7 +247,7 @@ std::string table_of_nodes(const json& cluster) {
     rows.push_back(
       {field_text(node, "node"), field_text(node, "state"),
        node.at("up").get<bool>() ? "up" : "down", field_text(node, "leaders"),
-       // How many the node has, and how many it should have.
+       // Current and target number of replicas.
        field_text(node, "replicas") + '/' + field_text(node, "placed"),
        reported(node, "lag"), reported(node, "connections"),
        versions_text(node), field_text(node, "client_url"),
@@ -302,7 +302,7 @@ std::string table_of_keys(const json& answer) {
 
 std::string lines_of_trace(const json& page) {
   std::string out;
-  // A thief chose these texts. Quoted and in ASCII, they cannot fake a line.
+  // An attacker may control these strings. Escaping prevents forged lines.
   const auto quoted = [](const json& text) { return text.dump(-1, ' ', true); };
   for (const auto& webhook : page.at("webhooks"))
     out += "webhook " + field_text(webhook, "name") + ": "

@@ -1,6 +1,5 @@
-// Shows the answers of a node to the operator. docs/reference/operations.md has
-// their fields. If one is missing, the functions throw
-// nlohmann::json::exception.
+// Formats admin API responses (docs/reference/operations.md) for the terminal.
+// The functions throw nlohmann::json::exception if a field is missing.
 #pragma once
 
 #include "model/time.hpp"
@@ -12,8 +11,8 @@
 
 namespace caucus::cli {
 
-/// One line for monitors, with the level, the failures that the cluster
-/// survives, and all problems. Then a line for each thing to do.
+/// The health level and one line per problem, followed by the fault tolerance
+/// and the recommended actions.
 [[nodiscard]] std::string lines_of_health(const nlohmann::json& cluster);
 
 /// Whether `subject`, such as "node 2", may be stopped, or why not.
@@ -23,33 +22,33 @@ namespace caucus::cli {
 /// Where a message is stored, and a table with a line for each member.
 [[nodiscard]] std::string lines_of_delivery(const nlohmann::json& answer);
 
-/// A table with a line for each node, then the jobs and purges under way.
+/// A table of nodes, followed by the running jobs and purges.
 [[nodiscard]] std::string table_of_nodes(const nlohmann::json& cluster);
 
-/// A table with a line for each setting, then the options that differ.
+/// A table of settings, followed by the node options that conflict with them.
 [[nodiscard]] std::string table_of_settings(const nlohmann::json& answer);
 
-/// A table with a line for each service key.
 [[nodiscard]] std::string table_of_keys(const nlohmann::json& answer);
 
-/// A line for each webhook and account on a page of a key's trace.
+/// One line per webhook and account in a page of `caucus admin key trace`.
 [[nodiscard]] std::string lines_of_trace(const nlohmann::json& page);
 
 /// A line for each webhook, with its delay and last error.
 [[nodiscard]] std::string lines_of_webhooks(const nlohmann::json& answer,
                                             unix_ms now);
 
-/// One line that says what the node still has to hand over.
+/// The leaders, clients and replicas that remain on a draining node.
 [[nodiscard]] std::string drain_line(const nlohmann::json& node);
 
-/// Whether the node has no replicas and should get none. Ignores connections:
-/// clients leave before the replicas do, and this program may be connected too.
+/// Whether the node neither has nor is assigned any replicas. Ignores
+/// connections: clients move before replicas do, and this CLI may be connected.
 [[nodiscard]] bool drained(const nlohmann::json& node);
 
-/// Where the files are, or how far their move is.
+/// The location of the file store, or the progress of its migration.
 [[nodiscard]] std::string line_of_file_store(const nlohmann::json& cluster);
 
-/// The same with each node's problem. Empty if the node knows no files.
+/// `line_of_file_store` plus each node's file store problem. Empty if the
+/// response has no `files` field.
 [[nodiscard]] std::string lines_of_files(const nlohmann::json& cluster);
 
 /// Where a backup is, and whether it is complete.
@@ -58,8 +57,8 @@ namespace caucus::cli {
 /// A line for each node, and one for the result.
 [[nodiscard]] std::string lines_of_purge(const nlohmann::json& answer);
 
-/// 0: every node is done. 3: every node that can be reached is done. 1: deleted
-/// text is left on one of those.
+/// 0: all nodes have purged. 3: all reachable nodes have purged. 1: deleted
+/// text remains on a reachable node.
 [[nodiscard]] int exit_code_of_purge(const nlohmann::json& answer);
 
 } // namespace caucus::cli

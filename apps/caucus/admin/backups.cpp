@@ -1,4 +1,4 @@
-// Finds backups in a folder or bucket, and fetches one.
+// Lists and downloads the backups in a directory or bucket.
 #include "apps/caucus/admin/backups.hpp"
 
 #include "apps/caucus/admin/dialogue.hpp"
@@ -25,11 +25,11 @@ files::object_store_ptr open_backup_store(const std::string& from) {
 
 struct backup_listing {
   std::string lines;
-  bool is_whole = true; // all could be read
+  bool is_whole = true; // all backups were readable
 };
 
-/// A line for each of the newest `count` backups of each cluster. The size
-/// shows which cluster began with an empty disk.
+/// Lists the newest `count` backups of each cluster. The sizes help to spot a
+/// cluster that started from an empty disk.
 backup_listing describe_backups(const files::object_store_ptr& store,
                                 const backups::cipher& key, std::size_t count) {
   backup_listing listing;
@@ -50,7 +50,7 @@ backup_listing describe_backups(const files::object_store_ptr& store,
              + (backup.is_complete() ? "" : ", incomplete")
              + (listed.precedes_rollback ? ", the last before a rollback" : "");
       }
-    } catch (const std::runtime_error& why) { // others may have another key
+    } catch (const std::runtime_error& why) { // perhaps another encryption key
       out.append("\n  ").append(why.what());
       listing.is_whole = false;
     }
@@ -58,7 +58,7 @@ backup_listing describe_backups(const files::object_store_ptr& store,
   return listing;
 }
 
-/// Nothing: `url` has no folder of a cluster.
+/// Returns nullopt if `url` contains no cluster's backups.
 std::optional<backups::repository> choose_cluster(const std::string& url,
                                                   const admin_options& options,
                                                   cluster_id wanted) {
@@ -92,7 +92,7 @@ backups::manifest choose_backup(backups::repository& from,
                              + ": see `caucus admin backup list`"};
   auto backup = from.load<backups::manifest>(
     backups::manifests_folder + (name.empty() ? names.back() : name));
-  // After a break-in, going back must not revive the key that was ended.
+  // Restoring an older backup must not bring back a revoked signing key.
   if (auth::key_ring keys{backup.token_key}; keys.merge(newest.token_key))
     backup.token_key = keys.encode();
   std::cerr << "  fetching backup " << backup.name() << " of cluster "
@@ -104,7 +104,8 @@ backups::manifest choose_backup(backups::repository& from,
   return backup;
 }
 
-/// `--erasures` is also the way around a damaged list.
+/// Loads the stored list of deleted accounts. A damaged list is an error unless
+/// `--erasures` provides a replacement.
 backups::erasure_list fetch_erasures(backups::repository& from,
                                      const admin_options& options) {
   try {
@@ -156,7 +157,8 @@ fetched_backup::fetched_backup(const admin_options& options,
   for (const auto& url : options.from) {
     auto from = choose_cluster(url, options, wanted);
     if (!from) {
-      // With a key, the operator counts on a backup that nobody has forged.
+      // With an encryption key, the operator expects an authenticated backup,
+      // so do not fall back to a plain copy.
       if (files::is_bucket(url) || !options.backup_key_file.empty())
         throw std::runtime_error{url + " has no backup"};
       folders.emplace_back(url);

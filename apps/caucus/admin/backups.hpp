@@ -1,4 +1,4 @@
-// Finds backups in a folder or bucket, and fetches one. Needs no running node.
+// Lists and downloads the backups in a directory or bucket. Needs no node.
 #pragma once
 
 #include "apps/caucus/admin/admin.hpp"
@@ -18,20 +18,20 @@ namespace caucus::cli {
 /// Adds the options that choose a backup. Returns `--from`.
 CLI::Option* add_backup_options(CLI::App& command, admin_options& into);
 
-/// `caucus admin backup list`. Exit code 1: some cannot be read.
+/// `caucus admin backup list`. Returns 1 if any backup is unreadable.
 [[nodiscard]] int list_backups(const admin_options& options);
 
-/// What `--from` names, as local copies. They last as long as this object.
+/// Local copies of the backup in `--from`. The destructor deletes downloads.
 class fetched_backup {
 public:
-  /// Works in a new folder in `scratch`. Never guesses: if the backups are of
-  /// several clusters, `--cluster` or `wanted` must name one. Tells stderr
-  /// which backup it takes. Throws std::runtime_error.
+  /// Downloads to a new directory in `scratch`, and prints the chosen backup to
+  /// stderr. If there are backups of several clusters, `--cluster` or `wanted`
+  /// must select one. Throws std::runtime_error.
   fetched_backup(const admin_options& options,
                  const std::filesystem::path& scratch, cluster_id wanted = {});
 
   std::vector<std::filesystem::path> folders;
-  std::vector<remove_user> erasures; // the newest list, and `--erasures`
+  std::vector<remove_user> erasures; // stored list plus `--erasures`
   std::uint64_t lost_files = 0;
 
 private:

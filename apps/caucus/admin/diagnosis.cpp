@@ -19,12 +19,13 @@ namespace {
 
 using nlohmann::json;
 
-/// Longer than an election.
+/// Longer than a Raft leader election.
 constexpr std::chrono::seconds status_retry_time{7};
-/// For the last answer. Both together stay below the 10 s that monitors allow.
+/// Extra time for the last response. The total stays below the 10 s timeout of
+/// monitoring systems.
 constexpr std::chrono::seconds status_answer_time{2};
 
-/// Monitors show the first line of the standard output.
+/// Prints the error to stdout, whose first line monitoring systems display.
 int print_missing_status(const admin_options& options, bool is_critical,
                          const std::string& problem) {
   const json answer{{"health", is_critical ? "critical" : "unknown"},
@@ -36,8 +37,8 @@ int print_missing_status(const admin_options& options, bool is_critical,
   return is_critical ? monitor_critical : monitor_unknown;
 }
 
-/// Asks again while the answer is critical. A shard has no leader for a moment
-/// whenever its leader moves, and that must not wake anybody.
+/// Retries while the status is critical. A shard is briefly leaderless during a
+/// leadership transfer, which must not trigger an alert.
 std::string ask_status(const admin_options& options) {
   using std::chrono::steady_clock;
   const auto until = steady_clock::now() + status_retry_time;
@@ -58,8 +59,8 @@ std::string ask_status(const admin_options& options) {
   }
 }
 
-/// A node of 1.0.0 sends no probe write, and counts replicas that lack up to 64
-/// entries. But its status shows who still lacks entries after 2 s.
+/// A 1.0.0 node performs no probe write, and accepts replicas that lag by up to
+/// 64 entries. So also check its status, which shows who still lags after 2 s.
 void add_lagging_nodes(const admin_options& options, json& answer) {
   const auto status = json::parse(ask(options, "GET", "/api/v1/admin/cluster"));
   auto& obstacles = answer.at("obstacles");
@@ -71,7 +72,7 @@ void add_lagging_nodes(const admin_options& options, json& answer) {
   answer["may_stop"] = obstacles.empty();
 }
 
-/// A node that cannot be reached is an obstacle too: it may be restarting.
+/// An unreachable node also fails the check, because it may be restarting.
 json ask_stop_check(const admin_options& options) {
   std::string path = "/api/v1/admin/upgrade/check";
   if (options.node_to_stop >= 0)
@@ -86,8 +87,8 @@ json ask_stop_check(const admin_options& options) {
   }
 }
 
-/// Also takes an id from a message's link, which is percent-encoded, and the
-/// two names of a direct conversation in either order.
+/// Also accepts the percent-encoded ID from a message link, and the two
+/// usernames of a direct conversation in either order.
 conv_id parse_conversation(const std::string& text) {
   const conv_id conv{net::path_decoded(text).value_or("")};
   if (!valid_conv_id(conv.value()))
@@ -102,7 +103,7 @@ conv_id parse_conversation(const std::string& text) {
 int print_status(const admin_options& options) {
   try {
     if (!options.data.empty() && !runs_without_key(options.data))
-      (void)authority_of(options.data); // a wrong folder is no dead node
+      (void)authority_of(options.data); // bad --data: UNKNOWN, not CRITICAL
     const auto text = ask_status(options);
     const auto answer = json::parse(text);
     const auto health = answer.at("health").get<std::string>();

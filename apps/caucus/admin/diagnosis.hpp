@@ -6,7 +6,7 @@
 
 namespace caucus::cli {
 
-/// The exit codes of Nagios plugins, which most monitors understand.
+/// Nagios plugin exit codes, which most monitoring systems support.
 enum monitor_code : int {
   monitor_ok,
   monitor_warning,
@@ -14,10 +14,10 @@ enum monitor_code : int {
   monitor_unknown
 };
 
-/// Returns a `monitor_code`, also if the node does not answer.
+/// Returns a `monitor_code`, even if the node does not respond.
 [[nodiscard]] int print_status(const admin_options& options);
 
-/// 0: the node may be stopped now. 1: it may not.
+/// Returns 0 if the node can be stopped safely, otherwise 1.
 [[nodiscard]] int check_upgrade(const admin_options& options);
 
 [[nodiscard]] int explain_message(const admin_options& options);

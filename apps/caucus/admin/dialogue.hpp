@@ -1,4 +1,4 @@
-// Tells the operator how a command goes, and asks before it can lose data.
+// Progress output and confirmation prompts for admin commands.
 #pragma once
 
 #include <iostream>

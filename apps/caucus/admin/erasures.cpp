@@ -1,4 +1,4 @@
-// Writes and reads the list of removed people.
+// Writes and reads the list of deleted accounts.
 #include "apps/caucus/admin/erasures.hpp"
 
 #include "apps/caucus/admin/requests.hpp"

@@ -1,5 +1,5 @@
-// The list of removed people: `caucus admin erasures` writes it, and `restore
-// --erasures` reads it. Each line is a JSON object.
+// The list of deleted accounts, in JSON Lines format. `caucus admin erasures`
+// writes it, and `restore --erasures` reads it.
 #pragma once
 
 #include "apps/caucus/admin/admin.hpp"
@@ -7,7 +7,7 @@
 
 namespace caucus::cli {
 
-/// Prints nothing unless it has the whole list.
+/// Fetches all pages first, so that a failure never prints a partial list.
 [[nodiscard]] int print_erasures(const admin_options& options);
 
 /// Throws std::runtime_error if the file, or one of its lines, cannot be read.

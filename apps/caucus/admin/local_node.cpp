@@ -1,4 +1,4 @@
-// Finds the data folder of the node that is installed on this machine.
+// Finds the data directory of the node installed on this machine.
 #include "apps/caucus/admin/local_node.hpp"
 
 #include "apps/caucus/commands.hpp"

@@ -5,9 +5,9 @@
 
 namespace caucus::cli {
 
-/// Returns CAUCUS_DATA, or else `data` from the configuration file:
-/// CAUCUS_CONFIG, or that of the Debian package. Empty if there is none, or if
-/// this user may not read the file.
+/// Returns CAUCUS_DATA, or else `data` from the configuration file
+/// (CAUCUS_CONFIG or /etc/caucus/caucus.conf). Empty if neither is set, or the
+/// file is unreadable.
 [[nodiscard]] std::string find_local_data_folder();
 
 } // namespace caucus::cli

@@ -1,5 +1,5 @@
-// `caucus admin recover`: makes a cluster from the survivors of a lost
-// majority.
+// `caucus admin recover`: builds a new cluster from the surviving nodes' data
+// after quorum loss.
 #include "apps/caucus/admin/recover.hpp"
 
 #include "apps/caucus/admin/backups.hpp"
@@ -17,7 +17,7 @@ namespace {
 int recover_cluster(const admin_options& options) {
   const auto folder
     = (std::filesystem::absolute(options.data) / "").parent_path();
-  if (std::filesystem::exists(folder)) // before a long download
+  if (std::filesystem::exists(folder)) // fail before a long download
     throw wrong_options{options.data
                         + " already exists: stop its node, rename the "
                           "directory, and pass it with --survivor"};

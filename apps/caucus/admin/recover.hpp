@@ -1,5 +1,5 @@
-// `caucus admin recover`: makes a cluster from the survivors of a lost
-// majority.
+// `caucus admin recover`: builds a new cluster from the surviving nodes' data
+// after quorum loss.
 #pragma once
 
 #include "apps/caucus/admin/admin.hpp"

@@ -21,7 +21,8 @@ using std::chrono::steady_clock;
 
 namespace {
 
-/// Other requests would fail the second time, or lose a secret.
+/// Whether the request is idempotent. Retrying any other request could fail, or
+/// lose a newly generated secret.
 bool is_safe_to_repeat(std::string_view method, std::string_view path) {
   path = path.substr(0, path.find('?'));
   const auto verb = path.substr(path.rfind('/') + 1);
@@ -107,10 +108,10 @@ std::string ask(const admin_options& options, std::string_view method,
     if (reply.status == 200)
       return std::move(reply.body);
     if (reply.status == 401 && has_no_key) {
-      (void)authority_of(options.data); // throws, unless it has just joined
+      (void)authority_of(options.data); // throws unless the key now exists
       continue;
     }
-    if (reply.status == 401) // nobody logs in with a password here
+    if (reply.status == 401) // the CLI uses tokens, not passwords
       throw std::runtime_error{
         "the node rejected the token: it belongs to another cluster, or it has "
         "expired. Check --url and --data"};

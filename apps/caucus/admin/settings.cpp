@@ -1,4 +1,4 @@
-// `caucus admin settings`: shows and changes the settings of the whole server.
+// `caucus admin settings`: shows and changes cluster-wide settings.
 #include "apps/caucus/admin/settings.hpp"
 
 #include "apps/caucus/admin/answers.hpp"

@@ -1,4 +1,4 @@
-// `caucus admin settings`: shows and changes the settings of the whole server.
+// `caucus admin settings`: shows and changes cluster-wide settings.
 #pragma once
 
 #include "apps/caucus/admin/admin.hpp"

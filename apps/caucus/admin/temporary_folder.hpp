@@ -1,4 +1,4 @@
-// A private folder that goes with its object.
+// A private temporary directory that the destructor deletes.
 #pragma once
 
 #include <cerrno>
@@ -12,7 +12,7 @@ namespace caucus::cli {
 
 class temporary_folder {
 public:
-  /// Its path is `prefix` and a random end. Throws std::system_error.
+  /// The path is `prefix` plus a random suffix. Throws std::system_error.
   explicit temporary_folder(const std::filesystem::path& prefix)
     : path_(prefix.string() + "-XXXXXX") {
     if (::mkdtemp(path_.data()) == nullptr)

@@ -1,5 +1,5 @@
-// `caucus admin backup verify`. A child process does the work, because the
-// temporary folder has everybody's messages, and must go however the work ends.
+// `caucus admin backup verify`. The work runs in a child process, so that the
+// parent can delete the restored messages even after a crash.
 #include "apps/caucus/admin/verify.hpp"
 
 #include "apps/caucus/admin/backups.hpp"
@@ -51,7 +51,7 @@ int read_backup(const admin_options& options, const fs::path& scratch) {
   }
 }
 
-/// Returns the signals that are now blocked. Ignored ones stay so, for nohup.
+/// Returns the blocked signals. Ignored signals stay ignored, for nohup.
 sigset_t block_end_signals() {
   std::signal(SIGCHLD, SIG_DFL);
   sigset_t signals;

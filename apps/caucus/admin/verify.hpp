@@ -5,9 +5,9 @@
 
 namespace caucus::cli {
 
-/// Restores `options.from` into a temporary folder, and removes that also after
-/// a crash or a signal. Exit code 1: the backup is damaged, or could not be
-/// read. Forks, so the program must have no other thread.
+/// Restores `options.from` to a temporary directory, which is deleted even
+/// after a crash or signal. Returns 1 if the backup is damaged or unreadable.
+/// Forks, so the process must be single-threaded.
 [[nodiscard]] int verify_backup(const admin_options& options);
 
 } // namespace caucus::cli

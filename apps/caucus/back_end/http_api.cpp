@@ -1,5 +1,5 @@
-// Commands, tus uploads and downloads, with retries. Files travel in chunks, so
-// their size does not matter for memory.
+// Commands, tus uploads and downloads, with retries. Files are transferred in
+// chunks, so memory use does not depend on their size.
 #include "apps/caucus/back_end/http_api.hpp"
 
 #include "apps/caucus/http_client.hpp"
@@ -17,15 +17,15 @@ using std::chrono::seconds;
 using std::chrono::steady_clock;
 
 constexpr seconds answer_patience{30};
-/// The answer to the last chunk waits until the whole file is durable.
+/// The node responds to the last chunk only when the whole file is durable.
 constexpr seconds chunk_patience{600};
-/// How long to try again while no node can carry out the request.
+/// How long to retry while the cluster is unavailable.
 constexpr seconds outage_patience{120};
 constexpr seconds pause_between_tries{1};
-/// By default, nginx takes no larger body.
+/// The default request body limit of nginx.
 constexpr std::size_t file_chunk_bytes = 1 << 20;
 
-/// Not a `node_refusal`, because callers go on after those.
+/// An invalid API key. Not a `node_refusal`, which callers log and skip.
 struct unknown_key : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -40,7 +40,7 @@ auto retry_through_outage(Attempt attempt) {
       throw;
     } catch (const unknown_key&) {
       throw;
-    } catch (const std::runtime_error& why) { // also a broken connection
+    } catch (const std::runtime_error& why) { // including connection errors
       if (until && steady_clock::now() > *until)
         throw std::runtime_error{std::string{why.what()}
                                  + "; run the command again later"};
@@ -81,7 +81,8 @@ public:
     return std::move(reply.body);
   }
 
-  /// A retry begins a new upload, because the node with the part may be dead.
+  /// A retry restarts the upload, because the node with the partial upload may
+  /// be down.
   std::string upload(const upload_details& details, std::istream& content) {
     content.clear();
     const auto size

@@ -1,4 +1,4 @@
-// Reaches a node over HTTP, with the key of a service.
+// A REST API client that authenticates with an API key.
 #pragma once
 
 #include "apps/caucus/back_end/node_api.hpp"
@@ -15,8 +15,8 @@ struct service_options {
 
 void add_service_options(CLI::App& command, service_options& into);
 
-/// Connects with the first call. Calls try again for two minutes while the node
-/// is away. Throws `wrong_options`.
+/// Connects on the first call. Calls retry for two minutes while the node is
+/// unavailable. Throws `wrong_options`.
 [[nodiscard]] node_api open_http_api(const service_options& options);
 
 } // namespace caucus::cli

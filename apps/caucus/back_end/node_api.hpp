@@ -1,4 +1,4 @@
-// What imports and exports need of a node. Tests put a fake behind it.
+// The node interface used by imports and exports. Tests substitute a fake.
 #pragma once
 
 #include <functional>
@@ -8,12 +8,12 @@
 
 namespace caucus::cli {
 
-/// The node has said no, so another try makes no sense.
+/// The node rejected the request, and a retry would not help.
 struct node_refusal : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-/// The reason is in this request, so the node may accept other ones.
+/// The request itself is invalid, so other requests may still succeed.
 struct bad_record : node_refusal {
   using node_refusal::node_refusal;
 };
@@ -25,19 +25,18 @@ struct upload_details {
   std::string user{};
 };
 
-/// Each function blocks. It throws `node_refusal`, or std::runtime_error if the
-/// node stays away, with a text for the user.
+/// All functions block. They throw `node_refusal`, or std::runtime_error if the
+/// node stays unavailable, with a user-facing message.
 struct node_api {
-  /// Runs a JSON array of commands. Returns the array of their answers.
+  /// Runs a JSON array of commands. Returns the array of responses.
   std::function<std::string(const std::string& commands)> run{};
-  /// Returns the file's id. `content` must be able to seek.
+  /// Returns the file ID. `content` must be seekable.
   std::function<std::string(const upload_details&, std::istream& content)>
     upload{};
-  /// `path` is from `file.link`. Returns the type with which the node serves
-  /// it.
+  /// Downloads a `path` from `file.link`. Returns its content type.
   std::function<std::string(const std::string& path, std::ostream& into)>
     download{};
-  /// Whether anybody can register.
+  /// Whether registration is open to anyone.
   std::function<bool()> is_open_to_all{};
 };
 

@@ -1,4 +1,4 @@
-// Sends single commands, and walks through pages.
+// Sends single commands, and iterates over paginated results.
 #include "apps/caucus/back_end/node_calls.hpp"
 
 #include "model/limits.hpp"

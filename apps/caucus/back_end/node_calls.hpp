@@ -1,4 +1,4 @@
-// Single commands and lists, for callers that stop when the node refuses.
+// Helpers for single commands and paginated lists. They throw on rejection.
 #pragma once
 
 #include "apps/caucus/back_end/node_api.hpp"
@@ -7,7 +7,7 @@
 
 namespace caucus::cli {
 
-/// The answer to one command. Its views point into it.
+/// The response to one command. It must outlive the views that it returns.
 struct node_answer {
   std::string json;
 
@@ -17,7 +17,7 @@ struct node_answer {
   }
 };
 
-/// A JSON object that grows: `json_object{}.set("op", "user.list")`.
+/// A JSON object builder: `json_object{}.set("op", "user.list")`.
 class json_object {
 public:
   template <class Value>
@@ -26,7 +26,7 @@ public:
     return *this;
   }
 
-  /// Sets a list of texts that are JSON already, unless it is empty.
+  /// Sets an array of already encoded JSON values. Omits an empty array.
   json_object& set_list(std::string_view name,
                         const std::vector<std::string>& items);
 
@@ -54,12 +54,12 @@ node_answer call_node(const node_api& node, const json_object& command,
 void read_all_rows(const node_api& node, const json_object& command,
                    std::string_view list, const row_sink& take);
 
-/// Passes on the messages and notices after the seq `after`. Returns the last
-/// seq that it has covered.
+/// Calls `take` for each message and system message after the seq `after`.
+/// Returns the last seq covered.
 std::uint64_t read_all_entries(const node_api& node, const std::string& conv,
                                std::uint64_t after, const row_sink& take);
 
-/// The same without notices.
+/// Like `read_all_entries`, but skips system messages.
 std::uint64_t read_all_messages(const node_api& node, const std::string& conv,
                                 std::uint64_t after, const row_sink& take);
 

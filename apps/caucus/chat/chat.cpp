@@ -1,9 +1,9 @@
 // Runs `caucus chat`: logs in, then waits for the socket, the keyboard, signals
 // and timers.
 //
-//   client.hpp      speaks the protocol, and keeps all conversations
-//   presenter.hpp   runs what the user types, and tells the view what happens
-//   view.hpp        draws: plain_view prints lines, screen/ fills the terminal
+//   client.hpp     implements the protocol, and stores the conversations
+//   presenter.hpp  executes user input, and updates the view
+//   view.hpp       renders: plain_view prints lines, screen/ is full-screen
 #include "apps/caucus/chat/presenter.hpp"
 #include "apps/caucus/chat/safe_text.hpp"
 #include "apps/caucus/chat/screen/screen_view.hpp"
@@ -44,19 +44,19 @@ namespace asio = boost::asio;
 using boost::system::error_code;
 using namespace std::chrono_literals;
 
-/// How long we wait for answers after the user wants to quit.
+/// How long to wait for outstanding responses after the user quits.
 constexpr auto farewell_time = 30s;
 /// How long we wait for the node's close frame.
 constexpr auto close_time = 1s;
-/// If the node refuses a token within this time after a login, another login
-/// will not help.
+/// If the node rejects a token this soon after a login, another login will not
+/// help.
 constexpr auto login_again_time = 10s;
 
 struct options {
   std::vector<std::string> urls{"http://127.0.0.1:8080"};
   std::string user{};
   std::string open{};       // conversation to open first; empty: none
-  std::string otp{};        // empty: ask for it, if the node wants one
+  std::string otp{};        // empty: prompt if required
   std::string token_file{}; // empty: log in with a password
   std::string ca_file{};    // certificates to trust; empty: the system's
   bool registers = false;
@@ -88,7 +88,7 @@ json post_json(http_client& client, const char* path, const json& body,
     throw std::domain_error{"this server requires two-factor authentication: "
                             "log in to the web client to set it up"};
   const auto problem = "request rejected: " + reply.problem();
-  if (reply.status >= 500) // another node may do better
+  if (reply.status >= 500) // another node may succeed
     throw std::runtime_error{problem};
   throw std::domain_error{problem};
 }
@@ -118,8 +118,8 @@ std::string token_in(const std::string& file) {
 
 constexpr char interrupt = 3; // Ctrl-C
 
-/// Turns off the terminal's echo during its lifetime. Ctrl-C ends the line, so
-/// it cannot end the process before the echo is back.
+/// Disables terminal echo during its lifetime. Ctrl-C only ends the line, so
+/// that it cannot kill the process before echo is restored.
 class silent_terminal {
 public:
   explicit silent_terminal(int tty) : tty_(tty) {
@@ -150,10 +150,9 @@ private:
   termios before_{};
 };
 
-/// Returns the token from the file, or logs in with the password at the first
-/// node that answers. Registers the user first if the flags say so. Blocks for
-/// up to 15 s for each node. Throws std::runtime_error with a text for the
-/// user.
+/// Returns the token from `--token-file`, or logs in at the first node that
+/// responds. With `--register`, creates the account first. Blocks for up to 15
+/// s per node. Throws std::runtime_error with a user-facing message.
 std::string log_in(const options& flags, const std::string& password) {
   if (!flags.token_file.empty())
     return token_in(flags.token_file);
@@ -171,8 +170,8 @@ std::string log_in(const options& flags, const std::string& password) {
   throw std::runtime_error{why};
 }
 
-/// Asks at the terminal. Throws std::runtime_error if the user presses Ctrl-C,
-/// and with `advice` if there is no terminal.
+/// Prompts on the terminal without echo. Throws std::runtime_error on Ctrl-C,
+/// or with `advice` if there is no terminal.
 std::string read_secret(const std::string& prompt, const std::string& advice) {
   const fd tty{::open("/dev/tty", O_RDWR | O_CLOEXEC | O_NOCTTY)};
   if (tty.raw() < 0)
@@ -194,7 +193,7 @@ std::string read_password(const std::string& user) {
                      "the password: set CAUCUS_PASSWORD, or pass --token-file");
 }
 
-/// Asks for a code if the node wants one.
+/// Logs in, and prompts for a one-time code if the account has 2FA.
 std::string log_in_first(options flags, const std::string& password) {
   try {
     return log_in(flags, password);
@@ -207,10 +206,10 @@ std::string log_in_first(options flags, const std::string& password) {
 
 // -- the loop -----------------------------------------------------------------
 
-/// The lines of a script, which are read in pieces and used one by one.
+/// Buffers scripted input from stdin, and splits it into lines.
 class line_source {
 public:
-  /// Reading pauses while this much text waits. A longer line is cut off.
+  /// Reading pauses when this much is buffered. A longer line is truncated.
   static constexpr std::size_t bytes_max = 64 * 1024;
 
   explicit line_source(std::string first) : text_(std::move(first)) {}
@@ -248,7 +247,7 @@ public:
 private:
   std::string text_;
   bool ended_ = false;
-  bool is_skipping_ = false; // the rest of a line that was cut off
+  bool is_skipping_ = false; // discarding the rest of a truncated line
 };
 
 /// Runs one chat client. Use it on one thread only.
@@ -264,7 +263,7 @@ public:
       screen_->attach(presenter_);
   }
 
-  /// Returns what went wrong, in lines for the user.
+  /// Runs until the client exits. Returns the error lines to print.
   std::vector<std::string> run() {
     if (screen_ != nullptr)
       signals_.add(SIGWINCH);
@@ -306,7 +305,7 @@ private:
   void connect(const std::string& url) override {
     cut();
     const auto where = parse_url(url);
-    // A node may have sent us there by `goaway`.
+    // Validate the URL again, because it may come from a `goaway` event.
     if (!where || (!flags_.allow_remote && is_exposed(*where)))
       return client().on_closed(1006, "invalid or unencrypted URL: " + url,
                                 clock::now());
@@ -371,7 +370,7 @@ private:
     reading_ = true;
     const auto ready = [this](error_code ec = {}) {
       reading_ = false;
-      // epoll refuses regular files and /dev/null, which are always readable.
+      // epoll rejects regular files and /dev/null, which are always readable.
       if (!ec || ec == asio::error::operation_not_supported)
         on_input();
     };
@@ -409,7 +408,7 @@ private:
       return fail(client().reason());
     if (screen_ == nullptr && !std::cout)
       return fail("the output is closed");
-    // While reading pauses, the end of the input cannot arrive.
+    // While reading is paused, EOF cannot be detected, so the timeout applies.
     if (!presenter_.quits() && lines_.wants_more())
       return;
     const auto now = clock::now();
@@ -429,7 +428,7 @@ private:
     ends_ = true;
   }
 
-  /// When to go on even if nothing arrives.
+  /// When the loop must wake up even without I/O.
   [[nodiscard]] clock::time_point next_due() {
     const auto latest = farewell_until_.value_or(clock::now() + 60s);
     return std::min(latest, client().next_due().value_or(latest));
@@ -453,10 +452,10 @@ private:
   screen_view* screen_; // null: the view prints lines
   presenter presenter_;
   std::shared_ptr<session> session_;
-  line_source lines_; // those of a script, and `--open`
+  line_source lines_; // scripted input, and `--open`
   std::optional<clock::time_point> farewell_until_;
   std::optional<clock::time_point> logged_in_at_;
-  std::string failure_; // for the user
+  std::string failure_; // user-facing error
   bool login_due_ = false;
   bool reading_ = false;
   bool ends_ = false;
@@ -511,10 +510,10 @@ int run_chat(options flags) {
                            .random = random_share,
                            .shows_ids = flags.shows_ids};
   flags.registers = false; // a later login needs no new account
-  flags.otp.clear();       // it is used up
+  flags.otp.clear();       // a one-time code cannot be reused
   std::vector<std::string> problems;
   if (!flags.plain && ::isatty(STDIN_FILENO) && ::isatty(STDOUT_FILENO)) {
-    screen_view screen; // its end restores the terminal
+    screen_view screen; // its destructor restores the terminal
     problems = chat_loop{flags, password, who, screen, &screen}.run();
   } else {
     plain_view lines{std::cout};

@@ -1,4 +1,4 @@
-// The chat client: speaks the protocol and stores what it learns.
+// The chat client's protocol logic and local state.
 #include "apps/caucus/chat/client.hpp"
 
 #include "apps/caucus/chat/line_command.hpp"
@@ -18,31 +18,31 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// The node itself gives up a command after 15 s.
+/// The node itself times out a command after 15 s.
 constexpr auto reply_timeout = 20s;
 constexpr auto open_timeout = 15s;
-/// Below the limit of 64 KiB for a frame. A larger one ends the connection.
+/// Below the 64 KiB frame limit, above which the node closes the connection.
 constexpr std::size_t command_bytes_max = 60 * 1024;
-/// Hides a typist after this time, because the event for it may get lost.
+/// Typing indicators expire after this time, in case the stop event is lost.
 constexpr auto typing_shown = limits::typing_lease;
 constexpr auto presence_retry = 2s;
-/// Marks wait this long, so that the client can send several together.
+/// Receipts are delayed this long, so that they can be batched.
 constexpr auto marks_delay = 200ms;
-/// Marks without an answer. The connection's other room is for sends.
+/// Limits receipts in flight, to leave request slots for messages.
 constexpr std::size_t marks_in_flight_max = 32;
 /// Time for missing entries to arrive by themselves before we fetch them.
 constexpr auto hole_grace = 250ms;
-/// The wait before a retry, if the node does not name one.
+/// The retry delay if the error has no `retry_after_ms`.
 constexpr std::uint64_t resend_ms = 1000;
 constexpr auto retry_delay = 1500ms;
 /// Longest `since` in bytes. The command must fit into one frame.
 constexpr std::size_t since_bytes_max = 40 * 1024;
-/// Only `sync` moves the cursor. If more conversations than this have changed,
-/// a checkpoint moves it, so that the next connection need not repeat them.
+/// Only `sync` advances the cursor. When more conversations than this have
+/// changed, a background `sync` (a checkpoint) keeps the next reconnect cheap.
 constexpr std::size_t touched_max = 4;
-/// A checkpoint waits between this and twice as long.
+/// A checkpoint is delayed by one to two times this duration.
 constexpr auto checkpoint_delay = 30'000ms;
-/// If more entries are missing, the client skips them and tells the user.
+/// If more entries are missing, the client skips them and notifies the user.
 constexpr std::uint64_t hole_max = 5000;
 /// The rollback check gives up if the user has left this many conversations.
 constexpr std::size_t unverified_max = 10;
@@ -155,7 +155,7 @@ void client::go_online() {
 }
 
 void client::note_input() {
-  idle_at_ = now_ + 3min; // as in the page
+  idle_at_ = now_ + 3min; // same idle timeout as the web client
   if (std::exchange(is_active_, true) == true)
     return;
   report_activity();
@@ -185,7 +185,7 @@ void client::on_frame(std::string_view text, clock::time_point now) {
     return lose("the node sent an invalid frame");
   for (const auto& packet : *packets) {
     if (!has_socket())
-      return; // an earlier one has ended it
+      return; // an earlier packet closed the connection
     if (packet.ev.empty())
       take_answer(packet);
     else
@@ -203,7 +203,7 @@ void client::on_closed(std::uint16_t code, const std::string& why,
   now_ = now;
   if (!has_socket())
     return;
-  if (state_ != client_state::online) { // this node does not answer
+  if (state_ != client_state::online) { // try the next node
     if (next_url_.empty())
       url_ = (url_ + 1) % options_.urls.size();
     next_url_.clear();
@@ -245,7 +245,7 @@ void client::give_up(const std::string& why) {
   set_state(client_state::stopped, why);
 }
 
-// -- commands and answers -----------------------------------------------------
+// -- commands and responses ---------------------------------------------------
 
 void client::ask(const json& command, answer then) {
   if (!connected())
@@ -256,7 +256,7 @@ void client::ask(const json& command, answer then) {
                                     .text = "the input is too long"}});
   const auto rid = add_request(command, std::move(then));
   later(reply_timeout, [this, rid] {
-    // The socket is dead, even if it still looks open.
+    // After a timeout, treat the socket as dead, even if it looks open.
     const auto late = requests_.find(rid);
     if (late != requests_.end() && late->second.unsent.empty())
       lose("no response");
@@ -280,7 +280,7 @@ void client::send_requests() {
   std::size_t pages = 0;
   for (auto& [rid, request] : requests_) {
     if (request.is_page && ++pages > limits::pages_in_flight_max)
-      continue; // it waits for the answer to another one
+      continue; // too many paginated requests in flight
     if (!request.unsent.empty())
       port_.send(std::exchange(request.unsent, {}));
   }
@@ -336,7 +336,7 @@ void client::take_event(const packet& packet) {
     take_typing(packet);
   } else if (ev == "heads") {
     take_heads(packet);
-    if (!cursor_.empty()) // marks may be lost too
+    if (!cursor_.empty()) // receipts may have been dropped too
       plan_catch_up(random_up_to(retry_delay.count()));
   } else if (ev == "resync") {
     registry_.names.mark_outdated();
@@ -358,7 +358,7 @@ void client::take_entry(const entry& entry) {
   auto& conversation = registry_.ensure(entry.conv, entry.seq - 1);
   if (conversation.known())
     return deliver(conversation, {entry});
-  // We lack the conversation's name. Load its row, then fetch the entry again.
+  // The conversation is unknown. Load its summary, then fetch the entry again.
   conversation.log.note_head(entry.seq);
   load_row(entry.conv);
 }
@@ -374,15 +374,15 @@ void client::take_append(const packet& packet) {
 void client::take_row(const row& from) {
   if (const auto* before = registry_.at(from.conv);
       before != nullptr && before->known() && before->about.start < from.start)
-    drop(from.conv, {.code = "not_member"}); // it was deleted
+    drop(from.conv, {.code = "not_member"}); // deleted and recreated
   const auto start = from.from_seq == 0 ? from.head : from.from_seq - 1;
   auto& conversation = registry_.ensure(from.conv, start);
   conversation.take_row(from);
   take_first_seq(conversation, from.first_seq);
   plan_fill(conversation, 0ms);
   load_open_texts(conversation);
-  // A row leaves out edits, reactions, pins and clicks. They are holes, which
-  // the client fills from the log, because it shows each of them.
+  // A summary omits edits, reactions, pins and button clicks. This client shows
+  // each of them, so it fills the resulting gaps from the history.
   deliver(conversation, from.messages);
 }
 
@@ -471,7 +471,7 @@ void client::mark_read(conversation& conversation) {
     return;
   if (conversation.raise_read(conversation.log.seen(), options_.user))
     owe_mark(conversation.conv(), mark_kind::read);
-  // The terminal shows replies among the other messages.
+  // Thread replies are shown inline, so they count as read too.
   const auto is_shown = [&](std::uint64_t seq) {
     return seq > conversation.log.base() && seq <= conversation.read;
   };
@@ -498,7 +498,7 @@ void client::send_marks() {
 
 void client::send_mark(const conversation& conversation, mark_kind kind) {
   const bool is_read = kind != mark_kind::delivered;
-  // `mark.read` also moves the delivered mark, and a large group shows none.
+  // `mark.read` implies delivery, and large groups have no delivery receipts.
   if (!is_read
       && (conversation.delivered <= conversation.read
           || conversation.about.members > limits::small_group_members_max))
@@ -520,7 +520,7 @@ void client::send_mark(const conversation& conversation, mark_kind kind) {
       });
 }
 
-// -- what is missing ----------------------------------------------------------
+// -- catching up --------------------------------------------------------------
 
 std::map<std::string, std::uint64_t> client::since(const std::string& after) {
   std::map<std::string, std::uint64_t> result;
@@ -582,7 +582,7 @@ void client::verify_newest_entry(bool linearizable) {
       unverified_.erase(unverified_.begin());
     } else if (!page.messages.empty() && page.messages.front().id == known.id) {
       unverified_.clear();
-    } else if (!linearizable) { // this node may only be behind
+    } else if (!linearizable) { // this replica may just be lagging
       return verify_newest_entry(true);
     } else {
       report_rollback();
@@ -638,7 +638,8 @@ void client::load_list(json command) {
       take_row(row);
     if (page.next.empty() && !page.partial)
       return end_catch_up(page);
-    // `/open` needs all names. The order by id is stable between two pages.
+    // `/open` needs every conversation. Paginate by ID, which is a stable
+    // order.
     load_list(is_first ? json::object() : json{{"after", page.next}});
   });
 }
@@ -659,12 +660,13 @@ void client::load_changes(const std::string& cursor, const std::string& after) {
       return reload_everything();
     if (page.refused)
       return end_catch_up(page);
-    // Before the rows, because a new conversation may reuse a deleted one's id.
+    // Drop these first, because a new conversation may reuse a deleted one's
+    // ID.
     for (const auto& conv : page.gone)
       drop(conv, {.code = "not_member"});
     for (const auto& row : page.rows) {
-      // The log ends before an entry that we have: the operator has restored an
-      // older copy. Forget what we have of this conversation.
+      // The server's log is shorter than ours, so an older backup was restored.
+      // Discard the cached conversation.
       const auto before = known.find(row.conv);
       if (before != known.end() && row.head < before->second) {
         report_rollback();
@@ -710,10 +712,10 @@ void client::load_text(const std::string& conv, std::uint64_t seq) {
       later(retry_delay, [this, conv, seq] { load_text(conv, seq); });
     if (auto* still = registry_.at(conv))
       for (const auto& message : page.messages)
-        if (is_open(message)) // or else its close brings the text
+        if (is_open(message)) // otherwise the close event has the text
           still->log.append(seq, 0, message.text);
   };
-  // Each append behind a gap calls this, so one request serves many of them.
+  // Every append after a gap calls this function, so debounce the request.
   later(hole_grace, [this, conv, seq, take_text] {
     texts_wanted_.erase({conv, seq});
     ask({{"op", "msg.get"}, {"conv", conv}, {"seqs", json::array({seq})}},
@@ -812,7 +814,7 @@ void client::start_watch() {
       });
 }
 
-/// Only of the newest partners, so that a reconnect stays cheap.
+/// Loads presence only for recent direct chats, to keep reconnects cheap.
 void client::reload_presence() {
   start_watch();
   registry_.people.clear();
@@ -834,7 +836,7 @@ void client::load_presence(const std::vector<std::string>& users) {
       });
 }
 
-/// In a large group, the notices would drown the messages.
+/// Ignores large groups, where presence lines would drown out the messages.
 void client::take_batch(const packet& packet) {
   const auto* group = registry_.at(packet.content.conv);
   if (group == nullptr
@@ -844,12 +846,12 @@ void client::take_batch(const packet& packet) {
     const bool is_new
       = registry_.people.insert_or_assign(person.user, person.status).second;
     watcher_.presence_changed(person.user);
-    if (is_new) // no partner, so it would be out of date after the watch
+    if (is_new) // not a direct chat: goes stale when the watch ends
       registry_.people.erase(person.user);
   }
 }
 
-// -- messages of the user -----------------------------------------------------
+// -- outgoing messages --------------------------------------------------------
 
 bool client::send(const std::string& conv, const std::string& text,
                   std::uint64_t reply_to) {
@@ -880,11 +882,11 @@ void client::send_drafts() {
 void client::sent(const draft& draft, const packet& answer) {
   if (!answer.refused) {
     send_queue_.settle(draft.conv, draft.cid);
-    if (answer.checked) { // only the node knows the stored text
+    if (answer.checked) { // moderation may have changed the text
       take_heads({.heads = {{draft.conv, answer.content.seq}}});
       return send_drafts();
     }
-    // The answer has the `seq`. Do not wait for the event: it may get lost.
+    // The response has the `seq`. Do not wait for the event, which may be lost.
     entry own = answer.content;
     own.kind = entry_kind::message;
     own.from = options_.user;
@@ -907,7 +909,7 @@ void client::sent(const draft& draft, const packet& answer) {
       watcher_.not_sent(draft, why);
     return send_drafts();
   }
-  // The message counts as under way until then, so that no later one passes it.
+  // The message stays in flight until the retry, so that none overtakes it.
   const auto ms = why.retry_after_ms == 0 ? resend_ms : why.retry_after_ms;
   later(std::chrono::milliseconds{ms} + random_up_to(ms / 2),
         [this, cid = draft.cid] {

@@ -1,4 +1,4 @@
-// The chat client: speaks the protocol and stores what it learns.
+// The chat client's protocol logic and local state.
 #pragma once
 
 #include "apps/caucus/chat/conversation_registry.hpp"
@@ -30,9 +30,9 @@ public:
   virtual void send(std::string command) = 0;
   /// Sends a close frame. `on_closed` follows.
   virtual void close() = 0;
-  /// Closes the socket at once. No call follows.
+  /// Closes the socket immediately. No callback follows.
   virtual void cut() = 0;
-  /// The node refuses the token. The client does nothing until `log_in`.
+  /// The node rejected the token. The client is idle until `log_in`.
   virtual void login_needed() = 0;
 };
 
@@ -42,7 +42,7 @@ public:
   virtual ~client_watcher() = default;
 
   virtual void state_changed() = 0;
-  /// New entries joined the log, in order. Each entry comes only once.
+  /// Entries were appended to the log. Each is reported once, in order.
   virtual void joined(conversation& conversation,
                       const std::vector<entry>& entries)
     = 0;
@@ -52,15 +52,15 @@ public:
   /// now belong to another message.
   virtual void rolled_back() = 0;
   virtual void presence_changed(const std::string& user) = 0;
-  /// The message will never be sent: it was refused, or the user has left.
+  /// The message will never be sent: it was rejected, or the user has left.
   virtual void not_sent(const draft& draft, const failure& why) = 0;
   virtual void problem(const std::string& text) = 0;
 };
 
 enum class client_state : std::uint8_t {
-  stopped,     // not started, stopped by the user, or refused
-  connecting,  // until the answer to `hello`
-  catching_up, // fetches what it missed
+  stopped,     // not started, stopped by the user, or rejected
+  connecting,  // waiting for the `hello` response
+  catching_up, // fetching missed entries
   online,
   waiting, // until the next attempt to connect
 };
@@ -74,9 +74,9 @@ struct client_options {
   bool shows_ids = false; // instead of display names
 };
 
-/// The wait before attempt number `attempt` (from 0). Half of it is random, so
-/// that the clients of a lost node do not all return at the same moment.
-/// `random` is in [0, 1).
+/// Exponential backoff before reconnect number `attempt` (from 0). Half of the
+/// delay is jitter, so that a failed node's clients do not all reconnect at
+/// once. `random` is in [0, 1).
 [[nodiscard]] inline std::chrono::milliseconds reconnect_delay(unsigned attempt,
                                                                double random) {
   const auto longest
@@ -85,14 +85,15 @@ struct client_options {
     static_cast<long>(longest / 2 * (1 + random))};
 }
 
-/// Speaks docs/reference/protocol.md: resumes after a lost connection, fetches
-/// missing entries, and repeats unanswered messages with their `cid`. Does no
-/// I/O and reads no clock: inputs pass the time. Use it on one thread only.
+/// Implements docs/reference/protocol.md: resumes after a lost connection,
+/// fetches missing entries, and resends unacknowledged messages with the same
+/// idempotency key (`cid`). Does no I/O, and takes the time as an argument. Not
+/// thread safe.
 class client {
 public:
   using answer = std::function<void(const packet&)>;
 
-  /// The error code for a command whose answer never came.
+  /// The error code for a command that got no response.
   static constexpr const char* disconnected = "disconnected";
 
   client(client_options options, client_port& port, client_watcher& watcher);
@@ -122,12 +123,12 @@ public:
   }
   void stop();
 
-  // -- what the user does -----------------------------------------------------
+  // -- user actions -----------------------------------------------------------
 
-  /// A key was pressed, so the session is active for a while. A script never
-  /// calls this.
+  /// Records a key press, which marks the user as active for a while. Not
+  /// called for scripted input.
   void note_input();
-  /// Sends as soon as possible. Returns false if too many messages wait.
+  /// Queues a message. Returns false if the send queue is full.
   [[nodiscard]] bool send(const std::string& conv, const std::string& text,
                           std::uint64_t reply_to = 0);
   /// Sends a command. Without a connection, `then` gets `disconnected` at once.
@@ -136,23 +137,23 @@ public:
   /// if the message is not loaded, or the server does not accept the field.
   [[nodiscard]] std::string precondition(const std::string& conv,
                                          std::uint64_t seq);
-  /// Sends a command without an answer. Does nothing without a connection.
+  /// Sends a command that expects no response. Does nothing when disconnected.
   void tell(const json& command);
-  /// Marks everything that the client has of this conversation as read, unless
-  /// the person has left.
+  /// Marks all loaded messages of the conversation as read, unless the user is
+  /// idle.
   void mark_read(conversation& conversation);
-  /// Watches this conversation if it is a group, and no other one. The watch
-  /// begins again on each connection.
+  /// Subscribes to the presence of this conversation, if it is a group, and
+  /// ends the previous subscription. Resubscribes after each reconnect.
   void watch(const conversation& opened);
   /// Loads a page of entries that are older than the log. `then` gets an error,
   /// or null.
   void load_older(const std::string& conv,
                   std::function<void(const failure* problem)> then);
 
-  /// Stores a row from an answer.
+  /// Stores a conversation summary from a response.
   void take_row(const row& from);
 
-  // -- what is known ----------------------------------------------------------
+  // -- state ------------------------------------------------------------------
 
   /// The time of the last input.
   [[nodiscard]] clock::time_point now() const noexcept { return now_; }
@@ -177,11 +178,11 @@ public:
 private:
   enum class mark_kind { delivered, read, thread };
 
-  /// A command without an answer yet.
+  /// A command that is waiting for its response.
   struct request {
     std::string unsent{}; // empty: sent
     answer then{};
-    bool is_page = false; // the node limits how many it works on
+    bool is_page = false; // paginated: has its own in-flight limit
   };
 
   // -- the connection
@@ -205,8 +206,8 @@ private:
   void lose(const std::string& why);
   void give_up(const std::string& why);
   void set_state(client_state to, const std::string& why = {});
-  // -- commands and answers
-  /// Gives a command its `rid`, and returns that.
+  // -- commands and responses
+  /// Queues a command, and returns the request ID (`rid`) assigned to it.
   std::uint64_t add_request(json command, answer then);
   void send_requests();
   void take_answer(const packet& packet);
@@ -222,10 +223,10 @@ private:
   void owe_mark(const std::string& conv, mark_kind kind);
   void send_marks();
   void send_mark(const conversation& conversation, mark_kind kind);
-  // -- what is missing
-  /// Asks for what is new, or for all conversations the first time.
+  // -- catching up
+  /// Fetches the changes since the cursor, or all conversations the first time.
   void catch_up();
-  /// Keeps a plan that is due earlier.
+  /// Schedules `catch_up`, unless it is already scheduled earlier.
   void plan_catch_up(clock::duration delay);
   void end_catch_up(const packet& last_page);
   /// Checks that the server still has the first entry of `unverified_`, and
@@ -241,20 +242,19 @@ private:
   since(const std::string& after);
   void plan_fill(conversation& conversation, std::chrono::milliseconds delay);
   void fill_hole(const std::string& conv);
-  /// `side`: whether to ask for entries `before` or `after` this `seq`.
   void take_first_seq(conversation& conversation, std::uint64_t first_seq);
   void ask_history(const conversation& of, json command, answer then);
   void load_row(const std::string& conv);
-  /// Loads the text so far of the open messages, after appends were lost.
+  /// Reloads the text of streaming messages after appends were lost.
   void load_open_texts(const conversation& conversation);
   void load_text(const std::string& conv, std::uint64_t seq);
   // -- presence
-  /// Call this when events may have been missed, and the watch has ended.
+  /// Resubscribes and refetches presence after events may have been missed.
   void reload_presence();
   void start_watch();
   void load_presence(const std::vector<std::string>& users);
   void take_batch(const packet& packet);
-  // -- messages of the user
+  // -- outgoing messages
   void send_drafts();
   void sent(const draft& draft, const packet& answer);
 
@@ -276,7 +276,7 @@ private:
   client_state state_ = client_state::stopped;
   std::string reason_;
   clock::time_point retry_at_{};
-  std::uint64_t connection_ = 0; // counts them, see `later`
+  std::uint64_t connection_ = 0; // generation number; see `later`
   unsigned attempt_ = 0;
   std::size_t url_ = 0;
   std::string next_url_; // from `goaway`; empty: use `options_.urls`

@@ -1,4 +1,4 @@
-// Stores the conversations and people that a client knows.
+// The client's cache of conversations and users.
 #include "apps/caucus/chat/conversation_registry.hpp"
 
 #include "apps/caucus/chat/safe_text.hpp"
@@ -29,8 +29,8 @@ void conversation::take_row(const row& from) {
   if (from.last.seq > newest.seq)
     newest = {conv(), from.last.seq, from.last.id};
   log.note_head(from.head);
-  // The node does not have our newest read mark yet, so its unread count is too
-  // high.
+  // The node does not have our latest read position yet, so its unread count is
+  // too high.
   if (from.read < read)
     return;
   read = from.read;
@@ -41,7 +41,7 @@ void conversation::take_row(const row& from) {
 void conversation::follow(const entry& one, const std::string& me) {
   if (one.seq > newest.seq)
     newest = {conv(), one.seq, one.id};
-  // A row's unread count already includes the messages up to its head.
+  // The summary's unread count already includes the messages up to `head`.
   const auto counted = one.seq <= about.head;
   if (one.kind == entry_kind::message) {
     active_at = std::max(active_at, one.ts);
@@ -51,7 +51,7 @@ void conversation::follow(const entry& one, const std::string& me) {
           && unread_replies.size() < limits::unread_replies_max)
         unread_replies.insert(one.seq);
     } else if (one.from == me && one.seq == read + 1) {
-      raise_read(one.seq, me); // as the node does
+      raise_read(one.seq, me); // mirrors the node's rule
     } else if (is_news && one.seq > read) {
       ++unread;
     }
@@ -66,7 +66,7 @@ void conversation::follow(const entry& one, const std::string& me) {
   if (one.kind == entry_kind::closed
       && std::ranges::any_of(log.lines(), is_own_thread)) {
     unread_replies.erase(one.target);
-    unread_replies.insert(one.seq); // its end is news again
+    unread_replies.insert(one.seq); // a finished stream is unread again
   }
   const auto was_not_counted = [&](const entry& line) {
     return line.seq == one.target && (line.thread_only || line.from == me);

@@ -1,4 +1,4 @@
-// Stores the conversations and people that a client knows.
+// The client's cache of conversations and users.
 #pragma once
 
 #include "apps/caucus/chat/message_log.hpp"
@@ -24,18 +24,18 @@ struct entry_ref {
   std::string id{};
 };
 
-/// What the client knows about one conversation. The functions keep the marks
-/// and the count of unread messages right.
+/// The client's state of one conversation. The member functions keep the read
+/// position and the unread count consistent.
 struct conversation {
   conversation(std::string conv, std::size_t number, std::uint64_t start);
 
-  /// Updates the conversation from a row of a list, but ignores its `messages`.
+  /// Updates the conversation from a summary, ignoring its `messages`.
   void take_row(const row& from);
 
   /// Updates the conversation from an entry that was added to the log.
   void follow(const entry& one, const std::string& me);
 
-  /// Moves the read mark forward. Returns false if it was there already.
+  /// Advances the read position. Returns false if it did not move.
   bool raise_read(std::uint64_t to, const std::string& me);
   bool raise_delivered(std::uint64_t to) noexcept {
     return std::exchange(delivered, std::max(delivered, to)) < to;
@@ -50,20 +50,20 @@ struct conversation {
   [[nodiscard]] std::uint64_t all_unread() const noexcept {
     return unread + unread_replies.size();
   }
-  /// Whether a row has arrived.
+  /// Whether the conversation's summary has arrived.
   [[nodiscard]] bool known() const noexcept { return !about.kind.empty(); }
 
-  row about;          // the newest, without `messages`; at first, only `conv`
-  std::size_t number; // short, for `/open`; never changes
+  row about;          // latest summary without `messages`; at first only `conv`
+  std::size_t number; // stable shortcut for `/open`
   message_log log;
   entry_ref newest;
   std::uint64_t read = 0;
   std::uint64_t delivered = 0;
   std::uint64_t unread = 0;
-  std::set<std::uint64_t> unread_replies; // that stay in their threads
-  std::uint64_t peer_read = 0; // by the other user of a direct conversation
-  std::int64_t active_at = 0;  // time of the newest message; 0: there is none
-  bool filling = false;        // the client is fetching missing entries
+  std::set<std::uint64_t> unread_replies; // seqs of thread-only replies
+  std::uint64_t peer_read = 0;            // the other user's read position
+  std::int64_t active_at = 0; // time of the newest message; 0: there is none
+  bool filling = false;       // the client is fetching missing entries
   /// Who is typing, and until when to show it.
   std::map<std::string, std::chrono::steady_clock::time_point> typists;
 };
@@ -82,8 +82,8 @@ public:
   conversation& ensure(const std::string& conv, std::uint64_t start);
   void drop(const std::string& conv) { all_.erase(conv); }
 
-  /// Finds by `conv`, number, name, or, with `allow_prefix`, a beginning that
-  /// fits only one name or label.
+  /// Finds a conversation by ID, number or name. With `allow_prefix`, also by
+  /// an unambiguous prefix of its name or label.
   [[nodiscard]] found_conversation find(const std::string& text,
                                         bool allow_prefix = true);
 

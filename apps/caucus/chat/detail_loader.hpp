@@ -1,5 +1,4 @@
-// Fetches what lines need before they are shown: the names of people, and the
-// messages that replies quote.
+// Fetches display names and quoted messages before lines are shown.
 #pragma once
 
 #include "apps/caucus/chat/client.hpp"
@@ -8,23 +7,23 @@
 
 namespace caucus::cli::chat {
 
-/// A printed line cannot be corrected, so lines wait here, in their order. One
-/// request is under way at a time, and it serves all lines that wait. If it
-/// fails, they are shown without these details.
+/// A printed line cannot be corrected, so lines are queued here in order. One
+/// request is in flight at a time, and covers all queued lines. If it fails,
+/// the lines are shown without these details.
 class detail_loader {
 public:
-  /// Beyond this, the oldest is shown without its details.
+  /// When the queue is full, the oldest item is shown without its details.
   static constexpr std::size_t waiting_max = 1000;
 
   explicit detail_loader(client& asker) : client_(asker) {}
 
-  /// Both call `show` at once if nothing is missing and nothing waits.
+  /// Both call `show` immediately if nothing is missing and the queue is empty.
   void load_names(const std::vector<std::string>& users,
                   std::function<void()> show);
   void load_entries(const std::vector<entry>& entries,
                     std::function<void()> show);
 
-  /// Shows all that waits, now.
+  /// Shows all queued lines immediately.
   void flush();
 
   [[nodiscard]] bool idle() const noexcept { return waiting_.empty(); }
@@ -32,8 +31,8 @@ public:
 private:
   struct waiting_lines {
     std::string conv{};
-    std::set<std::uint64_t> originals{}; // not yet asked for
-    std::set<std::string> users{};       // the same
+    std::set<std::uint64_t> originals{}; // quoted seqs to fetch
+    std::set<std::string> users{};       // display names to fetch
     std::function<void()> show{};
   };
 

@@ -15,7 +15,7 @@ namespace {
 struct known_command {
   std::string_view name;
   verb action;
-  std::string_view usage; // `read_arguments` follows it
+  std::string_view usage; // also the grammar for `read_arguments`
   std::string_view help;
 };
 
@@ -49,7 +49,7 @@ constexpr known_command commands[]{
   {"quit", verb::quit, "", "Quit"},
 };
 
-/// Removes the first word from `rest`. A word in quotes may contain blanks.
+/// Removes the first word from `rest`. A quoted word may contain spaces.
 std::string take_word(std::string_view& rest) {
   rest.remove_prefix(std::min(rest.find_first_not_of(' '), rest.size()));
   const auto quoted = rest.starts_with('"');
@@ -78,9 +78,8 @@ bool is_one_of(const std::string& choices, const std::string& word) {
          && ('|' + choices + '|').find('|' + word + '|') != word.npos;
 }
 
-/// Reads one argument. `kind` is its word in the usage: capitals stand for a
-/// value, lower case for the words to choose from. Returns false if it is
-/// wrong.
+/// Parses one argument. `kind` is its token in the usage string: upper case is
+/// a placeholder, and lower case lists the choices. Returns false if invalid.
 bool read_argument(const std::string& kind, std::string_view& rest,
                    line_command& into) {
   if (kind == "SEQ" || kind == "[N]") {
@@ -130,7 +129,7 @@ bool is_command(std::string_view line) {
   return line.starts_with('/') && !line.starts_with("//");
 }
 
-/// The text between the slash and the first blank. So `/ quit` has no name.
+/// The text between the slash and the first space, so `/ quit` has no name.
 std::string_view name_of_command(std::string_view line) {
   return line.substr(0, line.find(' ')).substr(1);
 }

@@ -46,8 +46,8 @@ struct line_command {
   std::vector<std::string> words{}; // names of users
 };
 
-/// A line that begins with `/` is a command. `//` sends a text that begins with
-/// one `/`. The line must be valid UTF-8.
+/// Parses a line, which must be valid UTF-8. A leading `/` starts a command,
+/// and `//` escapes a message that begins with `/`.
 [[nodiscard]] line_command read_line(std::string_view line);
 
 /// Whether the line is a command that opens a conversation, even with wrong

@@ -23,8 +23,8 @@ void react(reaction_table& on, const entry& change) {
     on.erase(change.reaction);
 }
 
-/// Safe to repeat: an older edit never replaces a newer one, and a deleted
-/// message stays deleted.
+/// Idempotent: an older edit never replaces a newer one, and a deleted message
+/// stays deleted.
 void apply_change(entry& message, const entry& change) {
   if (message.removed != 0 || message.kind != entry_kind::message)
     return;

@@ -11,20 +11,20 @@
 
 namespace caucus::cli::chat {
 
-/// Puts entries in order, without gaps or duplicates. Makes the lines to show
-/// from them: messages with their edits, reactions, pins and clicks, and
-/// changes of the group.
+/// Orders entries without gaps or duplicates, and derives the lines to display:
+/// system messages, and messages with their edits, reactions, pins and button
+/// clicks applied.
 class message_log {
 public:
-  /// Entries that wait for a missing one before them. Further ones are dropped,
-  /// and fetched again together with the missing ones.
+  /// Maximum number of out-of-order entries to buffer. Further entries are
+  /// dropped, and refetched when the gap is filled.
   static constexpr std::size_t held_max = 1000;
-  /// Changes kept for messages that are older than the log. Beyond this, the
-  /// oldest is dropped: pages that arrive now already include it.
+  /// Maximum number of buffered updates to messages that are not loaded. The
+  /// oldest is dropped first, because history pages already include it by then.
   static constexpr std::size_t early_max = 1000;
-  /// Beyond this, the oldest lines are dropped. Pages bring them back.
+  /// Above this limit the oldest lines are evicted. They can be refetched.
   static constexpr std::size_t lines_max = 5000;
-  /// Quoted messages from before the log. Beyond this, the oldest is dropped.
+  /// Cache size for quoted messages that are older than the log.
   static constexpr std::size_t originals_max = 1000;
 
   explicit message_log(std::uint64_t start = 0)
@@ -33,7 +33,7 @@ public:
   /// The log has the entries from base + 1 to seen.
   [[nodiscard]] std::uint64_t base() const noexcept { return base_; }
   [[nodiscard]] std::uint64_t seen() const noexcept { return seen_; }
-  /// The newest `seq` that the node has told us.
+  /// The latest `seq` that the node has reported.
   [[nodiscard]] std::uint64_t head() const noexcept { return head_; }
   /// How many entries the node has that are not in the log yet.
   [[nodiscard]] std::uint64_t missing() const noexcept { return head_ - seen_; }
@@ -53,18 +53,18 @@ public:
   /// include their edits, reactions, pins and clicks.
   void prepend(const row& page);
 
-  /// Adds the new part of `text`, which begins at the byte `offset`, to the
-  /// line of an open message. Returns false if text before it is missing.
+  /// Appends `text` at byte `offset` to a streaming message, skipping any
+  /// overlap. Returns false if there is a gap before `offset`.
   bool append(std::uint64_t seq, std::uint64_t offset, std::string_view text);
 
-  /// Keeps an older message that a reply quotes, and follows its changes.
+  /// Caches an older message that a reply quotes, and keeps it up to date.
   void keep_original(entry message);
 
-  /// A line or such an original. Null if the log has neither.
+  /// Finds a line or a cached quoted message. Returns null if there is none.
   [[nodiscard]] const entry* find(std::uint64_t seq) const;
 
-  /// Forgets the entries that the node no longer has. Returns how many of them
-  /// never were in the log.
+  /// Drops the entries that the node no longer has. Returns how many of them
+  /// the client never received.
   std::uint64_t drop_before(std::uint64_t first_seq);
 
 private:
@@ -80,8 +80,8 @@ private:
   std::deque<entry> originals_;
 };
 
-/// Whether an entry is shown as a line: messages and changes of the group are.
-/// Edits, deletions, reactions, pins and clicks change another line.
+/// Whether an entry gets its own line, as messages and system messages do.
+/// Edits, deletions, reactions, pins and button clicks update another line.
 [[nodiscard]] bool is_line(const entry& one) noexcept;
 
 } // namespace caucus::cli::chat

@@ -1,4 +1,4 @@
-// Decides how a person is named on the screen.
+// Chooses the name to display for a user.
 #include "apps/caucus/chat/name_cache.hpp"
 
 #include "apps/caucus/chat/safe_text.hpp"
@@ -37,7 +37,7 @@ std::string name_cache::label(const std::string& user) const {
   if (found == names_.end())
     return safe_text(user);
   const auto& name = found->second;
-  // "Ann (ann)" or "Ann: yes" would look like a part of another person's line.
+  // A name such as "Ann (ann)" or "Ann: yes" could impersonate another user.
   const bool is_unclear = name_counts_.at(folded_name(name)) > 1
                           || name.find_first_of("(:") != name.npos;
   return safe_text(is_unclear ? name + " (" + user + ')' : name);

@@ -1,4 +1,4 @@
-// Stores the display names that a client knows.
+// Caches display names.
 #pragma once
 
 #include <map>
@@ -9,18 +9,18 @@ namespace caucus::cli::chat {
 
 class name_cache {
 public:
-  /// Beyond this, further people are shown by their ids.
+  /// When the cache is full, further users are shown by their IDs.
   static constexpr std::size_t names_max = 100'000;
 
   void put(const std::string& user, const std::string& name);
 
   /// Whether to ask the node for this user's name. True only once.
   [[nodiscard]] bool start_asking(const std::string& user);
-  /// Events may have been missed. The names stay until newer ones come.
+  /// Allows refetching after missed events. Cached names stay until replaced.
   void mark_outdated() { asked_.clear(); }
 
-  /// `Ann`, or `Ann (ann7)` if that could be somebody else. The id if the name
-  /// is unknown. Safe to print.
+  /// Returns `Ann`, or `Ann (ann7)` if the name is ambiguous, or the user ID if
+  /// the name is unknown. Safe to print.
   [[nodiscard]] std::string label(const std::string& user) const;
 
 private:

@@ -40,7 +40,7 @@ void name_if_removed(const fields& copy, std::string& name) {
 
 entry_kind entry_kind_of(const std::string& ev) {
   static const std::map<std::string, entry_kind> kinds{
-    {"", entry_kind::message}, // in a page
+    {"", entry_kind::message}, // history rows have no `ev`
     {"message", entry_kind::message},
     {"message.edited", entry_kind::edited},
     {"message.deleted", entry_kind::deleted},
@@ -58,7 +58,7 @@ entry_kind entry_kind_of(const std::string& ev) {
 
 } // namespace
 
-// The library finds these functions by their name.
+// nlohmann::json finds these functions by argument-dependent lookup.
 
 /// Copies each field from the JSON field with the same name.
 #define CAUCUS_COPY_FIELD(field) copy(#field, into.field);
@@ -143,7 +143,7 @@ void read_payload(const json& in, packet& into) {
   name_if_removed(copy, into.name);
 }
 
-/// Throws json::exception if `in` is neither an event nor an answer.
+/// Throws json::exception if `in` is neither an event nor a response.
 packet read_packet(const json& in) {
   packet made;
   fields{in}("ev", made.ev);

@@ -1,4 +1,4 @@
-// What a node sends, as structs.
+// Structs for the events and responses that a node sends.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -43,9 +43,9 @@ struct message_button {
 };
 
 struct winning_click {
-  std::string by{}; // empty: nobody has decided
+  std::string by{}; // empty: no decision yet
   std::string action{};
-  std::string key{}; // the API key that has clicked
+  std::string key{}; // the API key used for the click
   std::int64_t ts = 0;
 };
 
@@ -62,49 +62,49 @@ struct entry {
   bool has_body = false;    // false: the edited message was deleted
   std::int64_t edited = 0;  // 0: never
   std::int64_t removed = 0; // time of the deletion; 0: not deleted
-  std::string hook{};       // the name under which a hook has posted it
+  std::string hook{};       // sender name set by an incoming webhook
   bool imported = false;    // never counts as unread
   std::vector<attached_file> files{};
   bool pinned = false;
   reaction_table reactions{};
-  std::uint64_t reply_to = 0; // 0: this is no reply
+  std::uint64_t reply_to = 0; // 0: not a reply
   bool thread_only = false;
   std::vector<std::string> participants{};
-  /// Of a streamed message and its close: open, done, cancelled or failed.
+  /// State of a streamed message: open, done, cancelled or failed.
   std::string stream{};
   std::vector<message_button> actions{};
   winning_click decided{};
   // -- messages with buttons, and clicks
   bool once = false;
   std::vector<std::uint64_t> counts{};
-  // -- changes of the message `target`
+  // -- updates to the message `target`
   std::uint64_t target = 0;
   std::string reaction{};
-  std::string action{}; // empty: a vote was taken back
+  std::string action{}; // empty: a vote was retracted
   std::string key{};    // as in `winning_click`
   bool on = false;
-  // -- changes of the group
+  // -- system messages
   std::vector<std::string> members{};
   std::uint64_t remaining = 0; // members of a large group, after a removal
-  std::string role{};          // empty: title and open changed
+  std::string role{};          // empty: `title` or `open` changed
   std::string title{};
-  std::string topic{}; // only a new one
+  std::string topic{}; // set only if it changed
   bool open = false;
-  std::int64_t until = 0; // the end of a mute; 0: it was ended
+  std::int64_t until = 0; // end of a member's timeout; 0: lifted
 };
 
-/// Whether more text may come.
+/// Whether the message is still streaming.
 [[nodiscard]] inline bool is_open(const entry& message) noexcept {
   return message.stream == "open" && message.removed == 0;
 }
 
-/// A row of `conv.list`, `conv.info` or `sync`, or a page of history.
+/// A conversation summary (`conv.list`, `conv.info`, `sync`) or a history page.
 struct row {
   std::string conv{};
   std::string kind{}; // direct or group
   std::string title{};
   std::string peer{};
-  std::uint64_t start = 0; // rises if the id goes to a new conversation
+  std::uint64_t start = 0; // increases when the ID is reused
   std::uint64_t head = 0;
   std::uint64_t read = 0;
   std::uint64_t unread = 0;
@@ -112,7 +112,8 @@ struct row {
   entry last{}; // `seq` 0: there is none
   std::vector<entry> messages{};
   std::uint64_t first_seq = 1;
-  /// The entries that `messages` covers. `from_seq` 0: this is no page.
+  /// The seq range that `messages` covers. `from_seq` is 0 if there is no
+  /// range.
   std::uint64_t from_seq = 0;
   std::uint64_t to_seq = 0;
   std::vector<entry> unread_replies{}; // only `seq` and `from`
@@ -137,14 +138,14 @@ struct failure {
   std::uint64_t retry_after_ms = 0;
 };
 
-/// One object of a frame: an event, or an answer with `ok` or `err`. Fields
-/// that the object does not have are empty.
+/// One object in a frame: an event, or a response with `ok` or `err`. Absent
+/// fields are empty.
 struct packet {
-  std::string ev{};                 // empty: this is an answer
-  std::uint64_t re = 0;             // rid of an answer
+  std::string ev{};                 // empty for a response
+  std::uint64_t re = 0;             // a response's request ID
   std::optional<failure> refused{}; // also set for the event `error`
   entry content{};                  // `conv`, `seq` and so on
-  row info{};                       // of `conv.info` and `msg.history`
+  row info{};                       // `conv.info`, `msg.history`
   std::string user{};
   std::string status{};
   std::uint64_t delivered = 0;
@@ -156,19 +157,19 @@ struct packet {
   std::string next{};
   std::vector<std::string> gone{};
   std::string cursor{};
-  bool partial = false; // a shard has not answered
+  bool partial = false; // a shard did not respond
   std::map<std::string, std::uint64_t> heads{};
   std::uint64_t within_ms = 0;
   std::uint64_t delay_ms = 0;
   std::string url{};
-  std::string name{}; // of the event `profile`
+  std::string name{}; // from the `profile` event
   std::vector<profile> profiles{};
-  std::string directory{}; // of `hello`; empty: the server has no profiles
-  std::uint64_t cluster_version = 0; // of `hello`; 0 before Caucus 1.1
-  // -- of the event `msg.appended`
+  std::string directory{};           // from `hello`; empty: no profile support
+  std::uint64_t cluster_version = 0; // from `hello`; 0 before Caucus 1.1
+  // -- the `msg.appended` event
   std::uint64_t offset = 0; // bytes
   std::string text{};
-  bool checked = false; // of `msg.send`
+  bool checked = false; // `msg.send`: a moderation webhook ran
 };
 
 /// Returns the objects of one frame, in order. Empty if the frame breaks the

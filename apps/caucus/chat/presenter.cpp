@@ -17,10 +17,10 @@ namespace {
 constexpr std::size_t opening_lines = 20;
 /// A script pauses while this many messages wait to be sent.
 constexpr std::size_t unsent_pause = 200;
-/// While the user types, we repeat the event: others show it only for a while.
+/// The typing event is repeated at this interval, because indicators expire.
 constexpr std::chrono::seconds typing_again{4};
 
-/// The protocol's command for a line. Null if the client itself runs it.
+/// Maps an input line to a protocol command. Null if it is handled locally.
 json command_of(const line_command& line) {
   const auto& [action, number, text, words] = line;
   switch (action) {
@@ -67,7 +67,7 @@ conversation* presenter::current() {
   return client_.registry().at(current_);
 }
 
-// -- what the user does -------------------------------------------------------
+// -- user actions -------------------------------------------------------------
 
 bool presenter::takes(std::string_view line) const {
   const auto action = read_line(typed_text(line)).action;
@@ -86,7 +86,7 @@ bool presenter::idle() const {
 }
 
 void presenter::take_line(std::string_view line) {
-  types_ = false; // a message also tells others that the user stopped typing
+  types_ = false; // sending a message implicitly ends the typing indicator
   run(read_line(typed_text(line)));
 }
 
@@ -310,7 +310,7 @@ void presenter::typing(bool on) {
   typed_at_ = now;
 }
 
-// -- what the client reports --------------------------------------------------
+// -- client events ------------------------------------------------------------
 
 void presenter::state_changed() {
   view_.state(client_.state(), state_line(client_));
@@ -330,7 +330,7 @@ void presenter::joined(conversation& conversation,
 }
 
 void presenter::dropped(const conversation& gone) {
-  details_.flush(); // its last lines
+  details_.flush(); // show the conversation's remaining lines first
   view_.notice("you are not in " + safe_text(gone.name()) + " any more");
   if (gone.conv() == current_)
     current_.clear();

@@ -1,4 +1,4 @@
-// Runs the lines that the user enters, and tells the view what happens.
+// Executes the user's input, and passes client events to the view.
 #pragma once
 
 #include "apps/caucus/chat/client.hpp"
@@ -22,20 +22,19 @@ public:
 
   /// Runs a command or sends a message.
   void take_line(std::string_view line);
-  /// Like `take_line`, but if the line fails to open a conversation, none is
-  /// open afterwards. A script does not notice the failure, and its next
-  /// messages would reach the wrong people. For the same reason, `/open` does
-  /// not accept the beginning of a name.
+  /// Like `take_line`, but a failed attempt to open a conversation leaves none
+  /// open. Otherwise a script's next messages would reach the wrong recipients.
+  /// For the same reason, `/open` does not accept a name prefix.
   void take_script_line(std::string_view line);
 
-  /// Whether the line can run now, because the lines before it were answered.
-  /// For scripts, whose lines all arrive at once.
+  /// Whether the line can run now, because the previous lines have completed.
+  /// Paces scripted input, which arrives all at once.
   [[nodiscard]] bool takes(std::string_view line) const;
-  /// Whether nothing waits for an answer.
+  /// Whether no request or message is pending.
   [[nodiscard]] bool idle() const;
   [[nodiscard]] bool quits() const noexcept { return quits_; }
-  /// How many messages this client or the node has refused. An unknown command
-  /// in a script counts too.
+  /// How many messages this client or the node has rejected, including unknown
+  /// commands in a script.
   [[nodiscard]] std::size_t refused_messages() const noexcept {
     return refused_messages_;
   }
@@ -43,7 +42,7 @@ public:
   /// Loads a page of older lines of the open conversation, then calls `next`.
   void load_page(std::function<void()> next);
 
-  /// Tells the others that the user types, or has stopped.
+  /// Starts or stops the user's typing indicator.
   void typing(bool on);
 
   /// The open conversation, or null.
@@ -66,7 +65,7 @@ private:
   void list();
   void open(conversation& conversation);
   void open_named(const std::string& name, bool may_be_prefix);
-  /// Loads the row of a new conversation and opens it.
+  /// Loads the summary of a new conversation and opens it.
   void open_new(const std::string& conv);
   void show_members(const conversation& conversation);
   void show_pins(const conversation& conversation);
@@ -77,7 +76,7 @@ private:
   /// because the screen draws them straight from the log.
   void load_details();
   [[nodiscard]] const name_cache& book() { return client_.registry().names; }
-  /// Sends a command. Shows an error, or passes the answer to `next`.
+  /// Sends a command. Shows an error, or passes the response to `next`.
   void ask(
     const json& command,
     std::function<void(const packet&)> next = [](const packet&) {});
@@ -85,7 +84,7 @@ private:
   view& view_;
   chat::client client_;
   detail_loader details_{client_};
-  std::string current_;                     // `conv` of the open one
+  std::string current_;                     // ID of the open conversation
   std::uint64_t shown_from_ = 0;            // older lines were not shown yet
   std::map<std::string, std::string> told_; // the last status by user
   std::size_t in_flight_ = 0;

@@ -28,10 +28,10 @@ bool turns_direction(char32_t c) noexcept {
 /// How many columns a code point takes on the terminal. Uses the locale.
 std::size_t columns_of(char32_t point) noexcept {
   const int columns = ::wcwidth(static_cast<wchar_t>(point));
-  return columns < 0 ? 1 : columns; // ncurses gives an unknown one a cell
+  return columns < 0 ? 1 : columns; // ncurses uses 1 cell if unknown
 }
 
-/// How many characters at the beginning of a text fit into `columns`.
+/// How many leading characters of `text` fit into `columns`.
 std::size_t count_fitting(std::u32string_view text, std::size_t columns) {
   std::size_t width = 0;
   for (std::size_t i = 0; i < text.size(); ++i)

@@ -1,4 +1,4 @@
-// Stores the user's messages until they are in their conversation.
+// Queues outgoing messages until the node acknowledges them.
 #pragma once
 
 #include <cstdint>
@@ -16,15 +16,14 @@ struct draft {
   std::string conv{};
   std::string text{};
   std::uint64_t reply_to = 0;
-  bool in_flight = false; // sent, but not answered yet
-  int faults = 0;         // how often the node answered `internal`
+  bool in_flight = false; // sent, but not yet acknowledged
+  int faults = 0;         // number of `internal` errors
 };
 
-/// Keeps the messages in the order of writing. Of each conversation, only one
-/// is under way at a time, so that they also arrive in this order.
+/// A FIFO queue with at most one message in flight per conversation, so that
+/// messages arrive in the order they were written.
 class send_queue {
 public:
-  /// Beyond this, the user must wait.
   static constexpr std::size_t drafts_max = 1000;
   static constexpr int faults_max = 20;
 
@@ -36,10 +35,10 @@ public:
     return true;
   }
 
-  /// Returns the messages to send now, and notes that they are under way.
+  /// Returns the messages to send now, and marks them as in flight.
   [[nodiscard]] std::vector<draft> take_turn() {
     std::vector<draft> turn;
-    std::set<std::string> passed; // only the first of each may go
+    std::set<std::string> passed; // conversations already visited
     for (auto& one : drafts_) {
       if (!passed.insert(one.conv).second || one.in_flight)
         continue;
@@ -49,8 +48,8 @@ public:
     return turn;
   }
 
-  /// Removes a message that was stored or refused for good. False: unknown.
-  /// The scope of a `cid` is one user in one conversation.
+  /// Removes a message that was stored or permanently rejected. Returns false
+  /// if it is not queued. A `cid` is unique per user and conversation.
   bool settle(const std::string& conv, const std::string& cid) {
     return std::erase_if(drafts_,
                          [&](const auto& one) {
@@ -59,8 +58,8 @@ public:
            > 0;
   }
 
-  /// The node answered `internal`, perhaps because of this message. Returns
-  /// whether to give it up, so that it does not block the others.
+  /// Counts an `internal` error, which this message may have caused. Returns
+  /// whether to drop the message, so that it does not block the queue.
   [[nodiscard]] bool is_hopeless_after_fault(const std::string& cid) {
     for (auto& one : drafts_)
       if (one.cid == cid)

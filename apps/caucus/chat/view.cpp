@@ -1,4 +1,4 @@
-// Writes everything as lines.
+// Formats messages, events and client state as lines of text.
 #include "apps/caucus/chat/view.hpp"
 
 #include "apps/caucus/chat/safe_text.hpp"
@@ -14,7 +14,7 @@ namespace caucus::cli::chat {
 
 namespace {
 
-/// A list names at most so many users, and counts the others.
+/// A list shows at most this many names, followed by "and N more".
 constexpr std::size_t names_max = 8;
 constexpr std::size_t quote_characters_max = 60;
 

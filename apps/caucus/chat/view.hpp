@@ -1,5 +1,5 @@
-// Shows events to the user: the interface of all views, the view that prints
-// lines, and how it writes them. screen/screen_view.hpp has the other view.
+// The view interface, the line-based view, and the formatting functions. The
+// full-screen view is in screen/screen_view.hpp.
 #pragma once
 
 #include "apps/caucus/chat/client.hpp"
@@ -14,10 +14,10 @@ namespace caucus::cli::chat {
 
 // The text of other users goes through `safe_text`, so it is safe to print.
 
-/// `#12 21:04 ann: hello (edited) [+1 bob]`, or a change of the group.
+/// Formats an entry, such as `#12 21:04 ann: hello (edited) [+1 bob]`.
 [[nodiscard]] std::string line_of(const entry& one, const name_cache& book);
 
-/// The same, but a reply has the line `> #3 Bob: its beginning` before it.
+/// Like `line_of`, but puts a quote such as `> #3 Bob: hi` before a reply.
 [[nodiscard]] std::vector<std::string>
 lines_of(const entry& one, const message_log& log, const name_cache& book);
 
@@ -25,7 +25,7 @@ lines_of(const entry& one, const message_log& log, const name_cache& book);
 [[nodiscard]] std::string list_line(const conversation& one,
                                     const conversation_registry& known);
 
-/// `Ann (ann), owner, online`. Commands need the id.
+/// `Ann (ann), owner, online`. Includes the user ID, which commands take.
 [[nodiscard]] std::string member_line(const member& one,
                                       const name_cache& book);
 
@@ -33,7 +33,7 @@ lines_of(const entry& one, const message_log& log, const name_cache& book);
 [[nodiscard]] std::string presence_of(const std::string& user,
                                       const conversation_registry& known);
 
-/// `online as ann`, or `offline (why): next try in 2 s`.
+/// `online as ann`, or `offline (reason): retrying in 2 s`.
 [[nodiscard]] std::string state_line(const client& of);
 
 class view {
@@ -42,9 +42,9 @@ public:
 
   /// The state of the connection changed. `line` describes it.
   virtual void state(client_state state, const std::string& line) = 0;
-  /// An answer to the user.
+  /// Shows an informational line, such as a command's output.
   virtual void notice(const std::string& text) = 0;
-  /// An error.
+  /// Shows an error.
   virtual void problem(const std::string& text) = 0;
   /// New entries, or older lines that the user asked for, in the order of
   /// `seq`.

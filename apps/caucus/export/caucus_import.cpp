@@ -1,5 +1,5 @@
-// Sends the lines of an export to a node, which checks their fields. A bad
-// record or detail goes into the summary, and the others arrive.
+// Sends the records of a Caucus export to a node, which validates them. An
+// invalid record or field is reported in the summary, and the import continues.
 #include "apps/caucus/export/caucus_import.hpp"
 
 #include "apps/caucus/back_end/node_calls.hpp"
@@ -25,21 +25,21 @@ namespace caucus::cli {
 
 namespace {
 
-/// What all steps of the import work with.
+/// State shared by all steps of the import.
 struct caucus_import_context {
   const file_opener& open;
   const node_api& node;
   import_summary summary{};
-  /// The users whose accounts belong to the people of the export.
+  /// IDs of the accounts that are known to belong to exported users.
   std::set<std::string> accounts{};
   bool has_lost_users = false;
 
-  /// A stranger may have the id of a user whose record was lost.
+  /// If a user record failed to import, its ID may belong to an unrelated user.
   [[nodiscard]] bool may_be_member(const std::string& user) const {
     return !has_lost_users || accounts.contains(user);
   }
 
-  /// Skips what it cannot read, and names that in `faults`.
+  /// Reads a JSON Lines file. Skips invalid lines, and lists them in `faults`.
   void read_lines(const std::string& path, const row_sink& take,
                   line_list* faults = nullptr) const {
     const auto file = open(path);
@@ -56,7 +56,7 @@ struct caucus_import_context {
     }
   }
 
-  /// For a command without which the rest of its record can still arrive.
+  /// Runs a non-essential command. A rejection is only reported in the summary.
   void try_call(const json_object& command, const std::string& subject) {
     try {
       call_node(node, command);
@@ -65,8 +65,9 @@ struct caucus_import_context {
     }
   }
 
-  /// Runs `command` with those of the row's `details` that the node accepts.
-  /// Throws `node_refusal` if the node refuses it even without them.
+  /// Runs `command` with the optional fields `details` from `row`, dropping any
+  /// that the node rejects. Throws `node_refusal` if the bare command fails
+  /// too.
   void call_with_details(const json_object& command, json_view row,
                          std::initializer_list<std::string_view> details,
                          const std::string& subject) {
@@ -79,7 +80,8 @@ struct caucus_import_context {
     }
   }
 
-  /// Null if the file is missing, or is named by another hash than its own.
+  /// Returns null if the file is missing or does not match the hash in its
+  /// name.
   [[nodiscard]] std::unique_ptr<std::istream>
   open_checked(const std::string& path) const {
     const auto stem = std::filesystem::path{path}.stem().string();
@@ -93,8 +95,8 @@ struct caucus_import_context {
     return file;
   }
 
-  /// Returns the file's id, or nothing if this file is bad. Throws
-  /// `node_refusal` if the node takes no files: a later run can bring them.
+  /// Returns the file ID, or nullopt if the file is invalid. Throws
+  /// `node_refusal` if the node accepts no uploads, so a later run can retry.
   std::optional<std::string> upload(json_view file, upload_details details) {
     const auto path = file["path"].text();
     details.name = file["name"].is_null() ? "picture" : file["name"].text();
@@ -163,7 +165,8 @@ public:
     });
   }
 
-  /// Call it last: a removed person can get no direct conversation.
+  /// Call this last: a direct conversation with a deleted account cannot be
+  /// created.
   void remove_former_members() {
     for_each_unused([this](json_view row) {
       if (row["removed"].is_true())
@@ -206,7 +209,7 @@ private:
     unused_.erase(user);
   }
 
-  /// Returns false if the id may belong to somebody else.
+  /// Returns false if the user ID may belong to a different user.
   bool check_account(json_view row) {
     const auto answer
       = call_node(context_.node, make_op("user.info").copy(row, {"user"}),
@@ -220,7 +223,8 @@ private:
       return row["removed"].is_true();
     const bool is_own
       = account.is_null() || account["origin"].text() == origin_of(row);
-    // A former member whom an earlier run has disabled must still be removed.
+    // A deleted account that an earlier run only disabled must still be
+    // deleted.
     if (is_own && !account["claimed"].is_true()
         && (!account["disabled"].is_true() || row["removed"].is_true()))
       unused_.insert(row["user"].text());
@@ -247,7 +251,7 @@ private:
       row["user"].text());
   }
 
-  /// The import sets these fields with `as`, so the user needs the rights.
+  /// Grants temporary permissions: the import sets these fields as the user.
   void lend_rights(json_view row, std::string_view patch) {
     for (const auto* name : {"about", "avatar", "contacts", "blocks"})
       if (!row[name].is_null())
@@ -262,7 +266,7 @@ private:
       context_.try_call(command.copy(row, {"about"}), user);
   }
 
-  /// An export lacks most services, but somebody may have blocked one.
+  /// An export omits most service accounts, but a user may have blocked one.
   void add_relations(std::string_view op, json_view row, json_view others) {
     for (const auto other : others) {
       const auto command
@@ -278,15 +282,15 @@ private:
   }
 
   caucus_import_context& context_;
-  /// Accounts of this import that nobody has claimed or disabled. It changes no
-  /// others.
+  /// Imported accounts that are neither claimed nor disabled. The import
+  /// modifies only these.
   std::set<std::string> unused_;
   std::set<std::string> new_; // had no account before this run
 };
 
 // -- conversations ------------------------------------------------------------
 
-/// `{"x": [users]}` as `msg.import` wants it.
+/// Converts `{"x": [users]}` to the reaction format of `msg.import`.
 std::vector<std::string> list_reactions(json_view reactions) {
   std::vector<std::string> rows;
   if (reactions.is(json_kind::object))
@@ -347,7 +351,8 @@ private:
 
   [[nodiscard]] bool has_bans() const { return !row_["bans"].is_null(); }
 
-  /// Unlike other details, a bad ban stops its group: somebody would get in.
+  /// An invalid ban fails the whole group, because skipping it would let the
+  /// banned user in.
   [[nodiscard]] std::set<std::string> read_banned_users() const {
     const auto bans = row_["bans"];
     if (!bans.is_null() && !bans.is(json_kind::array))
@@ -370,7 +375,7 @@ private:
     for (const auto member : row_["members"]) {
       const auto user = member["user"].text();
       if (banned.contains(user))
-        continue; // removed during the export: adding would end the ban
+        continue; // banned during the export: adding would lift the ban
       if (context_.may_be_member(user))
         absent_[member["first_number"].number().value_or(0)].push_back(user);
       else
@@ -383,8 +388,8 @@ private:
     return users.first(std::min(users.size(), limits::people_change_max));
   }
 
-  /// An export may name any id, also that of another group. The members of
-  /// each would then read the other.
+  /// Rejects an ID that belongs to an unrelated group. Merging the two groups
+  /// would expose each one's messages to the other's members.
   void refuse_foreign_group() {
     std::set<std::string> present;
     read_all_rows(
@@ -401,7 +406,8 @@ private:
                          "or messages that the export lacks"};
   }
 
-  /// Adding the export's members would end a ban that the export lacks.
+  /// Whether the group has bans that the export lacks. Adding members could
+  /// lift them.
   [[nodiscard]] bool has_own_bans() const {
     const auto exported = read_banned_users();
     bool found = false;
@@ -424,13 +430,12 @@ private:
       context_.call_with_details(
         json_object{put}.set("members", first_members(absent_[0])), row_,
         {"title", "topic", "data"}, conv_);
-    } catch (const node_refusal&) { // `finish_group` names the bad member
+    } catch (const node_refusal&) { // `finish_group` reports the member
       context_.call_with_details(put, row_, {"title", "topic", "data"}, conv_);
     }
   }
 
-  /// Retention comes last, so that no message expires before its replies
-  /// arrive.
+  /// Sets retention last, so that no message expires before its replies arrive.
   void finish_group(json_view before) {
     add_latecomers(UINT64_MAX);
     change_members(command("conv.add"), absent_[0]);
@@ -472,7 +477,8 @@ private:
       }
   }
 
-  /// Comes after the bans, so that an import which stops lets nobody in.
+  /// Runs after the bans are restored, so that an interrupted import never lets
+  /// a banned user join.
   void open_group(json_view before) {
     if (!row_["open"].is_true() || before["open"].is_true())
       return;
@@ -483,8 +489,9 @@ private:
       call_node(context_.node, command("conv.update").set("open", true));
   }
 
-  /// A group can remove only people of whom it has a record. A mute makes one,
-  /// even if it ends at once.
+  /// `conv.remove` can ban only users for whom the group has a record. A
+  /// timeout (`conv.mute`) creates such a record, even if it expires
+  /// immediately.
   void restore_ban(json_view ban) {
     const auto mute = [&](std::uint64_t until) {
       call_node(context_.node,
@@ -503,8 +510,8 @@ private:
     }
   }
 
-  /// Adds those from whom the messages before `number` are hidden. The members
-  /// who may read everything must join before the history is hidden.
+  /// Adds the members whose visible history starts at or before message
+  /// `number`. Members with full access must join before the history is hidden.
   void add_latecomers(std::uint64_t number) {
     for (auto i = absent_.upper_bound(0);
          i != absent_.end() && i->first <= number; i = absent_.erase(i)) {
@@ -549,7 +556,7 @@ private:
     return stable_hash(message["from"].text() + ' ' + message["cid"].text());
   }
 
-  /// Learns the seqs of the messages that have come since the last call.
+  /// Reads the seqs of the messages stored since the last call.
   void read_stored() {
     read_through_ = read_all_messages(
       context_.node, conv_, read_through_, [this](json_view message) {
@@ -575,7 +582,7 @@ private:
     if (const auto decided = message["decided"]; !decided.is_null())
       fields.set("decided", raw_json{write_decision(decided)});
     auto body = choose_body(message["body"]);
-    // The writer of an open message does not come along.
+    // An unfinished stream has no writer after the import, so mark it failed.
     if (const auto status = message["stream"].text(); !status.empty())
       fields.set("stream", status == "open" ? std::string{"failed"} : status);
     fields.set_list("reactions", list_reactions(message["reactions"]));
@@ -626,7 +633,8 @@ private:
              : make_bodies({.text = text}).front();
   }
 
-  /// Only the node knows the seq, so that message must arrive first.
+  /// Maps an exported message number to its seq. The node assigns seqs, so this
+  /// may have to flush the batch first.
   std::optional<std::uint64_t> find_seq(std::uint64_t number) {
     const auto key = keys_.find(number);
     if (key == keys_.end())
@@ -644,16 +652,16 @@ private:
   std::string conv_;
   std::unordered_map<std::uint64_t, std::uint64_t> keys_; // by `number`
   std::unordered_map<std::uint64_t, std::uint64_t> seqs_; // by `key_of`
-  /// Members who may still have to be added, by `first_number`, or else 0.
+  /// Members that may still need adding, by `first_number` (0: full history).
   std::map<std::uint64_t, std::vector<std::string>> absent_;
   bool has_latecomers_ = false;
   std::uint64_t read_through_ = 0;
-  bool has_own_messages_ = false; // which no import has brought
+  bool has_own_messages_ = false; // has messages that were not imported
   message_batch batch_;
-  std::uint64_t written_ = 0; // messages
+  std::uint64_t written_ = 0; // message count
 };
 
-/// Reads all lines a first time, to count them and to name the broken ones.
+/// First pass: counts the records, and reports the invalid ones.
 void count_caucus_export(caucus_import_context& context) {
   std::string text;
   const auto file = context.open("export.json");
@@ -707,7 +715,7 @@ import_summary import_caucus_export(const file_opener& open,
   if (auto& messages = summary.messages; summary.rooms.count_left_out() > 0)
     messages.left_out[reasons::refused]
       = messages.found - messages.added - messages.known;
-  // A later run may still have to bring their messages.
+  // Delete accounts only after a complete import: a rerun may still need them.
   if (summary.rooms.left_out.empty() && summary.messages.left_out.empty())
     users.remove_former_members();
   return summary;

@@ -7,10 +7,9 @@
 
 namespace caucus::cli {
 
-/// May run again after an interruption. Throws std::runtime_error before it
-/// writes anything if this is no whole export, or if somebody else has the id
-/// of one of its users. `existing_users` names accounts that may be used
-/// anyway.
+/// Safe to rerun after an interruption. Throws std::runtime_error before any
+/// write if this is not a full export, or if a user ID is already taken by a
+/// different user. `existing_users` lists accounts that may be reused anyway.
 [[nodiscard]] import_summary
 import_caucus_export(const file_opener& open,
                      const std::set<std::string>& existing_users,

@@ -1,4 +1,4 @@
-// `caucus export`: writes the data of one person, or of the whole server.
+// `caucus export`: exports one user's data, or the whole server.
 #include "apps/caucus/back_end/http_api.hpp"
 #include "apps/caucus/export/exporter.hpp"
 #include "apps/caucus/import/import_summary.hpp"
@@ -19,7 +19,7 @@ struct export_options {
 };
 
 int export_data(const export_options& options) {
-  // An empty `--user "$NAME"` must never mean everybody.
+  // An empty `--user "$NAME"` must never export all users.
   if (!options.all && !valid_user_id(options.user))
     throw wrong_options{"pass --user with a user ID, or --all"};
   const auto summary = write_export(open_http_api(options.service),

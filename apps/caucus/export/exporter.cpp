@@ -1,6 +1,6 @@
-// Reads a server with the commands of back ends. Nothing that a server assigns
-// anew, such as a seq or a file's id, goes into the export. So the export of an
-// imported server is the same again.
+// Exports a server through the backend API. Server-assigned values, such as
+// seqs and file IDs, are omitted, so that exporting an imported server produces
+// the same output.
 #include "apps/caucus/export/exporter.hpp"
 
 #include "apps/caucus/back_end/node_calls.hpp"
@@ -44,7 +44,8 @@ private:
   std::ofstream file_;
 };
 
-/// `.png` of `cat.png` or `image/png`. Nothing else of a name reaches a path.
+/// Returns `.png` for `cat.png` or `image/png`. This is the only part of an
+/// untrusted name that is used in a path.
 std::string safe_extension(const std::string& name) {
   constexpr std::size_t letters_max = 8;
   const auto dot = name.find_last_of("./");
@@ -101,7 +102,7 @@ private:
       try {
         row = export_conversation(conv, path);
       } catch (const node_refusal& reason) {
-        // It is no loss if it was deleted in the meantime.
+        // Not an error if the conversation was deleted during the export.
         if (!call_node(node_, make_op("conv.info").set("conv", conv),
                        "conv_not_found")
                .ok()
@@ -119,7 +120,7 @@ private:
     file.close();
   }
 
-  /// Nothing: the conversation does not belong in the export.
+  /// Returns nullopt if the conversation does not belong in the export.
   std::optional<json_object> export_conversation(const std::string& conv,
                                                  const std::string& path) {
     auto row = json_object{}.set("conv", conv);
@@ -136,7 +137,7 @@ private:
       return has_messages ? std::optional{row} : std::nullopt;
     }
     const auto members = read_members(conv, seqs);
-    // Somebody who has left must not learn what the group is called now.
+    // A former member must not see the group's current title.
     if (!user_.empty() && members.empty())
       return has_messages ? std::optional{row} : std::nullopt;
     row.copy(info.ok(), {"title"});
@@ -182,7 +183,7 @@ private:
     return row;
   }
 
-  /// Returns whether there are any. `seqs` gets those of all authors.
+  /// Returns whether any message was written. Fills `seqs` for all authors.
   bool write_messages(const std::string& conv, const std::string& path,
                       std::vector<std::uint64_t>& seqs) {
     json_lines_file file{folder_ / path};
@@ -192,8 +193,8 @@ private:
       const auto from = message["from"].text();
       if (!is_wanted(from))
         return;
-      // A client may use a `cid` again after a week. An import would take that
-      // message for a retry.
+      // Make each `cid` unique. A client may reuse one after a week, and an
+      // import would drop the second message as a retry.
       auto cid = message["cid"].text();
       while (!cids.insert(stable_hash(from + ' ' + cid)).second)
         cid = "export-" + std::to_string(stable_hash(cid) + seqs.size());
@@ -265,7 +266,7 @@ private:
     read_all_rows(
       node_, make_op("profile.get").set("users", std::vector{user}), "profiles",
       [&](json_view profile) { add_picture(row, profile, "avatar"); });
-    if (account["disabled"].is_true()) // nobody may act for this user
+    if (account["disabled"].is_true()) // `as` fails for a disabled user
       return;
     std::vector<std::string> contacts;
     std::vector<std::string> blocks;
@@ -297,8 +298,8 @@ private:
         row.set(field, raw_json{file->text()});
   }
 
-  /// `known`: what a message says about the file. Nothing: it is lost, or was
-  /// deleted just now.
+  /// `known` is the file's metadata from its message. Returns nullopt if the
+  /// file is missing, damaged or was just deleted.
   std::optional<json_object> save_file(const std::string& id, json_view known) {
     const auto part = folder_ / "files" / "part";
     try {
@@ -337,7 +338,7 @@ private:
 
   const node_api& node_;
   std::filesystem::path folder_;
-  std::string user_;              // empty: everybody
+  std::string user_;              // empty: all users
   std::set<std::string> members_; // of all conversations so far
   export_summary summary_;
 };

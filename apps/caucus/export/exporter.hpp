@@ -1,4 +1,4 @@
-// Writes a folder in the format of docs/reference/export_format.md.
+// Writes an export in the format of docs/reference/export_format.md.
 #pragma once
 
 #include "apps/caucus/back_end/node_api.hpp"
@@ -13,12 +13,12 @@ struct export_summary {
   std::uint64_t conversations = 0;
   std::uint64_t messages = 0;
   std::uint64_t files = 0;
-  line_list lost{}; // files, conversations and users, each with its reason
+  line_list lost{}; // what could not be exported, and why
 };
 
-/// Creates `folder`, which only its owner can read, and fills it with the data
-/// of `user`, or of everybody if that is empty. Throws std::runtime_error with
-/// a text for the user. The folder then has no `export.json`.
+/// Creates the directory `folder` with mode 0700, and exports the data of
+/// `user`, or of all users if `user` is empty. On failure, throws
+/// std::runtime_error with a user-facing message, and writes no `export.json`.
 [[nodiscard]] export_summary write_export(const node_api& node,
                                           const std::string& folder,
                                           const std::string& user);

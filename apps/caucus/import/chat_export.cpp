@@ -1,4 +1,4 @@
-// What the readers of all kinds of exports share.
+// Helpers shared by the readers of all export formats.
 #include "apps/caucus/import/chat_export.hpp"
 
 #include "model/limits/directory.hpp"

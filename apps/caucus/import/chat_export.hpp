@@ -1,10 +1,9 @@
-// The data that `caucus import` takes from other chat systems, and its readers.
-// All ids derive from the export's ids, so a second import creates no
+// The data model of `caucus import`, and the readers for other chat systems.
+// All IDs derive from the source's IDs, so a second import creates no
 // duplicates.
 //
-// A reader decides nothing about accounts or members, and counts no messages.
-// It names people by their keys, and passes on one `old_record` for each
-// message.
+// A reader only parses: it identifies users by their source keys, and emits one
+// `old_record` per message. The importer handles accounts, members and counts.
 #pragma once
 
 #include "apps/caucus/import/people_directory.hpp"
@@ -24,10 +23,10 @@ namespace caucus::cli {
 
 enum class room_kind {
   direct, // one or two members
-  chat,   // several people; only the source can name an owner
+  chat,   // group chat; has an owner only if the source says so
   private_channel,
   public_channel,
-  unlisted, // the source has messages, but does not say whose they are
+  unlisted, // has messages, but no member list in the source
 };
 
 struct old_room {
@@ -35,8 +34,8 @@ struct old_room {
   std::string name{};  // a group's id in Caucus is `a:` and this name
   std::string title{}; // empty: none
   bool is_titled_by_members = false;
-  std::string team{}; // if there are several, the titles name them
-  // Keys of people:
+  std::string team{}; // added to titles if there are several teams
+  // Users, by their source keys:
   std::set<std::string> members{};
   std::set<std::string> authors{};
   std::set<std::string> owners{};
@@ -45,35 +44,36 @@ struct old_room {
 
 struct old_reaction {
   std::string code{};   // such as `+1`
-  std::string person{}; // a key
+  std::string person{}; // the user's source key
 };
 
-/// The post's text has a line `[name]`, which goes if the file arrives.
+/// An attachment. The post's text has a placeholder line `[name]`, which is
+/// removed if the upload succeeds.
 struct old_file {
   std::string path{}; // for `chat_export::open_file`
   std::string name{};
-  std::string type{};      // empty: the name tells it
+  std::string type{};      // empty: guess from the name
   std::uint64_t width = 0; // pixels; 0: unknown
   std::uint64_t height = 0;
 };
 
 struct old_post {
-  std::string author{};  // a person's key,
-  std::string program{}; // or else the name of a program
+  std::string author{};  // the user's source key
+  std::string program{}; // the bot's name, if there is no `author`
   std::uint64_t ts = 0;  // ms since 1970
   std::string cid{};
   std::string text{};                  // Markdown, valid UTF-8
-  std::vector<std::string> mentions{}; // keys of people
+  std::vector<std::string> mentions{}; // users' source keys
   std::vector<old_reaction> reactions{};
   bool is_pinned = false;
-  std::string parent_cid{}; // the first message of its thread; empty: no reply
-  bool is_in_room = false;  // a reply that was also sent to the room
-  // -- only if the message has more than a text
+  std::string parent_cid{}; // the thread's root; empty: not a reply
+  bool is_in_room = false;  // a reply that was also sent to the channel
+  // -- only for messages with more than text
   std::string body{}; // a JSON object
   std::vector<old_file> files{};
 };
 
-/// A message that Caucus does not take. The summary shows the reason.
+/// A skipped message. The summary shows the reason.
 struct left_out {
   std::string reason;
 };
@@ -83,7 +83,7 @@ using old_record = std::variant<old_post, left_out>;
 /// How often each reason occurs.
 using reason_counts = std::map<std::string, std::uint64_t>;
 
-/// Reasons that several readers have.
+/// Skip reasons shared by several readers.
 namespace reasons {
 inline constexpr const char* notice = "system messages, such as joins";
 inline constexpr const char* no_text = "messages without text";
@@ -105,11 +105,11 @@ struct line_list {
   std::uint64_t count = 0;
 };
 
-/// Valid UTF-8 of at most `max` bytes, with blanks for control characters.
-/// Empty if nothing of it is visible.
+/// Returns valid UTF-8 of at most `max` bytes, with control characters replaced
+/// by spaces. Empty if no visible character remains.
 [[nodiscard]] std::string make_label(std::string_view text, std::size_t max);
 
-/// An export of another chat system, or the system itself.
+/// An import source: an export file, or a live system such as Redis.
 class chat_export {
 public:
   using sink = std::function<void(old_record)>;
@@ -123,59 +123,58 @@ public:
   /// first.
   virtual void read(std::size_t room, const sink& take) = 0;
 
-  /// A group has one short topic. Counts what does not fit.
+  /// Chooses and truncates a group's single topic, and counts what is dropped.
   void choose_topic(old_room& room, std::string_view topic,
                     std::string_view purpose);
 
   people_directory people{};
   std::vector<old_room> rooms{};
   file_opener open_file = [](const std::string&) { return nullptr; };
-  /// Entries of the source's list of people that are not in `people`.
+  /// Users in the source that were skipped.
   reason_counts people_left_out{};
-  /// What Caucus does not take, apart from people, rooms and messages.
+  /// Skipped items other than users, rooms and messages.
   reason_counts extras_left_out{};
   /// Files and lines that cannot be read, each with the reason.
   line_list unreadable{};
-  /// People who do not get the id that they wanted.
+  /// Users who did not get their preferred ID.
   line_list changed_ids{};
 
-  // How much of the messages was read, in `unit`.
+  // Progress of reading the messages, measured in `unit`.
   std::string unit{};
   std::uint64_t done = 0;
   std::uint64_t total = 0;
 
 protected:
-  /// Call it when all people are known.
+  /// Call this after all users are added.
   void assign_ids(const id_options& ids);
 };
 
-// The functions below throw std::runtime_error with a text for the user.
+// The functions below throw std::runtime_error with a user-facing message.
 
 // -- Slack and Mattermost -----------------------------------------------------
 
-/// The files of a zip archive, or those of a test.
+/// The files in a zip archive. Tests substitute in-memory files.
 struct file_source {
   std::vector<std::string> names{};
-  /// Returns the content of `names[file]`, or throws the reason.
+  /// Returns the content of `names[file]`. Throws if it is unreadable.
   std::function<std::string(std::size_t file)> read{};
 };
 
-/// Throws if the files are much larger than the archive.
+/// Throws if the compression ratio suggests a zip bomb.
 [[nodiscard]] file_source open_zip(const std::string& path);
 
-/// Throws if this is not an export of Slack, or if a list of people or
-/// conversations cannot be read.
+/// Throws if this is not a Slack export, or if a user or conversation list is
+/// unreadable.
 [[nodiscard]] std::unique_ptr<chat_export> open_slack(file_source files,
                                                       const id_options& ids);
 
-/// Throws if this is not an export of Mattermost. `file` must outlive the
-/// result.
+/// Throws if this is not a Mattermost export. `file` must outlive the result.
 [[nodiscard]] std::unique_ptr<chat_export>
 open_mattermost(std::istream& file, const id_options& ids);
 
 // -- Redis --------------------------------------------------------------------
 
-/// A reply of Redis. Numbers come as text. Empty if the key does not exist.
+/// A Redis reply. Numbers become strings. Empty if the key does not exist.
 struct redis_answer {
   std::string text{};
   std::vector<redis_answer> list{};
@@ -185,7 +184,7 @@ struct redis_answer {
 using redis_runner
   = std::function<redis_answer(const std::vector<std::string>& command)>;
 
-/// Where other programs keep their messages.
+/// The keys and JSON fields in which the source stores its messages.
 struct redis_layout {
   std::string match = "chat:room:*"; // keys of rooms
   std::string user_field = "user";

@@ -9,7 +9,8 @@
 
 namespace caucus::cli {
 
-/// Reads a group's notices. If entries have expired, anything may have changed.
+/// Scans a group's system messages. If part of the history has expired, assumes
+/// that anything may have changed.
 class group_changes {
 public:
   /// Reads the whole history. Throws `node_refusal`.
@@ -32,9 +33,9 @@ private:
 /// `owner`, `admin` or `member` for each user.
 using roles_by_user = std::map<std::string, std::string>;
 
-/// Those of the `wanted` roles that their users lack. Unless this run has
-/// created the group, a role that has changed there stays, and `summary` names
-/// it. Throws `node_refusal`.
+/// Returns the `wanted` roles that are not yet assigned. In an existing group,
+/// a role that was changed in Caucus is kept, and reported in `summary`. Throws
+/// `node_refusal`.
 [[nodiscard]] roles_by_user find_roles_to_set(const node_api& node,
                                               const std::string& conv,
                                               roles_by_user wanted, bool is_new,

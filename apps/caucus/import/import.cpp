@@ -1,5 +1,5 @@
-// `caucus import`: brings people, conversations and messages from another chat
-// system to a running node.
+// `caucus import`: imports users, conversations and messages from another chat
+// system into a running node.
 #include "apps/caucus/back_end/http_api.hpp"
 #include "apps/caucus/export/caucus_import.hpp"
 #include "apps/caucus/import/importer.hpp"
@@ -62,7 +62,7 @@ std::unique_ptr<chat_export> open_export(const import_options& options,
   if (!file)
     throw std::runtime_error{"cannot open " + options.file};
   auto from = open_mattermost(file, ids);
-  // Only `data/`: the export may lie beside private files.
+  // Read only from `data/`, because private files may be next to the export.
   const auto data = std::filesystem::path{options.file}.parent_path() / "data";
   if (std::filesystem::is_directory(std::filesystem::symlink_status(data)))
     from->open_file
@@ -75,7 +75,7 @@ std::unique_ptr<chat_export> open_export(const import_options& options,
   return from;
 }
 
-/// An admin's key could create the groups, but not bring their messages.
+/// An admin API key could create the groups, but not import their messages.
 void require_service(const node_api& node) {
   const auto probe = node.run(R"([{"op":"event.list","limit":1}])");
   for (const auto answer : json_view::parse(probe))
@@ -84,7 +84,7 @@ void require_service(const node_api& node) {
         "importing requires an API key with the role service"};
 }
 
-/// Call it after `require_service`, so that a wrong key is the first error.
+/// Call this after `require_service`, so that a bad API key is reported first.
 void refuse_open_registration(const node_api& node,
                               const import_options& options) {
   if (!options.allows_open_registration && node.is_open_to_all())

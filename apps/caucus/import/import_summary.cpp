@@ -16,8 +16,7 @@ std::string write_counts(const std::string& title,
   return write_lines(title, items);
 }
 
-/// Each reason counts as a loss unless it is listed here, and so does a new
-/// one.
+/// Every skip reason counts as data loss unless it is listed here as harmless.
 std::uint64_t count_lost(const record_counts& counts) {
   static const std::set<std::string> harmless{reasons::notice, reasons::no_text,
                                               reasons::copy, reasons::outdated};
@@ -90,7 +89,7 @@ std::string write_lines(const std::string& title, const line_list& items) {
     return {};
   constexpr std::size_t line_bytes_max = 512;
   auto text = title + '\n';
-  for (const auto& line : items.lines) // the source must not steer the terminal
+  for (const auto& line : items.lines) // untrusted: strip control characters
     text += "  " + make_label(line, line_bytes_max) + '\n';
   if (items.count > items.lines.size())
     text += "  and " + std::to_string(items.count - items.lines.size())

@@ -1,4 +1,4 @@
-// What became of each record of the source, and the text that reports it.
+// Counts and reports the outcome of each imported record.
 #pragma once
 
 #include "apps/caucus/import/chat_export.hpp"
@@ -7,12 +7,12 @@
 
 namespace caucus::cli {
 
-/// The records of one kind. `found` is counted apart from the outcomes, so a
-/// record without an outcome shows.
+/// Counts for one kind of record. `found` is counted independently of the
+/// outcomes, so that a silently dropped record is detected.
 struct record_counts {
   std::uint64_t found = 0; // in the source
   std::uint64_t added = 0;
-  std::uint64_t known = 0; // Caucus had them already
+  std::uint64_t known = 0; // already present in Caucus
   reason_counts left_out{};
 
   [[nodiscard]] std::uint64_t count_left_out() const;
@@ -27,14 +27,14 @@ struct import_summary {
   record_counts messages{};
   reason_counts extras_left_out{}; // such as reactions
   line_list changed_ids{};
-  line_list without_members{}; // groups that have messages
+  line_list without_members{}; // groups with messages but no members
   line_list kept{};            // differences that an admin may have made
   line_list unreadable{};      // files and lines
   line_list refused{};         // commands
   /// Names from `--existing-user` that no user of the source has matched.
   std::set<std::string> unmatched_users{};
 
-  /// False if something was lost that should have arrived.
+  /// False if any data was lost, apart from harmless skips.
   [[nodiscard]] bool is_complete() const;
 
   [[nodiscard]] std::string to_text() const;

@@ -1,5 +1,5 @@
-// Sends the people, conversations and messages of an export to a node, and
-// counts what becomes of each.
+// Sends an export's users, conversations and messages to a node, and counts the
+// outcomes.
 #include "apps/caucus/import/importer.hpp"
 
 #include "apps/caucus/back_end/node_calls.hpp"
@@ -33,7 +33,7 @@ constexpr std::size_t members_at_once = 500;
 /// The `data` of a group that an import has created.
 constexpr std::string_view imported_data = R"({"imported":true})";
 
-/// Sends commands, and notes those that the node refuses.
+/// Sends commands, and records those that the node rejects.
 class node_commands {
 public:
   node_commands(const node_api& api, line_list& refused)
@@ -41,7 +41,7 @@ public:
 
   [[nodiscard]] const node_api& api() const { return api_; }
 
-  /// Returns one answer for each command.
+  /// Returns one response per command.
   std::vector<node_answer> ask_all(std::span<const std::string> commands) {
     std::vector<node_answer> answers;
     while (answers.size() < commands.size()) {
@@ -66,7 +66,8 @@ public:
     return ask_all({&command, 1}).front();
   }
 
-  /// Whether the command was carried out. If not, the import fails at its end.
+  /// Whether the command succeeded. A rejection is recorded, and makes the
+  /// import exit with an error at the end.
   bool is_done(const node_answer& answer, const std::string& subject) {
     const bool is_refused = answer.ok().is_null();
     if (is_refused)
@@ -81,7 +82,7 @@ private:
 
 // -- accounts -----------------------------------------------------------------
 
-/// Makes sure that each person's id means that person and nobody else.
+/// Creates the accounts, and checks that no ID belongs to a different user.
 class account_import {
 public:
   account_import(node_commands& node, const std::set<std::string>& existing,
@@ -118,7 +119,7 @@ public:
   }
 
 private:
-  /// Without its account, anybody could register a person's id.
+  /// A failure aborts the import, because anyone could register the unused ID.
   static json_view require(const node_answer& answer, const std::string& user) {
     if (answer.ok().is_null())
       throw std::runtime_error{"the node rejected the user " + user + ": "
@@ -126,8 +127,8 @@ private:
     return answer.ok();
   }
 
-  /// An unclaimed member gets the password of the old system. Other accounts
-  /// stay unchanged.
+  /// Whether to write the account. An unclaimed member account gets the
+  /// source's password hash; other existing accounts stay unchanged.
   bool needs_put(const old_person& person, const node_answer& answer) {
     if (answer.error("code") == "user_not_found")
       return true;
@@ -184,7 +185,7 @@ private:
 
 // -- messages -----------------------------------------------------------------
 
-/// Imports the messages of one conversation, and gives each its outcome.
+/// Imports one conversation's messages, and records the outcome of each.
 class message_import {
 public:
   message_import(node_commands& node, const chat_export& from,
@@ -193,7 +194,7 @@ public:
       summary_(summary), conv_(std::move(conv)),
       batch_(node.api(), summary, conv_) {}
 
-  /// All further messages are left out, with this reason.
+  /// Skips all further messages with this reason.
   void give_up(std::string reason) { failure_ = std::move(reason); }
 
   /// Reads the messages that have come since the last call. The first call
@@ -243,7 +244,7 @@ private:
            + std::to_string(stable_hash(cid + ' ' + std::to_string(variant)));
   }
 
-  // Both functions return why the message is left out, or an empty text.
+  // Both overloads return the reason to skip the message, or an empty string.
 
   static std::string queue(const left_out& record) { return record.reason; }
 
@@ -272,7 +273,8 @@ private:
     std::vector<std::string> uploads;
     if (!known_.contains(key_of(from, post.cid)))
       uploads = upload_files(post);
-    // A long text keeps the names, so that each run splits it in the same way.
+    // A multi-part message keeps its file placeholders, so that every run
+    // splits it identically.
     if (!uploads.empty() && bodies.size() == 1)
       bodies = make_bodies(post);
     bool is_new = false;
@@ -284,7 +286,8 @@ private:
     return {};
   }
 
-  /// Returns the message's `files`, and takes their names out of its text.
+  /// Returns the message's `files`, and removes their placeholders from its
+  /// text.
   std::vector<std::string> upload_files(old_post& post) {
     std::vector<std::string> uploads;
     for (const auto& file : post.files) {
@@ -306,7 +309,7 @@ private:
     return uploads;
   }
 
-  /// Returns the file's id, or an empty text if the message must go without it.
+  /// Returns the file ID, or an empty string if the file must be skipped.
   std::string upload(const old_file& file) {
     std::unique_ptr<std::istream> content;
     try {
@@ -327,8 +330,9 @@ private:
     }
   }
 
-  /// The node would take two messages with the same author and `cid` for one.
-  /// Returns false if they have the same time and content, too.
+  /// The node deduplicates by author and `cid`, so a colliding `cid` is
+  /// replaced. Returns false for a true duplicate, with the same timestamp and
+  /// content.
   bool make_cid_unique(const std::string& from, old_post& post) {
     const auto content = stable_hash(post.text + post.body) + post.ts;
     if (post.cid.empty()
@@ -369,9 +373,9 @@ private:
     return true;
   }
 
-  /// The seq of the message that `post` answers. Only the node knows it, so
-  /// that message must arrive first. If the source lacks it, the first reply
-  /// begins the thread.
+  /// Returns the seq of the thread's root. The node assigns seqs, so this may
+  /// flush the batch first. If the source lacks the root, the first reply
+  /// starts the thread.
   std::optional<std::uint64_t> find_parent(const old_post& post) {
     const auto parent = parents_.find(stable_hash(post.parent_cid));
     if (post.parent_cid.empty() || parent == parents_.end())
@@ -384,7 +388,7 @@ private:
     return known == known_.end() ? std::nullopt : std::optional{known->second};
   }
 
-  /// Of a long message, only the first part has these.
+  /// Writes mentions, reactions and the pin, for a message's first part only.
   void write_extras(json_fields& put, const old_post& post, std::uint64_t key) {
     std::vector<std::string> mentions;
     for (const auto& mention : post.mentions)
@@ -407,7 +411,7 @@ private:
     }
   }
 
-  /// The users of each emoji. The code of an own emoji stays: `:parrot:`.
+  /// Groups the users by emoji. A custom emoji keeps its code: `:parrot:`.
   std::map<std::string, std::vector<std::string>>
   collect_reactions(const old_post& post) {
     std::map<std::string, std::vector<std::string>> users;
@@ -437,13 +441,13 @@ private:
   import_summary& summary_;
   std::string conv_;
   std::string failure_;
-  /// The seq for the `key_of` each message in Caucus, up to `read_through_`.
+  /// Maps `key_of` to seq for the stored messages up to `read_through_`.
   std::unordered_map<std::uint64_t, std::uint64_t> known_;
   std::uint64_t read_through_ = 0;
-  /// The `key_of` each thread's first message, by a hash of the source's `cid`.
+  /// Maps the hash of a thread root's source `cid` to its `key_of`.
   std::unordered_map<std::uint64_t, std::uint64_t> parents_;
-  std::unordered_set<std::uint64_t> pins_; // `key_of` each
-  /// A hash of the content for the `key_of` each message of the source so far.
+  std::unordered_set<std::uint64_t> pins_; // `key_of` values
+  /// Maps `key_of` to a content hash for the source messages read so far.
   std::unordered_map<std::uint64_t, std::uint64_t> seen_;
   message_batch batch_;
 };
@@ -484,8 +488,8 @@ public:
   }
 
 private:
-  /// The members of a room would read the group of a back end that has the same
-  /// id, and the other way round.
+  /// Aborts if a room's ID belongs to a group that no import created. Merging
+  /// them would expose each one's messages to the other's members.
   void stop_for_foreign_groups() {
     std::vector<std::string> groups;
     std::vector<std::string> commands;
@@ -548,7 +552,7 @@ private:
     show_();
   }
 
-  /// Adding a banned person would end the ban.
+  /// Adding a banned user would lift the ban.
   void leave_out_banned(room_plan& plan) const {
     const auto leave_out = [&](json_view ban) {
       const auto user = ban["user"].text();
@@ -574,7 +578,7 @@ private:
     const auto answer = put_conversation(plan, 0);
     if (!node_.is_done(answer, plan.conv))
       return false;
-    // The other person may have started a direct conversation.
+    // A user may already have started this direct conversation in Caucus.
     const bool is_new = answer.ok()["created"].is_true();
     ++(is_new ? summary_.rooms.added : summary_.rooms.known);
     if (!is_new || plan.is_direct)
@@ -594,7 +598,7 @@ private:
       const auto rest = std::span{plan.members}.subspan(first);
       put("members", rest.first(std::min(rest.size(), members_at_once)));
       const bool is_new = !known_groups_.contains(plan.conv);
-      if (is_new || !plan.is_open) { // an admin may have closed it since
+      if (is_new || !plan.is_open) { // an admin may have made it private
         put("open", plan.is_open);
         put("public", plan.is_open);
       }
@@ -607,8 +611,8 @@ private:
     });
   }
 
-  /// Call it after the messages are imported, so that they get the same
-  /// positions as in the old system.
+  /// Call this after importing the messages, so that its system messages do not
+  /// shift their seqs.
   void finish_group(const room_plan& plan, bool has_messages) {
     add_extras(plan.members_left_out);
     if (plan.members.empty() && has_messages)

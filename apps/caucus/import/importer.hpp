@@ -1,4 +1,4 @@
-// Brings an export into Caucus, with the commands of back ends.
+// Imports an export into Caucus through the backend API.
 #pragma once
 
 #include "apps/caucus/back_end/node_api.hpp"
@@ -7,12 +7,12 @@
 
 namespace caucus::cli {
 
-/// Each step changes nothing the second time. So an import that was interrupted
-/// can simply run again. Calls `show` after each step, to report progress.
+/// Every step is idempotent, so an interrupted import can be rerun. Calls
+/// `show` after each step to report progress.
 ///
-/// Throws std::runtime_error, before it writes any conversation, if a person's
-/// id is that of an account which no import has created for this person.
-/// `existing_users` names such accounts that may be used. They stay unchanged.
+/// Throws std::runtime_error, before writing any conversation, if a user ID
+/// belongs to an account that was not imported for that user. Accounts listed
+/// in `existing_users` are accepted anyway, and stay unchanged.
 [[nodiscard]] import_summary
 import_history(chat_export& from, const std::set<std::string>& existing_users,
                const node_api& node, const std::function<void()>& show);

@@ -1,4 +1,4 @@
-// Reads a bulk export of Mattermost: a file with a JSON object on each line.
+// Reads a Mattermost bulk export, which is a JSON Lines file.
 #include "apps/caucus/import/chat_export.hpp"
 #include "model/ids.hpp"
 #include "model/limits/imports.hpp"
@@ -26,8 +26,8 @@ bool has_role(json_view entry, std::string_view role) {
   return entry["roles"].text().find(role) != std::string::npos;
 }
 
-/// A post that has only its `author` or its `program`. The `user` of a
-/// webhook's post is whoever set up the webhook.
+/// Returns a post with only `author` or `program` set. In a webhook's post,
+/// `user` is the webhook's creator rather than the author.
 old_post read_mattermost_author(json_view post) {
   const auto props = post["props"];
   const auto marker = props["from_webhook"];
@@ -92,7 +92,7 @@ public:
 private:
   // -- the structure ----------------------------------------------------------
 
-  /// Returns why the line cannot be read, or an empty text.
+  /// Returns a parse error, or an empty string.
   std::string_view add_line(const std::string& text, std::streamoff offset) {
     if (text.size() > limits::export_file_bytes_max)
       return "longer than 256 MiB";
@@ -123,8 +123,8 @@ private:
     return {};
   }
 
-  /// The export has no ids of people, so the address tells two of the same name
-  /// apart, such as those of two servers.
+  /// The export has no user IDs, so the email address distinguishes users with
+  /// the same name, for example from two servers.
   void add_person(json_view entry) {
     const auto name = entry["username"].text();
     if (name.empty()) {
@@ -191,7 +191,7 @@ private:
                       .team = team.text()});
   }
 
-  /// The export knows such a conversation only by its members.
+  /// The export identifies a direct or group chat only by its members.
   std::size_t find_direct(json_view members) {
     auto names = names_in(members);
     std::string all;
@@ -242,7 +242,7 @@ private:
     post.ts = entry["create_at"].number().value_or(0);
     post.text = net::replace_emoji_codes(message.text());
     post.mentions = find_mentions(post.text);
-    // The export has no ids of messages.
+    // The export has no message IDs.
     post.cid = "mm-" + std::to_string(post.ts) + '-'
                + std::to_string(stable_hash(message.text()));
     const auto add_line = [&post](const std::string& line) {
@@ -282,9 +282,9 @@ private:
 
   std::istream& file_;
   id_source id_source_;
-  std::map<std::string, std::string> teams_;         // their titles, by name
+  std::map<std::string, std::string> teams_;         // display names, by name
   std::map<std::string, std::size_t> positions_;     // in `rooms`, by name
-  std::vector<std::vector<std::streamoff>> threads_; // lines of each room
+  std::vector<std::vector<std::streamoff>> threads_; // line offsets by room
 };
 
 } // namespace

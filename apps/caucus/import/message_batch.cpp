@@ -1,4 +1,4 @@
-// Sends messages with `msg.import`, many at a time.
+// Sends messages in batches with `msg.import`.
 #include "apps/caucus/import/message_batch.hpp"
 
 #include "apps/caucus/back_end/node_calls.hpp"
@@ -9,7 +9,7 @@
 namespace caucus::cli {
 
 void message_batch::add(std::string json, std::uint64_t record) {
-  // Leaves room for the command around them. A larger message goes alone.
+  // Reserves space for the enclosing command. A larger message is sent alone.
   constexpr std::size_t bytes_max = limits::frame_bytes_max - 1024;
   if (waiting_.size() == limits::import_messages_max
       || waiting_bytes_ + json.size() >= bytes_max)

@@ -1,4 +1,4 @@
-// Sends messages with `msg.import`, many at a time.
+// Sends messages in batches with `msg.import`.
 #pragma once
 
 #include "apps/caucus/back_end/node_api.hpp"
@@ -9,14 +9,14 @@
 
 namespace caucus::cli {
 
-/// Counts each record as added or refused. If the node refuses a batch, its
-/// messages go one by one, so a bad one never stops the others.
+/// Counts each record as added or rejected. A rejected batch is resent message
+/// by message, so that one invalid message does not block the others.
 class message_batch {
 public:
   message_batch(const node_api& node, import_summary& summary, std::string conv)
     : node_(node), summary_(summary), conv_(std::move(conv)) {}
 
-  /// The parts of a long message follow each other, with the same `record`.
+  /// Add the parts of a split message consecutively, with the same `record`.
   void add(std::string json, std::uint64_t record);
   void flush();
 

@@ -21,7 +21,7 @@ std::string write_body(std::string_view text) {
 
 bool fits_as_body(std::string_view body, std::size_t bytes_max,
                   std::size_t extra_levels) {
-  // The frame's list, the command, its list of messages, and the message.
+  // Nesting around a body: frame array, command, `messages` array and message.
   const std::size_t levels_around = 4 + extra_levels;
   return !body.empty() && body.size() <= bytes_max
          && json_fault(body, limits::json_depth_max - levels_around).empty()

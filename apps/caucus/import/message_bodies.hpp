@@ -1,4 +1,4 @@
-// Makes bodies that a node accepts from a message of any length.
+// Splits a message of any length into bodies within the node's size limit.
 #pragma once
 
 #include "apps/caucus/import/chat_export.hpp"
@@ -11,8 +11,7 @@ namespace caucus::cli {
                                 std::size_t bytes_max = limits::body_bytes_max,
                                 std::size_t extra_levels = 0);
 
-/// One body for each part of the post's text. Together the parts are the whole
-/// text.
+/// Splits the post's text into as many bodies as needed, without losing any.
 [[nodiscard]] std::vector<std::string> make_bodies(const old_post& post);
 
 } // namespace caucus::cli

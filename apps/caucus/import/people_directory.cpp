@@ -1,4 +1,4 @@
-// Gives each person of an export an id of their own.
+// Assigns a unique ID to each imported user.
 #include "apps/caucus/import/people_directory.hpp"
 
 #include "model/ids.hpp"
@@ -13,7 +13,7 @@ namespace caucus::cli {
 
 namespace {
 
-/// Short enough for a suffix of 21 bytes.
+/// Sanitises a name, and truncates it to leave space for a 21-byte suffix.
 std::string readable_part(std::string_view name) {
   constexpr std::size_t readable_bytes = 40;
   std::string id{name.substr(0, readable_bytes)};
@@ -23,12 +23,13 @@ std::string readable_part(std::string_view name) {
   return id;
 }
 
-/// Ids with a `~` are derived ones, so nobody may choose one.
+/// `~` is reserved for derived IDs.
 bool is_plain_id(const std::string& id) {
   return valid_user_id(id) && id.find('~') == std::string::npos;
 }
 
-/// The people who have the best claim to an id.
+/// The highest-priority state among the users competing for an ID, and how many
+/// of them have that state.
 struct id_claim {
   person_state state;
   std::size_t count = 0;

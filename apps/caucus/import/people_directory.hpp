@@ -1,5 +1,4 @@
-// The people of an export, and their ids in Caucus. Two people never get the
-// same id.
+// Maps the users of an export to unique Caucus user IDs.
 #pragma once
 
 #include <map>
@@ -9,32 +8,31 @@
 
 namespace caucus::cli {
 
-/// If several people want the same id, the first of these gets it. All but the
-/// first become disabled users.
+/// In order of priority when users compete for an ID. Users who are not
+/// `active` get disabled accounts.
 enum class person_state {
   active,
   deactivated,
-  outsider, // appears in conversations, but not in the source's list of people
+  outsider, // appears in conversations, but not in the user list
 };
 
 struct old_person {
   std::string key;    // the id in the source
-  std::string user{}; // the id in Caucus; until `assign_ids`, the wanted one
+  std::string user{}; // Caucus ID; only a preference until `assign_ids`
   std::string name{};
   person_state state = person_state::active;
-  /// Marks the account as this person's, so that the next import knows it
-  /// again.
+  /// Stored with the account, so that a later import recognises it.
   std::string origin{};
-  bool is_admin = false;       // of the old system
+  bool is_admin = false;       // in the source
   std::string password_hash{}; // Argon2id, as auth/password.cpp makes it
 };
 
-/// Which field of a person becomes the user's id.
+/// Which source field becomes the user ID.
 enum class id_source { name, email, id };
 
 struct id_options {
   id_source source = id_source::name;
-  /// Maps the id that a person would get to the operator's choice.
+  /// Maps a user's default ID to the one from `--rename-user`.
   std::map<std::string, std::string> renames{};
 };
 
@@ -50,11 +48,11 @@ struct id_options {
 [[nodiscard]] std::string derive_id(std::string_view name,
                                     std::string_view key);
 
-/// The author of a program's messages, such as `builds~bot`. It has no account,
-/// and no person of an export gets this id.
+/// The author ID for a bot's messages, such as `builds~bot`. It has no account,
+/// and never collides with an imported user's ID.
 [[nodiscard]] std::string program_id(std::string_view name);
 
-/// `slack:U1`. Has a hash in place of a key that would not fit.
+/// Returns an origin such as `slack:U1`. A long or invalid key is hashed.
 [[nodiscard]] std::string make_origin(std::string_view system,
                                       std::string_view key);
 
@@ -63,10 +61,10 @@ public:
   /// Does nothing if the key is known.
   void add(old_person person);
 
-  /// Call it once, after the last `add`. A person gets a derived id if the
-  /// wanted one is not valid, or if somebody else has as good a claim to it.
-  /// Returns a line for each such person. Throws std::runtime_error if a rename
-  /// is not possible.
+  /// Call this once, after the last `add`. A user gets a derived ID if the
+  /// preferred ID is invalid, or if another user has equal or higher priority
+  /// for it. Returns one line per changed ID. Throws std::runtime_error if a
+  /// rename is impossible.
   std::vector<std::string>
   assign_ids(const std::map<std::string, std::string>& renames);
 

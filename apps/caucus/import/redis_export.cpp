@@ -1,5 +1,5 @@
-// Reads a chat in Redis that may still be in use: a sorted set of JSON texts
-// for each room. `caucus-redis` keeps it, and so do many other programs.
+// Reads a possibly live chat from Redis, with one sorted set of JSON messages
+// per room. `caucus-redis` and many other applications use this layout.
 #include "apps/caucus/import/chat_export.hpp"
 #include "auth/password.hpp"
 #include "model/ids.hpp"
@@ -20,7 +20,7 @@ constexpr std::string_view room_prefix = "chat:room:";
 constexpr std::string_view account_prefix = "user:";
 constexpr std::size_t members_in_page = 1000;
 
-/// The key without this suffix, or an empty text if it ends otherwise.
+/// Strips `suffix` from `key`. Empty if the key does not end with it.
 std::string key_before(const std::string& key, std::string_view suffix) {
   return key.ends_with(suffix) ? key.substr(0, key.size() - suffix.size()) : "";
 }
@@ -28,7 +28,7 @@ std::string key_before(const std::string& key, std::string_view suffix) {
 /// Scores are Unix times in seconds, or in milli-, micro- or nanoseconds.
 /// Returns ms, or 0 if the score cannot be a time.
 std::uint64_t read_score(const std::string& text) {
-  constexpr double seconds_max = 1e11; // in ms, this was 1973
+  constexpr double seconds_max = 1e11; // as a timestamp in ms, 1973
   double score = 0;
   std::from_chars(text.data(), text.data() + text.size(), score);
   for (int i = 0; i < 3 && score >= seconds_max; ++i)
@@ -96,16 +96,16 @@ private:
     return scan({"SCAN", "0", "MATCH", pattern, "TYPE", type}, 1);
   }
 
-  // -- people -----------------------------------------------------------------
+  // -- users ------------------------------------------------------------------
 
-  /// Adds all who can log in, also those who are in no room yet.
+  /// Adds all users who can log in, including those who are in no room.
   void add_accounts() {
     for (const auto& key : find_keys("user:*", "hash"))
       if (!run_({"HGET", key, "password"}).text.empty()
           || !run_({"HGET", key, "username"}).text.empty())
         add_person(key.substr(account_prefix.size()));
-    // With the hash `user:1`, messages may still name their author `ann`. A
-    // name that is a number could be that of a deleted user.
+    // Messages may name their author `ann` although the account is `user:1`.
+    // Skip numeric names, which could be the key of a deleted user.
     for (const auto& person : people.all())
       if (people.find(person.user) == nullptr
           && !parse_number<std::uint64_t>(person.user))
@@ -117,7 +117,7 @@ private:
     return found == keys_by_name_.end() ? name : found->second;
   }
 
-  /// Returns the person's key.
+  /// Returns the user's source key.
   std::string add_person(const std::string& name) {
     auto key = key_of_person(name);
     if (people.find(key) != nullptr)
@@ -132,7 +132,7 @@ private:
     if (person.user.empty())
       person.user = key;
     if (auto hash = field("password");
-        auth::is_password_hash(hash)) // else the node would refuse the user
+        auth::is_password_hash(hash)) // the node rejects other formats
       person.password_hash = std::move(hash);
     else if (!hash.empty())
       ++extras_left_out["passwords with an unsupported hash"];
@@ -144,7 +144,7 @@ private:
 
   std::set<std::string> find_rooms() const {
     auto keys = find_keys(layout_.match, "zset");
-    // Redis keeps no empty set: a room without messages has only its details.
+    // Redis deletes empty sets, so an empty room has only its metadata keys.
     for (const auto& key : find_keys(layout_.match, "hash"))
       keys.insert(key_before(key, ":info"));
     for (const auto& key : find_keys(layout_.match, "string"))
@@ -156,7 +156,7 @@ private:
     return keys;
   }
 
-  /// The set `user:1:rooms` has a room's key, or what `*` matches of it.
+  /// The set `user:1:rooms` contains room keys, with or without their prefix.
   void find_memberships() {
     const auto prefix = layout_.match.substr(0, layout_.match.find('*'));
     for (const auto& key : find_keys("user:*:rooms", "set")) {
@@ -190,7 +190,7 @@ private:
       if (const auto name = author_of(json_view::parse(member)); !name.empty())
         room.authors.insert(add_person(name));
     });
-    if (!is_ours) // the set may have only those who are online
+    if (!is_ours) // the member set may list only online users
       room.members.insert(room.authors.begin(), room.authors.end());
     if (kind == "group")
       room.owners = {run_({"HGET", key + ":info", "owner"}).text};
@@ -217,9 +217,8 @@ private:
 
   // -- messages ---------------------------------------------------------------
 
-  /// Reads a sorted set by score, a page at a time.
-  /// A page begins at a score, because ranks change while people write or the
-  /// old system deletes.
+  /// Reads a sorted set page by page. Paginates by score, because ranks shift
+  /// when the live system adds or deletes messages.
   void read_members(const std::string& key, const member_sink& take) const {
     std::string from = "-inf";
     std::size_t seen = 0; // members with the score `from`
@@ -238,7 +237,7 @@ private:
     }
   }
 
-  /// Many programs use numbers as user ids.
+  /// Many applications use numeric user IDs.
   std::string author_of(json_view message) const {
     return message[layout_.user_field].text_or_number();
   }
@@ -254,7 +253,7 @@ private:
                   .ts = read_score(score),
                   .text = message[layout_.text_field].text_or_number()};
     if (const auto body = message["body"];
-        is_ours && body.is(json_kind::object)) // as it was written
+        is_ours && body.is(json_kind::object)) // keep the original body
       post.body = json_sanitized(body.raw());
     if (post.author.empty())
       return left_out{"messages without the field " + layout_.user_field};
@@ -262,7 +261,7 @@ private:
       return left_out{"messages without the field " + layout_.text_field};
     if (post.ts == 0)
       return left_out{"messages whose score is not a timestamp"};
-    // In other programs' messages, `cid` may mean anything.
+    // In other applications' messages, `cid` may mean something else.
     post.cid = is_ours ? message["cid"].text() : std::string{};
     if (post.cid.empty())
       post.cid = "redis-" + std::to_string(post.ts) + '-'

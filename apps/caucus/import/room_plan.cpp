@@ -67,8 +67,8 @@ person_list choose_members(const old_room& room,
   return members;
 }
 
-/// Moves the owners to the front, and returns their number. Only an owner can
-/// add people to a private channel, so it always gets one.
+/// Moves the owners to the front, and returns their count. A private channel
+/// always gets an owner, because otherwise nobody could add members.
 std::size_t choose_owners(const old_room& room, person_list& members) {
   const auto move_to_front = [&members](auto is_owner) {
     return static_cast<std::size_t>(

@@ -1,5 +1,4 @@
-// Decides what a conversation of another system becomes in Caucus: its id, its
-// title, and who is in it.
+// Maps a source conversation to its ID, title and members in Caucus.
 #pragma once
 
 #include "apps/caucus/import/chat_export.hpp"
@@ -19,10 +18,10 @@ struct room_plan {
   reason_counts members_left_out{};
 };
 
-/// Only active people become members, as many as a group may have. A channel
-/// without members, such as an archived one, gets its authors. If a public
-/// channel still has none, it gets the admins of the old system.
-/// `names_team` is for exports with several teams.
+/// Only active users become members, up to the group size limit. A channel
+/// without members, such as an archived one, gets its authors. A public channel
+/// that is still empty gets the source's admins. `names_team` adds the team
+/// name to the title.
 [[nodiscard]] room_plan plan_room(const old_room& room,
                                   const people_directory& people,
                                   bool names_team);

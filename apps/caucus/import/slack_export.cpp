@@ -1,7 +1,7 @@
-// Reads an export of Slack: a zip file with lists of users and conversations,
-// and beside each list a folder for each conversation, with one file for each
-// day. The lists may be in any folder: people pack exports again, and
-// Enterprise Grid has a folder for each workspace.
+// Reads a Slack export: a zip file with user and conversation lists. Next to
+// each list is one directory per conversation, with one file per day. The lists
+// may be at any depth, because exports get repacked, and Enterprise Grid has a
+// directory per workspace.
 #include "apps/caucus/import/chat_export.hpp"
 #include "model/limits.hpp"
 #include "model/limits/imports.hpp"
@@ -18,7 +18,7 @@ namespace {
 
 const std::string slack_prefix = "slack-";
 
-/// Reads `1512085950.000216`. Returns microseconds, or 0 for another form.
+/// Parses `1512085950.000216`. Returns microseconds, or 0 if invalid.
 std::uint64_t read_slack_time(std::string_view ts) {
   constexpr std::size_t fraction_digits = 6;
   const auto seconds = parse_number<std::uint32_t>(take_part(ts, '.'));
@@ -53,7 +53,7 @@ const char* find_reason_to_skip(json_view message) {
   return nullptr;
 }
 
-/// A post that has only its `author` or its `program`.
+/// Returns a post with only `author` or `program` set.
 old_post read_slack_author(json_view message) {
   auto user = first_text({message["user"], message["comment"]["user"]});
   const auto username = message["username"];
@@ -64,7 +64,7 @@ old_post read_slack_author(json_view message) {
   return {.author = std::move(user)};
 }
 
-/// `teams/north/` of `teams/north/users.json`.
+/// Returns `teams/north/` for `teams/north/users.json`.
 std::string folder_of(const std::string& path) {
   return path.substr(0, path.rfind('/') + 1);
 }
@@ -86,7 +86,7 @@ public:
       throw std::runtime_error{
         "this is not a Slack export: it has no users.json"};
     std::ranges::stable_sort(others, {}, [this](std::size_t file) {
-      return file_name_of(files_.names[file]); // the date
+      return file_name_of(files_.names[file]); // file names are dates
     });
     for (const auto file : others)
       add_day(file);
@@ -118,7 +118,7 @@ public:
   }
 
 private:
-  /// The result points into `content`. Throws the file's name and the reason.
+  /// The result points into `content`. Throws an error that names the file.
   json_view read_list(std::size_t file, std::string& content) const {
     try {
       content = files_.read(file);
@@ -135,7 +135,7 @@ private:
     }
   }
 
-  /// Takes a file such as `__uploads/F012/cat.png`.
+  /// Indexes a path such as `__uploads/F012/cat.png`. False for other paths.
   bool add_upload(std::size_t file) {
     constexpr std::string_view folder = "/__uploads/";
     const auto path = '/' + files_.names[file];
@@ -149,7 +149,7 @@ private:
     return true;
   }
 
-  /// Only those that the archive contains.
+  /// Returns the message's attachments that are present in the archive.
   std::vector<old_file> find_files(json_view message) const {
     std::vector<old_file> found;
     const auto add = [&](json_view file) {
@@ -162,13 +162,13 @@ private:
     for (const auto file : message["files"])
       add(file);
     if (message["files"].count() == 0 && !message["file"].is_null())
-      add(message["file"]); // before 2018
+      add(message["file"]); // the format before 2018
     return found;
   }
 
   // -- lists ------------------------------------------------------------------
 
-  /// Returns false if the file is not a list of people or conversations.
+  /// Returns false if the file is not a user or conversation list.
   bool add_list(std::size_t file) {
     static const std::map<std::string, room_kind> kinds{
       {"channels.json", room_kind::public_channel},
@@ -252,14 +252,14 @@ private:
     return position->second;
   }
 
-  // -- days -------------------------------------------------------------------
+  // -- daily message files ----------------------------------------------------
 
-  /// Takes a file such as `general/2017-12-01.json`. Reads it a first time,
-  /// because all authors need their ids and accounts before any message.
+  /// Indexes a file such as `general/2017-12-01.json`, and collects its
+  /// authors, whose accounts must exist before any message is imported.
   void add_day(std::size_t file) {
     const auto& path = files_.names[file];
     const auto name = file_name_of(path);
-    if (name.empty() || name.starts_with('.')) // a folder, or a file of macOS
+    if (name.empty() || name.starts_with('.')) // directory or macOS metadata
       return;
     const auto folder = folders_.find(compose_name(folder_of(path)));
     const bool is_listed = folder != folders_.end();
@@ -268,7 +268,8 @@ private:
       ++extras_left_out["other files in the archive"];
       return;
     }
-    // If two conversations claim a folder, one of them must not get it.
+    // If two conversations match a directory, neither gets it, so that no
+    // messages leak.
     const auto position = is_listed && folder->second.size() == 1
                             ? *folder->second.begin()
                             : find_room('/' + folder_of(path));
@@ -298,7 +299,7 @@ private:
       add_outsider(id, name, profile["real_name"].text());
   }
 
-  /// Adds those whose name no message has told.
+  /// Adds the remaining external users, whose names appear in no message.
   void add_outsiders() {
     for (const auto& room : rooms)
       for (const auto* ids : {&room.members, &room.authors})
@@ -343,7 +344,7 @@ private:
   bool has_users_ = false;
   std::map<std::string, std::size_t> uploads_;           // in `files_`, by id
   std::map<std::string, std::size_t> positions_;         // in `rooms`, by name
-  std::map<std::string, std::set<std::size_t>> folders_; // who claims each
+  std::map<std::string, std::set<std::size_t>> folders_; // rooms by path
   std::vector<std::vector<std::size_t>> days_;           // files of each room
   std::set<std::pair<std::size_t, std::string>> pins_;   // room and `ts`
   const net::slack_names names_{

@@ -1,4 +1,4 @@
-// Reads the files in the folder of an export.
+// Reads the files in an export directory.
 #include "apps/caucus/import/source_files.hpp"
 
 #include "model/limits/imports.hpp"
@@ -13,7 +13,7 @@ namespace caucus::cli {
 
 namespace {
 
-/// `path`, or else the file whose name is the same in another form of Unicode.
+/// Returns `path`, or a file whose name differs only in Unicode normalisation.
 std::filesystem::path find_any_form(const std::filesystem::path& path) {
   std::error_code error;
   if (std::filesystem::exists(path, error))

@@ -1,5 +1,5 @@
-// Opens the files that an export names. The export is foreign data, so a path
-// in it must never lead anywhere else.
+// Opens the files that an export refers to. The export is untrusted, so its
+// paths must not escape the export directory.
 #pragma once
 
 #include <functional>
@@ -13,17 +13,17 @@ namespace caucus::cli {
 using file_opener
   = std::function<std::unique_ptr<std::istream>(const std::string& path)>;
 
-/// One form of a file's name: macOS writes "ü" as "u" and two dots.
+/// Normalises a file name to NFC, because macOS stores "ü" decomposed.
 [[nodiscard]] std::string compose_name(std::string_view name);
 
-/// Opens only regular files below `folder`, whatever links and `..` say.
+/// Opens only regular files inside `folder`, after resolving symlinks and `..`.
 [[nodiscard]] file_opener open_folder(const std::string& folder);
 
-/// Returns false at the end of the file. Of a line that is too long, it keeps
-/// only enough to tell so.
+/// Returns false at EOF. An overlong line is truncated to one byte over the
+/// limit, so that the caller can detect it.
 bool read_bounded_line(std::istream& file, std::string& line);
 
-/// `image/png` for `cat.PNG`. Knows the types that the page shows or plays.
+/// Returns `image/png` for `cat.PNG`. Covers the web client's media types.
 [[nodiscard]] std::string guess_file_type(std::string_view name);
 
 } // namespace caucus::cli

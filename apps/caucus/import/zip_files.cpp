@@ -1,5 +1,5 @@
-// Reads the files in a zip archive, with libzip. A small archive can contain
-// files that would fill the memory, so their sizes are checked first.
+// Reads a zip archive with libzip. Sizes are checked before unpacking, to
+// protect against zip bombs.
 #include "apps/caucus/import/chat_export.hpp"
 #include "model/limits.hpp"
 #include "model/limits/imports.hpp"

@@ -1,4 +1,4 @@
-// The users of a load run, and their sessions, which speak the protocol.
+// The accounts and protocol clients of a load test.
 #include "apps/caucus/load/client.hpp"
 
 #include "apps/caucus/http_client.hpp"

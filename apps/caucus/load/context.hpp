@@ -1,4 +1,4 @@
-// What the parts of a load run share.
+// State shared by the parts of a load test.
 #pragma once
 
 #include "apps/caucus/load/client.hpp"
@@ -12,10 +12,10 @@
 
 namespace caucus::cli {
 
-/// The limit for each step before and after the measured time.
+/// The timeout for each step before and after the measurement.
 inline constexpr auto setup_max = std::chrono::seconds{120};
 inline constexpr auto pause_after_refusal = std::chrono::milliseconds{100};
-inline constexpr std::size_t opening_max = 64; // sessions that open at a time
+inline constexpr std::size_t opening_max = 64; // concurrent handshakes
 
 struct load_context {
   using clock = timer_queue::clock;
@@ -27,7 +27,7 @@ struct load_context {
   std::vector<account> accounts{};
   cli::loop loop{target};
   cli::crowd crowd{}; // must be destroyed before the loop
-  // The measured time. The end is unknown until it has passed.
+  // The measurement period. `to` is set only when the period ends.
   clock::time_point from = clock::time_point::max();
   clock::time_point to = clock::time_point::max();
 
@@ -38,7 +38,7 @@ struct load_context {
     ++report.totals
         .errors[std::string{string_after(failure.text, R"("code")")}];
   }
-  /// Counts a message that was due at `due`, and is acknowledged `now`.
+  /// Records the acknowledgement of a message that was scheduled for `due`.
   void count_ack(clock::time_point due, clock::time_point now,
                  std::size_t listeners) {
     ++report.totals.acked;
@@ -48,7 +48,7 @@ struct load_context {
     if (measures(due))
       report.ack.record_span(now - due);
   }
-  /// Counts a message that was due at `due`, and reaches a listener `now`.
+  /// Records one delivery of a message that was scheduled for `due`.
   void count_delivery(clock::time_point due, clock::time_point now) {
     ++report.totals.delivered;
     if (measures(now)) {

@@ -23,7 +23,7 @@ ws_next take_frame(std::string_view& bytes, ws_frame& out) noexcept {
     return ws_next::incomplete;
   const auto first = static_cast<std::uint8_t>(bytes[0]);
   const auto second = static_cast<std::uint8_t>(bytes[1]);
-  // We asked for no extension, and a server must not mask its frames.
+  // No extension was negotiated, and a server must not mask its frames.
   if ((first & reserved_bits) != 0 || (second & mask_bit) != 0)
     return ws_next::broken;
   std::size_t head = 2;
@@ -60,7 +60,7 @@ void append_frame(std::string& to, ws_op op, std::string_view payload) {
   to += payload;
 }
 
-// -- the JSON in them ---------------------------------------------------------
+// -- JSON payloads ------------------------------------------------------------
 
 namespace {
 
@@ -68,7 +68,7 @@ constexpr auto npos = std::string_view::npos;
 
 /// Finds the closing quote of the string that begins at `start`.
 std::size_t end_of_string(std::string_view text, std::size_t start) noexcept {
-  constexpr std::size_t short_one = 8; // most keys: faster than find()
+  constexpr std::size_t short_one = 8; // a loop beats find() on short keys
   for (auto at = start;; ++at) {
     const auto near = std::min(text.size(), at + short_one);
     while (at < near && text[at] != '"')

@@ -31,40 +31,40 @@ enum class ws_next : std::uint8_t { frame, incomplete, broken };
 [[nodiscard]] ws_next take_frame(std::string_view& bytes,
                                  ws_frame& out) noexcept;
 
-/// Appends a frame as a client writes it. The mask is zero, which saves time:
-/// masks only protect proxies from pages in a browser.
+/// Appends a client frame. The mask is zero, to save time: masking only
+/// protects proxies from scripts in a browser.
 void append_frame(std::string& to, ws_op op, std::string_view payload);
 
 inline constexpr std::uint64_t ws_payload_max = 4 * 1024 * 1024;
 
-// -- the JSON in them ---------------------------------------------------------
+// -- JSON payloads ------------------------------------------------------------
 
 /// The parts of one JSON object that a load generator needs.
 struct frame_item {
   enum class kind : std::uint8_t { reply, failure, message, heads, other };
 
   kind type = kind::other;
-  std::uint64_t rid = 0; // of an answer
+  std::uint64_t rid = 0; // responses only
   std::string_view text; // the whole object
 };
 
-/// Removes the first object from `frame`, which is a JSON object or an array of
-/// them, without spaces. Returns false if there is no complete object. Fast, so
-/// that we measure the node and not the generator: the first key says what the
-/// object is, so a message's body may contain any key.
+/// Removes the first object from `frame`, a compact JSON object or array of
+/// objects. Returns false if there is no complete object. Avoids a full parse,
+/// so that the generator is not the bottleneck. Only the first key determines
+/// the object's kind, so a message body may contain any key.
 [[nodiscard]] bool take_item(std::string_view& frame,
                              frame_item& item) noexcept;
 
-/// All the text behind the first `"key":`. Empty if there is none.
+/// All the text after the first `"key":`. Empty if there is no match.
 [[nodiscard]] std::string_view
 value_after(std::string_view text, std::string_view quoted_key) noexcept;
 
-/// The number behind `"key":`, or 0. Takes the first match anywhere in `text`,
-/// so the key must be there only once.
+/// The number after `"key":`, or 0. Uses the first match at any depth, so the
+/// key must be unique.
 [[nodiscard]] std::uint64_t number_after(std::string_view text,
                                          std::string_view quoted_key) noexcept;
 
-/// The string behind `"key":`, or an empty one. Does not decode escapes.
+/// The string after `"key":`, or an empty string. Does not decode escapes.
 [[nodiscard]] std::string_view
 string_after(std::string_view text, std::string_view quoted_key) noexcept;
 

@@ -1,4 +1,4 @@
-// Computes percentiles of many durations in little, fixed memory.
+// A fixed-size histogram for latency percentiles.
 #pragma once
 
 #include <array>

@@ -24,7 +24,7 @@ constexpr std::size_t upgrade_answer_max = 16 * 1024;
 /// How often `pace` checks for calls that are due.
 constexpr std::chrono::milliseconds pace_tick{1};
 
-/// The key is the example of RFC 6455: we do not check the answer to it.
+/// Uses the example key from RFC 6455. Sec-WebSocket-Accept is not verified.
 std::string upgrade_request(const target& where, const dialing& how) {
   auto text = "GET " + where.base + how.path
               + " HTTP/1.1\r\nHost: " + authority(where)
@@ -125,7 +125,7 @@ void loop::wait(clock::time_point until) {
   }
 }
 
-// -- a session ----------------------------------------------------------------
+// -- a connection -------------------------------------------------------------
 
 void lean_session::connect(const loop::endpoint& node) {
   socket_ = fd{static_cast<int>(
@@ -136,7 +136,7 @@ void lean_session::connect(const loop::endpoint& node) {
   checked(::setsockopt(socket_.raw(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on),
           "TCP_NODELAY");
   const auto* to = reinterpret_cast<const sockaddr*>(&node.address);
-  // `flush` reports an error, so `on_closed` never comes during this call.
+  // Errors surface in `flush`, so `on_closed` is never called from here.
   (void)::connect(socket_.raw(), to, node.address_bytes);
   leaving_ = node.upgrade;
   epoll_event event{};
@@ -177,14 +177,14 @@ void lean_session::flush() {
     const auto sent
       = ::send(socket_.raw(), leaving_.data(), leaving_.size(), MSG_NOSIGNAL);
     if (sent < 0 && errno == EAGAIN)
-      return; // epoll reports when there is room again
+      return; // epoll reports when the socket is writable again
     if (sent < 0)
       return end(error_text("send", errno));
     leaving_.erase(0, static_cast<std::size_t>(sent));
   }
 }
 
-/// Moves waiting commands into `leaving_`, joined as the server wants them.
+/// Frames the queued commands into `leaving_`, batched as set in `dialing`.
 void lean_session::gather() {
   const auto kind = loop_.how_.binary ? ws_op::binary : ws_op::text;
   const auto& separator = loop_.how_.separator;

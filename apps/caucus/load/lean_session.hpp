@@ -22,8 +22,8 @@ namespace caucus::cli {
 struct dialing {
   std::string path = "/ws";
   std::string subprotocol = "caucus.v1.json"; // empty: none
-  /// What separates commands that leave in one message. With ",", they become
-  /// a JSON array. Unset: each command is a message of its own.
+  /// The separator for commands batched into one message. With ",", they form a
+  /// JSON array. If unset, each command is sent as a separate message.
   std::optional<std::string> separator = ",";
   bool binary = false;
 };
@@ -47,9 +47,9 @@ public:
   /// Adds another node of the same cluster. Throws as the constructor does.
   void add_target(const cli::target& target);
 
-  /// Starts to connect, to each target in turn. `on_open` or `on_closed`
-  /// follows, not during this call. The owner must not drop the session during
-  /// a callback of any session.
+  /// Starts a connection, choosing targets round-robin. `on_open` or
+  /// `on_closed` is called later, never from this call. The owner must not
+  /// destroy the connection from within any connection's callback.
   std::shared_ptr<lean_session> open(session_owner& owner);
 
   /// Calls `task` at the time `when`, or at once if that has passed.
@@ -57,8 +57,8 @@ public:
     timers_.at(when, std::move(task));
   }
 
-  /// Calls `task` `rate` times per second, first at once, with the time when
-  /// the call was due. After `wait`, the same call is repeated a moment later.
+  /// Calls `task` `rate` times per second, starting now, and passes the
+  /// scheduled time. If `task` returns `wait`, the call is retried shortly.
   void pace(double rate, paced_task task);
 
   /// Handles events until `done` returns true or the deadline passes. Returns
@@ -69,7 +69,7 @@ private:
   friend class lean_session;
 
   struct endpoint {
-    std::string upgrade; // the HTTP request, the same for all sessions
+    std::string upgrade; // the HTTP upgrade request
     sockaddr_storage address{};
     socklen_t address_bytes = 0;
   };
@@ -84,7 +84,7 @@ private:
   std::size_t opened_ = 0;
   fd poll_;                                          // the epoll descriptor
   std::string buffer_;                               // target of every recv()
-  std::vector<std::shared_ptr<lean_session>> eager_; // have something to send
+  std::vector<std::shared_ptr<lean_session>> eager_; // have data to send
   timer_queue timers_;
 };
 
@@ -93,9 +93,9 @@ class lean_session : public std::enable_shared_from_this<lean_session> {
 public:
   lean_session(loop& on, session_owner& owner) : loop_(on), owner_(owner) {}
 
-  /// Queues one command, as `dialing` says.
+  /// Queues one command. `dialing` determines the framing.
   void send(std::string command);
-  /// Closes the socket at once, without a close frame. The owner hears no more.
+  /// Closes the socket immediately, without a close frame or further callbacks.
   void cut();
 
 private:
@@ -103,7 +103,7 @@ private:
 
   void connect(const loop::endpoint& node);
   void on_events(std::uint32_t events);
-  /// Sends waiting commands until the socket takes no more.
+  /// Sends queued commands until the socket would block.
   void flush();
   void read(bool to_the_end);
   void take(std::string_view bytes);

@@ -18,7 +18,7 @@ namespace caucus::cli {
 
 namespace {
 
-constexpr std::size_t connections_max = 25'000; // an address has 28,000 ports
+constexpr std::size_t connections_max = 25'000; // of 28,000 ephemeral ports
 
 std::string complete_day(load_options& options) {
   if (options.connections > 0 || options.members > 0 || options.window > 0
@@ -64,7 +64,7 @@ std::string complete_talk(load_options& options) {
 int run_and_report(load_options options) {
   if (const auto problem = complete(options); !problem.empty())
     throw wrong_options{problem};
-  // Each session needs a descriptor, and the usual soft limit is only 1024.
+  // Each connection needs a descriptor, and the usual soft limit is only 1024.
   (void)node::raise_file_limit();
   const auto report = run_load(options);
   const auto result = to_json(report);
@@ -128,7 +128,7 @@ void add_day_options(CLI::App& load, load_options& into) {
   load
     .add_option("--speed", into.speed, "day: speed-up factor for user activity")
     ->check(CLI::Range(0.01, 1000.0));
-  // Hidden: it is for the test that compares the day with the real page.
+  // Hidden option for the test that compares `day` with the real web client.
   load.add_flag("--scripted", into.scripted)->group("");
 }
 

@@ -9,19 +9,19 @@
 namespace caucus::cli {
 
 enum class scenario : std::uint8_t {
-  /// Pairs of sessions send to each other. Measures latency and throughput.
+  /// Pairs of clients exchange messages. Measures latency and throughput.
   send,
-  /// Up to four sessions of each group send, and all receive.
+  /// Up to four clients per group send, and all receive.
   fanout,
   /// Like `fanout`, but with many small groups.
   groups,
-  /// Sessions only answer pings. Measures memory and CPU for each session.
+  /// Clients only respond to pings. Measures memory and CPU per connection.
   idle,
-  /// All sessions are closed at once and reconnect, again and again.
+  /// All clients repeatedly disconnect and reconnect at once.
   storm,
-  /// Sessions read pages at random positions of a long conversation.
+  /// Clients read history pages at random positions in a long conversation.
   history,
-  /// People use the page, at the rates of day/habits.hpp.
+  /// Simulates web client users, at the rates in day/habits.hpp.
   day,
 };
 
@@ -43,20 +43,20 @@ struct load_options {
   scenario workload = scenario::send;
   std::size_t connections = 0;
   std::size_t users = 0;
-  std::size_t members = 0;    // sessions in each group
+  std::size_t members = 0;    // connections per group
   std::size_t depth = 10'000; // history: messages to write first
-  std::size_t window = 0;     // unanswered sends, all sessions together
-  double rate = 0;            // sends per second, all together; 0: use `window`
+  std::size_t window = 0;     // total messages in flight
+  double rate = 0;            // total messages per second; 0: use `window`
   double seconds = 10;
-  double speed = 1;          // day: people act this many times as fast
-  std::string key{};         // day: of the service that creates the people
+  double speed = 1;          // day: speed-up factor
+  std::string key{};         // API key that creates the users
   std::string user_prefix{}; // of account names; empty: a random one
   std::vector<int> server{}; // pids of the node; empty: do not measure it
   std::string conv{};        // history: a conversation with `depth` messages
   std::string json_file{};   // empty: write no file
   bool marks = false;        // receivers send `mark.delivered`
   bool read_back = false;    // read all messages after the run and count them
-  bool scripted = false;     // day: standard input says what people do
+  bool scripted = false;     // day: read user actions from stdin
   bool allow_remote = false;
 };
 

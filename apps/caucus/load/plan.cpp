@@ -1,4 +1,4 @@
-// Decides which user each session belongs to and who talks to whom.
+// Assigns users and conversations to the connections of a load test.
 #include "apps/caucus/load/plan.hpp"
 
 #include <algorithm>
@@ -21,8 +21,8 @@ void count_listeners(load_plan& plan) {
   }
 }
 
-/// Fills an empty plan with pairs of sessions. An odd last session talks to
-/// itself.
+/// Fills an empty plan with pairs of connections. If the count is odd, the last
+/// connection sends to itself.
 void add_pairs(load_plan& plan, std::size_t sessions, std::size_t users) {
   std::map<std::set<std::size_t>, std::size_t> known;
   for (std::size_t i = 0; i < sessions; ++i) {
@@ -38,11 +38,10 @@ void add_pairs(load_plan& plan, std::size_t sessions, std::size_t users) {
   }
 }
 
-/// Adds groups of `members` sessions. The last one also gets the sessions that
-/// remain.
+/// Adds groups of `members` connections. The last group takes the remainder.
 void add_groups(load_plan& plan, std::size_t sessions, std::size_t members,
                 std::size_t users) {
-  // Several senders: the node limits how fast a single session may send.
+  // Use several senders, because the node rate-limits each connection.
   constexpr std::size_t speakers_per_group = 4;
   const auto groups
     = std::max<std::size_t>(1, std::min(sessions / members, users));

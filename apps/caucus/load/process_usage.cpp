@@ -12,7 +12,7 @@ namespace caucus::cli {
 
 namespace {
 
-/// The number of bytes that a file in /proc has as "NAME: <n> kB", or 0.
+/// Reads "NAME: <n> kB" from a /proc file. Returns bytes, or 0 if absent.
 std::size_t bytes_in(const std::string& file, std::string_view name) {
   std::ifstream in{file};
   std::string word;

@@ -11,11 +11,10 @@ struct process_usage {
   std::size_t rss_bytes = 0;
 };
 
-/// The sum over some processes. Throws std::runtime_error if there is no such
-/// process or we may not read its memory.
+/// Sums the usage of `pids`. Throws std::runtime_error if a process does not
+/// exist or cannot be inspected.
 [[nodiscard]] process_usage usage_of(const std::vector<int>& pids);
 
-/// Measures this process.
 [[nodiscard]] process_usage own_usage();
 
 } // namespace caucus::cli

@@ -1,4 +1,4 @@
-// Prints progress to stderr, so that people see that the run goes on.
+// Prints the progress of a long-running step to stderr.
 #pragma once
 
 #include <chrono>

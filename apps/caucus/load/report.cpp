@@ -88,7 +88,7 @@ std::string usage_row(const nlohmann::json& report, const char* process) {
     usage["cpu_us_per_unit"].get<double>(), report["unit"].get<std::string>());
 }
 
-/// What was checked, and what went wrong.
+/// Formats the delivery checks and the error counts.
 std::string outcome_rows(const nlohmann::json& report) {
   std::string text;
   if (report["expected"] != 0)
@@ -142,7 +142,7 @@ read_back_counts tally::counts() const {
 bool good(const load_report& report) {
   const auto& totals = report.totals;
   const auto found = report.found.value_or(read_back_counts{});
-  // Only the people of the day load what a `heads` event leaves out.
+  // Only `day` clients fetch the messages that a `heads` event replaces.
   const auto may_skip
     = totals.heads > 0 && report.options.workload != scenario::day;
   return totals.sessions_lost == 0 && totals.errors.empty()
@@ -188,7 +188,7 @@ nlohmann::json to_json(const load_report& report) {
                            {"lost", found->lost},
                            {"doubled", found->doubled},
                            {"whole", found->whole}};
-    if (!found->whole) // the pages that were not read would change both
+    if (!found->whole) // unknown unless all pages were read
       result["read_back"].update({{"lost", nullptr}, {"doubled", nullptr}});
   }
   return result;

@@ -28,10 +28,10 @@ struct usage_span {
 /// Counts for the whole run.
 struct load_totals {
   std::uint64_t acked = 0;
-  std::uint64_t delivered = 0;  // to listeners
+  std::uint64_t delivered = 0;  // to recipients
   std::uint64_t expected = 0;   // deliveries for all acknowledged messages
-  std::uint64_t heads = 0;      // `heads` events: the session read too slowly
-  std::uint64_t unanswered = 0; // requests without an answer
+  std::uint64_t heads = 0;      // `heads` events, sent to slow consumers
+  std::uint64_t unanswered = 0; // requests without a response
   std::size_t sessions_lost = 0;
   std::map<std::string, std::uint64_t> errors{}; // by code
 };
@@ -49,8 +49,8 @@ public:
   /// Each `cid` is `run` followed by the message's number.
   tally(const std::string& run, std::vector<bool> acknowledged);
 
-  /// Counts the messages of one answer to `msg.history`. Returns the `seq`
-  /// before which to read on, or 0 if the page has no message of this run.
+  /// Counts the messages in one `msg.history` response. Returns `before` for
+  /// the next page, or 0 if this page has no message from this run.
   std::uint64_t take(std::string_view page);
 
   [[nodiscard]] read_back_counts counts() const;
@@ -61,21 +61,21 @@ private:
   std::vector<std::uint32_t> found_;
 };
 
-/// One interval of the measured time.
+/// One interval of the measurement period.
 struct load_sample {
   double seconds = 0; // from the start to the end of the interval
   std::map<std::string, double> delivery; // see histogram::latencies
   process_usage server;                   // at the end of the interval
 };
 
-/// Latencies are in nanoseconds, from when a request was due. The latencies,
-/// `acked` and `delivered` cover only the measured time.
+/// Latencies are in nanoseconds, from a request's scheduled send time. The
+/// latencies, `acked` and `delivered` cover only the measurement period.
 struct load_report {
   load_options options;
-  double seconds = 0; // length of the measured time
+  double seconds = 0; // duration of the measurement
   histogram ack;      // until a message was acknowledged
-  histogram delivery; // until a listener received it
-  histogram errand;   // other requests; storm: sessions that reconnected
+  histogram delivery; // until a recipient received the message
+  histogram errand;   // other requests; storm: reconnects
   std::uint64_t acked = 0;
   std::uint64_t delivered = 0;
   std::vector<load_sample> timeline;
@@ -85,7 +85,7 @@ struct load_report {
   usage_span own;
   // Zeros if `options.server` is empty.
   usage_span server;
-  usage_span sessions; // while the sessions connected
+  usage_span sessions; // while the connections were being opened
 };
 
 /// Runs one measurement (run.cpp) with options that `complete` has accepted. It
@@ -93,9 +93,9 @@ struct load_report {
 /// Progress goes to stderr. Throws std::runtime_error if the run fails.
 [[nodiscard]] load_report run_load(const load_options& options);
 
-/// Whether the node worked as promised: no session was lost, nothing failed,
-/// each message got an answer, and each acknowledged message was delivered
-/// once. A slow reader may get `heads` instead of messages.
+/// Whether the run passed: no connection was lost, no request failed or went
+/// unanswered, and each acknowledged message was delivered once. A slow
+/// consumer may receive `heads` events instead of messages.
 [[nodiscard]] bool good(const load_report& report);
 
 /// Returns one object. Latencies are in microseconds.

@@ -1,5 +1,5 @@
-// Runs one load and measures it. `talk` sends the messages, `errands` reads
-// pages. Everything runs on the loop's thread.
+// Runs and measures one load test. `talk` sends messages, and `errands` reads
+// history pages. Everything runs on the loop's thread.
 #include "apps/caucus/load/client.hpp"
 #include "apps/caucus/load/context.hpp"
 #include "apps/caucus/load/day/busy_day.hpp"
@@ -19,21 +19,20 @@ namespace {
 
 using clock = loop::clock;
 
-/// The wait for the last answers ends when nothing has arrived for this long.
+/// Stop waiting for the last responses after this long without traffic.
 constexpr auto silence_max = std::chrono::seconds{5};
 constexpr auto reconnect_max = std::chrono::seconds{60};
 constexpr double warm_up_share = 0.1;
 constexpr auto sample_interval = std::chrono::seconds{10};
-/// The pause after an error, so that errors do not become the load.
+/// Backoff after an error, so that retries do not dominate the load.
 constexpr auto pause_after_error = std::chrono::milliseconds{20};
-/// Marks in flight for each session. A later message's mark covers the rest.
+/// Receipts in flight per connection. A later receipt covers any skipped ones.
 constexpr std::size_t marks_max = 64;
 constexpr std::size_t padding_bytes = 74; // a body of 100 bytes in JSON
 
-/// Lets the senders of a plan send. With a window, each answer starts the next
-/// message. With a rate, messages are due at fixed times and latency counts
-/// from then: otherwise a stall of the server would delay our sends and hide
-/// itself.
+/// Drives the senders of a plan. With a window, each response triggers the next
+/// message. With a rate, latency is measured from the scheduled send time, to
+/// avoid coordinated omission when the server stalls.
 class talk {
 public:
   explicit talk(load_context& context)
@@ -84,10 +83,9 @@ public:
       send(i % speakers, clock::now());
   }
 
-  /// Sends no more messages.
   void stop() { sending_ = false; }
 
-  /// Whether each message has an answer and all deliveries have arrived.
+  /// Whether all responses and deliveries have arrived.
   [[nodiscard]] bool quiet() const {
     const auto& totals = context_.report.totals;
     return unanswered() == 0 && totals.delivered >= totals.expected;
@@ -98,11 +96,11 @@ public:
     return sent_.size() - answered_;
   }
 
-  /// The beginning of a request's fields: the conversation.
+  /// The `conv` field of a request, with a leading comma.
   [[nodiscard]] std::string conv_field(std::size_t conversation) const {
     return R"(,"conv":")" + conv_[conversation] + '"';
   }
-  /// A `seq` that the conversation has reached.
+  /// A lower bound on the conversation's latest seq.
   [[nodiscard]] std::uint64_t head(std::size_t conversation) const {
     return head_[conversation];
   }
@@ -194,7 +192,7 @@ private:
       ++report.totals.heads;
     if (item.type != frame_item::kind::message)
       return;
-    // The brace makes the search fast: only this key follows one.
+    // Including the brace speeds up the search, because braces are rare.
     const auto number = number_after(item.text, R"({"n")");
     if (number >= sent_.size())
       return;
@@ -248,12 +246,12 @@ private:
   std::vector<std::string> conv_; // ids, by conversation
   std::vector<std::uint64_t> head_;
   std::string padding_;
-  /// The beginning of each `cid`. The message's number follows. It differs in
-  /// each run, because pairs reuse their conversation, and the node would not
-  /// deliver a message with an old `cid`.
+  /// The prefix of each `cid`, followed by the message number. It is unique per
+  /// run, because pairs reuse their conversation, and the node would
+  /// deduplicate a repeated `cid`.
   std::string run_;
   std::vector<message> sent_;        // by number
-  std::vector<std::size_t> marking_; // by session: marks without an answer
+  std::vector<std::size_t> marking_; // receipts in flight per connection
   std::uint64_t answered_ = 0;
   std::string prepare_failure_;
   std::optional<tally> found_; // while reading back
@@ -261,8 +259,8 @@ private:
   bool sending_ = false;
 };
 
-/// The scenario `history`: each answer starts the next request, for a page at a
-/// random position in the conversation.
+/// The `history` scenario: each response triggers a request for another page,
+/// at a random position in the conversation.
 class errands {
 public:
   /// `talking` has the ids of the conversations.
@@ -272,13 +270,12 @@ public:
   void start() {
     running_ = true;
     const auto sessions = context_.crowd.size();
-    // More pages than this would only wait in the generator.
+    // Requests above this limit would only queue in the generator.
     const auto max = sessions * limits::pages_in_flight_max;
     for (std::size_t i = 0; i < std::min(context_.options.window, max); ++i)
       ask_page(i % sessions, clock::now());
   }
 
-  /// Sends no more requests.
   void stop() { running_ = false; }
   [[nodiscard]] std::size_t unanswered() const { return waiting_; }
 
@@ -311,14 +308,14 @@ private:
 
   load_context& context_;
   const talk& talk_;
-  std::mt19937 random_{1}; // fixed seed: every run asks for the same
+  std::mt19937 random_{1}; // fixed seed for reproducible runs
   std::size_t waiting_ = 0;
   bool running_ = false;
 };
 
 // -- the steps of a run -------------------------------------------------------
 
-/// Waits and prints progress. Returns early if a session ends.
+/// Waits and prints progress. Returns early if a connection is lost.
 void pass_time(load_context& run, double seconds) {
   const auto end = clock::now() + span_of(seconds);
   while (clock::now() < end && run.crowd.lost() == 0) {
@@ -335,8 +332,8 @@ void warm_up(load_context& run) {
   pass_time(run, std::min(1.0, run.options.seconds * warm_up_share));
 }
 
-/// Closes all sessions at once and waits until the last one is back, again and
-/// again. The latency counts from the closing to the answer to `hello`.
+/// Repeatedly closes all connections and waits until all have reconnected.
+/// Latency is measured from the close to the `hello` response.
 void reconnect_all(load_context& run, double seconds) {
   for (const auto end = clock::now() + span_of(seconds); clock::now() < end;) {
     const auto began = clock::now();
@@ -346,7 +343,7 @@ void reconnect_all(load_context& run, double seconds) {
   }
 }
 
-/// Adds a sample to the timeline after each interval of the measured time.
+/// Adds a sample to the timeline after each interval of the measurement.
 void schedule_sample(load_context& run) {
   run.loop.at(clock::now() + sample_interval, [&run] {
     const auto now = clock::now();
@@ -360,7 +357,7 @@ void schedule_sample(load_context& run) {
   });
 }
 
-/// Lets `work` run for the measured time.
+/// Runs `work` for `--seconds`, and records CPU and memory usage.
 void measure(load_context& run, void (*work)(load_context&, double seconds)) {
   auto& report = run.report;
   report.own.begin = own_usage();
@@ -468,7 +465,7 @@ load_report run_load(const load_options& options) {
   run.report.options = options;
   for (std::size_t i = 1; i < options.urls.size(); ++i)
     run.loop.add_target(parse_url(options.urls[i]).value());
-  // Users of earlier runs may still be in the store.
+  // Use a random prefix, because accounts from earlier runs may still exist.
   const auto prefix = options.user_prefix.empty()
                         ? "load-" + std::to_string(std::random_device{}())
                         : options.user_prefix;

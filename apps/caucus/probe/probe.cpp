@@ -1,6 +1,5 @@
-// `caucus probe`: measures how long one fdatasync takes, and what it costs to
-// send a frame to a socket. Compare the results of `caucus load` with these
-// limits.
+// `caucus probe`: measures fdatasync latency and the cost of a socket send.
+// These are the baselines for the results of `caucus load`.
 #include "apps/caucus/commands.hpp"
 #include "apps/caucus/load/histogram.hpp"
 #include "apps/caucus/timer_queue.hpp"
@@ -54,7 +53,7 @@ struct probe_options {
   send_way by = send_way::send;
 };
 
-/// Opens a temporary file without a name: it vanishes even after a crash.
+/// Opens an unlinked temporary file, which disappears even after a crash.
 fd nameless_file(const std::string& dir) {
   auto path = dir + "/probe-XXXXXX";
   fd file{static_cast<int>(checked(::mkstemp(path.data()), path.c_str()))};
@@ -111,8 +110,8 @@ private:
 
 #endif
 
-/// Throws std::runtime_error with a text for the user if this machine does not
-/// support the way `by`. The arguments must outlive the result.
+/// Throws std::runtime_error if this machine does not support the method `by`.
+/// The arguments must outlive the result.
 send_round make_round(tcp_sockets& writers, const std::string& bytes,
                       send_way by) {
   if (by == send_way::send)
@@ -141,7 +140,7 @@ void connect_pairs(asio::io_context& io, std::size_t count,
   }
 }
 
-/// Reads again and again, and drops the bytes.
+/// Reads continuously, and discards the data.
 void discard_input(tcp::socket& reader, std::string& bytes) {
   reader.async_read_some(asio::buffer(bytes),
                          [&](boost::system::error_code failed, std::size_t) {
@@ -181,8 +180,8 @@ json send_rounds(tcp_sockets& writers, const probe_options& options) {
           {"cpu_us_per_send", (thread_cpu_seconds() - cpu) * 1e6 / sends}};
 }
 
-/// Appends `bytes` to a file in `dir` and calls fdatasync, again and again. No
-/// durable message can be faster than this.
+/// Repeatedly appends `bytes` to a file in `dir` and calls fdatasync. The
+/// result is a lower bound on the latency of a durable message.
 json probe_disk(const probe_options& options) {
   const auto file = nameless_file(options.dir);
   const std::string bytes(options.bytes, 'x');
@@ -200,8 +199,8 @@ json probe_disk(const probe_options& options) {
   return result;
 }
 
-/// One thread sends to each of `connections` loopback TCP sockets, and another
-/// one reads them. No fan-out can be cheaper.
+/// One thread sends to `connections` loopback TCP sockets, and another reads
+/// them. The result is a lower bound on the cost of fan-out.
 json probe_sockets(const probe_options& options) {
   (void)node::raise_file_limit(); // if it is too low, connecting fails
   asio::io_context io{1};

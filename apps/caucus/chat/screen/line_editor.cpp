@@ -85,7 +85,7 @@ std::string line_editor::text() const {
 
 shown_line line_editor::window(std::size_t columns) const {
   columns = std::max<std::size_t>(columns, 2);
-  const auto shown = code_points(safe_text(text())); // of the same length
+  const auto shown = code_points(safe_text(text())); // same length as `text_`
   const std::u32string_view all{shown};
   // The cursor needs its own column after the last character.
   auto begin = at_;

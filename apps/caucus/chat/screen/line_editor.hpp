@@ -37,7 +37,7 @@ struct shown_line {
   std::size_t cursor = 0;
 };
 
-/// A line with a cursor, and the lines entered before. Needs no terminal.
+/// An editable line with a cursor and input history. Needs no terminal.
 class line_editor {
 public:
   static constexpr std::size_t points_max = 16 * 1024;

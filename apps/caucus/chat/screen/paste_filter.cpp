@@ -1,4 +1,4 @@
-// Tells pasted text from typed keys.
+// Distinguishes pasted text from typed keys.
 #include "apps/caucus/chat/screen/paste_filter.hpp"
 
 #include <utility>

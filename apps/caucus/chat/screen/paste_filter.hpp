@@ -1,4 +1,4 @@
-// Tells pasted text from typed keys, so that a paste never sends anything.
+// Distinguishes pasted text from typed keys, so that a paste never sends.
 #pragma once
 
 #include "apps/caucus/chat/screen/line_editor.hpp"
@@ -20,11 +20,11 @@ class paste_filter {
 public:
   using time_point = std::chrono::steady_clock::time_point;
 
-  /// Silence ends a paste too, because its end mark may get lost.
+  /// A pause this long also ends a paste, in case the end marker is lost.
   static constexpr std::chrono::seconds silence_max{2};
 
-  /// Takes the keys that have arrived together. All pasted ones become
-  /// `key::character`, with one U+000A for each line break.
+  /// Filters the keys from one read. Pasted keys become `key::character`, with
+  /// one U+000A per line break.
   [[nodiscard]] std::vector<keystroke> filter(std::span<const keystroke> keys,
                                               time_point now);
 

@@ -26,7 +26,7 @@ constexpr int list_columns = 24;
 /// The title, the status and the input line.
 constexpr int frame_rows = 3;
 
-/// The indent of the second row of a line, and of those after it.
+/// The indent of a wrapped line's continuation rows.
 constexpr std::size_t indent = 4;
 
 /// The size of the terminal, but never too small for the frame.
@@ -38,8 +38,8 @@ int width() noexcept {
   return std::max(10, ::getmaxx(stdscr));
 }
 
-/// Writes `text` at (row, column) and fills up with blanks to `size` columns.
-/// Cuts longer text. `text` must come from `safe_text`. `look`: such as A_BOLD.
+/// Writes `text` at (row, column), padded or truncated to `size` columns.
+/// `text` must come from `safe_text`. `look` is an attribute such as A_BOLD.
 void write_at(int row, int column, const std::string& text, int size,
               attr_t look = A_NORMAL) {
   if (size <= 0)
@@ -55,7 +55,7 @@ constexpr char32_t ctrl(char letter) {
   return static_cast<char32_t>(letter & 0x1F);
 }
 
-/// Beyond the codes that ncurses gives to a terminal's own keys.
+/// Above the key codes that ncurses assigns.
 constexpr int paste_start_code = 2000;
 constexpr int paste_end_code = 2001;
 
@@ -105,7 +105,7 @@ key of_character(char32_t point) {
 }
 
 std::vector<keystroke> read_waiting_keys() {
-  constexpr std::size_t keys_max = 1 << 20; // the others wait in the terminal
+  constexpr std::size_t keys_max = 1 << 20; // the rest is read next time
   std::vector<keystroke> keys;
   for (wint_t typed = 0; keys.size() < keys_max;) {
     const auto kind = ::wget_wch(stdscr, &typed);
@@ -245,10 +245,10 @@ void screen_view::remember(const std::string& text) {
 void screen_view::entries(const conversation& conversation,
                           const std::vector<entry>& entries,
                           const name_cache& book, bool are_new) {
-  // `draw` takes them from the log.
+  // Nothing to store: `draw` reads the entries from the log.
   if (!are_new || scroll_ == 0 || conversation.conv() != shown_conv_)
     return;
-  // While the user reads older messages, new ones must not move them.
+  // Keep the scroll position while the user reads older messages.
   const std::size_t columns = width() - list_width();
   for (const auto& one : entries)
     if (is_line(one))
@@ -332,7 +332,7 @@ void screen_view::draw_pane(int column, int columns) {
     loading_ = true;
     of_->load_page([this] { loading_ = false; });
     found = rows_of(conversation, remarks_, unsent, size, scroll_,
-                    book); // perhaps an error
+                    book); // may show an error
   }
   if (!loading_) // the new page will fill the rows above
     scroll_ = found.scroll;

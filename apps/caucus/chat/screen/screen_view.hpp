@@ -12,7 +12,7 @@
 
 namespace caucus::cli::chat {
 
-/// A message of the client itself, shown after the entry `seq`.
+/// A local status or error line, shown after the entry `seq`.
 struct remark {
   std::string conv{}; // empty: no conversation was open
   std::uint64_t seq = 0;

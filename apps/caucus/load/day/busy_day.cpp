@@ -1,4 +1,4 @@
-// The scenario `day`: decides who acts when, by the rates in habits.hpp.
+// The `day` scenario: schedules user actions at the rates in habits.hpp.
 #include "apps/caucus/load/day/busy_day.hpp"
 
 #include "apps/caucus/load/progress.hpp"
@@ -17,7 +17,7 @@ namespace {
 
 /// As in web/views/composer.js.
 constexpr double typing_repeat_seconds = 3;
-/// Unlike real clients, a dead node's people all return at once.
+/// No jitter: unlike real clients, a failed node's users reconnect all at once.
 constexpr auto reconnect_pause = std::chrono::milliseconds{100};
 constexpr auto input_poll_interval = std::chrono::milliseconds{10};
 
@@ -81,7 +81,7 @@ bool busy_day::is_quiet() const {
 
 void busy_day::count_losses() {
   auto& totals = run_.report.totals;
-  // This includes the messages that came while somebody was away.
+  // Messages fetched after a reconnect also count as delivered.
   totals.delivered = totals.expected;
   for (std::size_t i = 0; i < pages_.size(); ++i) {
     totals.delivered -= std::min(totals.delivered, pages_[i].count_missing());
@@ -102,7 +102,7 @@ void busy_day::schedule(habits::habit habit, time_point previous) {
     if (!is_running_)
       return;
     schedule(habit, due);
-    // The next person stands in for one who is busy, so the rate holds.
+    // If the chosen user is busy, pick the next one, to maintain the rate.
     const std::size_t first = random_();
     for (std::size_t i = 0; i < pages_.size(); ++i)
       if (const auto person = (first + i) % pages_.size();
@@ -195,7 +195,7 @@ void busy_day::perform_line(const std::string& line) {
   auto& page = pages_.at(person);
   if (verb == "connect")
     return page.connect();
-  // The answers to the line before may still be on their way.
+  // The previous line's requests may still be in flight.
   (void)run_.loop.run_until(loop::clock::now() + setup_max,
                             [&page] { return page.is_idle(); });
   if (verb == "disconnect")

@@ -1,4 +1,4 @@
-// The scenario `day`: decides who acts when, by the rates in habits.hpp.
+// The `day` scenario: schedules user actions at the rates in habits.hpp.
 #pragma once
 
 #include "apps/caucus/load/context.hpp"
@@ -14,28 +14,28 @@
 
 namespace caucus::cli {
 
-/// Actions are due at random times, whether or not the node keeps up. The loop
-/// must not run after this object is destroyed.
+/// An open-loop load: actions start at random times, whether or not the node
+/// keeps up. The event loop must not run after this object is destroyed.
 class busy_day {
 public:
-  /// Creates the people and their conversations. Throws as create_companies.
+  /// Creates the users and their conversations. Throws like `create_companies`.
   busy_day(load_context& run, const std::string& prefix);
   busy_day(const busy_day&) = delete;
   busy_day& operator=(const busy_day&) = delete;
 
-  /// Everybody opens the page. Throws std::runtime_error if a session fails, or
-  /// this takes longer than `setup_max`.
+  /// Connects all users. Throws std::runtime_error if a connection fails, or
+  /// after `setup_max`.
   void connect_all();
   void start();
-  /// Starts no more actions. Everybody who is away comes back.
+  /// Stops scheduling actions, and reconnects all offline users.
   void stop();
-  /// After `stop`: whether everybody has all answers and all messages.
+  /// After `stop`: whether all responses and messages have arrived.
   [[nodiscard]] bool is_quiet() const;
-  /// Writes into the report what is still missing.
+  /// Records the missing deliveries and responses in the report.
   void count_losses();
 
-  /// Instead of all the above: runs lines such as "7 open CONV" from standard
-  /// input, until it ends. Throws std::exception if a line is wrong.
+  /// Scripted mode: runs lines such as "7 open CONV" from stdin until EOF,
+  /// instead of random actions. Throws std::exception for an invalid line.
   void follow_input();
 
 private:
@@ -52,7 +52,7 @@ private:
 
   load_context& run_;
   std::vector<company> companies_;
-  std::deque<web_page> pages_; // by person, over all companies
+  std::deque<web_page> pages_; // one per user, across all companies
   std::set<std::size_t> typing_;
   std::set<std::size_t> away_;
   std::mt19937 random_{std::random_device{}()};

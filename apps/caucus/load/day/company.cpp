@@ -1,4 +1,4 @@
-// The people and conversations of the scenario `day`, and how they are created.
+// Plans and creates the users and conversations of the `day` scenario.
 #include "apps/caucus/load/day/company.hpp"
 
 #include "apps/caucus/load/progress.hpp"
@@ -41,7 +41,7 @@ void plan_rooms(company& firm) {
     }
 }
 
-/// A service's session that creates companies.
+/// Creates companies over a connection authenticated with the API key.
 class company_founder {
 public:
   explicit company_founder(load_context& run)
@@ -51,7 +51,7 @@ public:
   }
 
   void create(const company& firm) {
-    // A user with the company's name says that the company is complete.
+    // A user named after the company marks it as completely created.
     const auto marker = R"(,"user":")" + firm.name + '"';
     bool exists = false;
     session_[0].ask("user.info", marker, [&exists](const frame_item& answer) {
@@ -122,7 +122,7 @@ private:
            });
   }
 
-  /// Repeats a command while the node says that this may help.
+  /// Sends a command, and retries it while the error is retryable.
   void insist(const std::string& op, const std::string& fields,
               const client::answer& then = {}) {
     session_[0].ask(op, fields, [=, this](const frame_item& answer) {
@@ -158,7 +158,8 @@ private:
 } // namespace
 
 std::string company::user_of(std::size_t person) const {
-  // With the zeros, ids sort as numbers do. A direct conversation needs that.
+  // Zero padding makes IDs sort numerically, as direct conversation IDs
+  // require.
   return fmt::format("{}-{:03}", name, person);
 }
 

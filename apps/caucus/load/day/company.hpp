@@ -1,4 +1,4 @@
-// The people and conversations of the scenario `day`, and how they are created.
+// Plans and creates the users and conversations of the `day` scenario.
 #pragma once
 
 #include "apps/caucus/load/context.hpp"
@@ -13,14 +13,14 @@
 
 namespace caucus::cli {
 
-/// People who talk only to each other. They are numbered from 0.
+/// A set of users, numbered from 0, who talk only to each other.
 struct company {
   struct room {
     std::string conv;
     std::vector<std::size_t> members;
     double share;            // of each member's messages, in percent
     std::size_t history;     // messages that exist before the run
-    std::uint64_t acked = 0; // the highest seq that a sender was told
+    std::uint64_t acked = 0; // the highest acknowledged seq
 
     [[nodiscard]] bool is_direct() const { return conv.starts_with("d:"); }
   };
@@ -30,18 +30,18 @@ struct company {
   std::vector<room> rooms{};
 
   [[nodiscard]] std::string user_of(std::size_t person) const;
-  /// The reverse of `user_of`. Returns `size` for a stranger.
+  /// The inverse of `user_of`. Returns `size` for a user outside the company.
   [[nodiscard]] std::size_t person_of(std::string_view user) const;
 };
 
-/// Divides people into companies. Only the last one may be smaller than
-/// habits::company_size. Companies with the same name are equal.
+/// Divides users into companies. Only the last may be smaller than
+/// habits::company_size. The same name always denotes the same company.
 [[nodiscard]] std::vector<company> plan_companies(const std::string& prefix,
                                                   std::size_t people);
 
-/// Creates the companies that an earlier run has not created, with the key of
-/// the options. Returns all accounts in order. Throws std::runtime_error if the
-/// node refuses, or a step takes longer than `setup_max`.
+/// Creates the companies that do not exist yet, using the API key in `--key`.
+/// Returns all accounts in order. Throws std::runtime_error if the node rejects
+/// a command, or a step takes longer than `setup_max`.
 [[nodiscard]] std::vector<account>
 create_companies(load_context& run, const std::vector<company>& companies);
 

@@ -1,7 +1,7 @@
-// All assumptions of the scenario `day`: whom people know, and how often they
-// act. They describe the busiest hour, in which everybody has the page open.
-// They are our estimates, not a recording, and they err on the busy side. After
-// a change here, figures cannot be compared with older ones.
+// The workload model of the `day` scenario: who talks to whom, and how often.
+// It describes the peak hour, when every user has the web client open. The
+// values are estimates rather than measurements, and err on the busy side.
+// Changing them makes results incomparable with earlier runs.
 #pragma once
 
 #include <array>
@@ -10,8 +10,8 @@
 
 namespace caucus::cli::habits {
 
-/// People talk only within their company. So one person causes the same work
-/// however many there are, and a figure for one core can be multiplied.
+/// Users talk only within their company. The work per user is therefore
+/// constant, and a per-core result can be extrapolated.
 inline constexpr std::size_t company_size = 300;
 
 /// A kind of conversation.
@@ -21,13 +21,13 @@ struct circle {
   std::size_t history; // messages that exist before the run
 };
 
-/// Most messages go to one person, and most of those to the same few people.
+/// Most messages are direct messages, and go to the same few partners.
 inline constexpr circle direct{2, 60, 2};
 inline constexpr std::size_t partners = 6;
 
-/// Everybody is in one group of each size. The larger a group, the less each
-/// member writes. All in all, a message has about ten receivers. The larger
-/// groups have more history than one screen, so that people can scroll.
+/// Each user is in one group of each size, and writes less in larger groups. A
+/// message has about ten recipients on average. The larger groups have more
+/// than one screen of history, so that users can scroll.
 inline constexpr std::array<circle, 5> groups{{{4, 20, 4},
                                                {10, 10, 10},
                                                {30, 6, 64},
@@ -46,35 +46,34 @@ enum class action : std::uint8_t {
 
 struct habit {
   action does;
-  double per_hour; // for each person, at random times
+  double per_hour; // per user, at random times
 };
 
 inline constexpr std::array<habit, 7> rates{{
   // Opens a conversation, types and sends. That is a whole day's messages in
   // one hour, as in a lively exchange.
   {action::write, 60},
-  // Opens a conversation with unread messages. People read more often than they
-  // write. New messages in the open conversation are read at once.
+  // Opens a conversation with unread messages. Users read more often than they
+  // write. New messages in the open conversation are read immediately.
   {action::read, 120},
-  // Loads older messages, if there are any: after one in ten of those visits.
+  // Loads older messages, if there are any, once per ten `read` actions.
   {action::scroll, 12},
-  // Searches all own conversations for one word. It is rare, but expensive.
+  // Searches all of the user's conversations for a word. Rare, but expensive.
   {action::search, 2},
-  // Turns to another window, until the next action: 20 s on average.
+  // Switches to another window until the next action, 20 s later on average.
   {action::look_away, 20},
-  // Loses the connection and resumes, as a phone does on the move.
+  // Loses the connection and resumes, like a phone that changes networks.
   {action::roam, 12},
-  // Closes the page, and later opens it with nothing in memory.
+  // Closes the web client, and later reopens it with an empty cache.
   {action::leave, 2},
 }};
 
-/// A short sentence takes this long, so the page says twice that somebody
-/// types.
+/// The time to type a short sentence. It produces two typing events.
 inline constexpr double typing_seconds = 4;
 /// The time to change from one network to another.
 inline constexpr double roaming_seconds = 2;
-/// Long enough for others to see the person go offline. With roaming, 2 % of
-/// the people are away at any time.
+/// Long enough for others to see the user go offline. Including roaming, 2 % of
+/// the users are disconnected at any time.
 inline constexpr double absence_seconds = 30;
 
 /// The body has 100 bytes as JSON, as in the other scenarios.

@@ -1,4 +1,5 @@
-// Decides whose name and presence a page of the scenario `day` asks for.
+// Tracks which profiles and presence a simulated web client must fetch. Mirrors
+// the caching in the real web client.
 #include "apps/caucus/load/day/known_people.hpp"
 
 #include "apps/caucus/load/frames.hpp"
@@ -13,7 +14,8 @@ namespace caucus::cli {
 
 namespace {
 
-/// Returns the field `users` with one batch of `chosen`, which leaves `wanted`.
+/// Returns a `users` field with one batch from `chosen`, and removes that batch
+/// from `wanted`.
 std::string take_users_field(const company& firm, people_set chosen,
                              people_set& wanted) {
   constexpr std::size_t batch_max = 100;

@@ -1,5 +1,5 @@
-// Decides whose name and presence a page of the scenario `day` asks for, as
-// profiles.js and presence.js in web/state/ do.
+// Tracks which profiles and presence a simulated web client must fetch. Mirrors
+// the caching in the real web client.
 #pragma once
 
 #include "apps/caucus/load/day/company.hpp"
@@ -11,7 +11,7 @@
 
 namespace caucus::cli {
 
-/// People of one company. The bit behind the last person is for strangers.
+/// A set of one company's users. The extra bit stands for any outside user.
 using people_set = std::bitset<habits::company_size + 1>;
 
 class known_names {
@@ -19,13 +19,13 @@ public:
   void want(const people_set& people);
   void doubt(const people_set& people) { fresh_ &= ~people; }
 
-  /// The fields of the next `profile.get`. Empty if nothing is wanted, or a
-  /// request is under way.
+  /// The fields for the next `profile.get`. Empty if nothing is needed, or a
+  /// request is in flight.
   [[nodiscard]] std::string begin_request(const company& firm);
   void end_request() { is_loading_ = false; }
 
 private:
-  people_set fresh_; // loaded, under way or wanted
+  people_set fresh_; // loaded, in flight or queued
   people_set wanted_;
   bool is_loading_ = false;
 };

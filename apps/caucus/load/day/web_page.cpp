@@ -1,4 +1,4 @@
-// One person's page in the scenario `day`.
+// Simulates one user's web client in the `day` scenario.
 #include "apps/caucus/load/day/web_page.hpp"
 
 #include "support/text.hpp"
@@ -13,7 +13,7 @@ namespace caucus::cli {
 
 namespace {
 
-// The constants of the JavaScript client and the page.
+// These constants mirror the JavaScript SDK and the web client.
 constexpr std::uint64_t screen_lines = 50;
 constexpr std::size_t small_group_members_max = 100;
 constexpr auto delivered_mark_wait = std::chrono::milliseconds{250};
@@ -33,7 +33,7 @@ bool is_large_chat(const web_page::chat& shown) {
   return shown.room->members.size() > small_group_members_max;
 }
 
-/// Calls `take` with each object of the first list behind `key`.
+/// Calls `take` for each object in the first array after `key`.
 void for_each_object(std::string_view text, std::string_view key,
                      const auto& take) {
   auto rest = value_after(text, key);
@@ -58,7 +58,7 @@ web_page::web_page(load_context& run, client& session, company& firm,
   for (const auto& each : chats_)
     if (each.room->is_direct())
       partners_.set(each.room->members[each.room->members[0] == me_ ? 1 : 0]);
-  // Real pages were not all opened in the same minute.
+  // Stagger the cache expiry, because real clients do not start together.
   names_expire_
     = loop::clock::now()
       + span_of(name_life_seconds * static_cast<double>(firm.size - person)
@@ -109,7 +109,7 @@ web_page::chat* web_page::find_chat(std::string_view object) {
   return nullptr;
 }
 
-// -- what the person does -----------------------------------------------------
+// -- user actions -------------------------------------------------------------
 
 void web_page::connect() {
   session_.open(run_.loop);
@@ -161,7 +161,7 @@ void web_page::type() {
 void web_page::send(const std::string& text, loop::clock::time_point due) {
   auto& shown = *current_;
   session_.tell("typing", conv_field_of(shown) + R"(,"on":false)");
-  // The `cid` tells the receivers when the message was due.
+  // The `cid` carries the scheduled send time, for measuring delivery latency.
   session_.ask(
     "msg.send",
     fmt::format(R"({},"cid":"{}","body":{{"text":"{}"}})", conv_field_of(shown),
@@ -191,7 +191,7 @@ void web_page::skip_wait() {
     catch_up();
 }
 
-// -- the client ---------------------------------------------------------------
+// -- SDK behaviour ------------------------------------------------------------
 
 void web_page::on_open() {
   const auto fields = fmt::format(
@@ -242,7 +242,7 @@ void web_page::on_event(const frame_item& event) {
   }
 }
 
-/// The node has left out events. The real page spreads this work over time.
+/// Resyncs after dropped events. The real web client spreads this work out.
 void web_page::take_gap(std::string_view event) {
   ++run_.report.totals.heads;
   plan_sync(0,
@@ -261,7 +261,7 @@ void web_page::touch(chat& shown) {
     plan_sync(checkpoint_seconds, 2 * checkpoint_seconds);
 }
 
-/// Keeps an earlier plan.
+/// Schedules a `sync`, unless one is already scheduled earlier.
 void web_page::plan_sync(double min_seconds, double max_seconds) {
   const auto due = loop::clock::now()
                    + span_of(std::uniform_real_distribution<>{
@@ -269,7 +269,7 @@ void web_page::plan_sync(double min_seconds, double max_seconds) {
   sync_due_ = std::min(sync_due_, due);
   if (!run_.options.scripted)
     run_.loop.at(due, [this, due] {
-      // After the run, checkpoints would keep a crowd from ever being quiet.
+      // Skip periodic syncs after the run, or the clients would never go idle.
       if (is_online_ && sync_due_ == due
           && (due < run_.to || count_missing() > 0))
         catch_up();
@@ -345,7 +345,7 @@ void web_page::take_row(std::string_view row) {
   shown.head = std::max(shown.head, head);
   shown.read.seq = std::max(shown.read.seq, read);
   shown.delivered.seq = std::max({shown.delivered.seq, delivered, read});
-  // The time that a person was away is not the node's delay.
+  // Do not count the time spent offline as delivery latency.
   for_each_object(row, R"("messages")", [&](std::string_view message) {
     take_message(shown, message, is_online_);
   });
@@ -388,7 +388,7 @@ void web_page::take_entry(chat& shown, std::uint64_t seq, std::size_t author) {
     shown.last = seq;
     shown.last_author = author;
   }
-  if (author == me_ && seq == shown.read.seq + 1) // as the node does
+  if (author == me_ && seq == shown.read.seq + 1) // mirrors the node's rule
     shown.read.seq = seq;
   else if (author != me_ && seq > shown.read.seq)
     ++shown.unread;
@@ -414,7 +414,7 @@ void web_page::fill_hole(chat& shown) {
   });
 }
 
-/// Acts on new entries: loads those before them, and says that they arrived.
+/// Handles new entries: fills any gap before them and sends a delivery receipt.
 void web_page::confirm(chat& shown) {
   fill_hole(shown);
   if (shown.last_author != me_ && shown.last > shown.delivered.seq
@@ -422,7 +422,7 @@ void web_page::confirm(chat& shown) {
     owe_mark(shown, shown.delivered);
 }
 
-/// Raises a mark to the newest message.
+/// Schedules a receipt for the newest message.
 void web_page::owe_mark(chat& shown, own_mark& mark) {
   mark.seq = shown.last;
   if (std::exchange(mark.is_owed, true))
@@ -446,7 +446,7 @@ void web_page::send_mark(chat& shown, own_mark& mark) {
     return;
   mark.paused_until = now + pause_between_marks;
   ++mark.in_flight;
-  // Not timed, because the node delays marks on purpose.
+  // Not timed, because the node delays receipts deliberately.
   session_.ask(is_read ? "mark.read" : "mark.delivered",
                fmt::format(R"({},"seq":{})", conv_field_of(shown), mark.seq),
                [this, &shown, &mark](const frame_item& answer) {
@@ -457,7 +457,7 @@ void web_page::send_mark(chat& shown, own_mark& mark) {
                });
 }
 
-// -- the page -----------------------------------------------------------------
+// -- web client behaviour -----------------------------------------------------
 
 void web_page::on_ready() {
   presence_.doubt(~people_set{});
@@ -500,7 +500,7 @@ void web_page::watch_current() {
       });
 }
 
-/// Asks for everything that the screen lacks.
+/// Fetches the data that rendering the current view would need.
 void web_page::draw() {
   if (!is_online_)
     return;

@@ -1,6 +1,6 @@
-// One person's page in the scenario `day`. It sends the commands that web/ and
-// the JavaScript client send, but keeps only numbers instead of messages.
-// tests/process/clients/day_test.mjs compares the two.
+// Simulates one user's web client in the `day` scenario. It sends the same
+// commands as web/ and the JavaScript SDK, but stores only seqs, not messages.
+// tests/process/clients/day_test.mjs compares it with the real client.
 #pragma once
 
 #include "apps/caucus/load/context.hpp"
@@ -18,11 +18,11 @@
 
 namespace caucus::cli {
 
-/// Unlike the real page, it repeats no command: an error fails the run. Its
-/// callbacks point to it, so it must stay in its place.
+/// Unlike the real web client, it never retries: any error fails the run. Not
+/// movable, because its callbacks capture `this`.
 class web_page {
 public:
-  /// How far the person has received or read.
+  /// The user's read or delivery position, and the state of its receipt.
   struct own_mark {
     std::uint64_t seq = 0;
     loop::clock::time_point paused_until{};
@@ -30,18 +30,18 @@ public:
     bool is_owed = false;
   };
 
-  /// What the page knows about one conversation.
+  /// The client's state of one conversation.
   struct chat {
     company::room* room;
-    // The page has the entries (base, seen], and knows that `head` exists.
+    // The entries (base, seen] are loaded. `head` is the latest known seq.
     std::uint64_t base = 0;
     std::uint64_t seen = 0;
     std::uint64_t head = 0;
-    std::set<std::uint64_t> held{}; // entries behind a hole
+    std::set<std::uint64_t> held{}; // entries after a gap
     std::uint64_t last = 0;         // the newest message
     std::size_t last_author = 0;
     people_set authors{};
-    people_set members{}; // the first page
+    people_set members{}; // first page only
     own_mark delivered{};
     own_mark read{};
     std::uint64_t unread = 0;
@@ -53,18 +53,18 @@ public:
     bool has_rights = false;
   };
 
-  /// `session` and `firm` must outlive the page.
+  /// `session` and `firm` must outlive this object.
   web_page(load_context& run, client& session, company& firm,
            std::size_t person);
   web_page(const web_page&) = delete;
   web_page& operator=(const web_page&) = delete;
 
-  // -- what the person does ---------------------------------------------------
+  // -- user actions -----------------------------------------------------------
 
-  /// Connects, and resumes unless the page is new or was closed.
+  /// Connects. Resumes from the sync cursor, if there is one.
   void connect();
   void disconnect();
-  /// Disconnects, and forgets everything but which conversation is open.
+  /// Disconnects, and clears all state except which conversation is open.
   void close();
   /// Shows the conversation with this index in `chats()`.
   void open(std::size_t index);
@@ -74,21 +74,22 @@ public:
   void send(const std::string& text, loop::clock::time_point due);
   void scroll();
   void search(const std::string& word);
-  /// Runs the planned `sync` now, if there is one. In a scripted run, it waits
-  /// for this call.
+  /// Runs the scheduled `sync` now, if any. Scripted runs call this instead of
+  /// using a timer.
   void skip_wait();
 
-  // -- what the node does -----------------------------------------------------
+  // -- connection events ------------------------------------------------------
 
   void on_open();
   void on_event(const frame_item& event);
 
   [[nodiscard]] const std::vector<chat>& chats() const { return chats_; }
-  /// Whether it is online and waits for no answer, except to marks.
+  /// Whether the client is online, with nothing in flight except receipts.
   [[nodiscard]] bool is_idle() const;
-  /// Whether it has all messages and answers, and owes no mark.
+  /// Whether all messages and responses have arrived, and all receipts are
+  /// sent.
   [[nodiscard]] bool is_settled() const;
-  /// How many acknowledged messages it lacks.
+  /// How many acknowledged messages this client has not received.
   [[nodiscard]] std::uint64_t count_missing() const;
 
 private:
@@ -97,7 +98,7 @@ private:
   void ask(std::string_view op, const std::string& fields, reader then = {});
   [[nodiscard]] chat* find_chat(std::string_view object);
 
-  // As in clients/javascript/.
+  // These mirror clients/javascript/.
   void take_gap(std::string_view event);
   void touch(chat& shown);
   void plan_sync(double min_seconds, double max_seconds);
@@ -116,7 +117,7 @@ private:
   void owe_mark(chat& shown, own_mark& mark);
   void send_mark(chat& shown, own_mark& mark);
 
-  // As in web/.
+  // These mirror web/.
   void on_ready();
   void watch_current();
   void alert();
@@ -147,7 +148,7 @@ private:
   bool is_online_ = false;
   bool is_catching_up_ = false;
   bool has_contacts_ = false;
-  // About the open conversation.
+  // State of the open conversation.
   bool has_pins_ = false;
   bool is_watching_ = false;
   bool was_watched_ = false;
