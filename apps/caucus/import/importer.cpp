@@ -197,8 +197,8 @@ public:
   /// Skips all further messages with this reason.
   void give_up(std::string reason) { failure_ = std::move(reason); }
 
-  /// Reads the messages that have come since the last call. The first call
-  /// finds those of earlier imports, which the node would skip only for a week.
+  /// Reads the messages stored since the last call. The first call finds those
+  /// from earlier imports, which the node itself deduplicates for only a week.
   /// The paging loop duplicates `read_all_entries`: change both together.
   void read_history() {
     for (bool more = true; more;) {
