@@ -361,13 +361,13 @@ errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
   return errc::none;
 }
 
-std::optional<std::string> verified_claims(const issuer& who,
-                                           std::string_view token, unix_ms now,
-                                           token_refusal& refusal) {
+expected<std::string, token_refusal>
+verified_claims(const issuer& who, std::string_view token, unix_ms now) {
+  token_refusal refusal;
   const auto found
     = open_external({&who, 1}, token, token.size(), now, refusal).token;
   if (!found)
-    return std::nullopt;
+    return unexpected{std::move(refusal)};
   return json_in(&jwt_get_grants_json, found, nullptr).dump();
 }
 
@@ -385,41 +385,40 @@ std::vector<issuer_key> read_jwks(std::string_view text) {
   return out;
 }
 
-loaded_issuer load_issuer(const issuer_options& options,
-                          const std::string& file) {
-  loaded_issuer out;
-  out.value
-    = {options.issuer, options.audience, options.user_claim, {}, options.rules};
-  if (auto error = read_keys(options, file, out.value.keys); !error.empty())
-    out.error = "the key file for " + options.issuer + ' ' + error;
+expected<issuer> load_issuer(const issuer_options& options,
+                             const std::string& file) {
+  issuer out{
+    options.issuer, options.audience, options.user_claim, {}, options.rules};
+  if (auto error = read_keys(options, file, out.keys); !error.empty())
+    return unexpected{"the key file for " + options.issuer + ' ' + error};
   return out;
 }
 
 // -- the option --jwt-issuer --------------------------------------------------
 
-parsed_issuer parse_issuer(std::string_view text) {
-  parsed_issuer out;
-  auto& to = out.value;
-  out.error = read_option_fields(text,
-                                 {{"issuer", &to.issuer},
-                                  {"audience", &to.audience},
-                                  {"user", &to.user_claim},
-                                  {"key", &to.key},
-                                  {"jwks", &to.jwks},
-                                  {"secret", &to.secret},
-                                  {"secret64", &to.secret64}},
-                                 to.rules);
-  if (!out.error.empty())
-    return out;
+expected<issuer_options> parse_issuer(std::string_view text) {
+  issuer_options to;
+  auto error = read_option_fields(text,
+                                  {{"issuer", &to.issuer},
+                                   {"audience", &to.audience},
+                                   {"user", &to.user_claim},
+                                   {"key", &to.key},
+                                   {"jwks", &to.jwks},
+                                   {"secret", &to.secret},
+                                   {"secret64", &to.secret64}},
+                                  to.rules);
+  if (!error.empty())
+    return unexpected{std::move(error)};
   const auto files = !to.key.empty() + !to.jwks.empty() + !to.secret.empty()
                      + !to.secret64.empty();
   if (to.issuer.empty() || to.issuer == own_issuer)
-    out.error = "requires issuer=, which must match the tokens' `iss` claim "
-                "and must not be caucus";
-  else if (files != 1)
-    out.error
-      = "requires exactly one key file: key=, jwks=, secret= or secret64=";
-  return out;
+    return unexpected{
+      "requires issuer=, which must match the tokens' `iss` claim "
+      "and must not be caucus"};
+  if (files != 1)
+    return unexpected{
+      "requires exactly one key file: key=, jwks=, secret= or secret64="};
+  return to;
 }
 
 } // namespace caucus::auth

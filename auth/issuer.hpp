@@ -5,6 +5,7 @@
 #include "auth/token.hpp"
 #include "model/error.hpp"
 #include "model/time.hpp"
+#include "support/expected.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -49,25 +50,15 @@ struct issuer {
   claim_rules rules{};
 };
 
-struct loaded_issuer {
-  issuer value;
-  std::string error; // one line for people; empty on success
-};
-
-struct parsed_issuer {
-  issuer_options value;
-  std::string error; // one line for people; empty on success
-};
-
 /// Parses `issuer=...,audience=...,user=...,key=FILE`, in any order. `jwks`,
 /// `secret` or `secret64` can replace `key`.
-[[nodiscard]] parsed_issuer parse_issuer(std::string_view text);
+[[nodiscard]] expected<issuer_options> parse_issuer(std::string_view text);
 
 /// Reads the issuer's keys from the bytes of its `file`. Refuses RSA below 2048
 /// bits, other curves, and secrets that have less than 32 bytes. In a JWK set
 /// it skips unsuitable keys, but fails if none is left.
-[[nodiscard]] loaded_issuer load_issuer(const issuer_options& options,
-                                        const std::string& file);
+[[nodiscard]] expected<issuer> load_issuer(const issuer_options& options,
+                                           const std::string& file);
 
 /// Returns the keys of a JWK set that we can use. Never throws. Returns none if
 /// the text is no JWK set.
@@ -81,10 +72,9 @@ struct parsed_issuer {
                                    claims& out, token_refusal& refusal);
 
 /// Makes the same checks, except for the user and the token's size. Returns all
-/// claims as JSON, or fills `refusal`.
-[[nodiscard]] std::optional<std::string>
-verified_claims(const issuer& who, std::string_view token, unix_ms now,
-                token_refusal& refusal);
+/// claims as JSON.
+[[nodiscard]] expected<std::string, token_refusal>
+verified_claims(const issuer& who, std::string_view token, unix_ms now);
 
 /// The current list of issuers. Thread safe: a reload replaces the whole list.
 class issuer_registry {

@@ -454,9 +454,9 @@ std::string store_secret(const std::filesystem::path& file,
            : failure(file, std::strerror(errno));
 }
 
-secret load_secret(const std::filesystem::path& file) {
+expected<std::string> load_secret(const std::filesystem::path& file) {
   const auto refuse = [&file](std::string_view problem) {
-    return secret{{}, failure(file, problem)};
+    return unexpected{failure(file, problem)};
   };
   const fd in{::open(file.c_str(), O_RDONLY | O_CLOEXEC)};
   struct stat info {};
@@ -472,16 +472,17 @@ secret load_secret(const std::filesystem::path& file) {
   if (::read(in.raw(), bytes.data(), size) != info.st_size
       || !key_ring{}.merge(bytes))
     return refuse("is damaged");
-  return {std::move(bytes), {}};
+  return bytes;
 }
 
-secret load_or_create_secret(const std::filesystem::path& file) {
+expected<std::string> load_or_create_secret(const std::filesystem::path& file) {
   if (::access(file.c_str(), F_OK) == 0 || errno != ENOENT)
     return load_secret(file);
   std::string fresh(key_ring::key_bytes, '\0');
   randombytes_buf(fresh.data(), fresh.size());
-  auto error = store_secret(file, fresh);
-  return {error.empty() ? std::move(fresh) : std::string{}, std::move(error)};
+  if (auto error = store_secret(file, fresh); !error.empty())
+    return unexpected{std::move(error)};
+  return fresh;
 }
 
 } // namespace caucus::auth

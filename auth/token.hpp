@@ -8,6 +8,7 @@
 #include "model/error.hpp"
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "support/expected.hpp"
 
 #include <filesystem>
 #include <functional>
@@ -18,18 +19,15 @@
 
 namespace caucus::auth {
 
-/// The content of `token.key`: an encoded key_ring. All nodes have the same.
-struct secret {
-  std::string bytes;
-  std::string error; // one line for people; empty on success
-};
-
 /// Reads the secret. At the first start it creates one, with mode 0600, and
 /// syncs it. Fails if others may read the file, or if its size is wrong.
-[[nodiscard]] secret load_or_create_secret(const std::filesystem::path& file);
+/// The file, `token.key`, holds an encoded key_ring that all nodes share.
+[[nodiscard]] expected<std::string>
+load_or_create_secret(const std::filesystem::path& file);
 
 /// Reads the secret, but never creates one.
-[[nodiscard]] secret load_secret(const std::filesystem::path& file);
+[[nodiscard]] expected<std::string>
+load_secret(const std::filesystem::path& file);
 
 /// Stores a secret received from the cluster, with mode 0600, and syncs it.
 /// Replaces an existing file. Returns one line for people if it fails.

@@ -54,7 +54,7 @@ public:
       system_, parts_.deps([this] { return spawn_dialer(system_); }));
     gate_ = spawn_gate(
       system_, [parts = gate_parts{keeper_, parts_.join}] { return parts; });
-    port_ = std::get<std::uint16_t>(open_gate(system_, gate_, options));
+    port_ = open_gate(system_, gate_, options).value();
   }
 
   ~linked_node() {

@@ -22,11 +22,11 @@ void log_append(benchmark::State& state) {
   storage::database_options options;
   options.dir = dir.path();
   auto opened = storage::database::open(options);
-  if (!opened.db) {
-    state.SkipWithError(opened.text.c_str());
+  if (!opened) {
+    state.SkipWithError(opened.error().c_str());
     return;
   }
-  auto& log = opened.db->log();
+  auto& log = opened.value()->log();
   const auto payload = std::make_shared<const std::string>(entry_bytes, 'x');
   std::uint64_t index = 0;
   for (auto _ : state) {

@@ -103,8 +103,8 @@ void add_limits(CLI::App& app, client_limits& into) {
   accounts people{sys, shared};
   net::server server{options_of(listen), people, find_page};
   const auto bound = server.bind();
-  if (!bound.error.empty())
-    end(cannot_start, bound.error);
+  if (!bound)
+    end(cannot_start, bound.error());
   io_unit unit{sys, [&](auto work) {
                  boost::asio::post(server.context(0), std::move(work));
                }};
@@ -119,7 +119,7 @@ void add_limits(CLI::App& app, client_limits& into) {
                listen.host.find(':') != std::string::npos
                  ? '[' + listen.host + ']'
                  : listen.host,
-               bound.port, where.host, where.port, ::getpid());
+               *bound, where.host, where.port, ::getpid());
   int signal = 0;
   sigwait(&signals, &signal);
   server.stop_accepting();

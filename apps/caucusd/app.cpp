@@ -185,10 +185,10 @@ int run(int argc, const char* const* argv) {
   options.cache_percent = settings.value->sizes.cache_percent;
   options.open_files_max = shares.store;
   auto opened = open_data_folder(options, settings.value->cluster);
-  if (!opened.db)
-    return refuse_to_start(opened.text);
+  if (!opened)
+    return refuse_to_start(opened.error());
 
-  node self{*settings.value, std::move(opened.db), shares};
+  node self{*settings.value, std::move(*opened), shares};
   return run_node(self, *settings.value, files, shares);
 }
 

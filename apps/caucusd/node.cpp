@@ -220,9 +220,7 @@ struct node::found_on_disk {
 std::string node::start(const wait_hooks& hooks) {
   found_on_disk found;
   try {
-    const auto bound = server_->bind();
-    stop_if(bound.error);
-    port_ = bound.port;
+    port_ = server_->bind().value();
     start_metrics();
     find_identity(hooks);
     load(found);

@@ -143,10 +143,7 @@ void node::open_cluster_port() {
   gate_parts_.set(
     {.greet = std::bind_front(&neighbours::answer, &*neighbours_)});
   gate_ = spawn_gate(*system_, [this] { return gate_parts_.get(); });
-  const auto opened = open_gate(*system_, gate_, remoting_);
-  if (const auto* error = std::get_if<std::string>(&opened))
-    stop_with(*error);
-  gate_port_ = std::get<std::uint16_t>(opened);
+  gate_port_ = open_gate(*system_, gate_, remoting_).value();
 }
 
 void node::close_cluster_port() {
@@ -197,13 +194,12 @@ void node::join(const wait_hooks& hooks) {
 
 void node::complete_proposal(cluster::initial_cluster& draft) const {
   const auto secret
-    = auth::load_or_create_secret(token_key_file(options_.data));
-  stop_if(secret.error);
-  draft.token_secret = secret.bytes;
+    = auth::load_or_create_secret(token_key_file(options_.data)).value();
+  draft.token_secret = secret;
   draft.map.cluster = cluster_id{random_number()};
   if (draft.folders.size() > 1) // a lone node follows its options anyway
     draft.map.settings
-      = make_settings(std::make_shared<auth::token_authority>(secret.bytes), {})
+      = make_settings(std::make_shared<auth::token_authority>(secret), {})
           ->find_update({});
 }
 
@@ -232,9 +228,8 @@ void node::load_secret() {
       && !std::filesystem::exists(file))
     stop_with("signing key file " + file.string()
               + " is missing; copy it from another node of the cluster");
-  const auto secret = auth::load_or_create_secret(file);
-  stop_if(secret.error);
-  (void)services_->token_keys->merge(secret.bytes); // checked by the load
+  const auto secret = auth::load_or_create_secret(file).value();
+  (void)services_->token_keys->merge(secret); // checked by the load
   refusals_ = std::make_shared<auth::token_refusals>(
     [services = services_](const auth::token_refusal& refusal) {
       // Each claim has its own line, so that a stranger's bad tokens cannot

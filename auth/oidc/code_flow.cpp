@@ -52,26 +52,26 @@ void add_claims(const options& settings, const claim_set& more, person& known) {
 }
 
 /// The id that the provider vouches for, with `trust_user`.
-parsed<std::string> read_trusted_id(const options& settings,
-                                    const claim_set& claims) {
+expected<std::string> read_trusted_id(const options& settings,
+                                      const claim_set& claims) {
   const auto& name = settings.user_claim;
   auto id = claims.text(name);
   if (id.empty())
-    return {.error = describe_missing_claim(name)};
+    return unexpected{describe_missing_claim(name)};
   if (const auto at = id.find('@'); at != id.npos || name == "email") {
     if (auto why = refusal_of_address(settings.rules, claims, name);
         !why.empty())
-      return {.error = std::move(why)};
+      return unexpected{std::move(why)};
     id = ascii_lowercase(id);
     if (settings.strips_domain && at != id.npos
         && id.substr(at + 1) == settings.rules.domains)
       id.resize(at);
   }
   if (!valid_user_id(id))
-    return {.error = "The claim `" + name
-                     + "` is not a valid username on this server. Ask the "
-                       "operator for an activation link."};
-  return {.value = std::move(id)};
+    return unexpected{"The claim `" + name
+                      + "` is not a valid username on this server. Ask the "
+                        "operator for an activation link."};
+  return id;
 }
 
 /// `Jörg-Uwe Weiß` and `Jorg-Uwe.Weiss@example.org` become `jorg-uwe.weiss`.
@@ -103,12 +103,12 @@ std::string discovery_url(const options& settings) {
          + ".well-known/openid-configuration";
 }
 
-parsed<provider> read_discovery(const options& settings,
-                                std::string_view text) {
+expected<provider> read_discovery(const options& settings,
+                                  std::string_view text) {
   const claim_set fields{text};
   if (fields.text("issuer") != settings.issuer)
-    return {.error = "`issuer` in " + discovery_url(settings)
-                     + " must equal issuer=, including any trailing slash"};
+    return unexpected{"`issuer` in " + discovery_url(settings)
+                      + " must equal issuer=, including any trailing slash"};
   constexpr auto methods = "token_endpoint_auth_methods_supported";
   provider found{fields.text("authorization_endpoint"),
                  fields.text("token_endpoint"), fields.text("jwks_uri"),
@@ -123,9 +123,9 @@ parsed<provider> read_discovery(const options& settings,
   if (!is_usable(found.authorization_url) || !is_usable(found.token_url)
       || !is_usable(found.keys_url)
       || !(found.userinfo_url.empty() || is_usable(found.userinfo_url)))
-    return {.error = "an endpoint in " + discovery_url(settings)
-                     + " is missing, or does not begin with https://"};
-  return {.value = std::move(found)};
+    return unexpected{"an endpoint in " + discovery_url(settings)
+                      + " is missing, or does not begin with https://"};
+  return found;
 }
 
 std::vector<issuer_key> read_public_keys(std::string_view text) {
@@ -171,44 +171,47 @@ form_post make_token_request(const options& settings, const provider& endpoints,
   return post;
 }
 
-parsed<provider_tokens> read_tokens(std::string_view text) {
+expected<provider_tokens> read_tokens(std::string_view text) {
   const claim_set fields{text};
   if (const auto error = fields.text("error").substr(0, 64);
       !error.empty() && is_plain_name(error))
-    return {.error = "the token endpoint returned " + error};
+    return unexpected{"the token endpoint returned " + error};
   provider_tokens tokens{fields.text("id_token"), fields.text("access_token")};
   // The access token becomes part of a header.
   const auto is_printable = [](char c) { return c >= ' ' && c <= '~'; };
   if (tokens.id_token.empty()
       || !std::ranges::all_of(tokens.access_token, is_printable))
-    return {.error = "the token endpoint returned no usable tokens"};
-  return {.value = std::move(tokens)};
+    return unexpected{"the token endpoint returned no usable tokens"};
+  return tokens;
 }
 
-checked_id_token check_id_token(const options& settings,
-                                const std::vector<issuer_key>& keys,
-                                const attempt& login, std::string_view token,
-                                unix_ms now) {
-  token_refusal refusal;
+expected<person, id_token_error>
+check_id_token(const options& settings, const std::vector<issuer_key>& keys,
+               const attempt& login, std::string_view token, unix_ms now) {
   const auto text = verified_claims(
-    {settings.issuer, settings.client_id, {}, keys}, token, now, refusal);
-  if (!text && refusal.fault == token_fault::signature)
-    return {.error = "no RS256 or ES256 key at jwks_uri signed the ID token",
-            .needs_other_key = true};
-  if (!text && refusal.fault == token_fault::issuer)
-    return {.error = "the ID token's `iss` does not match the provider"};
+    {settings.issuer, settings.client_id, {}, keys}, token, now);
+  if (!text && text.error().fault == token_fault::signature)
+    return unexpected{id_token_error{
+      .text = "no RS256 or ES256 key at jwks_uri signed the ID token",
+      .needs_other_key = true}};
+  if (!text && text.error().fault == token_fault::issuer)
+    return unexpected{
+      id_token_error{"the ID token's `iss` does not match the provider"}};
   if (!text)
-    return {.error = "the ID token was rejected: " + refusal.why};
+    return unexpected{
+      id_token_error{"the ID token was rejected: " + text.error().why}};
   const claim_set fields{*text};
   if (fields.text("nonce") != nonce_of(login))
-    return {.error = "the ID token's `nonce` does not match this login"};
+    return unexpected{
+      id_token_error{"the ID token's `nonce` does not match this login"}};
   if (fields.has("azp") && fields.text("azp") != settings.client_id)
-    return {.error = "the ID token's `azp` does not match the client id"};
+    return unexpected{
+      id_token_error{"the ID token's `azp` does not match the client id"}};
   person known{fields.text("sub")};
   if (known.subject.empty())
-    return {.error = "the ID token has no `sub`"};
+    return unexpected{id_token_error{"the ID token has no `sub`"}};
   add_claims(settings, fields, known);
-  return {.value = std::move(known)};
+  return known;
 }
 
 bool lacks_claims(const options& settings, const person& known) {
@@ -218,14 +221,15 @@ bool lacks_claims(const options& settings, const person& known) {
          || (!settings.admin_value.empty() && !known.is_admin.has_value());
 }
 
-parsed<person> add_userinfo(const options& settings, person known,
-                            std::string_view text) {
+expected<person> add_userinfo(const options& settings, person known,
+                              std::string_view text) {
   const claim_set fields{text};
   if (fields.text("sub") != known.subject)
-    return {.error = "the UserInfo response is not JSON, or its `sub` does not "
-                     "match the ID token"};
+    return unexpected{
+      "the UserInfo response is not JSON, or its `sub` does not "
+      "match the ID token"};
   add_claims(settings, fields, known);
-  return {.value = std::move(known)};
+  return known;
 }
 
 std::string identity_of(const options& settings, const person& known) {
@@ -240,10 +244,10 @@ newcomer describe_newcomer(const options& settings, const person& known) {
                   .needs_invite = settings.needs_invite,
                   .aliases = {known.user, email}};
   if (settings.trusts_user) {
-    auto id = read_trusted_id(settings, claims);
-    result.refusal = std::move(id.error);
-    if (result.refusal.empty())
-      result.ids = {user_id{id.value}};
+    if (const auto id = read_trusted_id(settings, claims))
+      result.ids = {user_id{*id}};
+    else
+      result.refusal = id.error();
     return result;
   }
   std::string plain;

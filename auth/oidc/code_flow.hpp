@@ -5,6 +5,7 @@
 #include "auth/issuer.hpp"
 #include "auth/oidc/account_choice.hpp"
 #include "auth/oidc/options.hpp"
+#include "support/expected.hpp"
 
 #include <optional>
 #include <string>
@@ -12,13 +13,6 @@
 #include <vector>
 
 namespace caucus::auth::oidc {
-
-/// What an answer of the provider says, or why it is of no use.
-template <class T>
-struct parsed {
-  T value{};
-  std::string error{}; // for the log; empty on success
-};
 
 /// What discovery finds out.
 struct provider {
@@ -57,9 +51,8 @@ struct person {
   claim_set claims{};
 };
 
-struct checked_id_token {
-  person value{};
-  std::string error{}; // for the log; empty on success
+struct id_token_error {
+  std::string text{}; // for the log
   /// None of the keys has signed it. The provider may have a new one.
   bool needs_other_key = false;
 };
@@ -67,8 +60,8 @@ struct checked_id_token {
 [[nodiscard]] std::string discovery_url(const options& settings);
 
 /// Reads everything except the keys.
-[[nodiscard]] parsed<provider> read_discovery(const options& settings,
-                                              std::string_view text);
+[[nodiscard]] expected<provider> read_discovery(const options& settings,
+                                                std::string_view text);
 
 /// Leaves out shared secrets, because everybody can fetch this JWK set.
 [[nodiscard]] std::vector<issuer_key> read_public_keys(std::string_view text);
@@ -85,10 +78,10 @@ struct checked_id_token {
                                            const attempt& login,
                                            std::string_view code);
 
-[[nodiscard]] parsed<provider_tokens> read_tokens(std::string_view text);
+[[nodiscard]] expected<provider_tokens> read_tokens(std::string_view text);
 
 /// Follows OpenID Connect Core 1.0, section 3.1.3.7.
-[[nodiscard]] checked_id_token
+[[nodiscard]] expected<person, id_token_error>
 check_id_token(const options& settings, const std::vector<issuer_key>& keys,
                const attempt& login, std::string_view token, unix_ms now);
 
@@ -97,8 +90,8 @@ check_id_token(const options& settings, const std::vector<issuer_key>& keys,
 [[nodiscard]] bool lacks_claims(const options& settings, const person& known);
 
 /// Adds the absent claims from an answer of the UserInfo endpoint.
-[[nodiscard]] parsed<person> add_userinfo(const options& settings, person known,
-                                          std::string_view text);
+[[nodiscard]] expected<person>
+add_userinfo(const options& settings, person known, std::string_view text);
 
 /// Names a person for good: a hash of the issuer and `sub`. Every other claim
 /// may change, or pass to somebody else.

@@ -8,7 +8,7 @@
 
 namespace caucus::auth::oidc {
 
-parsed_options parse_options(std::string_view text) {
+expected<options> parse_options(std::string_view text) {
   options settings;
   const option_fields fields{{"issuer", &settings.issuer},
                              {"client_id", &settings.client_id},
@@ -24,25 +24,26 @@ parsed_options parse_options(std::string_view text) {
                              {"invite", &settings.needs_invite}};
   if (auto error = read_option_fields(text, fields, settings.rules);
       !error.empty())
-    return {{}, std::move(error)};
+    return unexpected{std::move(error)};
   if (settings.issuer.empty() || settings.client_id.empty())
-    return {{}, "requires issuer=URL and client_id="};
+    return unexpected{"requires issuer=URL and client_id="};
   // The issuer appears in the log, and in the list of settings.
   if (settings.issuer.find('@') != std::string::npos)
-    return {{}, "issuer= must not contain @, a username or a password"};
+    return unexpected{"issuer= must not contain @, a username or a password"};
   if (!is_secure_url(settings.issuer))
-    return {{}, "issuer= must begin with https://, unless it is on loopback"};
+    return unexpected{
+      "issuer= must begin with https://, unless it is on loopback"};
   if ((' ' + settings.scope + ' ').find(" openid ") == std::string::npos)
-    return {{}, "scope= must contain openid"};
+    return unexpected{"scope= must contain openid"};
   // With two domains, two people could have the same name.
   if (const auto& domains = settings.rules.domains;
       settings.strips_domain
       && (!settings.trusts_user || domains.empty()
           || domains.find(' ') != std::string::npos))
-    return {{},
-            "strip_domain= requires trust_user=true, and exactly one domain in "
-            "domain="};
-  return {std::move(settings), {}};
+    return unexpected{
+      "strip_domain= requires trust_user=true, and exactly one domain in "
+      "domain="};
+  return settings;
 }
 
 bool is_secure_url(std::string_view url) {

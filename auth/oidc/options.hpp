@@ -2,6 +2,7 @@
 #pragma once
 
 #include "auth/claim_rules.hpp"
+#include "support/expected.hpp"
 
 #include <string>
 #include <string_view>
@@ -30,13 +31,8 @@ struct options {
   std::string secret{}; // what `secret_file` contains
 };
 
-struct parsed_options {
-  options value;
-  std::string error; // one line for people; empty on success
-};
-
 /// Parses `issuer=URL,client_id=...`, in any order.
-[[nodiscard]] parsed_options parse_options(std::string_view text);
+[[nodiscard]] expected<options> parse_options(std::string_view text);
 
 /// Whether codes and secrets may go to this URL: it has TLS, or it is on this
 /// machine.

@@ -309,21 +309,19 @@ nlohmann::json run(const flags& asked) {
   // tables. Reading pages uses the default cache, as a node does.
   if (asked.pages == 0)
     options.block_cache_bytes = fill_cache_bytes;
-  auto opened = storage::database::open(options);
-  if (!opened.db)
-    throw std::runtime_error{opened.text};
+  const auto db = storage::database::open(options).value();
   nlohmann::json result{{"conversations", asked.conversations},
                         {"messages", asked.messages},
                         {"long_one", asked.long_one},
                         {"users", asked.users}};
   if (asked.pages == 0) {
     const auto began = steady_clock::now();
-    filler{*opened.db, asked}.run();
+    filler{*db, asked}.run();
     result["fill_s"]
       = std::chrono::duration<double>{steady_clock::now() - began}.count();
     return result;
   }
-  result["page"] = read_pages(*opened.db, asked).latencies();
+  result["page"] = read_pages(*db, asked).latencies();
   return result;
 }
 

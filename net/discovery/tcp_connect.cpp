@@ -8,9 +8,8 @@
 
 namespace caucus::net {
 
-std::variant<fd, std::string> tcp_connect(const std::string& host,
-                                          std::uint16_t port,
-                                          std::chrono::milliseconds limit) {
+expected<fd> tcp_connect(const std::string& host, std::uint16_t port,
+                         std::chrono::milliseconds limit) {
   using boost::asio::ip::tcp;
   boost::system::error_code problem;
   try {
@@ -18,7 +17,7 @@ std::variant<fd, std::string> tcp_connect(const std::string& host,
     const auto found = tcp::resolver{loop}.resolve(
       host, std::to_string(port), tcp::resolver::numeric_service, problem);
     if (problem)
-      return problem.message();
+      return unexpected{problem.message()};
     problem = boost::asio::error::timed_out; // unless connect ends before that
     tcp::socket socket{loop};
     boost::asio::async_connect(
@@ -32,7 +31,7 @@ std::variant<fd, std::string> tcp_connect(const std::string& host,
     // The loop needs file descriptors of its own, and throws without them.
     problem = none_left.code();
   }
-  return problem.message();
+  return unexpected{problem.message()};
 }
 
 } // namespace caucus::net

@@ -106,20 +106,20 @@ std::vector<std::string> make_hook_bodies(const slack_text& converted,
 
 } // namespace
 
-hook_payload read_hook_payload(std::string_view body) {
+expected<hook_payload> read_hook_payload(std::string_view body) {
   const auto json = repair_payload_json(find_payload_json(body));
   const auto message = json_view::parse(json);
   if (!message.is(json_kind::object))
-    return {.fault = "send a JSON object, or a form with one in `payload`"};
+    return unexpected{"send a JSON object, or a form with one in `payload`"};
   if (!json_fault(message.raw(), limits::hook_json_depth_max).empty())
-    return {.fault = "the JSON is nested too deeply"};
+    return unexpected{"the JSON is nested too deeply"};
   const slack_names names{.user = [](const std::string& id) {
     return valid_own_name(id) ? id : std::string{};
   }};
   const auto converted = read_hook_message(
     message, names, limits::hook_messages_max * limits::body_bytes_max);
   if (!shows_something(converted.text))
-    return {.fault = "there is no text in `text`, `blocks` or `attachments`"};
+    return unexpected{"there is no text in `text`, `blocks` or `attachments`"};
   hook_payload payload{
     make_hook_bodies(converted, find_attachment_color(message)),
     make_display_name(message["username"].text())};

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "model/ids.hpp"
+#include "support/expected.hpp"
 
 namespace caucus::net {
 
@@ -10,11 +11,10 @@ struct hook_payload {
   std::vector<std::string> bodies{};
   std::string username{}; // a valid display name, or empty
   std::vector<user_id> mentions{};
-  std::string fault{}; // why there are no bodies
 };
 
 /// `body` is JSON, or a form of either kind whose field `payload` is JSON. The
 /// bytes decide, because many scripts send a wrong `Content-Type`.
-[[nodiscard]] hook_payload read_hook_payload(std::string_view body);
+[[nodiscard]] expected<hook_payload> read_hook_payload(std::string_view body);
 
 } // namespace caucus::net

@@ -96,15 +96,14 @@ std::string encode_check_request(const update_conversation& command) {
   return encode_text_check(command, "settings", lines);
 }
 
-std::variant<check_verdict, std::string>
-decode_check_answer(std::string_view text) {
+expected<check_verdict> decode_check_answer(std::string_view text) {
   auto in = field_reader::of_body(text);
   check_verdict verdict;
   verdict.action
     = in.choice("action", {check_action::refuse, check_action::allow,
                            check_action::replace});
   if (!in.ok())
-    return std::move(in.why());
+    return unexpected{std::move(in.why())};
   if (verdict.action == check_action::refuse) {
     verdict.reason = in.prose("reason", limits::check_reason_bytes_max);
     return in.ok() ? verdict : check_verdict{};

@@ -4,6 +4,7 @@
 #include "model/frames/frame.hpp"
 #include "model/integrations/check.hpp"
 #include "model/log/command.hpp"
+#include "support/expected.hpp"
 
 namespace caucus::net {
 
@@ -21,7 +22,7 @@ encode_check_request(const update_conversation& command);
 /// Reads any bytes. Returns the verdict, or why they are none. A refusal stays
 /// one if its reason is unusable, and a replacement with an unusable body
 /// becomes one: `on_failure` must not allow what the check did not want.
-[[nodiscard]] std::variant<check_verdict, std::string>
+[[nodiscard]] expected<check_verdict>
 decode_check_answer(std::string_view text);
 
 } // namespace caucus::net

@@ -286,14 +286,14 @@ server::~server() {
   stop(std::chrono::milliseconds{0});
 }
 
-bind_result server::bind(server* owner) {
+expected<std::uint16_t> server::bind(server* owner) {
   auto& in = *impl_;
   auto error = in.listen(owner);
   if (!error.empty()) {
     in.client_port.reset();
-    return {0, std::move(error)};
+    return unexpected{std::move(error)};
   }
-  return {in.client_port->port(), {}};
+  return in.client_port->port();
 }
 
 std::string server::reload_tls() {

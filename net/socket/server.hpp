@@ -9,6 +9,7 @@
 #include "net/session/session_events.hpp"
 #include "net/socket/server_counters.hpp"
 #include "net/socket/tls_keys.hpp"
+#include "support/expected.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -26,7 +27,7 @@ namespace caucus::net {
 struct server_options {
   /// The IP address or host name to listen on.
   std::string host = "127.0.0.1";
-  /// 0: the kernel chooses a free port, and `bind_result` returns its number.
+  /// 0: the kernel chooses a free port, and `server::bind` returns its number.
   std::uint16_t port = 8080;
   /// Each thread has its own io_context and its own sockets. At least 1.
   std::size_t io_threads = 1;
@@ -41,12 +42,6 @@ struct server_options {
   bool has_https_url = false;
   /// The size of the `buffer_budget`.
   std::size_t buffered_bytes_max = SIZE_MAX;
-};
-
-struct bind_result {
-  std::uint16_t port = 0;
-  /// Empty on success. Else one line for people, for example "port in use".
-  std::string error;
 };
 
 /// Owns the listener, its I/O threads and every client socket.
@@ -65,11 +60,12 @@ public:
   server& operator=(const server&) = delete;
   ~server();
 
-  /// Opens the port. Clients may connect from now on, but wait until `start`.
-  /// Returns an error if the port is in use, the address does not exist, the
-  /// permission is missing, or the certificate cannot be used.
-  /// With `owner`, shares the port of that server, which has not started yet.
-  [[nodiscard]] bind_result bind(server* owner = nullptr);
+  /// Opens the port and returns its number. Clients may connect from now on,
+  /// but wait until `start`. Returns an error if the port is in use, the
+  /// address does not exist, the permission is missing, or the certificate
+  /// cannot be used. With `owner`, shares the port of that server, which has
+  /// not started yet.
+  [[nodiscard]] expected<std::uint16_t> bind(server* owner = nullptr);
 
   /// Reads the certificate and key files again, for new connections. If they
   /// cannot be used, returns one line for people and keeps the old ones.

@@ -172,9 +172,8 @@ public:
     find_lost_end(std::max(logged.empty() ? 0 : logged.back().end,
                            old_.db->GetLatestSequenceNumber() + 1),
                   report);
-    const auto opened = database::open({.dir = to_});
-    stop_if({opened.text});
-    const auto& fresh = opened.db->handles();
+    const auto opened = database::open({.dir = to_}).value();
+    const auto& fresh = opened->handles();
     copy_rows(fresh, report);
     old_.close();
     fs::remove_all(copy_);

@@ -316,19 +316,19 @@ struct database::parts {
     = std::make_unique<fact_store>(handles);
 };
 
-database::result database::open(const database_options& options,
-                                rocksdb::Env* env) {
+expected<std::unique_ptr<database>>
+database::open(const database_options& options, rocksdb::Env* env) {
   try {
     auto opened = std::make_unique<parts>(options.cache_percent);
     opened->open(options, env);
-    return {.db = std::unique_ptr<database>{new database{std::move(opened)}}};
+    return std::unique_ptr<database>{new database{std::move(opened)}};
   } catch (const std::exception& e) { // std::filesystem throws too
     auto text = "data directory " + options.dir.string() + ": " + e.what();
     if (options.read_only && text.ends_with(damage_advice)) // it is for nodes
       text.resize(text.size() - damage_advice.size() - 1);
     // The text must be one line, even if RocksDB's message has several.
     std::replace(text.begin(), text.end(), '\n', ' ');
-    return {nullptr, std::move(text)};
+    return unexpected{std::move(text)};
   }
 }
 

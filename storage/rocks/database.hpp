@@ -9,6 +9,7 @@
 #include "storage/rocks/snapshot_store.hpp"
 #include "storage/rocks/state_store.hpp"
 #include "storage/rocks/state_writer.hpp"
+#include "support/expected.hpp"
 
 #include <cstddef>
 #include <filesystem>
@@ -72,19 +73,13 @@ find_version_problem(const std::filesystem::path& dir);
 
 class database {
 public:
-  struct result {
-    std::unique_ptr<database> db; // null: see `text`
-    /// Why the node cannot use the folder: one line for people that names it.
-    /// The program then prints this line and exits with code 2.
-    std::string text{};
-  };
-
   /// Opens or creates the node's database and checks its versions. After
   /// a crash RocksDB replays its own log. Tests pass an `env` that loses writes
   /// or makes them fail. It must outlive the database, and the folder is not
   /// locked then.
-  static result open(const database_options& options,
-                     rocksdb::Env* env = nullptr);
+  /// An error is a one-line message that names the data directory.
+  static expected<std::unique_ptr<database>>
+  open(const database_options& options, rocksdb::Env* env = nullptr);
 
   ~database();
   log_store& log();

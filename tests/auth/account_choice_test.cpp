@@ -62,7 +62,8 @@ struct expectation {
 
 void check_login(const options& settings, const expectation& expected) {
   INFO(expected.option, " ", expected.claims);
-  const auto known = add_userinfo(settings, {"7"}, expected.claims + '}').value;
+  const auto known
+    = add_userinfo(settings, {"7"}, expected.claims + '}').value();
   REQUIRE(known.refusal.empty() == expected.is_admitted());
   const auto wanted = describe_newcomer(settings, known);
   for (const std::string id : {"ida", "ida@acme.example", "IDA@acme.example"}) {
@@ -98,15 +99,15 @@ TEST_CASE("only Ida gets her account, and she never gets a second one") {
           {"", "trust_user=true", "group=staff,domain=b.example ACME.example",
            "trust_user=true,domain=acme.example,strip_domain=true"}})) {
     const auto settings = parse_options(option);
-    REQUIRE(settings.error == "");
+    REQUIRE(settings.has_value());
     for (const auto& claims : logins)
-      check_login(settings.value, {option, claims});
+      check_login(settings.value(), {option, claims});
   }
 }
 
 TEST_CASE("an issuer with a password is refused, and not quoted") {
   const auto error
-    = parse_options("issuer=https://u:PASSW@a,client_id=c").error;
+    = parse_options("issuer=https://u:PASSW@a,client_id=c").error();
   CHECK(has(error, "or a password"));
   CHECK_FALSE(has(error, "PASSW"));
 }

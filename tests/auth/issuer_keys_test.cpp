@@ -52,8 +52,9 @@ std::string set_of(const std::string& keys) {
   return R"({"keys":[)" + keys + "]}";
 }
 
-loaded_issuer load(const std::string& field, const std::string& bytes) {
-  return load_issuer(parse_issuer("issuer=idp," + field + "=f").value, bytes);
+caucus::expected<issuer> load(const std::string& field,
+                              const std::string& bytes) {
+  return load_issuer(parse_issuer("issuer=idp," + field + "=f").value(), bytes);
 }
 
 } // namespace
@@ -87,28 +88,28 @@ TEST_CASE("text that is not a JWK set gives no key") {
 TEST_CASE("the options of an issuer are parsed") {
   const auto good = parse_issuer(
     "issuer=https://id.example/a?b=c,audience=chat,user=email,jwks=/x/y.json");
-  REQUIRE(good.error.empty());
-  CHECK(good.value.issuer == "https://id.example/a?b=c");
-  CHECK(good.value.audience == "chat");
-  CHECK(good.value.user_claim == "email");
-  CHECK(good.value.jwks == "/x/y.json");
-  CHECK(parse_issuer("key=k,issuer=a").value.user_claim == "sub");
+  REQUIRE(good.has_value());
+  CHECK(good->issuer == "https://id.example/a?b=c");
+  CHECK(good->audience == "chat");
+  CHECK(good->user_claim == "email");
+  CHECK(good->jwks == "/x/y.json");
+  CHECK(parse_issuer("key=k,issuer=a")->user_claim == "sub");
   for (const auto* bad :
        {"", "issuer=a", "key=k", "issuer=a,key=k,jwks=j", "issuer=,key=k",
         "issuer=caucus,key=k", "issuer=a,key=k,kez=l",
         "issuer=a,key=k,issuer=b", "issuer=a,key", ","})
-    CHECK_FALSE(parse_issuer(bad).error.empty());
+    CHECK_FALSE(parse_issuer(bad).has_value());
 }
 
 TEST_CASE("keys are read from each kind of file") {
-  CHECK(load("key", rsa().pem(false)).value.keys.at(0).kind
+  CHECK(load("key", rsa().pem(false))->keys.at(0).kind
         == signature_kind::rs256);
-  CHECK(load("jwks", set_of(ec_jwk(""))).value.keys.at(0).kind
+  CHECK(load("jwks", set_of(ec_jwk("")))->keys.at(0).kind
         == signature_kind::es256);
-  CHECK(load("secret", shared + "\n").value.keys.at(0).bytes == shared);
+  CHECK(load("secret", shared + "\n")->keys.at(0).bytes == shared);
   const auto found
     = load("secret64", "c3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3Nzc3M=\n");
-  CHECK(found.value.keys.at(0).bytes == shared);
+  CHECK(found->keys.at(0).bytes == shared);
 }
 
 TEST_CASE("unsafe and unusable keys are refused") {
@@ -119,9 +120,9 @@ TEST_CASE("unsafe and unusable keys are refused") {
         load("key", curve.pem(false)), load("jwks", "{}"),
         load("secret", rsa().pem(false)), load("secret", "short"),
         load("secret64", "!!!!")}) {
-    CAPTURE(found.error);
-    CHECK_FALSE(found.error.empty());
-    CHECK(found.error.find('\n') == std::string::npos);
+    CAPTURE(found.error());
+    CHECK_FALSE(found.has_value());
+    CHECK(found.error().find('\n') == std::string::npos);
   }
 }
 

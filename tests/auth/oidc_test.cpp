@@ -21,8 +21,8 @@ struct with_provider {
     {"", auth::signature_kind::es256, rig::ec().pem(false)}};
 
   /// Checks a good ID token, in whose claims `after` has replaced `before`.
-  checked_id_token check(const std::string& before = "",
-                         const std::string& after = "") const {
+  expected<person, id_token_error> check(const std::string& before = "",
+                                         const std::string& after = "") const {
     auto claims = R"({"iss":"https://id.example","sub":"7","aud":"chat",)"
                   R"("azp":"chat","exp":1800000060,"name":"Ann","nonce":")"
                   + url.substr(url.find("nonce=") + 6, 43) + "\"}";
@@ -33,7 +33,8 @@ struct with_provider {
   }
 
   person userinfo(const std::string& fields) const {
-    return add_userinfo(settings, {"7"}, R"({"sub":"7",)" + fields + '}').value;
+    return add_userinfo(settings, {"7"}, R"({"sub":"7",)" + fields + '}')
+      .value();
   }
 };
 
@@ -42,13 +43,13 @@ struct with_provider {
 TEST_CASE("--oidc refuses mistakes, and a provider without TLS") {
   const std::string start = "client_id=c,issuer=";
   for (const auto* good : {"https://a,scope=x openid", "http://[::1]:1/a"})
-    CHECK(parse_options(start + good).error == "");
+    CHECK(parse_options(start + good).has_value());
   for (const std::string bad :
        {"", "http://a", "http://localhost.a", "http://localhost:1@a",
         "https://a,client_id=d", "https://a,scope=email", "https://a,x=1",
         "https://a,trust_user=no", "https://a,group_claim=roles",
         "https://a,trust_user=true,strip_domain=true,domain=a b"})
-    CHECK_MESSAGE(parse_options(start + bad).error != "", bad);
+    CHECK_MESSAGE(!parse_options(start + bad), bad);
 }
 
 TEST_CASE_FIXTURE(with_provider, "the login URL has RFC 7636's challenge") {
@@ -68,12 +69,12 @@ TEST_CASE_FIXTURE(with_provider, "discovery needs the issuer, and TLS") {
         + endpoint + "\"}");
   };
   settings.secret = "s&";
-  CHECK(make_token_request(settings, read("https://a").value, login, "c")
+  CHECK(make_token_request(settings, read("https://a").value(), login, "c")
           .body.ends_with("&client_id=chat&client_secret=s%26"));
   for (const auto* bad : {"", "javascript://%0a1", "http://127.0.0.1"})
-    CHECK(read(bad).error != "");
+    CHECK(!read(bad));
   settings.issuer += '/';
-  CHECK(read("https://a").error != "");
+  CHECK(!read("https://a"));
 }
 
 TEST_CASE("a secret in the provider's public keys is ignored") {
@@ -84,21 +85,21 @@ TEST_CASE("a secret in the provider's public keys is ignored") {
 }
 
 TEST_CASE_FIXTURE(with_provider, "an ID token must be for this very login") {
-  CHECK(check().value.subject == "7");
-  CHECK(check("Ann", std::string(20'000, 'a')).error == "");
+  CHECK(check()->subject == "7");
+  CHECK(check("Ann", std::string(20'000, 'a')).has_value());
   for (const std::string claim : {"iss", "aud", "azp", "nonce"}) {
     const auto checked = check(claim + R"(":")", claim + R"(":"x)");
-    CHECK_MESSAGE(checked.error != "", claim);
-    CHECK_FALSE(checked.needs_other_key);
+    CHECK_MESSAGE(!checked, claim);
+    CHECK_FALSE(checked.error().needs_other_key);
   }
-  CHECK(check("sub", "bus").error != "");
-  CHECK(check("1800000060", "1800000000").error != "");
+  CHECK(!check("sub", "bus"));
+  CHECK(!check("1800000060", "1800000000"));
   keys[0].bytes = rig::key_pair{EVP_EC_gen("P-256")}.pem(false);
-  CHECK(check().needs_other_key);
+  CHECK(check().error().needs_other_key);
 }
 
 TEST_CASE_FIXTURE(with_provider, "UserInfo must be about the same person") {
-  CHECK(add_userinfo(settings, {"7"}, R"({"sub":"8"})").error != "");
+  CHECK(!add_userinfo(settings, {"7"}, R"({"sub":"8"})"));
 }
 
 TEST_CASE_FIXTURE(with_provider, "the admin claim may be nested") {
@@ -116,7 +117,7 @@ TEST_CASE_FIXTURE(with_provider, "email_verified is about its own address") {
     = [this](const std::string& first, const std::string& second) {
         return add_userinfo(settings, userinfo(first),
                             R"({"sub":"7",)" + second + '}')
-          .value.refusal.empty();
+          ->refusal.empty();
       };
   const std::string verified = R"("email_verified":true)";
   CHECK(is_admitted(R"("email":"x@a")", R"("email":"x@a",)" + verified));
@@ -131,7 +132,7 @@ TEST_CASE_FIXTURE(with_provider, "deeply nested claims are ignored") {
   for (const auto& deep : {std::string(60'000, '[') + std::string(60'000, ']'),
                            objects + '1' + std::string(20'000, '}')}) {
     const auto known = userinfo(R"("name":"Ann","x":)" + deep);
-    CHECK(add_userinfo(settings, known, R"({"sub":"7"})").value.name == "Ann");
+    CHECK(add_userinfo(settings, known, R"({"sub":"7"})")->name == "Ann");
   }
 }
 

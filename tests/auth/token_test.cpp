@@ -168,34 +168,34 @@ TEST_CASE("the secret is created once, with mode 0600") {
   caucus::test::temp_dir dir;
   const auto file = dir.path() / "token.key";
   const auto first = load_or_create_secret(file);
-  REQUIRE(first.error.empty());
-  CHECK(first.bytes.size() == 32);
+  REQUIRE(first);
+  CHECK(first->size() == 32);
   struct stat info {};
   REQUIRE(::stat(file.c_str(), &info) == 0);
   CHECK((info.st_mode & 0777) == 0600);
-  CHECK(load_or_create_secret(file).bytes == first.bytes);
+  CHECK(load_or_create_secret(file).value() == first.value());
 }
 
 TEST_CASE("reading a missing secret does not create it") {
   caucus::test::temp_dir dir;
   const auto file = dir.path() / "token.key";
   const auto found = load_secret(file);
-  CHECK(found.bytes.empty());
-  CHECK(found.error.find("No such file") != std::string::npos);
+  CHECK(!found);
+  CHECK(found.error().find("No such file") != std::string::npos);
   REQUIRE(initialise());
   const auto made = load_or_create_secret(file);
-  CHECK(load_secret(file).bytes == made.bytes);
+  CHECK(load_secret(file).value() == made.value());
 }
 
 TEST_CASE("a secret that others can read is refused") {
   REQUIRE(initialise());
   caucus::test::temp_dir dir;
   const auto file = dir.path() / "token.key";
-  REQUIRE(load_or_create_secret(file).error.empty());
+  REQUIRE(load_or_create_secret(file));
   REQUIRE(::chmod(file.c_str(), 0644) == 0);
   const auto again = load_or_create_secret(file);
-  CHECK(again.bytes.empty());
-  CHECK(again.error.find("chmod 600") != std::string::npos);
+  CHECK(!again);
+  CHECK(again.error().find("chmod 600") != std::string::npos);
 }
 
 TEST_CASE("a secret of the wrong length is refused") {
@@ -203,7 +203,7 @@ TEST_CASE("a secret of the wrong length is refused") {
   const auto file = dir.path() / "token.key";
   std::ofstream{file} << "short";
   REQUIRE(::chmod(file.c_str(), 0600) == 0);
-  CHECK_FALSE(load_or_create_secret(file).error.empty());
+  CHECK_FALSE(load_or_create_secret(file));
 }
 
 TEST_CASE(

@@ -9,10 +9,9 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   using namespace caucus;
-  const auto answer
+  const auto verdict
     = net::decode_check_answer({reinterpret_cast<const char*>(data), size});
-  const auto* verdict = std::get_if<check_verdict>(&answer);
-  if (verdict != nullptr && verdict->action == check_action::replace
+  if (verdict && verdict->action == check_action::replace
       && (!verdict->body.starts_with('{')
           || verdict->body.size() > limits::body_bytes_max
           || !json_fault(verdict->body, limits::json_depth_max).empty()))

@@ -17,11 +17,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                .rules = {.domains = "a.example"}};
   (void)oidc::parse_options(text);
   (void)oidc::read_discovery(settings, text);
-  const auto header = oidc::read_tokens(text).value.access_token;
+  const auto header = oidc::read_tokens(text).value_or({}).access_token;
   if (header.find_first_of("\r\n") != std::string::npos
-      || oidc::check_id_token(settings, {}, {}, text, 1).error.empty())
+      || oidc::check_id_token(settings, {}, {}, text, 1))
     std::abort();
-  const auto person = oidc::add_userinfo(settings, {"1"}, text).value;
+  const auto person = oidc::add_userinfo(settings, {"1"}, text).value_or({});
   for (const auto& id : oidc::describe_newcomer(settings, person).ids)
     if (!caucus::valid_user_id(id.value()))
       std::abort();

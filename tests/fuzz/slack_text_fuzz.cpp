@@ -17,7 +17,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   const std::string_view json{reinterpret_cast<const char*>(data), size};
   if (!valid_utf8(read_slack_message(json_view::parse(json)).text))
     std::abort();
-  const auto payload = read_hook_payload(json);
+  const auto payload = read_hook_payload(json).value_or({});
   for (const auto& body : payload.bodies)
     if (!valid_utf8(body) || body.size() > caucus::limits::body_bytes_max)
       std::abort();

@@ -17,21 +17,20 @@ using storage::database;
 using storage::rocks_handles;
 
 struct folder {
-  database::result open() const { return database::open({.dir = dir.path()}); }
-
-  std::unique_ptr<database> open_good() const {
-    auto opened = open();
-    REQUIRE_MESSAGE(opened.db, opened.text);
-    return std::move(opened.db);
+  expected<std::unique_ptr<database>> open() const {
+    return database::open({.dir = dir.path()});
   }
+
+  std::unique_ptr<database> open_good() const { return open().value(); }
 
   /// `reason` is a part of the text.
   void refuses(const std::string& reason) const {
     auto opened = open();
-    CHECK_FALSE(opened.db);
-    CHECK_MESSAGE(opened.text.find(reason) != std::string::npos, opened.text);
-    CHECK(opened.text.find(dir.path().string()) != std::string::npos);
-    CHECK(opened.text.find('\n') == std::string::npos);
+    CHECK_FALSE(opened);
+    CHECK_MESSAGE(opened.error().find(reason) != std::string::npos,
+                  opened.error());
+    CHECK(opened.error().find(dir.path().string()) != std::string::npos);
+    CHECK(opened.error().find('\n') == std::string::npos);
   }
 
   temp_dir dir;

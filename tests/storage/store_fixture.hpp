@@ -29,9 +29,7 @@ inline log_entry entry_with(std::uint64_t index, std::uint64_t term,
 }
 
 inline std::unique_ptr<storage::database> open_in_memory() {
-  auto opened = storage::database::open({.dir = "/caucus", .in_memory = true});
-  REQUIRE_MESSAGE(opened.db, opened.text);
-  return std::move(opened.db);
+  return storage::database::open({.dir = "/caucus", .in_memory = true}).value();
 }
 
 /// Applies commands in any shard. Each call makes one entry.

@@ -47,8 +47,6 @@ public:
   }
 
 private:
-  using discovery_result = oidc::parsed<oidc::provider>;
-
   // -- one login --------------------------------------------------------------
 
   /// Admits a login, and fetches the provider's endpoints if they are stale.
@@ -84,23 +82,23 @@ private:
       co_return refuse(errc::unavailable,
                        describe_failure("token_endpoint", answer));
     const auto tokens = oidc::read_tokens(answer.text);
-    if (!tokens.error.empty())
-      co_return refuse(errc::forbidden, tokens.error);
+    if (!tokens)
+      co_return refuse(errc::forbidden, tokens.error());
     const auto check_id_token = [&] {
       return oidc::check_id_token(settings, provider_.keys, attempt,
-                                  tokens.value.id_token, deps_.services->now());
+                                  tokens->id_token, deps_.services->now());
     };
     auto checked = check_id_token();
-    if (checked.needs_other_key) {
+    if (!checked && checked.error().needs_other_key) {
       AWAIT(wait_for_provider());
       checked = check_id_token();
     }
-    if (!checked.error.empty())
-      co_return refuse(errc::forbidden, checked.error);
+    if (!checked)
+      co_return refuse(errc::forbidden, checked.error().text);
     if (provider_.userinfo_url.empty()
-        || !oidc::lacks_claims(settings, checked.value))
-      co_return checked.value;
-    co_return AWAIT(fetch_userinfo(checked.value, tokens.value.access_token));
+        || !oidc::lacks_claims(settings, *checked))
+      co_return *checked;
+    co_return AWAIT(fetch_userinfo(*checked, tokens->access_token));
   }
 
   /// If the provider does not answer, the login fails. Otherwise an admin would
@@ -114,9 +112,9 @@ private:
       co_return refuse(errc::unavailable,
                        describe_failure("userinfo_endpoint", answer));
     const auto more = oidc::add_userinfo(deps_.settings, known, answer.text);
-    if (!more.error.empty())
-      co_return refuse(errc::forbidden, more.error);
-    co_return more.value;
+    if (!more)
+      co_return refuse(errc::forbidden, more.error());
+    co_return *more;
   }
 
   account_task finish_login(net::sign_on_request request) {
@@ -163,37 +161,37 @@ private:
     return waiting_.emplace_back().get_task();
   }
 
-  task<discovery_result> discover() {
+  task<expected<oidc::provider>> discover() {
     const auto url = oidc::discovery_url(deps_.settings);
     auto answer = AWAIT(send({.url = url, .is_get = true}));
     if (answer.status != 200)
-      co_return discovery_result{.error = describe_failure(url, answer)};
+      co_return unexpected{describe_failure(url, answer)};
     auto found = oidc::read_discovery(deps_.settings, answer.text);
-    if (!found.error.empty())
+    if (!found)
       co_return found;
-    answer = AWAIT(send({.url = found.value.keys_url, .is_get = true}));
+    answer = AWAIT(send({.url = found->keys_url, .is_get = true}));
     if (answer.status != 200)
-      co_return discovery_result{.error = describe_failure("jwks_uri", answer)};
-    found.value.keys = oidc::read_public_keys(answer.text);
-    if (found.value.keys.empty())
-      found.error = "jwks_uri has no key for RS256 or ES256";
+      co_return unexpected{describe_failure("jwks_uri", answer)};
+    found->keys = oidc::read_public_keys(answer.text);
+    if (found->keys.empty())
+      co_return unexpected{"jwks_uri has no key for RS256 or ES256"};
     co_return found;
   }
 
   task<> fetch_provider() {
     auto found = AWAIT(discover());
-    discovery_error_ = found.error;
+    discovery_error_ = found.error_or("");
     next_fetch_at_ = mono_now(self_) + in_ms(limits::oidc_fetch_pause);
-    if (found.error.empty()) {
-      provider_ = std::move(found.value);
+    if (found) {
+      provider_ = std::move(*found);
       stale_at_ = mono_now(self_) + in_ms(limits::oidc_keys_age_max);
       failures_.clear_all();
     } else {
-      failures_.record({"", found.error, failure_evidence::certain},
+      failures_.record({"", found.error(), failure_evidence::certain},
                        mono_now(self_));
     }
     for (const auto& login : std::exchange(waiting_, {})) {
-      if (found.error.empty())
+      if (found)
         login.succeed();
       else
         login.fail(login_error(errc::unavailable));

@@ -35,30 +35,32 @@ namespace {
 constexpr const char* gate_name = "caucus.gate";
 
 /// Checks that `found` is a gate.
-std::variant<gate_actor, dial_problem>
+expected<gate_actor, dial_problem>
 to_gate(const std::string& address, caf::strong_actor_ptr found,
         const std::set<std::string>& speaks) {
   if (!found || !speaks.contains(gate_name))
-    return dial_problem{errc::forbidden, address + " is not a Caucus node"};
+    return unexpected{
+      dial_problem{errc::forbidden, address + " is not a Caucus node"}};
   return caf::actor_cast<gate_actor>(std::move(found));
 }
 
 template <class Answer, class Request>
-std::variant<Answer, dial_problem>
+expected<Answer, dial_problem>
 ask_gate(caf::actor_system& system, const std::string& address,
          const Request& request, std::chrono::milliseconds limit) {
   auto found = dial(system, address);
-  if (auto* problem = std::get_if<dial_problem>(&found))
-    return std::move(*problem);
-  std::variant<Answer, dial_problem> result;
+  if (!found)
+    return unexpected{found.error()};
+  expected<Answer, dial_problem> result;
   caf::scoped_actor self{system, true};
-  self->request(std::get<gate_actor>(found), limit, request)
+  self->request(*found, limit, request)
     .receive([&](const Answer& answer) { result = answer; },
              [&](const caf::error& why) {
                auto text = text_of(why);
-               result = dial_problem{
+               result = unexpected{dial_problem{
                  to_errc(why),
-                 address + ": " + (text.empty() ? to_string(why) : text), true};
+                 address + ": " + (text.empty() ? to_string(why) : text),
+                 true}};
              });
   return result;
 }
@@ -71,9 +73,9 @@ struct dialer_state {
   dialer_actor::behavior_type make_behavior() {
     return {[this](const std::string& address) -> caf::result<gate_actor> {
       auto found = dial(system, address);
-      if (auto* problem = std::get_if<dial_problem>(&found))
-        return caf::make_error(problem->code, problem->text);
-      return std::get<gate_actor>(found);
+      if (!found)
+        return caf::make_error(found.error().code, found.error().text);
+      return *found;
     }};
   }
 
@@ -96,12 +98,11 @@ std::string problem_of(const remoting_options& options) {
 std::string configure_remoting(caf::actor_system_config& config,
                                const remoting_options& options) {
   config.load<caf::io::middleman>();
-  loaded_tls tls;
+  expected<tls_context> tls;
   if (options.tls.any())
     tls = load_tls(options.tls);
-  if (tls.error.empty())
-    load_own_middleman(config, std::move(tls.context),
-                       options.on_handshake_failure);
+  if (tls)
+    load_own_middleman(config, std::move(*tls), options.on_handshake_failure);
   config.set("caf.middleman.enable-automatic-connections", false);
   config.set("caf.middleman.heartbeat-interval",
              caf::timespan{limits::remoting_heartbeat});
@@ -109,7 +110,7 @@ std::string configure_remoting(caf::actor_system_config& config,
              caf::timespan{limits::remoting_timeout});
   // CAF needs no threads for decoding: links decode their batches themselves.
   config.set("caf.middleman.workers", std::size_t{0});
-  return tls.error.empty() ? "" : "TLS between nodes: " + tls.error;
+  return tls ? "" : "TLS between nodes: " + tls.error();
 }
 
 void lock_down(caf::actor_system& system) {
@@ -121,10 +122,10 @@ void lock_down(caf::actor_system& system) {
   }
 }
 
-std::variant<std::uint16_t, std::string>
-open_gate(caf::actor_system& system, const gate_actor& gate,
-          const remoting_options& options) {
-  std::variant<std::uint16_t, std::string> result;
+expected<std::uint16_t> open_gate(caf::actor_system& system,
+                                  const gate_actor& gate,
+                                  const remoting_options& options) {
+  expected<std::uint16_t> result;
   caf::scoped_actor self{system, true};
   self
     ->request(find_middleman(system).actor, caf::infinite, caf::publish_atom_v,
@@ -132,8 +133,9 @@ open_gate(caf::actor_system& system, const gate_actor& gate,
               std::set<std::string>{gate_name}, options.host, true)
     .receive([&](std::uint16_t port) { result = port; },
              [&](const caf::error& why) {
-               result = "cannot listen on " + options.host + ":"
-                        + std::to_string(options.port) + ": " + to_string(why);
+               result = unexpected{"cannot listen on " + options.host + ":"
+                                   + std::to_string(options.port) + ": "
+                                   + to_string(why)};
              });
   return result;
 }
@@ -144,25 +146,26 @@ void close_gate(caf::actor_system& system, const gate_actor& gate,
   (void)system.middleman().unpublish(gate, port);
 }
 
-std::variant<gate_actor, dial_problem> dial(caf::actor_system& system,
-                                            const std::string& address) {
+expected<gate_actor, dial_problem> dial(caf::actor_system& system,
+                                        const std::string& address) {
   const auto where = split_address(address);
   if (!where || where->port == 0)
-    return dial_problem{errc::bad_request, address + " is not HOST:PORT"};
+    return unexpected{
+      dial_problem{errc::bad_request, address + " is not HOST:PORT"}};
   const auto [connector, over_tls] = find_middleman(system);
   // Without TLS, nothing proves that the other end is a node of this cluster.
   if (!over_tls && !net::is_loopback(where->host))
-    return dial_problem{errc::forbidden,
-                        address
-                          + " is a remote address: a cluster link without TLS "
-                            "is for loopback only"};
+    return unexpected{dial_problem{
+      errc::forbidden, address
+                         + " is a remote address: a cluster link without TLS "
+                           "is for loopback only"}};
   auto socket
     = net::tcp_connect(where->host, where->port, limits::link_connect_timeout);
-  if (const auto* problem = std::get_if<std::string>(&socket))
-    return dial_problem{errc::unavailable, address + ": " + *problem};
-  const auto offer
-    = offer_socket(connector, *where, std::get<fd>(std::move(socket)));
-  std::variant<gate_actor, dial_problem> result;
+  if (!socket)
+    return unexpected{
+      dial_problem{errc::unavailable, address + ": " + socket.error()}};
+  const auto offer = offer_socket(connector, *where, std::move(*socket));
+  expected<gate_actor, dial_problem> result;
   caf::scoped_actor self{system, true};
   self
     ->request(connector, limits::link_hello_timeout, caf::connect_atom_v,
@@ -178,19 +181,19 @@ std::variant<gate_actor, dial_problem> dial(caf::actor_system& system,
           = why == caf::sec::request_timeout ? " in time"
             : tls ? " (check that both nodes use the same cluster secret or CA)"
                   : "";
-        result = dial_problem{errc::unavailable,
-                              "no handshake with " + address + hint};
+        result = unexpected{dial_problem{
+          errc::unavailable, "no handshake with " + address + hint}};
       });
   return result;
 }
 
-std::variant<join_answer, dial_problem>
+expected<join_answer, dial_problem>
 ask_to_join(caf::actor_system& system, const std::string& address,
             const join_request& request, std::chrono::milliseconds limit) {
   return ask_gate<join_answer>(system, address, request, limit);
 }
 
-std::variant<cluster::greeting, dial_problem>
+expected<cluster::greeting, dial_problem>
 ask_for_greeting(caf::actor_system& system, const std::string& address,
                  const cluster::greeting& own) {
   return ask_gate<cluster::greeting>(system, address, own,

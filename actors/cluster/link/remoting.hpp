@@ -6,6 +6,7 @@
 #include "actors/runtime/transport/shutdown.hpp"
 #include "actors/runtime/transport/tls_context.hpp"
 #include "model/error.hpp"
+#include "support/expected.hpp"
 
 #include <caf/all.hpp>
 
@@ -13,7 +14,6 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <variant>
 
 namespace caucus {
 
@@ -39,7 +39,7 @@ struct remoting_options {
 void lock_down(caf::actor_system& system);
 
 /// Listens for other nodes. Returns the port, or an error text.
-[[nodiscard]] std::variant<std::uint16_t, std::string>
+[[nodiscard]] expected<std::uint16_t>
 open_gate(caf::actor_system& system, const gate_actor& gate,
           const remoting_options& options);
 
@@ -57,7 +57,7 @@ struct dial_problem {
 
 /// Connects to the gate at HOST:PORT. Blocks for the name lookup, and then for
 /// at most limits::link_connect_timeout and limits::link_hello_timeout.
-[[nodiscard]] std::variant<gate_actor, dial_problem>
+[[nodiscard]] expected<gate_actor, dial_problem>
 dial(caf::actor_system& system, const std::string& address);
 
 /// Asks the node at `address` to admit this one, which has no number yet.
@@ -65,13 +65,13 @@ dial(caf::actor_system& system, const std::string& address);
 /// errc::node_removed and errc::incompatible are final. After errc::timeout,
 /// the number may have been given. After other errors try again, at the same
 /// node or at another one.
-[[nodiscard]] std::variant<join_answer, dial_problem>
+[[nodiscard]] expected<join_answer, dial_problem>
 ask_to_join(caf::actor_system& system, const std::string& address,
             const join_request& request, std::chrono::milliseconds limit);
 
 /// Greets the node at `address`. Blocks as long as `dial`, and then for at most
 /// limits::link_hello_timeout.
-[[nodiscard]] std::variant<cluster::greeting, dial_problem>
+[[nodiscard]] expected<cluster::greeting, dial_problem>
 ask_for_greeting(caf::actor_system& system, const std::string& address,
                  const cluster::greeting& own);
 

@@ -14,12 +14,12 @@ namespace caucus {
 
 namespace {
 
-std::variant<check_verdict, std::string>
-read_verdict(const outbound::answer& answer) {
+expected<check_verdict> read_verdict(const outbound::answer& answer) {
   if (answer.status == 0)
-    return answer.text;
+    return unexpected{answer.text};
   if (answer.status / 100 != 2)
-    return "the endpoint responded with HTTP " + std::to_string(answer.status);
+    return unexpected{"the endpoint responded with HTTP "
+                      + std::to_string(answer.status)};
   return net::decode_check_answer(answer.text);
 }
 
@@ -163,10 +163,9 @@ private:
 
   void on_answer(const push_done& done) {
     auto ended = take_job(done.job);
-    auto answer = read_verdict(done.answer);
-    auto* verdict = std::get_if<check_verdict>(&answer);
-    if (verdict == nullptr)
-      return fail_job(std::move(ended), std::get<std::string>(answer));
+    auto verdict = read_verdict(done.answer);
+    if (!verdict)
+      return fail_job(std::move(ended), verdict.error());
     failures_.clear(ended.call.check);
     switch (verdict->action) {
       case check_action::allow: ++services_->metrics.checks.allowed; break;

@@ -14,7 +14,8 @@ class hook_converter {
 public:
   /// Runs on any thread. Gets nothing if too many posts wait, or the node
   /// stops.
-  using on_payload = std::function<void(std::optional<net::hook_payload>)>;
+  using on_payload
+    = std::function<void(std::optional<expected<net::hook_payload>>)>;
 
   hook_converter(caf::actor_system& system, const node_status& status);
   hook_converter(const hook_converter&) = delete;

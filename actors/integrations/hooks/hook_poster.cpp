@@ -124,11 +124,12 @@ private:
   }
 
   task<net::hook_payload> convert() {
-    const auto result = std::make_shared<std::optional<net::hook_payload>>();
+    const auto result
+      = std::make_shared<std::optional<expected<net::hook_payload>>>();
     services_->converter.convert(
       hook_.creator, std::move(request_.body),
-      [result,
-       post = caf::actor{self_}](std::optional<net::hook_payload> payload) {
+      [result, post = caf::actor{self_}](
+        std::optional<expected<net::hook_payload>> payload) {
         *result = std::move(payload); // on the converter's thread
         caf::anon_send(post, caf::ok_atom_v);
       });
@@ -136,9 +137,10 @@ private:
     if (!*result)
       co_return error_with(errc::unavailable,
                            "too many concurrent incoming webhook requests");
-    if (!(*result)->fault.empty())
-      co_return error_with(errc::bad_request, (*result)->fault);
-    co_return std::move(**result);
+    auto& converted = **result;
+    if (!converted)
+      co_return error_with(errc::bad_request, converted.error());
+    co_return std::move(*converted);
   }
 
   task<> send_messages(net::hook_payload payload) {

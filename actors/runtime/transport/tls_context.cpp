@@ -11,8 +11,8 @@ namespace caucus {
 
 namespace {
 
-loaded_tls failed(const std::string& problem) {
-  return {nullptr, net::openssl_failure(problem)};
+expected<tls_context> failed(const std::string& problem) {
+  return unexpected{net::openssl_failure(problem)};
 }
 
 /// Why other nodes would refuse our certificate; empty if they accept it.
@@ -51,7 +51,7 @@ int no_passphrase(char*, int, int, void*) {
 
 } // namespace
 
-loaded_tls load_tls(const tls_files& files) {
+expected<tls_context> load_tls(const tls_files& files) {
   ERR_clear_error();
   // The deleter keeps the secrets alive for OpenSSL's callbacks.
   tls_context context{
@@ -63,11 +63,11 @@ loaded_tls load_tls(const tls_files& files) {
   set_options(raw);
   if (files.secrets) {
     if (auto error = files.secrets->load(); !error.empty())
-      return {nullptr, std::move(error)};
+      return unexpected{std::move(error)};
     if (!files.secrets->attach(raw))
       return failed("cannot set up TLS");
     if (!files.has_certificates()) // without a CA, it refuses all certificates
-      return {std::move(context), {}};
+      return context;
   }
   SSL_CTX_set_default_passwd_cb(raw, &no_passphrase);
   if (SSL_CTX_load_verify_file(raw, files.ca.c_str()) != 1)
@@ -80,11 +80,11 @@ loaded_tls load_tls(const tls_files& files) {
                   + files.certificate);
   if (const auto why = verdict_of_others(raw); !why.empty()) {
     ERR_clear_error();
-    return {nullptr, "other nodes would reject " + files.certificate
-                       + " when verifying it against the CA in " + files.ca
-                       + ": " + why};
+    return unexpected{"other nodes would reject " + files.certificate
+                      + " when verifying it against the CA in " + files.ca
+                      + ": " + why};
   }
-  return {std::move(context), {}};
+  return context;
 }
 
 } // namespace caucus

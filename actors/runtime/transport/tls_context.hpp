@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/runtime/transport/cluster_secrets.hpp"
+#include "support/expected.hpp"
 
 #include <functional>
 #include <memory>
@@ -35,15 +36,10 @@ using tls_context = std::shared_ptr<ssl_ctx_st>;
 using handshake_failure_handler
   = std::function<void(const std::string& peer, const std::string& reason)>;
 
-struct loaded_tls {
-  tls_context context; // null: see error
-  std::string error;   // one line for people
-};
-
 /// Reads the files once, for all connections. These use TLS 1.3, and both ends
 /// must know a secret, or else show a certificate of the CA, whatever its
 /// names. Fails if a file cannot be used, or if other nodes would refuse the
 /// certificate now.
-[[nodiscard]] loaded_tls load_tls(const tls_files& files);
+[[nodiscard]] expected<tls_context> load_tls(const tls_files& files);
 
 } // namespace caucus

@@ -95,7 +95,7 @@ int invite(const admin_options& options) {
 /// The URL at which a browser reaches the web client. Any node accepts a setup
 /// link, so this is the `--client-url` of a running node, or the local address.
 std::string find_web_client_url(const admin_options& local) {
-  const auto own = node::find_address(local.data).url;
+  const auto own = node::find_address(local.data).value_or("");
   const auto cluster = json::parse(ask(local, "GET", "/api/v1/admin/cluster"));
   std::vector<std::string> urls;
   for (const auto& each : cluster.at("nodes")) {

@@ -48,17 +48,15 @@ auth::token_authority authority_of(const std::string& data) {
   if (data.empty())
     throw wrong_options{"pass a node's data directory with --data; with the "
                         "Debian package, use sudo"};
-  const auto secret = auth::load_secret(node::token_key_file(data));
-  if (!secret.error.empty())
-    throw std::runtime_error{secret.error};
-  return auth::token_authority{secret.bytes};
+  return auth::token_authority{
+    auth::load_secret(node::token_key_file(data)).value()};
 }
 
 bool runs_without_key(const std::string& data) {
   std::error_code unreadable;
   return !data.empty()
          && !std::filesystem::exists(node::token_key_file(data), unreadable)
-         && !node::find_address(data).url.empty();
+         && node::find_address(data).has_value();
 }
 
 std::string make_token(const std::string& data, std::chrono::minutes life) {
@@ -73,10 +71,11 @@ target node_to_ask(const admin_options& options) {
       "set CAUCUS_ADMIN_TOKEN; with the Debian package, use sudo"};
   if (options.url.empty() && !options.data.empty()) {
     const auto found = node::find_address(options.data);
-    auto where = parse_url(found.url);
+    auto where = found ? parse_url(*found) : std::nullopt;
     if (!where)
       throw unanswered_request{
-        found.error + ": start it, or pass the URL of another node with --url"};
+        found.error_or("the node's URL is malformed")
+        + ": start it, or pass the URL of another node with --url"};
     where->own = true;
     return *where;
   }

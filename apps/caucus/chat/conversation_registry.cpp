@@ -119,15 +119,15 @@ conversation& conversation_registry::ensure(const std::string& conv,
     .first->second;
 }
 
-found_conversation conversation_registry::find(const std::string& text,
-                                               bool allow_prefix) {
+expected<conversation*> conversation_registry::find(const std::string& text,
+                                                    bool allow_prefix) {
   if (auto* exact = at(text))
-    return {.one = exact};
+    return exact;
   const auto number = parse_number<std::size_t>(text);
   std::vector<conversation*> same, begins;
   for (auto& [conv, one] : all_) {
     if (one.number == number)
-      return {.one = &one};
+      return &one;
     if (one.name() == text)
       same.push_back(&one);
     else if (allow_prefix
@@ -136,15 +136,15 @@ found_conversation conversation_registry::find(const std::string& text,
   }
   const auto& fitting = same.empty() ? begins : same;
   if (fitting.size() == 1)
-    return {.one = fitting.front()};
+    return fitting.front();
   if (fitting.empty())
-    return {.problem = "there is no conversation " + text
-                       + " (use /list to see all, or /dm USER to start one)"};
+    return unexpected{"there is no conversation " + text
+                      + " (use /list to see all, or /dm USER to start one)"};
   std::string numbers;
   for (const auto* one : fitting)
     numbers += ' ' + std::to_string(one->number);
-  return {.problem = std::to_string(fitting.size())
-                     + " conversations match; choose a number:" + numbers};
+  return unexpected{std::to_string(fitting.size())
+                    + " conversations match; choose a number:" + numbers};
 }
 
 std::string

@@ -4,6 +4,7 @@
 #include "apps/caucus/chat/message_log.hpp"
 #include "apps/caucus/chat/name_cache.hpp"
 #include "apps/caucus/chat/packet.hpp"
+#include "support/expected.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -68,12 +69,6 @@ struct conversation {
   std::map<std::string, std::chrono::steady_clock::time_point> typists;
 };
 
-/// The result of `find`: a conversation, or the reason why there is none.
-struct found_conversation {
-  conversation* one = nullptr;
-  std::string problem{};
-};
-
 class conversation_registry {
 public:
   /// Null if the client does not know this conversation.
@@ -84,8 +79,8 @@ public:
 
   /// Finds a conversation by ID, number or name. With `allow_prefix`, also by
   /// an unambiguous prefix of its name or label.
-  [[nodiscard]] found_conversation find(const std::string& text,
-                                        bool allow_prefix = true);
+  [[nodiscard]] expected<conversation*> find(const std::string& text,
+                                             bool allow_prefix = true);
 
   /// Sorted by `conv`, like the pages of `sync`.
   [[nodiscard]] std::map<std::string, conversation>& all() noexcept {

@@ -187,9 +187,9 @@ void presenter::list() {
 
 void presenter::open_named(const std::string& name, bool may_be_prefix) {
   const auto found = client_.registry().find(name, may_be_prefix);
-  if (found.one == nullptr)
-    return problem(found.problem);
-  open(*found.one);
+  if (!found)
+    return problem(found.error());
+  open(*found.value());
 }
 
 void presenter::open(conversation& conversation) {

@@ -128,9 +128,9 @@ private:
     request.cluster = member.cluster;
     auto answer = ask_to_join(deps_.system, member.row.cluster_address, request,
                               limits::join_timeout);
-    if (auto* admitted = std::get_if<join_answer>(&answer))
-      return std::move(*admitted);
-    const auto& problem = std::get<dial_problem>(answer);
+    if (answer)
+      return std::move(*answer);
+    const auto& problem = answer.error();
     if (problem.code == errc::node_taken && own.wanted) {
       own.wanted.reset(); // it may be that of this machine's lost disk
       deps_.others.set_own_greeting(std::move(own));

@@ -11,7 +11,6 @@
 #include <condition_variable>
 #include <future>
 #include <utility>
-#include <variant>
 
 namespace caucus::node {
 
@@ -105,7 +104,7 @@ std::set<std::string> neighbours::find_addresses() {
 greeting_round neighbours::greet(const std::set<std::string>& addresses) {
   auto own = own_greeting();
   own.vote.proposal = {}; // the receiver may have another cluster name
-  std::vector<std::future<std::variant<cluster::greeting, dial_problem>>> calls;
+  std::vector<std::future<expected<cluster::greeting, dial_problem>>> calls;
   for (const auto& address : addresses)
     calls.push_back(std::async([this, &own, address] {
       return ask_for_greeting(system_, address, own);
@@ -114,12 +113,12 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
   std::set<std::uint64_t> folders; // a node may have several addresses
   for (auto& call : calls) {
     auto result = call.get();
-    if (const auto* problem = std::get_if<dial_problem>(&result)) {
-      round.problems.push_back(problem->text);
+    if (!result) {
+      const auto& problem = result.error();
+      round.problems.push_back(problem.text);
       round.has_silent_node
-        |= problem->answered && problem->code != errc::forbidden;
-    } else if (auto& other = std::get<cluster::greeting>(result);
-               has_same_identity(own, other)) {
+        |= problem.answered && problem.code != errc::forbidden;
+    } else if (auto& other = *result; has_same_identity(own, other)) {
       // This node may have reached itself, and learnt its address meanwhile.
       if (other.row != own.row && other.row != own_greeting().row)
         round.duplicate = other.row;

@@ -25,7 +25,7 @@ public:
   /// Serves the port of `owner` until the destructor. `owner` must not start in
   /// the meantime. Returns one line for people if it fails.
   [[nodiscard]] std::string open(net::server& owner) {
-    auto error = server_.bind(&owner).error;
+    auto error = server_.bind(&owner).error_or("");
     if (error.empty())
       server_.start({server_.io_threads(), std::make_shared<no_sessions>()});
     return error;

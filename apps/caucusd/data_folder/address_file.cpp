@@ -46,24 +46,24 @@ std::string reachable_host(const std::string& host) {
   return host == "::" ? "::1" : host;
 }
 
-found_address find_address(const std::filesystem::path& data) {
+expected<std::string> find_address(const std::filesystem::path& data) {
   const auto path = file_in(data);
   const auto file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0)
-    return {{},
-            failure(path)
-              + "; check that a node is running with this data directory"};
+    return unexpected{
+      failure(path)
+      + "; check that a node is running with this data directory"};
   const auto dead = ::flock(file, LOCK_SH | LOCK_NB) == 0;
   char bytes[512];
   const auto size = ::pread(file, bytes, sizeof bytes, 0);
   ::close(file);
   if (dead)
-    return {{}, "no node is running with the data directory " + data.string()};
+    return unexpected{"no node is running with the data directory "
+                      + data.string()};
   if (size <= 0)
-    return {{},
-            "the node with the data directory " + data.string()
-              + " is still starting"};
-  return {{bytes, static_cast<std::size_t>(size)}, {}};
+    return unexpected{"the node with the data directory " + data.string()
+                      + " is still starting"};
+  return std::string{bytes, static_cast<std::size_t>(size)};
 }
 
 } // namespace caucus::node

@@ -2,6 +2,8 @@
 // commands find it.
 #pragma once
 
+#include "support/expected.hpp"
+
 #include <filesystem>
 #include <string>
 
@@ -17,12 +19,8 @@ namespace caucus::node {
 /// loopback if the node listens on all addresses.
 [[nodiscard]] std::string reachable_host(const std::string& host);
 
-struct found_address {
-  std::string url;
-  std::string error; // a one-line message, if there is no `url`
-};
-
 /// Finds the URL of the node that is running with the folder `data`.
-[[nodiscard]] found_address find_address(const std::filesystem::path& data);
+[[nodiscard]] expected<std::string>
+find_address(const std::filesystem::path& data);
 
 } // namespace caucus::node

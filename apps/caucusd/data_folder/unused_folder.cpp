@@ -128,18 +128,18 @@ bool is_shard_used(storage::database& db, shard_id shard) {
   return is_log_used(db, shard);
 }
 
-storage::database::result
+expected<std::unique_ptr<storage::database>>
 open_data_folder(const storage::database_options& options,
                  const cluster_config& cluster) {
   auto opened = storage::database::open(options);
-  if (!opened.db || !may_set_aside(*opened.db, cluster))
+  if (!opened || !may_set_aside(*opened.value(), cluster))
     return opened;
-  opened.db.reset();
+  opened->reset();
   try {
     set_store_aside(options.dir);
   } catch (const std::exception& why) {
-    return {nullptr,
-            "data directory " + options.dir.string() + ": " + why.what()};
+    return unexpected{"data directory " + options.dir.string() + ": "
+                      + why.what()};
   }
   return storage::database::open(options);
 }

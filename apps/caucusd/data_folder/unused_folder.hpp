@@ -13,7 +13,7 @@ namespace caucus::node {
 
 /// Opens the store. If `cluster` asks for a cluster and the store is unused,
 /// moves it to the subfolder `unused-N` first, and opens an empty one.
-[[nodiscard]] storage::database::result
+[[nodiscard]] expected<std::unique_ptr<storage::database>>
 open_data_folder(const storage::database_options& options,
                  const cluster_config& cluster);
 

@@ -175,12 +175,13 @@ void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
 /// Whether the store has all synced writes, valid checksums and complete Raft
 /// logs. Changes none of its files.
 bool passes_store_checks(const fs::path& data) {
-  const auto opened = storage::database::open({.dir = data, .read_only = true});
-  if (!opened.db || !opened.db->verify_tables().ok())
+  const auto db = storage::database::open({.dir = data, .read_only = true})
+                    .value_or(nullptr);
+  if (!db || !db->verify_tables().ok())
     return false;
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     shard_log log;
-    if (!opened.db->log().load(shard_id{i}, log).ok())
+    if (!db->log().load(shard_id{i}, log).ok())
       return false;
   }
   return true;
@@ -193,12 +194,11 @@ bool finish_fresh_store(const fs::path& data, const fs::path& fresh,
   bool alone = true;
   try {
     stop_if(report.error);
-    auto opened = storage::database::open({.dir = fresh});
-    stop_if(opened.text);
-    finisher work{*opened.db, report.gone};
+    auto db = storage::database::open({.dir = fresh}).value();
+    finisher work{*db, report.gone};
     work.run();
     alone = work.alone();
-    opened.db.reset();
+    db.reset();
     if (alone && work.has_started())
       begin_new_cluster(data, fresh);
   } catch (const std::exception& why) {

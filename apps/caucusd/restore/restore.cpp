@@ -40,11 +40,10 @@ std::unique_ptr<storage::database> open(const fs::path& dir,
                                         bool read_only = false) {
   // A low limit is enough, because each row is read only once.
   constexpr std::size_t files_per_store = 128;
-  auto opened = storage::database::open(
-    {.dir = dir, .open_files_max = files_per_store, .read_only = read_only});
-  if (!opened.db)
-    stop_with(opened.text);
-  return std::move(opened.db);
+  return storage::database::open({.dir = dir,
+                                  .open_files_max = files_per_store,
+                                  .read_only = read_only})
+    .value();
 }
 
 /// A symbolic link would bring any file of this machine into the new folder, as
@@ -119,10 +118,9 @@ std::string read_newest_token_key(const recovery& request) {
   for (const auto& dir : folders) {
     if (!fs::exists(token_key_file(dir)))
       continue;
-    const auto secret = auth::load_secret(token_key_file(dir));
-    stop_if(secret.error);
-    if (secret.bytes.size() > newest.size())
-      newest = secret.bytes;
+    const auto secret = auth::load_secret(token_key_file(dir)).value();
+    if (secret.size() > newest.size())
+      newest = secret;
   }
   return newest;
 }

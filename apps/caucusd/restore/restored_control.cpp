@@ -66,11 +66,10 @@ restored_control read_control(const restore_plan& plan) {
   restored_control control;
   if (const auto* source = plan.source_of(control_shard)) {
     const auto scratch
-      = storage::database::open({.dir = "/control", .in_memory = true});
-    stop_if(scratch.text);
-    storage::offline_store{*scratch.db}.copy_shard(
-      *open_backup_copy(source->dir), control_shard);
-    control = read_control_tables(scratch.db->state());
+      = storage::database::open({.dir = "/control", .in_memory = true}).value();
+    storage::offline_store{*scratch}.copy_shard(*open_backup_copy(source->dir),
+                                                control_shard);
+    control = read_control_tables(scratch->state());
   }
   // A survivor wins a tie, because a backup lacks the key of the bucket.
   for (const auto& source : plan.sources())

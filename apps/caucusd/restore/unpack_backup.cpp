@@ -14,9 +14,8 @@ namespace caucus::node {
 void unpack_backup(backups::repository& from, const backups::manifest& backup,
                    const std::filesystem::path& to,
                    const backups::damage_handlers& on_damage) {
-  const auto opened = storage::database::open({.dir = to});
-  stop_if(opened.text);
-  auto& db = *opened.db;
+  const auto opened = storage::database::open({.dir = to}).value();
+  auto& db = *opened;
   backups::unpack(from, backup, db, to / files::local_folder, on_damage);
   if (backup.horizon_ms != 0)
     stop_if(db.node()

@@ -229,9 +229,11 @@ std::string read_default_groups(const setting_input& input,
 
 // -- identity providers and push services -------------------------------------
 
-void refuse_value_if(const std::string& error) {
-  if (!error.empty())
-    throw bad_setting{error};
+template <class T>
+T value_or_refuse(expected<T> result) {
+  if (!result)
+    throw bad_setting{result.error()};
+  return std::move(*result);
 }
 
 /// A type that is off by default. `read` gets every other value.
@@ -250,21 +252,18 @@ void read_issuers(const setting_input& input, parsed_settings& into) {
   if (input.files.size() > limits::jwt_issuers_max)
     throw bad_setting{"has too many values"};
   for (std::string_view rest = input.text; !rest.empty();) {
-    const auto [options, error] = auth::parse_issuer(take_part(rest, '\n'));
-    refuse_value_if(error);
+    const auto options
+      = value_or_refuse(auth::parse_issuer(take_part(rest, '\n')));
     if (std::ranges::count(into.issuers, options.issuer, &auth::issuer::name))
       throw bad_setting{options.issuer + " is listed twice"};
-    auto loaded
-      = auth::load_issuer(options, input.files.at(into.issuers.size()));
-    refuse_value_if(loaded.error);
-    into.issuers.push_back(std::move(loaded.value));
+    into.issuers.push_back(value_or_refuse(
+      auth::load_issuer(options, input.files.at(into.issuers.size()))));
   }
   into.has_issuers = true;
 }
 
 void read_oidc(const setting_input& input, parsed_settings& into) {
-  auto [options, error] = auth::oidc::parse_options(input.text);
-  refuse_value_if(error);
+  auto options = value_or_refuse(auth::oidc::parse_options(input.text));
   for (const auto& file : input.files) {
     options.secret = file.substr(0, file.find_last_not_of("\r\n") + 1);
     if (options.secret.empty())

@@ -32,7 +32,7 @@ struct side {
     std::ofstream{file} << secrets;
     if (!secrets.empty())
       files.secrets = std::make_shared<cluster_secrets>(file);
-    context = load_tls(files).context;
+    context = load_tls(files).value();
     REQUIRE(context != nullptr);
   }
 

@@ -78,9 +78,7 @@ class port {
 public:
   port() {
     admin.answers.push_back(state("active", 1, 65));
-    const auto bound = server.bind();
-    REQUIRE(bound.error.empty());
-    url = "http://127.0.0.1:" + std::to_string(bound.port);
+    url = "http://127.0.0.1:" + std::to_string(server.bind().value());
     server.start({std::make_shared<nobody>()});
   }
 
@@ -115,7 +113,7 @@ TEST_CASE_FIXTURE(port, "a token is created from the secret in a data folder") {
   test::temp_dir dir;
   const auto folder = dir.path().string();
   const auto secret = auth::load_or_create_secret(dir.path() / "token.key");
-  admin.tokens.emplace(secret.bytes);
+  admin.tokens.emplace(*secret);
   CHECK(run({"status", "--data", folder}) == 0);
   CHECK(run({"status", "--token", "wrong"}) == 3);
   CHECK(said("it belongs to another cluster"));
@@ -130,7 +128,7 @@ TEST_CASE_FIXTURE(port, "the data folder of a running node has its address") {
   test::temp_dir dir;
   const auto folder = dir.path().string();
   const auto secret = auth::load_or_create_secret(dir.path() / "token.key");
-  admin.tokens.emplace(secret.bytes);
+  admin.tokens.emplace(*secret);
   REQUIRE(node::leave_address(dir.path(), url) == "");
   CHECK(program.run({"admin", "status", "--data", folder}) == 0);
   CHECK(program.run({"admin", "undrain", "2", "--data", folder}) == 0);
@@ -161,7 +159,7 @@ TEST_CASE("the validity of a printed token can be chosen") {
   auto token = program.text();
   REQUIRE(token.ends_with('\n'));
   token.pop_back();
-  const auth::token_authority tokens{secret.bytes};
+  const auth::token_authority tokens{*secret};
   CHECK(tokens.verify_admin(token, wall_now() + 4 * 60'000) == errc::none);
   CHECK(tokens.verify_admin(token, wall_now() + 6 * 60'000)
         == errc::token_expired);

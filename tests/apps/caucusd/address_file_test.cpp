@@ -14,8 +14,7 @@ TEST_CASE("the address of a running node is read from its folder") {
   caucus::test::temp_dir dir;
   REQUIRE(leave_address(dir.path(), "https://[::1]:8443") == "");
   const auto found = find_address(dir.path());
-  CHECK(found.url == "https://[::1]:8443");
-  CHECK(found.error.empty());
+  CHECK(*found == "https://[::1]:8443");
 }
 
 TEST_CASE("the address of a stopped node is ignored") {
@@ -23,14 +22,14 @@ TEST_CASE("the address of a stopped node is ignored") {
   // After `kill -9` the file is still there, but nobody holds its lock.
   std::ofstream{dir.path() / "caucus.address"} << "http://127.0.0.1:1";
   const auto found = find_address(dir.path());
-  CHECK(found.url.empty());
-  CHECK(found.error
+  CHECK(!found);
+  CHECK(found.error()
         == "no node is running with the data directory " + dir.path().string());
 }
 
 TEST_CASE("if a folder has no address, the missing file is named") {
   caucus::test::temp_dir dir;
-  CHECK(find_address(dir.path()).error.find("caucus.address: No such file")
+  CHECK(find_address(dir.path()).error().find("caucus.address: No such file")
         != std::string::npos);
   CHECK(leave_address(dir.path() / "none", "x").find("No such file")
         != std::string::npos);

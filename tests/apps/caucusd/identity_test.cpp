@@ -17,7 +17,7 @@ std::unique_ptr<storage::database> open_memory() {
   storage::database_options options;
   options.dir = "/caucus";
   options.in_memory = true;
-  return storage::database::open(options).db;
+  return storage::database::open(options).value();
 }
 
 } // namespace

@@ -28,9 +28,7 @@ const shard_id home_shard = shard_of(group);
 std::unique_ptr<storage::database> open(const std::filesystem::path& dir) {
   storage::database_options options;
   options.dir = dir;
-  auto opened = storage::database::open(options);
-  REQUIRE_MESSAGE(opened.db, opened.text);
-  return std::move(opened.db);
+  return storage::database::open(options).value();
 }
 
 std::vector<std::uint16_t> all_groups() {

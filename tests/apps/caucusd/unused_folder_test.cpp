@@ -11,7 +11,7 @@ using namespace caucus;
 /// The node has stopped before it applied the entry.
 bool is_payload_used(const std::string& payload) {
   const auto db
-    = storage::database::open({.dir = "/caucus", .in_memory = true}).db;
+    = storage::database::open({.dir = "/caucus", .in_memory = true}).value();
   const log_entry entry{log_index{1}, log_term{1}, entry_kind::command,
                         std::make_shared<const std::string>(payload)};
   REQUIRE(db->log().create(control_shard, replica_id{1}, &entry).ok());

@@ -14,7 +14,7 @@ namespace {
 
 std::string posted(std::string_view request, std::string_view field = "text") {
   std::string result;
-  const auto payload = read_hook_payload(request);
+  const auto payload = read_hook_payload(request).value_or({});
   for (const auto& body : payload.bodies) {
     CHECK(body.size() <= limits::body_bytes_max);
     result += json_view::parse(body)[field].text();
@@ -42,7 +42,7 @@ TEST_CASE("a hook refuses a request without text, or with deep JSON") {
        {"", "hi", "[]", "{}", "payload=", "--", R"({"text":" "})",
         "{\"text\":\"a\\\r\"\",\"b\":[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]}",
         R"({"text":"a","b":[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]})"})
-    CHECK_FALSE(read_hook_payload(request).fault.empty());
+    CHECK_FALSE(read_hook_payload(request));
   CHECK(posted(R"({"text":"a","b":[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]})") == "a");
 }
 
@@ -55,8 +55,8 @@ TEST_CASE("a hook takes the attachment of Grafana") {
         == "@channel @ann\n[FIRING:1] Disk "
            "(https://g.example/list)\n**Firing**\nGrafana v11");
   CHECK(posted(request, "color") == "#D63232");
-  CHECK(read_hook_payload(request).username == "Grafana");
-  CHECK(read_hook_payload(request).mentions == std::vector{user_id{"ann"}});
+  CHECK(read_hook_payload(request)->username == "Grafana");
+  CHECK(read_hook_payload(request)->mentions == std::vector{user_id{"ann"}});
 }
 
 TEST_CASE("a hook takes the form of GitLab") {

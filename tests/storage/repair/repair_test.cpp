@@ -108,15 +108,14 @@ struct damaged_node : test::folder {
     for (const auto* lines : {&report.gone, &report.mended})
       for (const auto& line : *lines)
         told += line + '\n';
-    auto opened = database::open({.dir = to});
-    REQUIRE_MESSAGE(opened.db, opened.text);
+    auto opened = database::open({.dir = to}).value();
     shard_log log;
-    const auto status = opened.db->log().load(shard, log);
+    const auto status = opened->log().load(shard, log);
     REQUIRE_MESSAGE(status.ok(), status.error);
     REQUIRE(log.snapshot); // the log begins anew behind the tables
     CHECK((log.entries.empty() ? log.snapshot->index : log.entries.back().index)
           == log_index{count + 2});
-    return std::move(opened.db);
+    return opened;
   }
 
   static std::vector<conv_entry> messages(database& db) {
@@ -150,8 +149,8 @@ bool says(const std::vector<std::string>& lines, const std::string& text) {
 TEST_CASE_FIXTURE(damaged_node, "a few damaged bytes in the log lose nothing") {
   damage(newest(".log"), 4);
   const auto refused = open();
-  CHECK(refused.text.find("is damaged") != std::string::npos);
-  CHECK(refused.text.find("caucusd --repair") != std::string::npos);
+  CHECK(refused.error().find("is damaged") != std::string::npos);
+  CHECK(refused.error().find("caucusd --repair") != std::string::npos);
   repair_report report;
   const auto db = repaired(report);
   const auto found = messages(*db);
@@ -216,10 +215,9 @@ TEST_CASE_FIXTURE(damaged_node,
   const auto report = repair(dir.path(), to);
   CHECK_MESSAGE(report.error.empty(), report.error);
   CHECK_FALSE(says(report.gone, "conversation"));
-  const auto opened = database::open({.dir = to});
-  REQUIRE_MESSAGE(opened.db, opened.text);
-  CHECK_FALSE(opened.db->state().conversation(group));
-  CHECK(messages(*opened.db).empty());
+  const auto opened = database::open({.dir = to}).value();
+  CHECK_FALSE(opened->state().conversation(group));
+  CHECK(messages(*opened).empty());
 }
 
 TEST_CASE_FIXTURE(damaged_node,
@@ -240,11 +238,9 @@ TEST_CASE_FIXTURE(damaged_node,
   CHECK_MESSAGE(report.error.empty(), report.error);
   CHECK(report.gone.size() == 1);
   CHECK(says(report.gone, "messages " + std::to_string(count + 2)));
-  const auto opened = database::open({.dir = to});
-  REQUIRE_MESSAGE(opened.db, opened.text);
-  CHECK(messages(*opened.db).size() == count + 1);
-  CHECK(opened.db->state().changes(group, {}, message_seq{~0ULL}, 9).size()
-        == 2);
+  const auto opened = database::open({.dir = to}).value();
+  CHECK(messages(*opened).size() == count + 1);
+  CHECK(opened->state().changes(group, {}, message_seq{~0ULL}, 9).size() == 2);
 }
 
 TEST_CASE_FIXTURE(damaged_node, "a complete log replaces a damaged table") {

@@ -61,7 +61,7 @@ TEST_CASE_FIXTURE(folder, "a database can be closed and opened again") {
 
 TEST_CASE_FIXTURE(folder, "a missing folder is created") {
   auto deep = dir.path() / "a" / "b";
-  CHECK(database::open({.dir = deep}).db);
+  CHECK(database::open({.dir = deep}));
   CHECK(std::filesystem::is_directory(deep));
 }
 
@@ -78,8 +78,8 @@ TEST_CASE_FIXTURE(folder,
   std::ofstream{file} << "x";
   for (const auto& path : {file, file / "below"}) {
     const auto opened = database::open({.dir = path});
-    CHECK_FALSE(opened.db);
-    CHECK(opened.text.find("cannot be written") != std::string::npos);
+    CHECK_FALSE(opened);
+    CHECK(opened.error().find("cannot be written") != std::string::npos);
   }
 }
 
@@ -141,7 +141,7 @@ TEST_CASE_FIXTURE(folder, "tables of a newer version count as a newer schema") {
 TEST_CASE("an in-memory database leaves nothing behind") {
   test::temp_dir dir;
   auto path = dir.path() / "none";
-  CHECK(database::open({.dir = path, .in_memory = true}).db);
+  CHECK(database::open({.dir = path, .in_memory = true}));
   CHECK_FALSE(std::filesystem::exists(path));
 }
 
@@ -150,9 +150,9 @@ TEST_CASE("compaction drops only old dedupe rows") {
   constexpr auto age_max = in_ms(limits::dedupe_disk_age_max);
   constexpr auto step = in_ms(limits::log_step_max);
   auto opened = database::open({.dir = "/caucus", .in_memory = true});
-  REQUIRE(opened.db);
-  const auto& handles = handles_of(*opened.db);
-  test::applier apply{*opened.db};
+  REQUIRE(opened);
+  const auto& handles = handles_of(*opened.value());
+  test::applier apply{*opened.value()};
   apply(group, create_conversation{group, conv_kind::group, ann, "", {ann}, 7});
   apply(group, said("old", start));
   auto has = [&](std::string_view cid) {
@@ -178,8 +178,9 @@ TEST_CASE("compaction drops only old dedupe rows") {
   compact();
   CHECK_FALSE(has("old"));
   CHECK(has("x"));
-  CHECK(opened.db->state().conversation(group)->head >= message_seq{3});
-  CHECK(opened.db->state()
+  CHECK(opened.value()->state().conversation(group)->head >= message_seq{3});
+  CHECK(opened.value()
+          ->state()
           .messages(group, message_seq{0}, message_seq{9}, 9, false)
           .size()
         >= 3);

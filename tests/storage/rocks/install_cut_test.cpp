@@ -31,7 +31,7 @@ using rows = std::map<std::string, std::string>; // without shard and generation
 const shard_id shard = snapshot_side::shard;
 
 std::unique_ptr<database> open_on(rocksdb::Env* env) {
-  return database::open({.dir = "/caucus"}, env).db;
+  return database::open({.dir = "/caucus"}, env).value_or(nullptr);
 }
 
 /// Returns the valid tables of the shard. There must be no others.

@@ -29,7 +29,7 @@ namespace {
 using rows = test::map_rows::rows;
 
 std::unique_ptr<database> open_on(rocksdb::Env* env) {
-  return database::open({.dir = "/caucus"}, env).db;
+  return database::open({.dir = "/caucus"}, env).value_or(nullptr);
 }
 
 // Leaves out the applied indexes.
@@ -88,9 +88,7 @@ public:
 
   /// Checks what the node finds after the restart.
   void check(rocksdb::Env* env) {
-    const auto opened = database::open({.dir = "/caucus"}, env);
-    REQUIRE_MESSAGE(opened.db, opened.text);
-    const auto& db = opened.db;
+    const auto db = database::open({.dir = "/caucus"}, env).value();
     CHECK(db->handles().db->GetLatestSequenceNumber() >= synced);
     if (named)
       CHECK(db->node().get("name") == "n1");
@@ -315,7 +313,7 @@ TEST_CASE("a power cut between a new WAL and its flush damages nothing") {
     }
     disk.reboot();
     const auto opened = database::open({.dir = "/caucus"}, disk.env());
-    CHECK_MESSAGE(opened.db, opened.text);
+    CHECK_MESSAGE(opened, opened.error_or(""));
   }
 }
 

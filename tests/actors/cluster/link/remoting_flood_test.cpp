@@ -74,8 +74,8 @@ struct member {
   gate_node node{on_loopback(files.node("n0"))};
   gate_node peer{on_loopback(files.node("n1"))};
   caf::scoped_actor self{peer.system};
-  caf::actor gate = caf::actor_cast<caf::actor>(
-    std::get<gate_actor>(dial(peer.system, node.address())));
+  caf::actor gate
+    = caf::actor_cast<caf::actor>(dial(peer.system, node.address()).value());
 
   template <class... Args>
   caf::error asked(const caf::actor& whom, Args&&... arguments) {

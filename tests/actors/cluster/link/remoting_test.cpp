@@ -94,8 +94,8 @@ TEST_CASE("nodes of different clusters cannot link") {
 TEST_CASE("failing strangers do not break connections between nodes") {
   behind_tls two;
   auto found = dial(two.peer.system, two.node.address());
-  REQUIRE(std::holds_alternative<gate_actor>(found));
-  const auto gate = std::get<gate_actor>(found);
+  REQUIRE(found);
+  const auto gate = *found;
   caf::scoped_actor self{two.peer.system};
   self->monitor(gate);
   for (int round = 0; round < 20; ++round) {
