@@ -18,7 +18,7 @@ constexpr std::size_t url_bytes_max = 2048;
 
 } // namespace
 
-std::optional<target> parse_url(std::string_view url) {
+std::optional<target> parse_target(std::string_view url) {
   // Groups: s of TLS, IPv6 address, other host, port, path.
   static const std::regex form{R"((?:http|ws)(s?)://)"
                                R"((?:\[([^\]]+)\]|([^:/?#\[]+))(?::(\d{1,5}))?)"

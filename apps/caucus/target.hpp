@@ -30,7 +30,7 @@ struct target {
 /// Parses an `http://`, `https://`, `ws://` or `wss://` URL. The web client's
 /// URL and the WebSocket URL yield the same target. The default port is 80, or
 /// 443 with TLS. Returns nullopt for an invalid URL.
-[[nodiscard]] std::optional<target> parse_url(std::string_view url);
+[[nodiscard]] std::optional<target> parse_target(std::string_view url);
 
 /// Whether requests would cross the network unencrypted.
 [[nodiscard]] bool is_exposed(const target& where);

@@ -89,7 +89,7 @@ void add_flags(CLI::App& app, flags& into) {
 
 int run(const flags& asked) {
   const auto speech = dialect_of(asked.dialect);
-  const auto where = cli::parse_url(asked.url);
+  const auto where = cli::parse_target(asked.url);
   if (!speech || !where || where->tls || !net::is_loopback(where->host)) {
     std::cerr << "caucus_rooms: --dialect or --url is wrong, or the server is "
                  "not on this machine\n";

@@ -80,7 +80,7 @@ int invite(const admin_options& options) {
     throw wrong_options{
       "a username must be 1 to 64 characters: letters, digits and ._@|+=~-"};
   auto page = options.url;
-  if (!page.empty() && !parse_url(page))
+  if (!page.empty() && !parse_target(page))
     throw wrong_options{"--url must be http://HOST or https://HOST"};
   if (!page.empty())
     page += page.ends_with('/') ? "#activation=" : "/#activation=";
@@ -101,7 +101,7 @@ std::string find_web_client_url(const admin_options& local) {
   for (const auto& each : cluster.at("nodes")) {
     const auto url = each.at("client_url").get<std::string>();
     // Without the option, a single node reports its wildcard listen address.
-    if (const auto where = parse_url(url);
+    if (const auto where = parse_target(url);
         where && node::reachable_host(where->host) == where->host
         && each.at("up").get<bool>())
       urls.push_back(url);

@@ -71,7 +71,7 @@ target node_to_ask(const admin_options& options) {
       "set CAUCUS_ADMIN_TOKEN; with the Debian package, use sudo"};
   if (options.url.empty() && !options.data.empty()) {
     const auto found = node::find_address(options.data);
-    auto where = found ? parse_url(*found) : std::nullopt;
+    auto where = found ? parse_target(*found) : std::nullopt;
     if (!where)
       throw unanswered_request{
         found.error_or("the node's URL is malformed")
@@ -80,7 +80,7 @@ target node_to_ask(const admin_options& options) {
     return *where;
   }
   const auto where
-    = parse_url(options.url.empty() ? "http://127.0.0.1:8080" : options.url);
+    = parse_target(options.url.empty() ? "http://127.0.0.1:8080" : options.url);
   if (!where)
     throw wrong_options{"--url must be http://HOST:PORT or https://HOST:PORT"};
   if (!options.allow_remote && is_exposed(*where))

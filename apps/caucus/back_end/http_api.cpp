@@ -180,7 +180,7 @@ void add_service_options(CLI::App& command, service_options& into) {
 }
 
 node_api open_http_api(const service_options& options) {
-  const auto where = parse_url(options.url);
+  const auto where = parse_target(options.url);
   if (!where)
     throw wrong_options{"--url must be http://HOST:PORT or https://HOST:PORT"};
   if (options.key.empty())

@@ -159,7 +159,7 @@ std::string log_in(const options& flags, const std::string& password) {
   std::string why;
   for (const auto& url : flags.urls)
     try {
-      return log_in_at(parse_url(url).value(), flags, password);
+      return log_in_at(parse_target(url).value(), flags, password);
     } catch (const missing_otp&) {
       throw;
     } catch (const std::domain_error& refused) {
@@ -304,7 +304,7 @@ private:
   // -- client_port
   void connect(const std::string& url) override {
     cut();
-    const auto where = parse_url(url);
+    const auto where = parse_target(url);
     // Validate the URL again, because it may come from a `goaway` event.
     if (!where || (!flags_.allow_remote && is_exposed(*where)))
       return client().on_closed(1006, "invalid or unencrypted URL: " + url,
@@ -468,7 +468,7 @@ double random_share() {
 
 void check_flags(const options& flags) {
   for (const auto& url : flags.urls) {
-    const auto where = parse_url(url);
+    const auto where = parse_target(url);
     if (!where)
       throw wrong_options{
         "--url must be http://HOST:PORT or https://HOST:PORT, not " + url};

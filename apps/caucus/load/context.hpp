@@ -21,7 +21,7 @@ struct load_context {
   using clock = timer_queue::clock;
 
   const load_options& options;
-  cli::target target = parse_url(options.urls.front()).value();
+  cli::target target = parse_target(options.urls.front()).value();
   load_plan plan = make_plan(options);
   load_report report{};
   std::vector<account> accounts{};

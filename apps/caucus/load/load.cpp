@@ -149,7 +149,7 @@ const scenario_traits& traits_of(scenario workload) noexcept {
 
 std::string complete(load_options& options) {
   for (const auto& url : options.urls) {
-    const auto target = parse_url(url);
+    const auto target = parse_target(url);
     if (!target || target->tls)
       return "--url must be ws://HOST:PORT";
     if (!options.allow_remote && is_exposed(*target))

@@ -464,7 +464,7 @@ load_report run_load(const load_options& options) {
   load_context run{options};
   run.report.options = options;
   for (std::size_t i = 1; i < options.urls.size(); ++i)
-    run.loop.add_target(parse_url(options.urls[i]).value());
+    run.loop.add_target(parse_target(options.urls[i]).value());
   // Use a random prefix, because accounts from earlier runs may still exist.
   const auto prefix = options.user_prefix.empty()
                         ? "load-" + std::to_string(std::random_device{}())
