@@ -30,7 +30,7 @@ include(dependencies)
 include(layers)
 
 # In the order of the layers: each folder may use only folders above it.
-caucus_library(support PRIVATE PkgConfig::sodium unistring cctz)
+caucus_library(support PRIVATE PkgConfig::sodium PkgConfig::libcurl unistring cctz)
 caucus_library(model PUBLIC caucus_support)
 caucus_library(cluster PUBLIC caucus_model)
 caucus_library(replication PUBLIC caucus_model PRIVATE CRaft::raft)

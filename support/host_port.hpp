@@ -3,7 +3,6 @@
 
 #include "support/text.hpp"
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -40,17 +39,6 @@ split_address(std::string_view address) {
   const auto& [host, port] = where;
   const auto v6 = host.find(':') != std::string::npos;
   return (v6 ? '[' + host + ']' : host) + ':' + std::to_string(port);
-}
-
-/// The host and port of a URL, for the log. It ends before any character that
-/// no host has, so it cannot forge a line.
-[[nodiscard]] inline std::string_view host_in(std::string_view url) {
-  url.remove_prefix(std::min(url.find("//") + 2, url.size()));
-  url = url.substr(0, url.find_first_of("/?#"));
-  url = url.substr(url.rfind('@') + 1);
-  const auto end = std::ranges::find_if(
-    url, [](char c) { return c <= ' ' || c > 'z' || c == '"' || c == '='; });
-  return {url.begin(), end};
 }
 
 } // namespace caucus

@@ -2,7 +2,7 @@
 #include "actors/connection/rights.hpp"
 
 #include "model/rights/needed_rights.hpp"
-#include "support/host_port.hpp"
+#include "support/parsed_url.hpp"
 
 namespace caucus {
 
@@ -152,9 +152,7 @@ void write_details(const audit_fields& put, const frame::conv_put& command) {
 /// the URL may contain a secret.
 void write_details(const audit_fields& put,
                    const frame::push_register& command) {
-  if (const auto& target = command.device.target;
-      target.find("://") != std::string::npos)
-    put("host", host_in(target));
+  put("host", printable_authority(command.device.target));
 }
 
 void write_details(const audit_fields& put, const frame::msg_import& command) {

@@ -2,36 +2,26 @@
 #include "apps/caucus/target.hpp"
 
 #include "net/admission/client_address.hpp"
+#include "support/parsed_url.hpp"
 
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ssl/context.hpp>
 
-#include <regex>
 #include <stdexcept>
 
 namespace caucus::cli {
 
-namespace {
-
-/// std::regex calls itself for each character, so a long text needs much stack.
-constexpr std::size_t url_bytes_max = 2048;
-
-} // namespace
-
 std::optional<target> parse_target(std::string_view url) {
-  // Groups: s of TLS, IPv6 address, other host, port, path.
-  static const std::regex form{R"((?:http|ws)(s?)://)"
-                               R"((?:\[([^\]]+)\]|([^:/?#\[]+))(?::(\d{1,5}))?)"
-                               R"((/[^?#]*)?(?:[?#].*)?)"};
-  std::cmatch found;
-  if (url.size() > url_bytes_max
-      || !std::regex_match(url.data(), url.data() + url.size(), found, form))
+  const auto parsed = parse_url(url);
+  if (!parsed || parsed->has_credentials || parsed->authority.ends_with(':'))
     return std::nullopt;
-  const auto tls = found.length(1) > 0;
-  target result{.host = found.str(2) + found.str(3),
-                .port = found.str(4),
+  const bool tls = parsed->scheme == "https" || parsed->scheme == "wss";
+  if (!tls && parsed->scheme != "http" && parsed->scheme != "ws")
+    return std::nullopt;
+  target result{.host = parsed->host_with_zone(),
+                .port = parsed->port,
                 .tls = tls,
-                .base = found.str(5)};
+                .base = parsed->path};
   if (result.port.empty())
     result.port = tls ? "443" : "80";
   if (result.base.ends_with("/ws"))

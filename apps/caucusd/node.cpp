@@ -47,6 +47,7 @@
 #include "model/limits/memory.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/files/store_url.hpp"
+#include "support/parsed_url.hpp"
 #include "support/stop_with.hpp"
 #include "web/web_assets.hpp"
 
@@ -474,7 +475,7 @@ void node::obey(const parsed_settings& values, const setting_rows& changed) {
   accounts.secret = services_->token_keys->first().bytes;
   if (accounts.contact.empty()) { // Apple rejects a VAPID token without `sub`
     const auto url = page_url();
-    accounts.contact = "https://" + std::string{host_in(url)};
+    accounts.contact = "https://" + printable_authority(url);
   }
   if (find_row(changed, "push-fcm")) // a new account needs a new access token
     fcm_account_.set(accounts.fcm

@@ -2,6 +2,7 @@
 #include "auth/oidc/options.hpp"
 
 #include "support/host_port.hpp"
+#include "support/parsed_url.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -49,15 +50,14 @@ expected<options> parse_options(std::string_view text) {
 bool is_secure_url(std::string_view url) {
   const auto is_odd
     = [](char c) { return c <= ' ' || c > '~' || c == '\\' || c == '#'; };
-  if (std::ranges::any_of(url, is_odd) || host_in(url).empty())
+  const auto parsed = parse_url(url);
+  if (!parsed || std::ranges::any_of(url, is_odd))
     return false;
-  constexpr std::string_view plain = "http://";
-  if (!url.starts_with(plain))
+  if (!url.starts_with("http://") || parsed->has_credentials)
     return url.starts_with("https://");
-  url.remove_prefix(plain.size());
-  const auto authority = take_part(url);
-  const auto address = split_address(authority);
-  const auto host = address ? address->host : std::string{authority};
+  // Only these spellings: 1.0.0 nodes in the same cluster reject `127.1`.
+  const auto address = split_address(parsed->authority);
+  const auto host = address ? address->host : parsed->authority;
   return host == "localhost" || host == "127.0.0.1" || host == "::1";
 }
 

@@ -4,6 +4,7 @@
 #include "model/limits.hpp"
 #include "net/http/allowed_origins.hpp"
 #include "net/http/http_message.hpp"
+#include "support/parsed_url.hpp"
 
 #include <algorithm>
 
@@ -13,11 +14,8 @@ namespace {
 
 /// Empty if the URL has no origin that a policy can name, such as one with an
 /// IPv6 address.
-std::string origin_of_url(std::string_view url) {
-  const auto slashes = url.find("//");
-  return slashes == std::string_view::npos
-           ? std::string{}
-           : origin_in(url.substr(0, url.find('/', slashes + 2)));
+std::string policy_origin(std::string_view url) {
+  return origin_in(origin_of_url(url));
 }
 
 } // namespace
@@ -26,19 +24,19 @@ other_nodes::other_nodes(const std::vector<std::string>& client_urls,
                          std::string_view host) {
   if (client_urls.empty())
     return;
-  const auto own = origin_of_url(client_urls.front());
+  const auto own = policy_origin(client_urls.front());
   if (own.empty() || !same_origin(own, host))
     return;
   // With the same scheme, no token of a page with TLS travels without it.
   const auto scheme = own.substr(0, own.find("//"));
   for (const auto& url : client_urls)
-    if (url != client_urls.front() && origin_of_url(url).starts_with(scheme))
+    if (url != client_urls.front() && policy_origin(url).starts_with(scheme))
       urls_.push_back(url);
 }
 
 bool other_nodes::has_origin(std::string_view origin) const {
   return std::ranges::any_of(urls_, [origin](const std::string& url) {
-    return origin_of_url(url) == origin;
+    return policy_origin(url) == origin;
   });
 }
 
@@ -55,7 +53,7 @@ std::string other_nodes::extend_policy(std::string policy) const {
   std::string origins;
   std::string sources;
   for (const auto& url : fallback_urls()) {
-    const auto origin = origin_of_url(url);
+    const auto origin = policy_origin(url);
     const auto behind_http = origin.substr(std::string_view{"http"}.size());
     origins += ' ' + origin;
     sources += ' ' + origin + " ws" + behind_http;

@@ -1,9 +1,9 @@
 // Decides where push requests may go, since users choose their URLs. Uses the
 // registries of special addresses (RFC 6890), which may grow.
 #include "net/outbound/sender.hpp"
+#include "support/parsed_url.hpp"
 
 #include <arpa/inet.h>
-#include <curl/curl.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 
@@ -71,25 +71,15 @@ bool is_public_v6(const std::array<std::uint8_t, 16>& v6) noexcept {
          && !(head == 0x3fff && next < 0x1000);
 }
 
-/// `host`: as libcurl writes it, so `127.1` is 127.0.0.1.
-bool is_private_host(const std::string& host) {
+bool is_private_host(const parsed_url& url) {
   in_addr v4{};
-  if (inet_pton(AF_INET, host.c_str(), &v4) == 1)
+  if (inet_pton(AF_INET, url.host.c_str(), &v4) == 1)
     return !is_public_v4(ntohl(v4.s_addr));
-  if (!host.starts_with('['))
+  if (!url.is_ipv6())
     return false;
   std::array<std::uint8_t, 16> v6{};
-  inet_pton(AF_INET6, host.substr(1, host.size() - 2).c_str(), v6.data());
+  inet_pton(AF_INET6, url.host.c_str(), v6.data());
   return !is_public_v6(v6);
-}
-
-using url_handle = std::unique_ptr<CURLU, decltype(&curl_url_cleanup)>;
-
-std::string url_part(const url_handle& url, CURLUPart part) {
-  char* text = nullptr;
-  curl_url_get(url.get(), part, &text, CURLU_NO_DEFAULT_PORT);
-  const std::unique_ptr<char, decltype(&curl_free)> owned{text, curl_free};
-  return text == nullptr ? "" : text;
 }
 
 } // namespace
@@ -129,42 +119,35 @@ std::string destination_of(const sockaddr& where) {
 }
 
 std::string host_of_url(const std::string& url) {
-  const url_handle parsed{curl_url(), curl_url_cleanup};
-  curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0);
-  const auto host = ascii_lowercase(url_part(parsed, CURLUPART_HOST));
-  return host.starts_with('[') ? host.substr(1, host.size() - 2) : host;
+  return resolve_url(url).value_or({}).host;
 }
 
 /// Only Google, Apple, Mozilla and Microsoft can make names in these domains.
 std::string find_push_service(const std::string& url) {
-  const url_handle parsed{curl_url(), curl_url_cleanup};
-  curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0);
-  const auto host = url_part(parsed, CURLUPART_HOST);
-  if (is_plain_name(host) && url_part(parsed, CURLUPART_PORT).empty())
+  const auto parsed = parse_url(url);
+  if (parsed && is_plain_name(parsed->host) && parsed->port.empty())
     for (const auto* domain :
          {"fcm.googleapis.com", "oauth2.googleapis.com", "push.apple.com",
           "push.services.mozilla.com", "notify.windows.com"})
-      if (is_in_domain(host, domain))
+      if (is_in_domain(parsed->host, domain))
         return domain;
   return {};
 }
 
 std::string url_fault(const std::string& url, bool private_addresses) {
   const bool plain = private_addresses && url.starts_with("http://");
-  const std::string start = plain ? "http://" : "https://";
-  if (!url.starts_with(start))
+  if (!plain && !url.starts_with("https://"))
     return "must begin with https://";
-  const url_handle parsed{curl_url(), curl_url_cleanup};
-  if (const auto code = curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(),
-                                     CURLU_DISALLOW_USER);
-      code != CURLUE_OK)
-    return std::string{"is malformed: "} + curl_url_strerror(code);
-  // libcurl would ignore further slashes.
-  if (url[start.size()] == '/' || url_part(parsed, CURLUPART_PORT) == "0")
-    return "has no host, or port 0";
+  const auto parsed = parse_url(url);
+  if (!parsed)
+    return "is malformed: " + parsed.error();
+  if (parsed->has_credentials || url.find(' ') != std::string::npos)
+    return "must not contain credentials or spaces";
+  if (parsed->port == "0")
+    return "must not use port 0";
   if (url.find('#') != std::string::npos)
     return "must not have a fragment";
-  if (!private_addresses && is_private_host(url_part(parsed, CURLUPART_HOST)))
+  if (!private_addresses && is_private_host(*parsed))
     return "points to a private network address";
   return {};
 }
@@ -172,35 +155,22 @@ std::string url_fault(const std::string& url, bool private_addresses) {
 std::optional<web_address> resolve_link(const std::string& link,
                                         const std::string& base) {
   constexpr std::size_t host_bytes_max = 253; // as in DNS
-  // libcurl 7.88 refuses control characters, but 8.14 escapes some.
-  if (std::ranges::any_of(link, [](unsigned char byte) { return byte < ' '; }))
+  const auto url = resolve_url(link, base);
+  if (!url || !url->is_http() || url->has_credentials || !url->port.empty())
     return std::nullopt;
-  const url_handle parsed{curl_url(), curl_url_cleanup};
-  if (!base.empty())
-    curl_url_set(parsed.get(), CURLUPART_URL, base.c_str(), 0);
-  if (curl_url_set(parsed.get(), CURLUPART_URL, link.c_str(),
-                   CURLU_DISALLOW_USER | CURLU_URLENCODE | CURLU_ALLOW_SPACE)
-      != CURLUE_OK)
-    return std::nullopt;
-  curl_url_set(parsed.get(), CURLUPART_FRAGMENT, nullptr, 0);
-  const auto scheme = url_part(parsed, CURLUPART_SCHEME);
-  const auto host = ascii_lowercase(url_part(parsed, CURLUPART_HOST));
+  const auto host = url->bracketed_host();
   // The card shows the host, so it must not have letters that look like others.
-  const bool is_readable = is_plain_name(host) || host.starts_with('[');
-  if ((scheme != "http" && scheme != "https") || !is_readable
-      || host.size() > host_bytes_max
-      || !url_part(parsed, CURLUPART_PORT).empty())
+  const bool is_readable = is_plain_name(host) || url->is_ipv6();
+  if (!is_readable || host.size() > host_bytes_max)
     return std::nullopt;
-  return web_address{url_part(parsed, CURLUPART_URL), host};
+  return web_address{url->text, host};
 }
 
 bool uses_proxy(const sender_options& options, const std::string& url) {
   if (options.proxy.url.empty()
       || !url_fault(url, options.private_addresses()).empty())
     return false;
-  const url_handle parsed{curl_url(), curl_url_cleanup};
-  curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0);
-  const auto host = url_part(parsed, CURLUPART_HOST);
+  const auto host = parse_url(url)->bracketed_host();
   if (!options.proxy.is_used_for(host))
     return false;
   if (options.has_operator_urls)

@@ -2,6 +2,7 @@
 #include "net/outbound/web_push.hpp"
 
 #include "support/encoding/base64.hpp"
+#include "support/parsed_url.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -15,13 +16,6 @@ std::string expand(std::string_view key, std::string_view info,
   std::string text{info};
   text += '\x01';
   return hmac_sha256(key, text).substr(0, size);
-}
-
-std::string_view origin_of(std::string_view url) {
-  const auto host = url.find("://");
-  return host == std::string_view::npos
-           ? url
-           : url.substr(0, url.find('/', host + 3));
 }
 
 } // namespace
@@ -48,7 +42,7 @@ std::string seal(std::string_view text, const browser_keys& browser,
 std::string vapid(const curve_key& key, std::string_view url,
                   std::string_view contact, unix_ms now) {
   constexpr unix_ms half_a_day_s = 12 * 60 * 60;
-  nlohmann::json claims{{"aud", origin_of(url)},
+  nlohmann::json claims{{"aud", origin_of_url(url)},
                         {"exp", now / 1000 + half_a_day_s}};
   if (!contact.empty())
     claims["sub"] = contact;

@@ -12,6 +12,7 @@
 #include "net/socket/http_context.hpp"
 #include "net/socket/ws_session.ipp"
 #include "net/transfer/http_transfer.hpp"
+#include "support/parsed_url.hpp"
 
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/bind_handler.hpp>
@@ -596,11 +597,10 @@ private:
 
   /// The origin of the page that causes the request. A request for a frame has
   /// no Origin header.
-  std::string_view page_origin() const {
+  std::string page_origin() const {
     if (path_of(parser_->get().target()) != "/embed.html")
-      return header(http::field::origin);
-    const auto url = header(http::field::referer);
-    return url.substr(0, url.find('/', url.find("//") + 2));
+      return std::string{header(http::field::origin)};
+    return origin_of_url(header(http::field::referer));
   }
 
   std::string make_head() {

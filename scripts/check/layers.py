@@ -95,7 +95,7 @@ LIBRARIES = {
     "sodium.h": ({"support", "storage/backup", "auth"}, NOT_IN_HEADERS),
     "jwt.h": ({"auth"}, NOT_IN_HEADERS),
     "curses.h": ({CLI}, {".cpp"}),
-    "curl": ({"storage/files", "net/outbound", CLI}, {".cpp"}),
+    "curl": ({"support", "storage/files", "net/outbound", CLI}, {".cpp"}),
     "libxml": ({"net/outbound"}, {".cpp"}),
     "hiredis": ({REDIS, CLI}, {".cpp"}),
     "openssl": ({"auth", "storage/files", "net", "net/outbound", "actors"}, NOT_IN_HEADERS),
@@ -114,6 +114,10 @@ CAF_INTERNALS = re.compile(
     r"|caf::(abstract_actor|local_actor|execution_unit|resumable)"
     r"|mailbox_element|make_message_id|->enqueue\("
 )
+
+# The code of the replicated state machine. Replicas may have different versions
+# of libcurl, so this code must not use the URL parser.
+DETERMINISTIC = {"model", "cluster", "cluster/raft", "storage"}
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]')
 
@@ -164,6 +168,8 @@ def problem(root, path, target):
         return f"{home}/ may not include {other}/"
     if home == other and not may_include_within(home, path.relative_to(root), target):
         return f"{path.relative_to(root).parent}/ may not include {target}"
+    if home in DETERMINISTIC and target == "support/parsed_url.hpp":
+        return f"{home}/ may not include {target}: its results depend on the libcurl version"
     if home == "actors" and top in OUTER:
         heavy = heavy_below(root, target, set())
         if heavy:

@@ -9,7 +9,7 @@
 #include "storage/files/s3_answer.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/freed_by.hpp"
-#include "support/host_port.hpp"
+#include "support/parsed_url.hpp"
 
 #include <curl/curl.h>
 
@@ -175,9 +175,8 @@ private:
   }
 
   [[nodiscard]] bool uses_proxy() const {
-    const auto address = parts_->http_url();
-    auto host = host_in(address);
-    return proxy_.is_used_for(take_part(host, ':'));
+    return proxy_.is_used_for(
+      parse_url(parts_->http_url()).value_or({}).bracketed_host());
   }
 
   void set_request(CURL* curl, s3_call& call) const {

@@ -2,6 +2,7 @@
 #include "storage/files/store_url.hpp"
 
 #include "model/limits/file_store.hpp"
+#include "support/parsed_url.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -20,8 +21,9 @@ bool is_plain(std::string_view text, std::string_view also = "-_.") {
 }
 
 bool is_endpoint(std::string_view text) {
-  return (text.starts_with("http://") || text.starts_with("https://"))
-         && is_plain(text.substr(text.find('/') + 2), "-_.:[]");
+  const auto url = parse_url(text);
+  return url && url->is_http() && origin_of_url(text) == text
+         && is_plain(url->authority, "-_.:[]");
 }
 
 std::string first_variable(const char* preferred, const char* other) {
@@ -53,11 +55,13 @@ std::string bucket_url::http_url() const {
 }
 
 std::optional<bucket_url> parse_bucket_url(std::string_view url) {
-  if (!is_bucket(url))
+  const auto parsed = parse_url(url);
+  if (!is_bucket(url) || !parsed || parsed->has_credentials
+      || url.find('#') != url.npos)
     return std::nullopt;
-  url.remove_prefix(url.find('/') + 2);
-  auto path = take_part(url, '?');
-  bucket_url out{std::string{take_part(path, '/')},
+  auto path = std::string_view{parsed->path}.substr(1);
+  // Not `host`, in which the bucket name `123` would become an IP address.
+  bucket_url out{parsed->authority,
                  {},
                  first_variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"),
                  first_variable("AWS_REGION", "AWS_DEFAULT_REGION")};
@@ -67,8 +71,8 @@ std::optional<bucket_url> parse_bucket_url(std::string_view url) {
       return std::nullopt;
     out.prefix.append("/").append(segment);
   }
-  while (!url.empty()) {
-    auto value = take_part(url, '&');
+  for (std::string_view query = parsed->query; !query.empty();) {
+    auto value = take_part(query, '&');
     const auto name = take_part(value, '=');
     if (name != "endpoint" && name != "region")
       return std::nullopt;

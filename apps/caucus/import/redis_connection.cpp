@@ -1,11 +1,12 @@
 // A connection to Redis, with hiredis.
 #include "apps/caucus/import/chat_export.hpp"
 #include "net/http/http_message.hpp"
+#include "support/encoding/url.hpp"
+#include "support/parsed_url.hpp"
 
 #include <hiredis/hiredis.h>
 
 #include <memory>
-#include <regex>
 #include <stdexcept>
 
 namespace caucus::cli {
@@ -48,20 +49,30 @@ redis_answer run_redis(redisContext& link,
   return read_reply(*static_cast<const redisReply*>(reply.get()));
 }
 
+/// The password may contain an unescaped `?` or `#`, unlike in other URLs.
+std::optional<parsed_url> parse_redis_url(std::string text) {
+  for (auto at = text.find_first_of("?#"); at != text.npos;
+       at = text.find_first_of("?#", at))
+    text.replace(at, 1, url_encoded(text.substr(at, 1)));
+  auto url = parse_url(text);
+  if (!url || url->scheme != "redis"
+      || url->path.find_first_not_of("0123456789", 1) != text.npos)
+    return std::nullopt;
+  // In `redis://NAME@HOST`, NAME could be a user or a password.
+  if (url->has_credentials && !text.starts_with("redis://" + url->user + ':'))
+    return std::nullopt;
+  return std::move(*url);
+}
+
 } // namespace
 
 redis_runner connect_redis(const std::string& url) {
-  // Groups: user, password, IPv6 address, other host, port, database.
-  static const std::regex form{R"(redis://(?:([^:@/]*):([^@/]*)@)?)"
-                               R"((?:\[([^\]]+)\]|([^:/?#\[@]+)))"
-                               R"((?::(\d{1,5}))?(?:/(\d*))?)"};
-  constexpr std::size_t url_max = 2048; // std::regex needs stack for each byte
-  std::smatch found;
-  if (url.size() > url_max || !std::regex_match(url, found, form))
+  const auto server = parse_redis_url(url);
+  if (!server)
     throw std::runtime_error{
       "--from must be redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE]"};
-  const auto host = found.str(3) + found.str(4);
-  const auto port = found.length(5) > 0 ? std::stoi(found.str(5)) : 6379;
+  const auto host = server->host_with_zone();
+  const auto port = server->port.empty() ? 6379 : std::stoi(server->port);
   const std::shared_ptr<redisContext> link{
     redisConnectWithTimeout(host.c_str(), port, redis_patience), redisFree};
   if (!link || link->err != 0
@@ -69,15 +80,15 @@ redis_runner connect_redis(const std::string& url) {
     throw std::runtime_error{"cannot connect to Redis on " + host + ':'
                              + std::to_string(port) + ": "
                              + (link ? link->errstr : "out of memory")};
-  if (found.length(2) > 0) {
+  if (!server->password.empty()) {
     std::vector<std::string> login{"AUTH"};
-    if (found.length(1) > 0)
-      login.push_back(net::path_decoded(found.str(1)).value_or(""));
-    login.push_back(net::path_decoded(found.str(2)).value_or(""));
+    if (!server->user.empty())
+      login.push_back(net::path_decoded(server->user).value_or(""));
+    login.push_back(net::path_decoded(server->password).value_or(""));
     run_redis(*link, login);
   }
-  if (found.length(6) > 0)
-    run_redis(*link, {"SELECT", found.str(6)});
+  if (server->path != "/")
+    run_redis(*link, {"SELECT", server->path.substr(1)});
   return [link](const std::vector<std::string>& command) {
     return run_redis(*link, command);
   };

@@ -6,7 +6,7 @@
 #include "model/limits/checks.hpp"
 #include "model/limits/feed.hpp"
 #include "net/http/operations/declaration.hpp"
-#include "support/host_port.hpp"
+#include "support/parsed_url.hpp"
 
 namespace caucus::http_ops {
 
@@ -221,8 +221,7 @@ struct named_webhook : webhook {
   /// Has only the host of the address, whose path may be a secret.
   void audit(audit_line& line) const {
     line.add("webhook", name);
-    if (!url.empty())
-      line.add("host", host_in(url));
+    line.add("host", printable_authority(url));
   }
 };
 

@@ -16,6 +16,8 @@ TEST_CASE("the address of a bucket leads to its server") {
         == "http://[::1]:9/chat/a/b/");
   CHECK(http("s3://chat?endpoint=&region=r")
         == "https://chat.s3.r.amazonaws.com/");
+  CHECK(http("s3://123?endpoint=http://a") == "http://a/123/");
+  CHECK(http("s3://Old_Name?endpoint=http://a") == "http://a/Old_Name/");
   CHECK(http("s3://a.b?endpoint=&region=r")
         == "https://s3.r.amazonaws.com/a.b/");
 }
@@ -23,8 +25,9 @@ TEST_CASE("the address of a bucket leads to its server") {
 TEST_CASE("a malformed address is not taken for a folder") {
   CHECK(complete_url("/a/./b/") == "/a/b");
   for (const std::string url :
-       {"", "s3://", "gs://a", "s3://a/../b", "s3://a/b c", "s3://key:secret@a",
-        "s3://a?regoin=r", "s3://a?endpoint=file:///etc"})
+       {"", "s3://", "gs://a", "s3:///a", "s3://a:1", "s3://a#b", "s3://a/../b",
+        "s3://a/b c", "s3://key:secret@a", "s3://a?regoin=r",
+        "s3://a?endpoint=file:///etc"})
     CHECK_MESSAGE(!complete_url(url), url);
 }
 
