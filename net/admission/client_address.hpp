@@ -3,8 +3,8 @@
 #pragma once
 
 #include "support/cancel_token.hpp"
+#include "support/ip_ranges.hpp"
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -12,9 +12,6 @@
 #include <vector>
 
 namespace caucus::net {
-
-/// An IPv6 address, or an IPv4 address mapped to IPv6.
-using ip_bytes = std::array<std::uint8_t, 16>;
 
 /// The addresses whose first `bits` bits are those of `bytes`.
 struct network {

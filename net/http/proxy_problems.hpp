@@ -3,6 +3,7 @@
 
 #include "net/admission/client_address.hpp"
 #include "support/host_port.hpp"
+#include "support/ip_ranges.hpp"
 
 #include <string>
 #include <vector>
@@ -33,15 +34,8 @@ struct proxy_problem {
 };
 
 [[nodiscard]] inline bool is_private_peer(std::string_view peer) {
-  static const address_rules networks = [] {
-    address_rules rules;
-    for (const auto* text :
-         {"10.0.0.0/8", "100.64.0.0/10", "127.0.0.0/8", "169.254.0.0/16",
-          "172.16.0.0/12", "192.168.0.0/16", "::1", "fc00::/7", "fe80::/10"})
-      rules.proxies.push_back(*parse_network(text));
-    return rules;
-  }();
-  return networks.is_proxy(peer);
+  const auto address = parse_network(peer);
+  return address && scope_of_ip(address->bytes) == ip_scope::internal;
 }
 
 [[nodiscard]] inline std::vector<proxy_problem>

@@ -1,120 +1,62 @@
-// Decides where push requests may go, since users choose their URLs. Uses the
-// registries of special addresses (RFC 6890), which may grow.
+// Validates the destinations of outbound requests, to prevent server-side
+// request forgery (SSRF).
 #include "net/outbound/sender.hpp"
+#include "support/ip_ranges.hpp"
 #include "support/parsed_url.hpp"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 
-#include <algorithm>
-#include <array>
-#include <cstdint>
 #include <cstring>
 
 namespace caucus::outbound {
 
 namespace {
 
-struct range {
-  std::uint32_t first;
-  int bits;
-};
-
-constexpr std::array<range, 16> closed{{
-  {0x00000000, 8},  // this network
-  {0x0a000000, 8},  // private
-  {0x64400000, 10}, // carrier-grade NAT
-  {0x7f000000, 8},  // loopback
-  {0xa83f8110, 32}, // 168.63.129.16, Azure's platform services
-  {0xa9fe0000, 16}, // link-local, cloud metadata services
-  {0xac100000, 12}, // private
-  {0xc0000000, 24}, // IETF protocols
-  {0xc0000200, 24}, // documentation
-  {0xc0586300, 24}, // 6to4 relays
-  {0xc0a80000, 16}, // private
-  {0xc6120000, 15}, // benchmarks
-  {0xc6336400, 24}, // documentation
-  {0xcb007100, 24}, // documentation
-  {0xe0000000, 4},  // multicast
-  {0xf0000000, 4},  // reserved, broadcast
-}};
-
-bool is_public_v4(std::uint32_t v4) noexcept {
-  return std::none_of(closed.begin(), closed.end(), [v4](const range& one) {
-    return (v4 ^ one.first) >> (32 - one.bits) == 0;
-  });
+/// Empty for address families other than IPv4 and IPv6.
+std::optional<ip_bytes> ip_of_socket(const sockaddr& where) noexcept {
+  ip_bytes bytes{};
+  if (where.sa_family == AF_INET) {
+    sockaddr_in v4{};
+    std::memcpy(&v4, &where, sizeof v4);
+    bytes[10] = bytes[11] = 0xff;
+    std::memcpy(&bytes[12], &v4.sin_addr, sizeof v4.sin_addr);
+    return bytes;
+  }
+  if (where.sa_family != AF_INET6)
+    return std::nullopt;
+  sockaddr_in6 v6{};
+  std::memcpy(&v6, &where, sizeof v6);
+  std::memcpy(bytes.data(), &v6.sin6_addr, bytes.size());
+  return bytes;
 }
 
-/// Whether the last four bytes are the IPv4 destination (RFC 4291, RFC 6052).
-bool embeds_v4(const std::array<std::uint8_t, 16>& v6) noexcept {
-  constexpr std::array<std::uint8_t, 12> mapped{0, 0, 0, 0, 0,    0,
-                                                0, 0, 0, 0, 0xff, 0xff};
-  constexpr std::array<std::uint8_t, 12> translated{0, 0x64, 0xff, 0x9b};
-  const auto begins = [&v6](const auto& with) {
-    return std::equal(with.begin(), with.end(), v6.begin());
-  };
-  return begins(mapped) || begins(translated);
-}
-
-bool is_public_v6(const std::array<std::uint8_t, 16>& v6) noexcept {
-  if (embeds_v4(v6))
-    return is_public_v4(std::uint32_t{v6[12]} << 24
-                        | std::uint32_t{v6[13]} << 16
-                        | std::uint32_t{v6[14]} << 8 | v6[15]);
-  const auto head = static_cast<unsigned>(v6[0] << 8 | v6[1]);
-  const auto next = static_cast<unsigned>(v6[2] << 8 | v6[3]);
-  if ((head & 0xe000) != 0x2000 || head == 0x2002) // not global, or 6to4
-    return false;
-  // 2001::/23: protocols, Teredo. 2001:db8::/32 and 3fff::/20: documentation.
-  return !(head == 0x2001 && (next < 0x0200 || next == 0x0db8))
-         && !(head == 0x3fff && next < 0x1000);
-}
-
+/// False for a host name, which is checked after DNS resolution.
 bool is_private_host(const parsed_url& url) {
-  in_addr v4{};
-  if (inet_pton(AF_INET, url.host.c_str(), &v4) == 1)
-    return !is_public_v4(ntohl(v4.s_addr));
-  if (!url.is_ipv6())
+  ip_bytes bytes{};
+  if (url.is_ipv6()) // an invalid address stays ::, which is not global
+    inet_pton(AF_INET6, url.host.c_str(), bytes.data());
+  else if (inet_pton(AF_INET, url.host.c_str(), &bytes[12]) == 1)
+    bytes[10] = bytes[11] = 0xff;
+  else
     return false;
-  std::array<std::uint8_t, 16> v6{};
-  inet_pton(AF_INET6, url.host.c_str(), v6.data());
-  return !is_public_v6(v6);
+  return scope_of_ip(bytes) != ip_scope::global;
 }
 
 } // namespace
 
 bool is_public(const sockaddr& where) noexcept {
-  if (where.sa_family == AF_INET) {
-    sockaddr_in v4{};
-    std::memcpy(&v4, &where, sizeof v4);
-    return is_public_v4(ntohl(v4.sin_addr.s_addr));
-  }
-  if (where.sa_family != AF_INET6)
-    return false;
-  sockaddr_in6 v6{};
-  std::memcpy(&v6, &where, sizeof v6);
-  std::array<std::uint8_t, 16> bytes{};
-  std::memcpy(bytes.data(), &v6.sin6_addr, bytes.size());
-  return is_public_v6(bytes);
+  const auto ip = ip_of_socket(where);
+  return ip && scope_of_ip(*ip) == ip_scope::global;
 }
 
 std::string destination_of(const sockaddr& where) {
   char text[INET6_ADDRSTRLEN]{};
-  if (where.sa_family == AF_INET) {
-    sockaddr_in v4{};
-    std::memcpy(&v4, &where, sizeof v4);
-    inet_ntop(AF_INET, &v4.sin_addr, text, sizeof text);
-  } else if (where.sa_family == AF_INET6) {
-    sockaddr_in6 v6{};
-    std::memcpy(&v6, &where, sizeof v6);
-    std::array<std::uint8_t, 16> bytes{};
-    std::memcpy(bytes.data(), &v6.sin6_addr, bytes.size());
-    if (embeds_v4(bytes))
-      inet_ntop(AF_INET, &bytes[12], text, sizeof text);
-    else
-      inet_ntop(AF_INET6, bytes.data(), text, sizeof text);
-  }
+  if (const auto ip = ip_of_socket(where); ip && embeds_v4(*ip))
+    inet_ntop(AF_INET, ip->data() + 12, text, sizeof text);
+  else if (ip)
+    inet_ntop(AF_INET6, ip->data(), text, sizeof text);
   return text;
 }
 
