@@ -16,10 +16,10 @@ CAUCUS_TABLE(2, conversation, conversation_row, (conv_id conv),
   .conversation = by_command,
   .deleted_message = by_handler,
   .expired_message = by_handler,
-  .person = kept("the creator, `mentioned_by`, and the people of a direct one"),
+  .person = kept("the creator, `mentioned_by`, and the users of a direct conversation"),
   .purge = purged::when_erased)
 CAUCUS_TABLE(25, former, former_row, (conv_id conv),
-  .conversation = kept("a new conversation with this id continues here"))
+  .conversation = kept("a new conversation with the same id continues from this row"))
 CAUCUS_TABLE(55, expiring_group, expiring_group_row, (conv_id conv),
   .conversation = erased)
 CAUCUS_TABLE(3, member, member_row, (conv_id conv, user_id user),
@@ -34,12 +34,12 @@ CAUCUS_TABLE(4, message, conv_entry, (conv_id conv, message_seq seq),
   .conversation = by_handler,
   .deleted_message = by_command.except("a tombstone"),
   .expired_message = erased,
-  .person = by_sweep.except("the id, and with `keep` the messages"))
+  .person = by_sweep.except("the user id, and the messages in `keep` mode"))
 CAUCUS_TABLE(32, change, conv_entry, (conv_id conv, message_seq seq),
   .conversation = with(data_table::message),
   .deleted_message = with(data_table::reaction).except("entries without text"),
   .expired_message = erased,
-  .person = by_sweep.except("the id, decisions, and with `keep` the reactions and votes"))
+  .person = by_sweep.except("the user id and approval decisions, and reactions and votes in `keep` mode"))
 CAUCUS_TABLE(76, reaction, reaction_index_row,
   (conv_id conv, message_seq target, message_seq seq),
   .conversation = erased,
@@ -51,19 +51,19 @@ CAUCUS_TABLE(95, vote, vote_row,
   .conversation = erased.since(version_1_0),
   .deleted_message = with(data_table::reaction),
   .expired_message = with(data_table::reaction),
-  .person = by_sweep.except("with `keep`"))
+  .person = by_sweep.except("all rows in `keep` mode"))
 CAUCUS_TABLE(33, reply, reply_row,
   (conv_id conv, message_seq root, message_seq seq),
   .conversation = erased,
   .deleted_message = kept("a tombstone stays in its thread"),
-  .expired_message = by_handler.except("newer replies to it"))
+  .expired_message = by_handler.except("newer replies to the message"))
 // See mention_position.hpp.
 CAUCUS_TABLE(88, mention, mention_row,
   (conv_id conv, user_id user, key_text position),
   .conversation = erased,
   .deleted_message = by_handler,
   .expired_message = by_handler,
-  .person = kept("the id, as in the message"),
+  .person = kept("the user id also stays in the message"),
   .purge = purged::when_erased)
 CAUCUS_TABLE(64, stream, stream_row, (conv_id conv, message_seq seq),
   .conversation = erased,
@@ -81,8 +81,8 @@ CAUCUS_TABLE(23, deleted, deleted_row, (conv_id conv, uint64_t run),
   .purge = purged::when_erased)
 CAUCUS_TABLE(5, dedupe, dedupe_row, (conv_id conv, user_id from, key_text cid),
   .conversation = erased,
-  .deleted_message = by_handler.since(version_1_0).except("so that no retry brings it back, but without its hash"),
-  .expired_message = by_handler.except("if a retry may still come"),
+  .deleted_message = by_handler.since(version_1_0).except("the row without its hash, so that a retry cannot recreate the message"),
+  .expired_message = by_handler.except("while a retry is still possible"),
   .person = kept("expires"),
   .purge = purged::when_erased)
 CAUCUS_TABLE(102, last_edit, last_edit_row, (conv_id conv, message_seq seq),
@@ -94,13 +94,13 @@ CAUCUS_TABLE(102, last_edit, last_edit_row, (conv_id conv, message_seq seq),
 // -- people -------------------------------------------------------------------
 
 CAUCUS_TABLE(7, user, user_row, (user_id user),
-  .person = by_command.except("an empty row, so that the id stays taken"))
+  .person = by_command.except("an empty row that reserves the user id"))
 CAUCUS_TABLE(8, credentials, credentials_row, (user_id user),
-  .person = by_command.except("a row that refuses all tokens"))
+  .person = by_command.except("a row that rejects all tokens"))
 CAUCUS_TABLE(101, logins, logins_row, (user_id user),
   .person = erased)
 CAUCUS_TABLE(45, identity, identity_row, (key_text hash),
-  .person = kept("a new account would be free of all sanctions"))
+  .person = kept("prevents evading sanctions with a new account"))
 CAUCUS_TABLE(72, reserved_name, reserved_name_row, (user_id user),
   .person = erased)
 CAUCUS_TABLE(57, sweep, sweep_row, (user_id user),
@@ -108,11 +108,11 @@ CAUCUS_TABLE(57, sweep, sweep_row, (user_id user),
 CAUCUS_TABLE(22, written, written_row, (user_id user),
   .person = erased)
 CAUCUS_TABLE(10, online, online_row, (user_id user),
-  .person = kept("until the sessions have ended"),
+  .person = kept("until the user's connections have closed"),
   .purge = purged::never)
 CAUCUS_TABLE(9, user_conversation, membership_row, (user_id user, conv_id conv),
   .conversation = with(data_table::member),
-  .person = with(data_table::member).except("direct ones, and as `adder`"))
+  .person = with(data_table::member).except("direct conversations, and the user id in `adder`"))
 // In the shard of the conversation.
 CAUCUS_TABLE(94, draft, draft_row, (user_id user, conv_id conv),
   .conversation = with(data_table::member),
@@ -122,28 +122,28 @@ CAUCUS_TABLE(82, large_group, large_group_row, (user_id user, conv_id conv),
   .person = with(data_table::user_conversation))
 CAUCUS_TABLE(30, left_conversation, membership_row,
   (user_id user, conv_id conv),
-  .conversation = kept("its version stops late commands"),
-  .person = erased.since(version_1_0).except("in the rows of others"))
+  .conversation = kept("the row's version rejects delayed commands"),
+  .person = erased.since(version_1_0).except("the user id in other users' rows"))
 CAUCUS_TABLE(31, adder, adder_row, (user_id user, user_id adder),
-  .person = with(data_table::user_conversation).except("what stays there"))
+  .person = with(data_table::user_conversation).except("rows whose membership is kept"))
 CAUCUS_TABLE(15, contact, contact_row, (user_id user, user_id contact),
-  .person = by_sweep.except("as a contact of others"))
+  .person = by_sweep.except("the user id in other users' contacts"))
 CAUCUS_TABLE(16, watcher, watcher_row, (user_id user, user_id watcher),
-  .person = kept("its version stops late commands"))
+  .person = kept("the row's version rejects delayed commands"))
 CAUCUS_TABLE(42, block, block_row, (user_id user, user_id blocked),
-  .person = kept("a block holds for the messages that stay"))
+  .person = kept("a block still applies to retained messages"))
 CAUCUS_TABLE(43, blocker, block_row, (user_id user, user_id blocker),
-  .person = kept("as the block"))
+  .person = kept("a block still applies to retained messages"))
 CAUCUS_TABLE(44, block_copy, block_copy_row, (user_id user, user_id blocked),
-  .person = kept("its version stops late commands"))
+  .person = kept("the row's version rejects delayed commands"))
 
 // -- push notifications -------------------------------------------------------
 
 CAUCUS_TABLE(17, devices, devices_row, (user_id user),
-  .conversation = kept("among the last pushes that were given up"),
+  .conversation = kept("in the list of recently failed push notifications"),
   .person = erased)
 CAUCUS_TABLE(18, push, push_row, (user_id user, conv_id conv),
-  .conversation = kept("until the pusher reads it"),
+  .conversation = kept("until the push worker processes the row"),
   .person = erased.since(version_1_0),
   .purge = purged::never)
 CAUCUS_TABLE(84, pushed, pushed_row, (user_id user, conv_id conv),
@@ -155,7 +155,7 @@ CAUCUS_TABLE(19, reach, reach_row, (conv_id conv, user_id user),
   .person = with(data_table::member).except("in direct conversations"))
 CAUCUS_TABLE(20, unpushed, unpushed_row, (conv_id conv),
   .conversation = erased,
-  .person = kept("until the pusher reads it"),
+  .person = kept("until the push worker processes the row"),
   .purge = purged::never)
 
 // -- files --------------------------------------------------------------------
@@ -165,8 +165,8 @@ CAUCUS_TABLE(20, unpushed, unpushed_row, (conv_id conv),
 CAUCUS_TABLE(49, held_file, file_index_row,
   (key_text holder, message_seq seq, file_id id),
   .conversation = by_handler,
-  .deleted_message = by_handler.except("while it has reports"),
-  .expired_message = by_handler.except("while it has reports"),
+  .deleted_message = by_handler.except("while the message has open reports"),
+  .expired_message = by_handler.except("while the message has open reports"),
   .person = by_handler)
 CAUCUS_TABLE(48, file, file_row, (file_id id),
   .conversation = with(data_table::held_file),
@@ -188,11 +188,11 @@ CAUCUS_TABLE(51, released_file, file_index_row, (log_index cause, file_id id),
 // -- invite links, hooks and reports ------------------------------------------
 
 CAUCUS_TABLE(35, invite, invite_row, (key_text id),
-  .conversation = kept("its creator sees it as revoked"),
+  .conversation = kept("the invite is shown to its creator as revoked"),
   .person = with(data_table::invite_index))
 // `owner` is the link's creator, or its group.
 CAUCUS_TABLE(36, invite_index, invite_index_row, (key_text owner, key_text id),
-  .conversation = kept("as the link"),
+  .conversation = kept("as long as the invite"),
   .person = by_handler)
 CAUCUS_TABLE(67, hook, hook_row, (key_text id),
   .conversation = with(data_table::hook_index),
@@ -203,9 +203,9 @@ CAUCUS_TABLE(68, hook_index, hook_index_row, (conv_id conv, key_text id),
 CAUCUS_TABLE(37, report, report_row,
   (conv_id conv, terminated_seq seq, user_id reporter),
   .conversation = erased,
-  .deleted_message = by_command.except("if its deleter may not close reports"),
-  .expired_message = by_handler.except("if only the group's own time is over"),
-  .person = by_sweep.except("their own, and all if they remove themselves"))
+  .deleted_message = by_command.except("if the deleting user lacks permission to close reports"),
+  .expired_message = by_handler.except("if only the group's own retention period has passed"),
+  .person = by_sweep.except("reports filed by the user, and all reports if users delete their own account"))
 CAUCUS_TABLE(38, reporter, reporter_row, (user_id user),
   .conversation = kept("until the user's next report"),
   .person = by_handler)
@@ -215,12 +215,12 @@ CAUCUS_TABLE(38, reporter, reporter_row, (user_id user),
 // `id` is that of a user or a group.
 CAUCUS_TABLE(40, listing, listing_row, (key_text id),
   .conversation = by_handler,
-  .person = with(data_table::user).except("the id, for admins"),
+  .person = with(data_table::user).except("the user id, visible to admins"),
   .purge = purged::always)
 CAUCUS_TABLE(39, term, directory_row,
   (directory_section section, key_text position),
   .conversation = with(data_table::listing),
-  .person = with(data_table::listing).except("the id, for admins"))
+  .person = with(data_table::listing).except("the user id, visible to admins"))
 CAUCUS_TABLE(41, directory, directory_row, (key_text mark), .of_shard = true)
 
 // -- the shard's own work -----------------------------------------------------
