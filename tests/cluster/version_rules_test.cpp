@@ -52,10 +52,10 @@ TEST_CASE("two nodes need one version in common") {
 TEST_CASE("both nodes must know the cluster version, whoever has heard of it") {
   CHECK(refusal_between({1, 1, 64}, {1, 2, 64}, {1, 64}).empty());
   CHECK(refusal_between({1, 1, 64}, {1, 2, 64}, {2, 64})
-        == "node 0 knows version 1, but the cluster is at version 2: run a "
+        == "node 0 supports version 1, but the cluster is at version 2: run a "
            "newer Caucus");
   CHECK(refusal_between({2, 3, 64}, {1, 2, 64}, {1, 64})
-        == "node 0 knows versions 2 to 3, but the cluster is at version 1: "
+        == "node 0 supports versions 2 to 3, but the cluster is at version 1: "
            "upgrade the cluster with an earlier Caucus first");
 }
 

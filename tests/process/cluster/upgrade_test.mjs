@@ -78,7 +78,7 @@ test("then the older program refuses the folder, and leaves it as it is", async 
   for (const args of [node.args, ["--repair"]]) {
     const { code, stderr } = await run(["--data", node.data, ...args]);
     assert.equal(code, 2);
-    assert.match(stderr, RegExp(`knows versions 2 to ${older}, but the cluster is at version ${newer}`));
+    assert.match(stderr, RegExp(`supports versions 2 to ${older}, but the cluster is at version ${newer}`));
   }
   assert.deepEqual(fileStates(node.data), before);
   await node.up();
