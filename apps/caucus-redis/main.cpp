@@ -4,6 +4,7 @@
 #include "apps/caucus-redis/schema.hpp"
 #include "auth/password.hpp"
 #include "net/socket/server.hpp"
+#include "support/command_line.hpp"
 #include "support/host_port.hpp"
 #include "web/web_assets.hpp"
 
@@ -78,6 +79,7 @@ void add_limits(CLI::App& app, client_limits& into) {
       "--user-bytes-per-day", into.user_bytes_per_day,
       "Storage quota per user and UTC day, such as 500M or 2G (0: unlimited)")
     ->transform(CLI::AsSizeValue{false})
+    ->type_name("SIZE")
     ->default_str("2G");
   app
     .add_option("--connections-per-user", into.connections_per_user,
@@ -138,14 +140,20 @@ void add_limits(CLI::App& app, client_limits& into) {
 int main(int argc, char** argv) {
   CLI::App app{"caucus-redis: a small chat server that keeps everything in "
                "Redis. Several processes can share one Redis."};
+  command_line::use_help_layout(
+    app, {{"caucus-redis --redis 127.0.0.1:6379",
+           "Serve chat at http://127.0.0.1:8080, backed by a local Redis"}});
   std::string listen = "127.0.0.1:8080";
   std::string redis = "127.0.0.1:6379";
   std::string password;
   app
     .add_option("--listen", listen,
                 "HOST:PORT to listen on (port 0: any free port)")
+    ->type_name("HOST:PORT")
     ->capture_default_str();
-  app.add_option("--redis", redis, "HOST:PORT of Redis")->capture_default_str();
+  app.add_option("--redis", redis, "HOST:PORT of Redis")
+    ->type_name("HOST:PORT")
+    ->capture_default_str();
   app
     .add_option("--redis-password", password,
                 "Redis password. Prefer the environment variable")
@@ -157,7 +165,7 @@ int main(int argc, char** argv) {
   } catch (const CLI::Success& done) {
     return app.exit(done);
   } catch (const CLI::ParseError& why) {
-    end(cannot_start, why.what() + std::string{" (see --help)"});
+    end(cannot_start, command_line::describe_error(app, why) + " (see --help)");
   }
   const auto own = split_address(listen);
   const auto store = split_address(redis);

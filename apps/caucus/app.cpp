@@ -4,6 +4,7 @@
 #include "apps/caucus/admin/diagnosis.hpp"
 #include "apps/caucus/commands.hpp"
 #include "apps/caucusd/release.hpp"
+#include "support/command_line.hpp"
 
 #include <exception>
 #include <iostream>
@@ -14,8 +15,7 @@ namespace {
 
 constexpr int usage_error = 2;
 
-/// Says what is wrong with the options. If a sub-command is missing, lists
-/// them.
+/// Describes a parse error, prefixed with the selected subcommand.
 std::string usage_text(const CLI::App& app, const CLI::ParseError& error) {
   const auto* last = &app;
   std::string path = "caucus";
@@ -23,22 +23,16 @@ std::string usage_text(const CLI::App& app, const CLI::ParseError& error) {
     last = last->get_subcommands().front();
     path += ' ' + last->get_name();
   }
-  std::string known;
-  for (const auto* one :
-       last->get_subcommands([](const auto*) { return true; }))
-    known += (known.empty() ? "" : ", ") + one->get_name();
-  if (known.empty()
-      || dynamic_cast<const CLI::RequiredError*>(&error) == nullptr)
-    return path + ": " + error.what();
-  const auto rest = last->remaining();
-  return path + ": "
-         + (rest.empty() ? "a command is missing"
-                         : "unknown command " + rest.front())
-         + "; the commands are " + known;
+  return path + ": " + command_line::describe_error(*last, error);
 }
 
 int run_command(int argc, const char* const* argv) {
-  CLI::App app{"Caucus: command-line tools for the chat server"};
+  CLI::App app{"caucus: the command-line client and admin tool for Caucus"};
+  command_line::use_help_layout(
+    app, {{"caucus chat --user ann", "Chat from the terminal"},
+          {"caucus admin status --data ./caucus-data",
+           "Show the health of the cluster"},
+          {"caucus admin --help", "List the admin commands"}});
   app.set_version_flag("--version", "caucus " + std::string{release_version()});
   app.require_subcommand(1);
   const std::map<std::string, runner> commands{

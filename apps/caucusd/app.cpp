@@ -3,6 +3,7 @@
 
 #include "actors/messages/type_ids.hpp"
 #include "apps/caucusd/config/config.hpp"
+#include "apps/caucusd/config/dry_run.hpp"
 #include "apps/caucusd/data_folder/address_file.hpp"
 #include "apps/caucusd/data_folder/unused_folder.hpp"
 #include "apps/caucusd/file_limit.hpp"
@@ -64,6 +65,15 @@ void take_signals() {
 int refuse_to_start(std::string_view why) {
   std::cerr << "caucusd: " << why << '\n';
   return cannot_start;
+}
+
+/// Returns the exit code of --check-config.
+int report_dry_run(const config& settings) {
+  if (const auto error = dry_run(settings); !error.empty())
+    return refuse_to_start(error);
+  std::cout << "The configuration is valid. Not checked: the database, port "
+               "availability, file and backup storage, and remote services.\n";
+  return 0;
 }
 
 /// Waits for a signal. Meanwhile prints the setup link, as soon as the node
@@ -163,7 +173,8 @@ int run(int argc, const char* const* argv) {
   auto settings = parse(argc, argv);
   if (!settings.value)
     return settings.exit_code;
-  start_logging(settings.value->log_level);
+  start_logging(settings.value->check_config ? "off"
+                                             : settings.value->log_level);
   if (settings.value->repair)
     return repair_folder(settings.value->data);
   const auto files = raise_file_limit();
@@ -178,6 +189,8 @@ int run(int argc, const char* const* argv) {
   if (!auth::initialise())
     return refuse_to_start("the system has no source of random numbers");
   init_meta_objects();
+  if (settings.value->check_config)
+    return report_dry_run(*settings.value);
 
   storage::database_options options;
   options.dir = settings.value->data;

@@ -116,21 +116,6 @@ private:
   std::chrono::steady_clock::time_point next_line_{};
 };
 
-remoting_options remoting_of(const cluster_config& cluster) {
-  remoting_options out;
-  if (cluster.listen) {
-    out.host = cluster.listen->host;
-    out.port = cluster.listen->port;
-  }
-  out.tls = {cluster.tls_ca.string(), cluster.tls_cert.string(),
-             cluster.tls_key.string()};
-  if (!cluster.secret_file.empty())
-    out.tls.secrets
-      = std::make_shared<cluster_secrets>(cluster.secret_file.string());
-  out.on_handshake_failure = handshake_log{};
-  return out;
-}
-
 std::uint32_t random_seed() {
   return static_cast<std::uint32_t>(random_number());
 }
@@ -181,6 +166,21 @@ private:
 };
 
 } // namespace
+
+remoting_options remoting_of(const cluster_config& cluster) {
+  remoting_options out;
+  if (cluster.listen) {
+    out.host = cluster.listen->host;
+    out.port = cluster.listen->port;
+  }
+  out.tls = {cluster.tls_ca.string(), cluster.tls_cert.string(),
+             cluster.tls_key.string()};
+  if (!cluster.secret_file.empty())
+    out.tls.secrets
+      = std::make_shared<cluster_secrets>(cluster.secret_file.string());
+  out.on_handshake_failure = handshake_log{};
+  return out;
+}
 
 node::node(config options, std::unique_ptr<storage::database> db,
            file_shares open_files)

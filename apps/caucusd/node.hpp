@@ -48,6 +48,9 @@ struct wait_hooks {
   std::function<bool()> stopped;    // whether the process must stop
 };
 
+/// The listen address and TLS configuration for cluster links.
+[[nodiscard]] remoting_options remoting_of(const cluster_config& cluster);
+
 /// A running node. Main thread only.
 ///
 /// Call `start`, and at the end `stop`. The order of the members matters (see

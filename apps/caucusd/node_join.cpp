@@ -38,6 +38,7 @@ bool knows_others(const cluster_map& map, node_id self) {
 
 void node::find_identity(const wait_hooks& hooks) {
   // A bad option must end the start before the node joins a cluster.
+  // `dry_run` repeats the startup checks for --check-config.
   (void)load_options(options_.settings, net::is_loopback(options_.host));
   if (const auto& file = options_.access.metrics_token_file; !file.empty())
     stop_if(frontend_.load_metrics_token(file));

@@ -15,9 +15,8 @@ import sys
 import time
 
 HERE = pathlib.Path(__file__).parent
-# CLI11 begins a description in this column: on the next line, if the label is longer.
-COLUMN = 30
-ENTRY = re.compile(rf"^  (?:(\S.*)\n {{{COLUMN}}}|(\S.{{0,{COLUMN - 3}}}))(.*)", re.M)
+# A label and its wrapped description, as support/command_line.hpp prints them.
+ENTRY = re.compile(r"^  (\S+(?: \S+)*)(.*(?:\n {3}.*)*)", re.M)
 
 
 @dataclasses.dataclass
@@ -26,6 +25,7 @@ class Command:
     summary: str
     arguments: str  # such as "[OPTIONS] user"
     sections: dict  # title -> [(label, description)]
+    notes: str
 
     @property
     def name(self):
@@ -33,25 +33,30 @@ class Command:
 
     @property
     def subcommands(self):
-        return [label.split()[0] for label, _ in self.sections.get("Subcommands", [])]
+        return [label.split()[0] for label, _ in self.sections.get("Commands", [])]
 
 
 def run(program, *arguments):
     return subprocess.check_output([program.name, *arguments], executable=program, text=True)
 
 
+def unwrap(text):
+    return " ".join(text.split())
+
+
 def read_commands(program, path=()):
     """Yields the command at `path`, and then all commands below it."""
     words = [program.name, *path]
     summary, rest = run(program, *path, "--help").split("\nUsage: " + " ".join(words), 1)
+    rest, _, notes = rest.partition("\nNotes:\n")
     usage, *parts = re.split(r"^(\S.*):\n", rest, flags=re.M)
     sections = {
-        title: [((long or short).strip(), text) for long, short, text in ENTRY.findall(body)]
+        title: [(label, unwrap(text)) for label, text in ENTRY.findall(body)]
         for title, body in zip(parts[::2], parts[1::2])
     }
-    if not sections.get("Options"):
+    if not any(sections.values()):
         sys.exit(f"manuals.py cannot read the help of {' '.join(words)}")
-    command = Command(words, summary, usage.strip(), sections)
+    command = Command(words, unwrap(summary), usage.strip(), sections, unwrap(notes))
     yield command
     for name in command.subcommands:
         yield from read_commands(program, (*path, name))
@@ -65,21 +70,21 @@ def escape(text):
 
 def format_entries(entries):
     for label, text in entries:
-        names, _, value = label.replace("{false}", "").partition(" ")
+        names, _, value = label.partition(" ")
         if names != "-h,--help":
-            value = escape(value).replace(",", r",\:")  # a long list may wrap
+            value = escape(value).replace("|", r"|\:")  # a long list may wrap
             yield from (".TP", rf"\fB{escape(names)}\fR {value}", escape(text))
 
 
 def format_manual(commands, version):
     top, *others = commands
     date = time.gmtime(int(os.environ.get("SOURCE_DATE_EPOCH", time.time())))
-    purpose, _, description = top.summary.split(": ", 1)[1].partition(". ")
+    purpose = top.summary.split(": ", 1)[1]
     yield f'.TH {top.name.upper()} 1 {time.strftime("%F", date)} "{version}" "Caucus"'
     yield from (".nh", ".ad l", ".SH NAME", rf"{top.name} \- {purpose}")
     yield from (".SH SYNOPSIS", f".B {top.name}", escape(top.arguments))
-    if description:
-        yield from (".SH DESCRIPTION", escape(description))
+    if top.notes:
+        yield from (".SH DESCRIPTION", escape(top.notes))
     for title, entries in top.sections.items():
         yield f".SH {title.upper()}"
         yield from format_entries(entries)
@@ -87,6 +92,8 @@ def format_manual(commands, version):
         yield from (f".SS {escape(command.name)} {escape(command.arguments)}", escape(command.summary))
         for entries in command.sections.values():
             yield from format_entries(entries)
+        if command.notes:
+            yield from (".PP", escape(command.notes))
     yield (HERE / "manual_end.roff").read_text()
 
 
@@ -95,12 +102,11 @@ def list_completions(command):
     words = command.subcommands
     for label, _ in sum(command.sections.values(), []):
         names, _, value = label.partition(" ")
-        choices = re.search(r"\{([\w,-]+)\}|^(\w+\|[\w|]+)", value)
         for option in re.findall(r"--[\w-]+", names):
             words.append(option)
-            if choices:
-                yield f"{command.name} {option}", re.split("[,|]", choices[1] or choices[2])
-            elif re.match(r"[A-Z]{2}", value):
+            if "|" in value:
+                yield f"{command.name} {option}", value.split("|")
+            elif value:
                 yield f"{command.name} {option}", []
     yield command.name, words
 

@@ -522,10 +522,12 @@ CLI::App& add_verb(CLI::App& admin, admin_options& into, const char* name,
 }
 
 void add_data(CLI::App& command, admin_options& into) {
-  command.add_option(
-    "--data", into.data,
-    "Data directory of a node, whose signing key is used to authenticate "
-    "(default: CAUCUS_DATA, or `data` in /etc/caucus/caucus.conf)");
+  command
+    .add_option(
+      "--data", into.data,
+      "Data directory of a node, whose signing key is used to authenticate "
+      "(default: CAUCUS_DATA, or `data` in /etc/caucus/caucus.conf)")
+    ->type_name("DIR");
 }
 
 /// Adds the options for the node's URL and for authentication.
@@ -533,9 +535,11 @@ void add_access(CLI::App& command, admin_options& into) {
   command.add_option("--url", into.url,
                      "http(s)://HOST:PORT of any node (default: the node that "
                      "uses --data, otherwise http://127.0.0.1:8080)");
-  command.add_option(
-    "--ca", into.ca_file,
-    "CA certificate file to trust instead of the system's CA certificates");
+  command
+    .add_option(
+      "--ca", into.ca_file,
+      "CA certificate file to trust instead of the system's CA certificates")
+    ->type_name("FILE");
   add_data(command, into);
   command
     .add_option("--token", into.token,
@@ -668,8 +672,9 @@ void add_upgrade(CLI::App& admin, admin_options& into) {
     "Check whether a node can be stopped safely. Exit codes: 0 yes, 1 no");
   check.add_option("node", into.node_to_stop, "Node ID (default: any node)")
     ->check(CLI::Range(0, limits::node_count_max - 1));
-  check.add_option("--wait", into.wait_s,
-                   "Seconds to wait for the check to pass");
+  check
+    .add_option("--wait", into.wait_s, "Seconds to wait for the check to pass")
+    ->type_name("SECONDS");
   add_request(upgrade, into, "finish", finish_upgrade,
               "Raise the cluster version after all nodes are upgraded. Nodes "
               "cannot be downgraded afterwards");
@@ -687,8 +692,10 @@ void add_keys(CLI::App& admin, admin_options& into) {
                 "other users' direct conversations")
     ->capture_default_str()
     ->check(CLI::IsMember({"service", "admin"}));
-  fresh.add_option("--expires", into.life,
-                   "Key lifetime, such as 90d or 12h (default: never expires)");
+  fresh
+    .add_option("--expires", into.life,
+                "Key lifetime, such as 90d or 12h (default: never expires)")
+    ->type_name("DURATION");
   add_query(keys, into, "list", list_keys,
             "List API keys and when each was last used");
   auto& old = add_request(keys, into, "remove", remove_key,
@@ -703,9 +710,11 @@ void add_keys(CLI::App& admin, admin_options& into) {
   auto& rotated = add_request(
     keys, into, "rotate", rotate_key,
     "Create a new secret for an API key. The old one works until `retire`");
-  rotated.add_option("--expires", into.life,
-                     "Lifetime of the new secret, such as 90d (default: it "
-                     "expires with the old one)");
+  rotated
+    .add_option("--expires", into.life,
+                "Lifetime of the new secret, such as 90d (default: it "
+                "expires with the old one)")
+    ->type_name("DURATION");
   auto& retired = add_request(
     keys, into, "retire", retire_key,
     "Revoke an API key's old secrets, and close their connections");
@@ -727,6 +736,7 @@ void add_backup_verbs(CLI::App& admin, admin_options& into) {
   list
     .add_option("--from", into.store,
                 "Backup directory or bucket, as in caucusd --backup-to")
+    ->type_name("LOCATION")
     ->required();
   list.add_option("--backup-key-file", into.backup_key_file,
                   "File with the backup encryption key");
@@ -747,6 +757,7 @@ void add_backup_verbs(CLI::App& admin, admin_options& into) {
     "--give-up-shards", into.gives_up_shards,
     "Skip damaged shards, and lose their accounts and conversations");
   renewed.add_option("--data", into.data, "Data directory to create")
+    ->type_name("DIR")
     ->required();
   add_request(admin, into, "erasures", print_erasures,
               "List deleted accounts, for `restore --erasures`");
@@ -820,6 +831,7 @@ void add_webhooks(CLI::App& admin, admin_options& into) {
   add("rewind", rewind_webhook, "Redeliver past events")
     ->add_option("--to", into.since,
                  "UTC time to redeliver from, such as 2026-12-20T18:30")
+    ->type_name("TIME")
     ->required();
   add_query(webhooks, into, "list", list_webhooks,
             "List webhooks with their lag and last error");

@@ -123,19 +123,27 @@ backups::erasure_list fetch_erasures(backups::repository& from,
 } // namespace
 
 CLI::Option* add_backup_options(CLI::App& command, admin_options& into) {
-  auto* from = command.add_option(
-    "--from", into.from,
-    "Backup directory or bucket, as for caucusd --backup-to. Also accepts "
-    "copies of nodes' data, such as --repair creates; repeat it for each copy");
-  command.add_option("--cluster", into.cluster,
-                     "Cluster ID, if --from has backups of several clusters");
-  command.add_option("--backup", into.backup,
-                     "Backup name (default: the newest)");
+  auto* from = command
+                 .add_option("--from", into.from,
+                             "Backup directory or bucket, as for caucusd "
+                             "--backup-to. Also accepts "
+                             "copies of nodes' data, such as --repair creates; "
+                             "repeat it for each copy")
+                 ->type_name("LOCATION");
+  command
+    .add_option("--cluster", into.cluster,
+                "Cluster ID, if --from has backups of several clusters")
+    ->type_name("ID");
+  command
+    .add_option("--backup", into.backup, "Backup name (default: the newest)")
+    ->type_name("NAME");
   command.add_option("--backup-key-file", into.backup_key_file,
                      "File with the backup encryption key");
-  command.add_option("--erasures", into.erasures,
-                     "Output of `caucus admin erasures`, applied in addition "
-                     "to the list stored with the backups");
+  command
+    .add_option("--erasures", into.erasures,
+                "Output of `caucus admin erasures`, applied in addition "
+                "to the list stored with the backups")
+    ->type_name("FILE");
   return from;
 }
 

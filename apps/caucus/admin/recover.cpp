@@ -56,11 +56,12 @@ void add_recover(CLI::App& admin, admin_options& into) {
     "data. Reports possible data loss and asks first");
   command.callback([&into] { into.command = recover_cluster; });
   command
-    .add_option(
-      "--survivor", into.survivors,
-      "Data directory of a stopped node, or a copy of it (repeatable)")
+    .add_option("--survivor", into.survivors,
+                "Data directory of a stopped node, or a copy of it")
+    ->type_name("DIR")
     ->required();
   command.add_option("--data", into.data, "Data directory to create")
+    ->type_name("DIR")
     ->required();
   auto* from = add_backup_options(command, into);
   command

@@ -45,9 +45,8 @@ std::string put_setting(const admin_options& options,
 int manage_settings(const admin_options& options) {
   const auto* declared = node::find_setting(options.name);
   if (!options.name.empty() && declared == nullptr)
-    throw wrong_options{
-      options.name
-      + " is not a setting; run `caucus admin settings` to list them"};
+    throw wrong_options{options.name + ": "
+                        + node::describe_unknown_setting(options.name)};
   const bool changes = declared != nullptr && !options.values.empty();
   const auto answer
     = nlohmann::json::parse(changes ? put_setting(options, *declared)

@@ -171,9 +171,11 @@ void add_service_options(CLI::App& command, service_options& into) {
     .add_option("--key", into.key,
                 "API key with the role service, from `caucus admin key add`")
     ->envname("CAUCUS_KEY");
-  command.add_option(
-    "--ca", into.ca_file,
-    "CA certificate file to trust instead of the system's CA certificates");
+  command
+    .add_option(
+      "--ca", into.ca_file,
+      "CA certificate file to trust instead of the system's CA certificates")
+    ->type_name("FILE");
   command.add_flag(
     "--allow-remote", into.allow_remote,
     "Allow http:// to a remote host, which sends the API key unencrypted");

@@ -542,16 +542,20 @@ runner add_chat(CLI::App& app) {
                   "The code from your authenticator app, or a recovery code");
   chat.add_option("--token-file", into.token_file,
                   "Use the token in this file instead of a password");
-  chat.add_option("--open", into.open,
-                  "Name or ID of the conversation to open at startup");
+  chat
+    .add_option("--open", into.open,
+                "Name or ID of the conversation to open at startup")
+    ->type_name("CONV");
   chat.add_flag("--ids", into.shows_ids,
                 "Show user IDs instead of display names");
   chat.add_flag("--plain", into.plain,
                 "Print lines instead of a full screen. This is the default if "
                 "input or output is not a terminal");
-  chat.add_option(
-    "--ca", into.ca_file,
-    "CA certificate file to trust instead of the system's CA certificates");
+  chat
+    .add_option(
+      "--ca", into.ca_file,
+      "CA certificate file to trust instead of the system's CA certificates")
+    ->type_name("FILE");
   chat.add_flag(
     "--allow-remote", into.allow_remote,
     "Allow http:// to a remote host, which sends everything unencrypted");

@@ -134,19 +134,20 @@ void add_account_options(CLI::App& source, import_options& into) {
   source
     .add_option("--existing-user", into.existing_users,
                 "Existing Caucus account that belongs to the source user with "
-                "the same ID (repeatable)")
+                "the same ID")
     ->type_name("NAME")
     ->allow_extra_args(false);
   source
     .add_option("--existing-users", into.existing_users_file,
                 "File with one --existing-user name per line")
+    ->type_name("FILE")
     ->check(CLI::ExistingFile);
 }
 
 void add_rename_option(CLI::App& source, import_options& into) {
   source
     .add_option("--rename-user", into.renames,
-                "Import a user under a different ID (repeatable)")
+                "Import a user under a different ID")
     ->type_name("NAME=OTHER")
     ->allow_extra_args(false);
 }
@@ -155,9 +156,11 @@ void add_redis_options(CLI::App& source, import_options& into) {
   source
     .add_option("--from", into.redis_url,
                 "redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE]")
+    ->type_name("URL")
     ->required()
     ->envname("REDIS_URL");
   source.add_option("--match", into.redis.match, "Key pattern of the rooms")
+    ->type_name("PATTERN")
     ->capture_default_str();
   source
     .add_option("--user-field", into.redis.user_field,

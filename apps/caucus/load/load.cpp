@@ -201,10 +201,13 @@ runner add_load(CLI::App& app) {
                 "acknowledged one is there exactly once");
   load
     .add_option("--server-pid", into.server,
-                "Measure CPU and memory of this process (repeatable)")
+                "Measure CPU and memory of this process")
+    ->type_name("PID")
     ->check(CLI::Range(1, std::numeric_limits<int>::max()));
-  load.add_option("--json", into.json_file,
-                  "Write the results to this file as JSON");
+  load
+    .add_option("--json", into.json_file,
+                "Write the results to this file as JSON")
+    ->type_name("FILE");
   load.add_flag("--allow-remote", into.allow_remote,
                 "Allow a target on a remote host");
   return [options] { return run_and_report(*options); };

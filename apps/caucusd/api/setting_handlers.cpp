@@ -145,7 +145,7 @@ task<shown_settings> serve(api_context at, setting_list) {
 
 task<shown_settings> serve(api_context at, setting_put op) {
   if (find_setting(op.name) == nullptr)
-    co_return error_with(errc::bad_request, "there is no such setting");
+    co_return error_with(errc::bad_request, describe_unknown_setting(op.name));
   const auto cluster = AWAIT(at.ask_controller({}));
   const auto here = at.parts->settings->get();
   const auto stored = newest_settings(here, cluster);

@@ -7,6 +7,7 @@
 #include "model/limits/backups.hpp"
 #include "net/discovery/discovery_text.hpp"
 #include "storage/files/store_url.hpp"
+#include "support/command_line.hpp"
 #include "support/text.hpp"
 
 #include <CLI/CLI.hpp>
@@ -38,18 +39,21 @@ std::string env_of(std::string_view option) {
 /// Adds an option under the same name as a flag, in the environment and in the
 /// configuration file.
 template <class T>
-CLI::Option* add(CLI::App& app, const char* name, T& into, const char* help) {
+CLI::Option* add(CLI::App& app, const char* name, const char* placeholder,
+                 T& into, const char* help) {
   return app.add_option(std::string{"--"} + name, into, help)
     ->envname(env_of(name))
+    ->type_name(placeholder)
     ->capture_default_str();
 }
 
 /// Like `add`, for a value that `read` converts and stores.
 template <class T>
-CLI::Option* add_read(CLI::App& app, const char* name,
+CLI::Option* add_read(CLI::App& app, const char* name, const char* placeholder,
                       std::function<void(const T&)> read, const char* help) {
   return app
     .add_option_function<T>(std::string{"--"} + name, std::move(read), help)
+    ->type_name(placeholder)
     ->envname(env_of(name));
 }
 
@@ -95,75 +99,26 @@ constexpr std::array<std::string_view, 9> other_envs{
   "CAUCUS_KEY",         "CAUCUS_PASSWORD",  "CAUCUS_REDIS_PASSWORD",
   "CAUCUS_SCREENSHOTS", "CAUCUS_SEED",      "CAUCUS_SEEDS"};
 
-void describe_threads(CLI::App& app, config& c) {
-  const auto threads = CLI::Range(std::size_t{0}, std::size_t{256});
-  add(app, "io-threads", c.sizes.io_threads,
-      "threads that own sockets; 0: half as many as cores")
-    ->check(threads);
-  add(app, "worker-threads", c.sizes.worker_threads,
-      "threads that run actors; 0: one for each of the other cores")
-    ->check(threads);
-  add(app, "reader-threads", c.sizes.reader_threads,
-      "threads that read from disk; 0: two threads")
-    ->check(threads);
-  add(app, "account-threads", c.sizes.account_threads,
-      "threads that hash passwords; 0: half as many as cores, if the memory "
-      "allows it")
-    ->check(threads);
-}
-
-void describe_options(CLI::App& app, config& c) {
-  add(app, "data", c.data,
-      "folder of the store and the secret; `./dev run` uses "
-      "~/.local/share/caucus");
-  const auto listen = [&c](const std::string& text) {
-    const auto where = split_address(text);
-    if (!where)
-      refuse_option("listen", text + " is not HOST:PORT");
-    c.host = where->host;
-    c.port = where->port;
-  };
-  add_read<std::string>(
-    app, "listen", listen,
-    "HOST:PORT of the page, HTTP and WebSocket; port 0 takes any free port")
-    ->default_str(join_address({c.host, c.port}));
-  add_read<std::uint16_t>(
-    app, "node", [&c](const std::uint16_t& number) { c.node = number; },
-    "the number that this node would like, a part of every message id; "
-    "default: the cluster chooses it")
-    ->check(CLI::Range(0, limits::node_count_max - 1));
-  describe_threads(app, c);
-  add(app, "block-cache-mib", c.sizes.block_cache_mib,
-      "memory that keeps what was read from disk, in MiB; 0: up to 64, as the "
-      "memory allows")
+void describe_tuning(CLI::App& app, config& c) {
+  add(app, "block-cache-mib", "N", c.sizes.block_cache_mib,
+      "Size of the database block cache, in MiB. 0 means 64, or less if memory "
+      "is limited")
     ->check(CLI::Range(std::size_t{0}, std::size_t{1} << 20));
-  add(app, "min-free", c.min_free,
-      "disk space that must stay free, such as 10% or 2G; with less, the node "
-      "refuses writes; default: 5% or 2G, whichever is less; 0 uses the whole "
-      "disk")
-    ->check(check_that([](auto& text) { return min_free_of(text, 0); },
-                       "no size such as 500M, 2G or 10%"));
-  add(app, "files", c.files,
-      "where uploads are kept: s3://BUCKET, or a folder that all nodes share; "
-      "default: in the data folder, for one node only")
-    ->check(check_if_given(files::complete_url, files::url_advice));
-  app
-    .add_flag("--repair", c.repair,
-              "repair a damaged store, list what is lost, and end")
-    ->configurable(false);
-  app
-    .add_flag("--trust-clock", c.trusts_clock,
-              "the date at the start is right: after a long stop, remove old "
-              "messages at once")
-    ->envname(env_of("trust-clock"));
-  add(app, "initial-registration", c.initial_registration,
-      "like --registration, but only for a server that has no such setting yet")
-    ->check(CLI::IsMember(find_setting("registration")->type.choices));
-  add(app, "metrics-token-file", c.access.metrics_token_file,
-      "file with a token that opens only /metrics; SIGHUP reads it again");
-  add(app, "log-level", c.log_level, "how much to log to stderr")
-    ->check(CLI::IsMember(
-      {"trace", "debug", "info", "warn", "error", "critical", "off"}));
+  const auto threads = CLI::Range(std::size_t{0}, std::size_t{256});
+  add(app, "io-threads", "N", c.sizes.io_threads,
+      "Network I/O threads. 0 means half the CPU cores")
+    ->check(threads);
+  add(app, "worker-threads", "N", c.sizes.worker_threads,
+      "Worker threads, which run the chat logic. 0 means one per remaining CPU "
+      "core")
+    ->check(threads);
+  add(app, "reader-threads", "N", c.sizes.reader_threads,
+      "Threads for disk reads. 0 means two")
+    ->check(threads);
+  add(app, "account-threads", "N", c.sizes.account_threads,
+      "Threads for password hashing. 0 means half the CPU cores, or fewer if "
+      "memory is limited")
+    ->check(threads);
 }
 
 CLI::Option* add_networks(CLI::App& app, const char* name,
@@ -175,26 +130,31 @@ CLI::Option* add_networks(CLI::App& app, const char* name,
     for (const auto& text : given) {
       const auto one = net::parse_network(text);
       if (!one)
-        refuse_option(name, text + " is not ADDRESS or ADDRESS/BITS");
+        refuse_option(
+          name,
+          text + " is not an IP address or a CIDR range such as 10.0.0.0/8");
       into.push_back(*one);
     }
   };
-  return add_read<texts>(app, name, read, help)->delimiter(',');
+  return add_read<texts>(app, name, "CIDR", read, help)->delimiter(',');
 }
 
 void describe_access(CLI::App& app, access_config& c) {
-  add(app, "client-tls-cert", c.tls_cert,
-      "certificate for clients, PEM; SIGHUP reads it again");
-  add(app, "client-tls-key", c.tls_key, "key of this certificate, PEM");
+  add(app, "client-tls-cert", "FILE", c.tls_cert,
+      "TLS certificate (PEM) for client connections. Reloaded on SIGHUP");
+  add(app, "client-tls-key", "FILE", c.tls_key,
+      "Private key (PEM) for --client-tls-cert");
+  add(app, "metrics-token-file", "FILE", c.metrics_token_file,
+      "File containing a token that grants access to /metrics only. Reloaded "
+      "on SIGHUP");
   add_networks(app, "trusted-proxy", c.addresses.proxies,
-               "ADDRESS or ADDRESS/BITS of a proxy whose X-Forwarded-For "
-               "counts; can be repeated");
+               "IP address or range of a reverse proxy whose X-Forwarded-For "
+               "header is trusted");
   for (const auto* own : {"127.0.0.0/8", "::1"})
     c.addresses.free.push_back(*net::parse_network(own));
   add_networks(app, "unlimited-address", c.addresses.free,
-               "ADDRESS or ADDRESS/BITS that the limits for addresses ignore; "
-               "can be repeated")
-    ->default_str("[127.0.0.0/8,::1]");
+               "IP address or range that is exempt from per-IP limits")
+    ->default_str("127.0.0.0/8,::1");
 }
 
 void describe_setting(CLI::App& app, const setting& declared,
@@ -210,46 +170,50 @@ void describe_setting(CLI::App& app, const setting& declared,
   }
   const bool repeats
     = type.form == setting_form::list || type.form == setting_form::field_lines;
-  auto* option = repeats
-                   ? add_read<texts>(app, name.c_str(), join, help.c_str())
-                   : add(app, name.c_str(), text, help.c_str());
+  auto* option
+    = repeats ? add_read<texts>(app, name.c_str(), type.placeholder, join,
+                                help.c_str())
+              : add(app, name.c_str(), type.placeholder, text, help.c_str());
   option->default_str(type.default_text);
   if (!type.choices.empty())
     option->type_name(CLI::detail::join(type.choices, "|"));
 }
 
 void describe_backups(CLI::App& app, backup_config& c) {
-  const auto add_parsed
-    = [&app](const char* name, auto read, const char* help) {
-        const auto read_or_refuse = [=](const std::string& text) {
-          try {
-            read(text);
-          } catch (const std::exception& why) {
-            refuse_option(name, why.what());
-          }
-        };
-        return add_read<std::string>(app, name, read_or_refuse, help);
-      };
-  add(app, "backup-to", c.to,
-      "back up the whole cluster regularly, to s3://BUCKET or a folder")
+  const auto add_parsed = [&app](const char* name, const char* placeholder,
+                                 auto read, const char* help) {
+    const auto read_or_refuse = [=](const std::string& text) {
+      try {
+        read(text);
+      } catch (const std::exception& why) {
+        refuse_option(name, why.what());
+      }
+    };
+    return add_read<std::string>(app, name, placeholder, read_or_refuse, help);
+  };
+  add(app, "backup-to", "LOCATION", c.to,
+      "Destination for scheduled backups of the whole cluster: s3://BUCKET or "
+      "a directory")
     ->check(check_if_given(files::complete_url, files::url_advice));
   add_parsed(
-    "backup-interval",
+    "backup-interval", "DURATION",
     [&c](const std::string& text) {
       c.rules.interval = parse_time(text, limits::backup_interval_min,
                                     limits::backup_interval_max);
     },
-    "time between backups, such as 5m or 1d")
+    "Time between backups, such as 5m or 1d")
     ->default_str(time_text(c.rules.interval));
-  add(app, "backup-keep", c.rules.keep, "how many of the newest backups stay")
+  add(app, "backup-keep", "N", c.rules.keep,
+      "Number of most recent backups to keep")
     ->check(CLI::Range(std::size_t{1}, limits::backups_kept_max));
-  add(app, "backup-keep-daily", c.rules.keep_daily,
-      "the last backup of this many earlier days stays too")
+  add(app, "backup-keep-daily", "N", c.rules.keep_daily,
+      "Number of earlier days for which the day's last backup is also kept")
     ->check(CLI::Range(std::size_t{0}, limits::backups_kept_max));
   add_parsed(
-    "backup-key-file",
+    "backup-key-file", "FILE",
     [&c](const std::string& path) { c.key = backups::cipher::from_file(path); },
-    "file with a secret that encrypts backups, from `caucus admin secret`");
+    "File containing the backup encryption key. Generate one with `caucus "
+    "admin secret`");
 }
 
 void describe_proxy(CLI::App& app, outbound_proxy& c) {
@@ -260,76 +224,78 @@ void describe_proxy(CLI::App& app, outbound_proxy& c) {
       refuse_option("outbound-proxy", "must begin with http:// or https://");
     c.url = url;
   };
-  add_read<std::string>(app, "outbound-proxy", read,
-                        "http://HOST:PORT of a proxy for single sign-on, "
-                        "webhooks, the bucket and known push services");
-  add(app, "no-proxy", c.direct_domains,
-      "a host or a domain that the node reaches without --outbound-proxy; can "
-      "be repeated")
+  add_read<std::string>(app, "outbound-proxy", "URL", read,
+                        "HTTP proxy (http://HOST:PORT) for requests to the SSO "
+                        "provider, webhooks, S3 and well-known push services");
+  add(app, "no-proxy", "HOST", c.direct_domains,
+      "Host or domain that bypasses --outbound-proxy")
     ->default_str("")
     ->delimiter(',');
 }
 
 void describe_discovery(CLI::App& app, cluster_config& c,
                         std::string& multicast) {
-  add(app, "discovery-seed", c.seeds,
-      "HOST:PORT of a node of the cluster; can be repeated")
+  add(app, "discovery-seed", "HOST:PORT", c.seeds,
+      "Cluster address of another node")
     ->default_str("")
     ->delimiter(',')
     ->check(check_that(is_address, "not HOST:PORT"));
   add_read<std::string>(
-    app, "discovery-dns", [&c](auto& text) { c.dns = split_address(text); },
-    "NAME:PORT: all addresses that DNS has for this name are nodes of the "
-    "cluster")
+    app, "discovery-dns", "NAME:PORT",
+    [&c](auto& text) { c.dns = split_address(text); },
+    "DNS name that resolves to the addresses of the cluster's nodes")
     ->check(check_if_given(is_address, "not NAME:PORT"));
-  add(app, "discovery-multicast", multicast,
-      "off, GROUP:PORT, or auto: on without the other --discovery options");
+  add(app, "discovery-multicast", "MODE", multicast,
+      "Multicast discovery: off, GROUP:PORT, or auto (enabled unless another "
+      "--discovery option is set)");
 }
 
 void describe_cluster(CLI::App& app, cluster_config& c) {
   const auto is_host_port = check_if_given(is_address, "not HOST:PORT");
-  add(app, "cluster-secret-file", c.secret_file,
-      "file with the secret that all nodes share, from `caucus admin secret`; "
-      "SIGHUP reads it again");
+  add(app, "cluster-secret-file", "FILE", c.secret_file,
+      "File containing the secret that all nodes share. Generate one with "
+      "`caucus admin secret`. Reloaded on SIGHUP");
   add_read<std::string>(
-    app, "cluster-listen", [&c](auto& text) { c.listen = split_address(text); },
-    "HOST:PORT for links from other nodes; default: port 7600 of all addresses "
-    "if the node has a secret or certificates, else none")
+    app, "cluster-listen", "HOST:PORT",
+    [&c](auto& text) { c.listen = split_address(text); },
+    "Address for connections from other nodes. Defaults to port 7600 on all "
+    "interfaces if a cluster secret or certificates are set; otherwise no "
+    "cluster port is opened")
     ->check(is_host_port);
-  add(app, "cluster-advertise", c.advertise,
-      "HOST:PORT that other nodes connect to; default: that of "
-      "--cluster-listen, or the address that leads to them")
+  add(app, "cluster-advertise", "HOST:PORT", c.advertise,
+      "Address that other nodes connect to. Defaults to --cluster-listen, or "
+      "to the local address that routes to the other nodes")
     ->check(is_host_port);
-  add(
-    app, "client-url", c.client_url,
-    "http(s)://... where clients reach this node; default: made from --listen")
-    ->check(check_if_given(is_web_url, "not http://... or https://..."));
-  add(app, "zone", c.zone,
-      "rack or data centre of this node; the copies of a shard go to different "
-      "zones")
-    ->check(check_if_given(is_zone_name,
-                           "not up to 63 letters, digits, '-', '_' or '.'"));
-  add(app, "cluster-name", c.name,
-      "name that differs between the clusters of one network")
-    ->check(check_that(net::valid_cluster_name,
-                       "not 1 to 64 letters, digits, dots, dashes"));
-  add(app, "bootstrap-expect", c.bootstrap_expect,
-      "found a cluster when this many empty nodes have met and see no existing "
-      "one; default: only join one")
+  add(app, "zone", "NAME", c.zone,
+      "Rack or availability zone of this node. A shard's replicas are spread "
+      "across zones")
+    ->check(check_if_given(
+      is_zone_name,
+      "not a valid zone name: use up to 63 letters, digits, '-', '_' or '.'"));
+  add(app, "cluster-name", "NAME", c.name,
+      "Name that distinguishes clusters on the same network")
+    ->check(check_that(
+      net::valid_cluster_name,
+      "not a valid cluster name: use 1 to 64 letters, digits, dots or dashes"));
+  add(app, "bootstrap-expect", "N", c.bootstrap_expect,
+      "Bootstrap a new cluster once this many empty nodes have found each "
+      "other and no existing cluster. By default, the node only joins an "
+      "existing cluster")
     ->default_str("")
     ->check(CLI::Range(1, int{limits::bootstrap_expected_max}));
   const auto refuse_bootstrap = [] {
-    refuse_option("bootstrap",
-                  "no longer exists: give every node --bootstrap-expect with "
-                  "the number of nodes, such as 3");
+    refuse_option("bootstrap", "no longer exists: set --bootstrap-expect on "
+                               "every node to the number of nodes, such as 3");
   };
   app.add_flag_callback("--bootstrap", refuse_bootstrap)
     ->envname(env_of("bootstrap"))
     ->group("");
-  add(app, "tls-ca", c.tls_ca,
-      "instead of a secret: certificate of your own authority for nodes, PEM");
-  add(app, "tls-cert", c.tls_cert, "this node's certificate, PEM");
-  add(app, "tls-key", c.tls_key, "key of this certificate, PEM");
+  add(app, "tls-ca", "FILE", c.tls_ca,
+      "CA certificate (PEM) for mutual TLS between nodes, as an alternative to "
+      "a cluster secret");
+  add(app, "tls-cert", "FILE", c.tls_cert,
+      "This node's certificate (PEM) for mutual TLS between nodes");
+  add(app, "tls-key", "FILE", c.tls_key, "Private key (PEM) for --tls-cert");
 }
 
 /// Whether the environment has a value for `option`. An empty one is ignored.
@@ -378,7 +344,7 @@ public:
     if (dynamic_cast<const CLI::FileError*>(&why) != nullptr)
       return file() + ": there is no such file, or it cannot be read";
     // `--NAME: what is wrong`
-    const std::string said = why.what();
+    const auto said = command_line::describe_error(app_, why);
     const auto colon = said.find(": ");
     if (!said.starts_with("--") || colon == std::string::npos)
       return said;
@@ -412,12 +378,14 @@ private:
   /// What is wrong with this line of the file. Empty: nothing.
   [[nodiscard]] std::string fault_of(const CLI::ConfigItem& item) const {
     if (!item.parents.empty())
-      return "there are no sections: [" + item.parents.front() + ']';
+      return "sections are not supported: [" + item.parents.front() + ']';
     const auto* option = app_.get_option_no_throw("--" + item.name);
     if (option == nullptr)
-      return "unknown option " + item.name;
-    return option->get_configurable() ? ""
-                                      : item.name + " is not for this file";
+      return "unknown option " + item.name
+             + did_you_mean(item.name, command_line::option_names(app_));
+    return option->get_configurable()
+             ? ""
+             : item.name + " is not allowed in a configuration file";
   }
 
   const CLI::App& app_;
@@ -428,67 +396,168 @@ private:
 /// Reads CAUCUS_CONFIG here, because CLI11 would look for the file first.
 void describe_file(CLI::App& app) {
   const bool given = in_env("config");
-  app.set_config("--config", given ? std::getenv("CAUCUS_CONFIG") : "",
-                 "read options from this file (Env:CAUCUS_CONFIG)", given);
+  app
+    .set_config("--config", given ? std::getenv("CAUCUS_CONFIG") : "",
+                "Read options from this file, one `name = value` per line "
+                "(env: CAUCUS_CONFIG)",
+                given)
+    ->type_name("FILE");
   app.allow_config_extras(CLI::config_extras_mode::error);
 }
 
-/// Lists variables that look like options but are none, such as typing errors.
-/// Kubernetes sets some if a service has our name.
-std::string unknown_env(const CLI::App& app) {
-  std::string result;
+void describe_common(CLI::App& app, config& c) {
+  add(app, "data", "DIR", c.data,
+      "Data directory, which holds the database and the signing key");
+  const auto listen = [&c](const std::string& text) {
+    const auto where = split_address(text);
+    if (!where)
+      refuse_option("listen", text + " is not HOST:PORT");
+    c.host = where->host;
+    c.port = where->port;
+  };
+  add_read<std::string>(app, "listen", "HOST:PORT", listen,
+                        "Address for the web client, the REST API and "
+                        "WebSockets. Port 0 picks a free port")
+    ->default_str(join_address({c.host, c.port}));
+  add(app, "client-url", "URL", c.cluster.client_url,
+      "Public URL at which clients reach this node. By default, derived from "
+      "--listen")
+    ->check(check_if_given(is_web_url, "not an http:// or https:// URL"));
+  add(app, "log-level", "LEVEL", c.log_level,
+      "Minimum level of the messages logged to stderr")
+    ->check(CLI::IsMember(
+      {"trace", "debug", "info", "warn", "error", "critical", "off"}));
+  describe_file(app);
+  app
+    .add_flag("--check-config", c.check_config,
+              "Validate the options and the files that they name, then exit. "
+              "Safe to use while the node is running")
+    ->configurable(false);
+  app.set_version_flag("--version", "caucusd " + std::string{release_version()},
+                       "Print the version and exit");
+  app.set_help_flag("-h,--help", "Print this help and exit");
+}
+
+void describe_storage(CLI::App& app, config& c) {
+  add(
+    app, "files", "LOCATION", c.files,
+    "Storage for uploaded files: s3://BUCKET, or a directory that all nodes "
+    "share. Defaults to the data directory, which works only for a single node")
+    ->check(check_if_given(files::complete_url, files::url_advice));
+  add(
+    app, "min-free", "SIZE", c.min_free,
+    "Minimum free disk space, such as 10% or 2G, below which the node rejects "
+    "writes. Defaults to 5% or 2G, whichever is less. 0 disables the limit")
+    ->check(check_that([](auto& text) { return min_free_of(text, 0); },
+                       "not a size such as 500M, 2G or 10%"));
+  app
+    .add_flag("--trust-clock", c.trusts_clock,
+              "Trust the system clock at startup, so that message retention "
+              "resumes immediately after a long downtime")
+    ->envname(env_of("trust-clock"));
+  app
+    .add_flag("--repair", c.repair,
+              "Repair a damaged database, list any lost data, and exit")
+    ->excludes("--check-config")
+    ->configurable(false);
+}
+
+/// Adds all options, in the order and groups that --help shows.
+void describe_options(CLI::App& app, config& c, std::string& multicast) {
+  const auto group = [&app](const char* name) {
+    app.option_defaults()->group(name); // for the options that follow
+  };
+  group("Common options");
+  describe_common(app, c);
+  group("TLS and client access");
+  describe_access(app, c.access);
+  group("Storage");
+  describe_storage(app, c);
+  group("Backups");
+  describe_backups(app, c.backup);
+  group("Cluster");
+  describe_cluster(app, c.cluster);
+  describe_discovery(app, c.cluster, multicast);
+  add_read<std::uint16_t>(
+    app, "node", "N", [&c](const std::uint16_t& number) { c.node = number; },
+    "Preferred node number, which is part of every message id. By default, the "
+    "cluster assigns one")
+    ->check(CLI::Range(0, limits::node_count_max - 1));
+  group("Outbound requests");
+  describe_proxy(app, c.proxy);
+  add_networks(app, "outbound-deny", c.outbound_deny,
+               "IP address or range that link previews and push notifications "
+               "must not connect to");
+  group("Performance tuning");
+  describe_tuning(app, c);
+  group("Settings for accounts and access");
+  add(
+    app, "initial-registration", "MODE", c.initial_registration,
+    "Like --registration, but applies only if that setting has never been set")
+    ->check(CLI::IsMember(find_setting("registration")->type.choices));
+  for (const auto& declared : all_settings()) {
+    if (declared.name == "keep-messages")
+      group("Settings for messages and data");
+    else if (declared.name == "commands-per-second")
+      group("Settings for rate limits");
+    else if (declared.name == "push-contact")
+      group("Settings for push notifications and webhooks");
+    describe_setting(app, declared, c.settings[declared.name]);
+  }
+}
+
+void describe_usage(CLI::App& app) {
+  command_line::use_help_layout(
+    app, {{"caucusd --data ./caucus-data",
+           "Run a single node at http://127.0.0.1:8080"},
+          {"caucusd --listen 0.0.0.0:443 --client-tls-cert my.crt "
+           "--client-tls-key my.key",
+           "Serve HTTPS on all interfaces"},
+          {"caucusd --cluster-secret-file cluster.secret --bootstrap-expect 3",
+           "Form a cluster: run this on three machines in the same network"},
+          {"caucusd --config /etc/caucus/caucus.conf --check-config",
+           "Validate a configuration file without starting the node"}});
+  app.footer(
+    "Command-line flags override environment variables, which override the "
+    "--config file. Settings are stored and apply to the whole cluster. As "
+    "options, they take effect only on a single node or when bootstrapping a "
+    "cluster; to change them at runtime, use `caucus admin settings`.");
+}
+
+/// Warns about `CAUCUS_*` variables that match no option. They are not an
+/// error, because Kubernetes sets some for a service named caucus.
+void warn_of_unknown_env(const CLI::App& app) {
+  texts known;
+  for (const auto* option : app.get_options())
+    if (!option->get_envname().empty())
+      known.push_back(option->get_envname().substr(env_prefix.size()));
   for (char** at = environ; at != nullptr && *at != nullptr; ++at) {
     const std::string_view entry{*at};
     const auto name = entry.substr(0, entry.find('='));
     if (!name.starts_with(env_prefix) || name.starts_with("CAUCUS_TEST_")
         || std::ranges::find(other_envs, name) != other_envs.end())
       continue;
-    const auto has_name
-      = [name](const auto* option) { return option->get_envname() == name; };
-    if (app.get_options(has_name).empty())
-      result.append(result.empty() ? "" : ", ").append(name);
+    const auto option = name.substr(env_prefix.size());
+    if (std::ranges::find(known, option) == known.end())
+      std::cerr << "caucusd: ignoring unknown environment variable " << name
+                << did_you_mean(option, known, std::string{env_prefix}) << '\n';
   }
-  return result;
 }
 
 } // namespace
 
 parsed parse(int argc, const char* const* argv) {
-  CLI::App app{"caucusd: a chat node. Each option can also come from the "
-               "environment, or from the file that --config names, one "
-               "`name = value` per line. A flag beats the environment, the "
-               "environment beats the file."};
+  CLI::App app{"caucusd: the Caucus chat server"};
   const auto sources = std::make_shared<option_sources>(app, argc, argv);
   app.config_formatter(sources);
-  app.set_version_flag("--version",
-                       "caucusd " + std::string{release_version()});
-  describe_file(app);
+  describe_usage(app);
   config out;
   std::string multicast = "auto";
-  describe_options(app, out);
-  describe_proxy(app, out.proxy);
-  add_networks(app, "outbound-deny", out.outbound_deny,
-               "ADDRESS or ADDRESS/BITS that link previews and pushes must not "
-               "connect to; can be repeated");
-  const auto group = [&app](const char* name) {
-    app.option_defaults()->group(name); // for the options that follow
-  };
-  group("Clients of this machine");
-  describe_access(app, out.access);
-  group("Backups");
-  describe_backups(app, out.backup);
-  group("Cluster");
-  describe_cluster(app, out.cluster);
-  describe_discovery(app, out.cluster, multicast);
-  group("Settings of the whole server, see `caucus admin settings`");
-  for (const auto& declared : all_settings())
-    describe_setting(app, declared, out.settings[declared.name]);
+  describe_options(app, out, multicast);
   try {
     app.parse(argc, argv);
     read_ignored_env(app);
-    if (const auto names = unknown_env(app); !names.empty())
-      std::cerr << "caucusd: ignored, as no option has this name: " << names
-                << '\n';
+    warn_of_unknown_env(app);
     std::erase_if(out.settings, [&app](auto& given) {
       return app.count("--" + given.first) == 0;
     });

@@ -81,6 +81,7 @@ struct config {
   std::string min_free{}; // see `min_free_of`
   std::string
     files{}; // see storage/files/store_url.hpp; empty: in the data folder
+  bool check_config = false;
   bool repair = false;
   bool trusts_clock = false;
   std::string log_level = "info";

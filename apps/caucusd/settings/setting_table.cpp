@@ -3,6 +3,7 @@
 
 #include "model/accounts/display_name.hpp"
 #include "model/limits/retention.hpp"
+#include "support/suggestion.hpp"
 #include "support/text.hpp"
 
 #include <CLI/CLI.hpp>
@@ -30,12 +31,15 @@ Field& field_in(server_settings& settings, Field Part::*member) {
 
 /// A type that fills one field. Its default is that of the field.
 template <class Member, class Parse, class Print>
-setting_type scalar_type(Member member, Parse parse, Print print) {
+setting_type scalar_type(const char* placeholder, Member member, Parse parse,
+                         Print print) {
   server_settings defaults;
-  return {[=](const setting_input& input, parsed_settings& into) {
-            return print(field_in(into, member) = parse(input.text));
-          },
-          print(field_in(defaults, member))};
+  const auto read = [=](const setting_input& input, parsed_settings& into) {
+    return print(field_in(into, member) = parse(input.text));
+  };
+  return {.read = read,
+          .default_text = print(field_in(defaults, member)),
+          .placeholder = placeholder};
 }
 
 // -- numbers ------------------------------------------------------------------
@@ -65,7 +69,8 @@ std::uint32_t parse_count(const std::string& text, std::uint32_t max) {
 setting_type time_type(std::chrono::seconds server_settings::*member,
                        std::chrono::seconds min, std::chrono::seconds max) {
   return scalar_type(
-    member, [=](auto& text) { return parse_time(text, min, max); }, time_text);
+    "DURATION", member, [=](auto& text) { return parse_time(text, min, max); },
+    time_text);
 }
 
 setting_type keep_messages_type() {
@@ -78,14 +83,15 @@ setting_type keep_messages_type() {
                              : parse_time(text, limits::keep_messages_min,
                                           limits::keep_messages_max);
   };
-  return scalar_type(&server_settings::keep_messages, parse, [](auto time) {
-    return time == 0s ? "forever" : with_unit(time.count(), age_units);
-  });
+  return scalar_type(
+    "DURATION", &server_settings::keep_messages, parse, [](auto time) {
+      return time == 0s ? "forever" : with_unit(time.count(), age_units);
+    });
 }
 
 setting_type replace_after_type() {
   return scalar_type(
-    &server_settings::replace_after,
+    "DURATION", &server_settings::replace_after,
     [](auto& text) {
       return text == "off" ? 0s
                            : parse_time(text, 1s, limits::replace_after_max);
@@ -95,14 +101,14 @@ setting_type replace_after_type() {
 
 setting_type feed_days_type() {
   return scalar_type(
-    &server_settings::keep_events,
+    "N", &server_settings::keep_events,
     [](auto& text) { return parse_count(text, limits::feed_days_max) * 24h; },
     [](auto time) { return std::to_string(time / 24h); });
 }
 
 setting_type limit_type(std::uint32_t client_limits::*member) {
   return scalar_type(
-    member, [](auto& text) { return parse_count(text, 1'000'000'000); },
+    "N", member, [](auto& text) { return parse_count(text, 1'000'000'000); },
     [](auto count) { return std::to_string(count); });
 }
 
@@ -114,7 +120,7 @@ setting_type size_type(std::uint64_t Part::*member) {
       return *size;
     throw bad_setting{text + " is not a size such as 500M or 2G"};
   };
-  return scalar_type(member, parse,
+  return scalar_type("SIZE", member, parse,
                      [](auto size) { return with_unit(size, size_units); });
 }
 
@@ -133,7 +139,7 @@ setting_type choice_type(Field Part::*member, std::vector<std::string> names,
         fmt::format("{} is not one of {}", text, fmt::join(names, ", "))};
     return static_cast<Field>(found - names.begin());
   };
-  auto type = scalar_type(member, parse, [names](Field value) {
+  auto type = scalar_type("VALUE", member, parse, [names](Field value) {
     return names.at(static_cast<std::size_t>(value));
   });
   type.stricter = [parse, end](const auto& one, const auto& other) {
@@ -150,7 +156,7 @@ setting_type switch_type(bool server_settings::*member, setting_form form) {
       return is_on;
     throw bad_setting{text + " is not on or off"};
   };
-  auto type = scalar_type(member, parse,
+  auto type = scalar_type("VALUE", member, parse,
                           [](bool is_on) { return is_on ? "on" : "off"; });
   type.form = form;
   type.choices = {"off", "on"};
@@ -238,14 +244,15 @@ T value_or_refuse(expected<T> result) {
 
 /// A type that is off by default. `read` gets every other value.
 setting_type optional_type(void (*read)(const setting_input&, parsed_settings&),
-                           setting_form form) {
+                           setting_form form,
+                           const char* placeholder = "KEY=VALUE,...") {
   const auto read_unless_off
     = [read](const setting_input& input, parsed_settings& into) {
         if (input.text != no_value)
           read(input, into);
         return input.text;
       };
-  return {.read = read_unless_off, .form = form};
+  return {.read = read_unless_off, .form = form, .placeholder = placeholder};
 }
 
 void read_issuers(const setting_input& input, parsed_settings& into) {
@@ -343,11 +350,13 @@ const std::vector<setting> setting_table = {
    .added_in = version_1_1},
   {"server-name",
    "Name shown in the web client, including on the login screen",
-   {.read = read_server_name}},
+   {.read = read_server_name, .placeholder = "NAME"}},
   {"default-groups",
    "Ids of public or private groups that new users join automatically. Does "
    "not apply to restricted users",
-   {.read = read_default_groups, .form = setting_form::list}},
+   {.read = read_default_groups,
+    .form = setting_form::list,
+    .placeholder = "GROUP,..."}},
   {"invites", "Who can create invite links that allow new users to register",
    choice_type(&invite_policy::members_invite, {"admins", "members"},
                strictest::first)},
@@ -360,7 +369,10 @@ const std::vector<setting> setting_table = {
   {"deny",
    "Permissions that members are denied by default, such as edit,delete. See "
    "docs/reference/permissions.md",
-   {.read = read_denied, .form = setting_form::list, .stricter = unite_lists}},
+   {.read = read_denied,
+    .form = setting_form::list,
+    .stricter = unite_lists,
+    .placeholder = "PERMISSION,..."}},
   {"oidc",
    "OpenID Connect provider for single sign-on (SSO), as "
    "issuer=URL,client_id=ID. See docs/guides/single_sign_on.md",
@@ -379,7 +391,9 @@ const std::vector<setting> setting_table = {
    "iframe, such as https://app.example, https://*.app.example or "
    "capacitor://localhost. * allows any origin, but only if the node listens "
    "on loopback",
-   {.read = read_origins, .form = setting_form::list}},
+   {.read = read_origins,
+    .form = setting_form::list,
+    .placeholder = "ORIGIN,..."}},
 
   {"keep-messages",
    "Message retention period, such as 24h or 365d. Older messages and their "
@@ -449,7 +463,7 @@ const std::vector<setting> setting_table = {
   {"push-contact",
    "Contact URL (mailto: or https:) sent to Web Push services. If none is set, "
    "the host of --client-url is used",
-   optional_type(read_contact, setting_form::word)},
+   optional_type(read_contact, setting_form::word, "URL")},
   {"push-fcm",
    "Firebase service account for mobile push notifications through FCM, as "
    "key=FILE",
@@ -477,6 +491,16 @@ std::span<const setting> all_settings() {
 const setting* find_setting(std::string_view name) {
   const auto found = std::ranges::find(setting_table, name, &setting::name);
   return found == setting_table.end() ? nullptr : &*found;
+}
+
+std::string describe_unknown_setting(std::string_view name) {
+  std::vector<std::string> names;
+  for (const auto& declared : setting_table)
+    names.push_back(declared.name);
+  const auto hint = did_you_mean(name, names);
+  return "there is no such setting"
+         + (hint.empty() ? "; `caucus admin settings` lists all settings"
+                         : hint);
 }
 
 std::string read_setting_value(const setting& declared,

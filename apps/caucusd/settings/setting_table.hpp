@@ -42,6 +42,7 @@ struct setting_type {
   std::vector<std::string> choices{}; // empty: there are many
   /// Only for a rule about members: combines two texts, so that both hold.
   std::function<std::string(const std::string&, const std::string&)> stricter{};
+  const char* placeholder = "VALUE"; // in --help, unless there are choices
 
   [[nodiscard]] bool takes_files() const noexcept {
     return form == setting_form::fields || form == setting_form::field_lines;
@@ -62,6 +63,9 @@ struct setting {
 
 /// Null if there is none.
 [[nodiscard]] const setting* find_setting(std::string_view name);
+
+/// The error message for an unknown setting name, with a suggestion.
+[[nodiscard]] std::string describe_unknown_setting(std::string_view name);
 
 /// Like `setting_type::read`, with the checks that hold for all types. If it
 /// throws, `into` is unchanged. `is_loopback`: only this machine can connect to

@@ -20,7 +20,7 @@ cmake_installs_programs_that_run() {
 
 the_manuals_have_options_and_subcommands() {
   export MANPATH="$prefix/share/man" MANWIDTH=200
-  expect_output '--listen [^[:cntrl:]]*CAUCUS_LISTEN\)[[:space:]]+HOST:PORT of the page' man caucusd
+  expect_output '--listen HOST:PORT[[:space:]]+Address for the web client[^[:cntrl:]]*CAUCUS_LISTEN\)' man caucusd
   expect_output 'caucus admin key add \[OPTIONS\] name[[:space:]]+Create an API key' man caucus
 }
 

@@ -41,7 +41,8 @@ TEST_CASE("an error message says what is allowed") {
   const std::pair<std::vector<std::string>, std::string_view> table[]{
     {{}, "caucus: a command is missing; the commands are chat, load"},
     {{"admin", "staus"},
-     "caucus admin: unknown command staus; the commands are token"},
+     "caucus admin: unknown command staus; did you mean status?"},
+    {{"admin", "xyz"}, "unknown command xyz; the commands are token"},
     {{"load", "--connections", "many"}, "--connections: Value many not in"},
     {{"load", "--rate", "fast"}, "--rate: Value fast not in range"},
   };
@@ -68,12 +69,9 @@ TEST_CASE("help exits with 0") {
   CHECK(program.run({"--help"}) == 0);
   CHECK(program.run({"load", "--help"}) == 0);
   CHECK(program.text().find("--connections") != std::string::npos);
-  // A default is a name, not a number. Debian 13 has another version of CLI11.
-  const auto has = [&program](const char* text) {
-    return program.text().find(text) != std::string::npos;
-  };
-  CHECK((has("=send") || has("[send]")));
-  CHECK(program.text().find("groups,history") != std::string::npos);
+  // A default is a name, not a number.
+  CHECK(program.text().find(" send)") != std::string::npos);
+  CHECK(program.text().find("groups|history") != std::string::npos);
 }
 
 TEST_CASE("chat without its token exits with 1") {

@@ -148,13 +148,14 @@ TEST_CASE("an error in a file names the file") {
     return complaint_of({"--config", file.c_str()});
   };
   const auto start = "caucusd: " + file + ": ";
-  CHECK(wrong("lissten = \"x\"").rfind(start + "unknown option lissten ", 0)
+  CHECK(wrong("lissten = \"x\"")
+          .rfind(start + "unknown option lissten; did you mean listen?", 0)
         == 0);
   CHECK(wrong("node = 5000").rfind(start + "node: ", 0) == 0);
   CHECK(wrong("listen = \"x\"").rfind(start + "listen: x is not", 0) == 0);
-  CHECK(wrong("[more]\nnode = 1").rfind(start + "there are no sections", 0)
+  CHECK(wrong("[more]\nnode = 1").rfind(start + "sections are not supported", 0)
         == 0);
-  CHECK(wrong("config = \"x\"").rfind(start + "config is not for", 0) == 0);
+  CHECK(wrong("config = \"x\"").rfind(start + "config is not allowed", 0) == 0);
   const auto none = file + ".none";
   CHECK(complaint_of({"--config", none.c_str()})
           .rfind("caucusd: " + none + ": there is no such file", 0)
@@ -188,7 +189,7 @@ TEST_CASE("an unknown environment variable is reported and ignored") {
   std::cerr.rdbuf(before);
   ::unsetenv("CAUCUS_PORT");
   CHECK(said.str()
-        == "caucusd: ignored, as no option has this name: CAUCUS_PORT\n");
+        == "caucusd: ignoring unknown environment variable CAUCUS_PORT\n");
   for (const auto* name :
        {"CAUCUS_TEST_X", "CAUCUS_ADMIN_TOKEN", "CAUCUS_KEY", "CAUCUS_PASSWORD",
         "CAUCUS_SEED", "CAUCUSD", "CAUCU"}) {

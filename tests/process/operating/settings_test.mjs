@@ -16,7 +16,7 @@ import { parallel, until } from "../lib/wait.mjs";
 /// loses anything by choosing its node. The cluster stores `files` in a way of its own.
 const machineOptions = RegExp(
   `^(${[
-    "help|version|config|repair|trust-clock|log-level|data|files|min-free|block-cache-mib|.*-threads|backup-.*",
+    "help|version|(check-)?config|repair|trust-clock|log-level|data|files|min-free|block-cache-mib|.*-threads|backup-.*",
     "listen|client-url|(client-)?tls-.*|.*-proxy|outbound-deny|unlimited-address|metrics-token-file",
     "initial-registration|node|zone|bootstrap-expect|cluster-.*|discovery-.*",
   ].join("|")})$`,

@@ -1,0 +1,104 @@
+// Implements `caucusd --check-config`.
+#include "apps/caucusd/config/dry_run.hpp"
+
+#include "apps/caucusd/config/config_checks.hpp"
+#include "apps/caucusd/metrics/metrics_token.hpp"
+#include "apps/caucusd/node.hpp"
+#include "auth/key_ring.hpp"
+#include "net/socket/tls_keys.hpp"
+#include "support/file.hpp"
+#include "support/freed_by.hpp"
+#include "support/stop_with.hpp"
+
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include <cerrno>
+#include <netdb.h>
+#include <system_error>
+#include <unistd.h>
+
+namespace caucus::node {
+
+namespace {
+
+/// Throws unless `dir` is a writable directory, or can be created.
+void require_writable(const std::filesystem::path& dir) {
+  auto existing = std::filesystem::absolute(dir);
+  while (!std::filesystem::exists(std::filesystem::symlink_status(existing)))
+    existing = existing.parent_path();
+  if (::access((existing / ".").c_str(), W_OK | X_OK) != 0)
+    throw std::system_error{errno, std::generic_category(),
+                            "data directory " + dir.string()
+                              + ": cannot be written"};
+}
+
+void require_usable_data(const config& options) {
+  require_writable(options.data);
+  if (std::filesystem::exists(options.data / "db"))
+    require_writable(options.data / "db");
+  else
+    stop_if(problem_of_fresh(options.cluster),
+            "data directory " + options.data.string() + ": ");
+  if (const auto file = token_key_file(options.data);
+      std::filesystem::exists(file))
+    if (const auto key = auth::load_secret(file); !key)
+      stop_with(key.error());
+}
+
+/// Throws unless `host` resolves to an address of this machine.
+void require_local_host(const std::string& host) {
+  const auto failure = "cannot listen on " + host;
+  addrinfo hints{};
+  hints.ai_flags = AI_PASSIVE;
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (const int error = ::getaddrinfo(host.c_str(), "0", &hints, &found))
+    stop_with(failure + ": " + ::gai_strerror(error));
+  const std::unique_ptr<addrinfo, freed_by<&::freeaddrinfo>> owner{found};
+  const fd probe{::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  // With this option, bind() validates the address without allocating a port.
+  const int on = 1;
+  ::setsockopt(probe.raw(), IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &on,
+               sizeof on);
+  if (::bind(probe.raw(), found->ai_addr, found->ai_addrlen) != 0)
+    throw std::system_error{errno, std::generic_category(), failure};
+}
+
+void require_valid_settings(const config& options) {
+  // The size limit applies to the encrypted key files, so any key will do.
+  const auto tokens = std::make_shared<auth::token_authority>(
+    std::string(auth::key_ring::key_bytes, 'x'));
+  const node_settings loaded{
+    {.is_loopback = net::is_loopback(options.host), .tokens = tokens},
+    options.settings,
+    {}};
+}
+
+} // namespace
+
+std::string dry_run(const config& options) {
+  const auto& clients = options.access;
+  try {
+    require_usable_data(options);
+    require_local_host(options.host);
+    if (clients.tls())
+      stop_if(net::tls_keys{}.load(
+        {clients.tls_cert.string(), clients.tls_key.string()}));
+    require_valid_settings(options);
+    if (!clients.metrics_token_file.empty())
+      stop_if(metrics_token{}.load(clients.metrics_token_file));
+    if (options.cluster.listen) {
+      const auto remoting = remoting_of(options.cluster);
+      stop_if(caucus::problem_of(remoting));
+      caf::actor_system_config unused;
+      stop_if(configure_remoting(unused, remoting));
+      require_local_host(remoting.host);
+    }
+  } catch (const std::exception& why) {
+    return why.what();
+  }
+  return {};
+}
+
+} // namespace caucus::node
