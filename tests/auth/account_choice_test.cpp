@@ -81,7 +81,8 @@ void check_login(const options& settings, const expectation& expected) {
   }
 }
 
-TEST_CASE("only Ida gets her account, and she never gets a second one") {
+TEST_CASE(
+  "an SSO identity maps to exactly one account, which no other identity gets") {
   const auto logins = combine(
     R"({"sub":"7")",
     {{"", R"("preferred_username":"Ida")",
@@ -105,7 +106,7 @@ TEST_CASE("only Ida gets her account, and she never gets a second one") {
   }
 }
 
-TEST_CASE("an issuer with a password is refused, and not quoted") {
+TEST_CASE("an issuer URL with a password is rejected, and not quoted") {
   const auto error
     = parse_options("issuer=https://u:PASSW@a,client_id=c").error();
   CHECK(has(error, "or a password"));

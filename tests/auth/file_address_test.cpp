@@ -5,7 +5,8 @@
 
 namespace caucus::auth::file_address_test {
 
-TEST_CASE("a file's address stays the same for a while, and ends in an hour") {
+TEST_CASE(
+  "a file's signed URL is stable for a while, and expires within an hour") {
   constexpr unix_ms hour = 3'600'000;
   const token_authority tokens{std::string(32, 's')};
   const addressed_file file{"abc", 7, "a.png", "image/png"};

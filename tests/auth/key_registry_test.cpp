@@ -69,7 +69,9 @@ TEST_CASE_FIXTURE(one_key, "a key is valid until it expires") {
   CHECK(find(text, now + 5000) == errc::token_expired);
 }
 
-TEST_CASE_FIXTURE(one_key, "a newer map says whose sessions must end") {
+TEST_CASE_FIXTURE(
+  one_key,
+  "a newer cluster map yields the API keys whose connections must close") {
   auto used = key;
   used.used_ms = day;
   CHECK(registry->take({used}).empty());
@@ -104,7 +106,8 @@ TEST_CASE_FIXTURE(one_key, "the day of the last use is reported until the map "
   CHECK(registry->used().empty());
 }
 
-TEST_CASE_FIXTURE(one_key, "a key is a token of the user with its name") {
+TEST_CASE_FIXTURE(one_key,
+                  "an API key authenticates the user with the key's name") {
   const auto refusals = std::make_shared<token_refusals>();
   const token_authority authority{std::string(32, 'a'), nullptr, refusals,
                                   registry};
@@ -125,7 +128,8 @@ TEST_CASE_FIXTURE(one_key, "a key is a token of the user with its name") {
   CHECK(without.verify(text, now, who) == errc::bad_token);
 }
 
-TEST_CASE_FIXTURE(one_key, "only a key with the role admin is an operator's") {
+TEST_CASE_FIXTURE(one_key,
+                  "only an API key with the role admin has operator access") {
   const auto boss = new_key();
   (void)registry->take({key, key_of("boss", boss, user_role::admin)});
   const auto refusals = std::make_shared<token_refusals>();
@@ -137,7 +141,8 @@ TEST_CASE_FIXTURE(one_key, "only a key with the role admin is an operator's") {
   CHECK(authority.verify_admin("ck_wrong", now) == errc::bad_token);
 }
 
-TEST_CASE_FIXTURE(one_key, "no other token opens the user of a key") {
+TEST_CASE_FIXTURE(one_key,
+                  "no other token authenticates the user of an API key") {
   token_rule rule;
   rule.issuer = key_issuer();
   CHECK(rule.allows(facts_of(key)));

@@ -29,7 +29,8 @@ struct fixture {
   std::string old_token = old.issue_admin(start + 2 * week, start);
 };
 
-TEST_CASE_FIXTURE(fixture, "an old key verifies as long as a login lasts") {
+TEST_CASE_FIXTURE(
+  fixture, "an old signing key verifies tokens for the lifetime of a session") {
   rotate(false);
   rotate(false, start + 1000);
   CHECK(tokens.verify_admin(old_token, start + week - 1) == errc::none);
@@ -38,7 +39,8 @@ TEST_CASE_FIXTURE(fixture, "an old key verifies as long as a login lasts") {
   CHECK_FALSE(tokens.unseal("file", old.seal("file", "x"), start + week));
 }
 
-TEST_CASE_FIXTURE(fixture, "no slow clock or stale ring revives an ended key") {
+TEST_CASE_FIXTURE(
+  fixture, "neither a slow clock nor a stale key ring revives a retired key") {
   rotate(true);
   rotate(false, start - week);
   CHECK(ring->merge(first));
@@ -47,7 +49,8 @@ TEST_CASE_FIXTURE(fixture, "no slow clock or stale ring revives an ended key") {
   CHECK_FALSE(tokens.has_key_ended(std::nullopt, start));
 }
 
-TEST_CASE_FIXTURE(fixture, "an ended key decrypts only what it has encrypted") {
+TEST_CASE_FIXTURE(fixture,
+                  "a retired key decrypts only what it has encrypted") {
   rotate(true);
   CHECK(tokens.decrypt(old.encrypt("before")) == "before");
   CHECK_FALSE(old.decrypt(tokens.encrypt("after")));
@@ -76,7 +79,8 @@ TEST_CASE_FIXTURE(fixture, "a node that may lack the new key logs nobody out") {
   CHECK(old.verify(token, start + 60'000, who) == errc::bad_token);
 }
 
-TEST_CASE_FIXTURE(fixture, "a thief cannot fill the ring to keep a key valid") {
+TEST_CASE_FIXTURE(fixture,
+                  "an attacker cannot fill the key ring to keep a key valid") {
   for (std::size_t i = 0; i < limits::old_secrets_max; ++i)
     rotate(false);
   CHECK_FALSE(ring->with_new_key(start, limits::token_lifetime));

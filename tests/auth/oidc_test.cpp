@@ -84,7 +84,8 @@ TEST_CASE("a secret in the provider's public keys is ignored") {
   CHECK(read_public_keys(set).empty());
 }
 
-TEST_CASE_FIXTURE(with_provider, "an ID token must be for this very login") {
+TEST_CASE_FIXTURE(with_provider,
+                  "an ID token must belong to the current login attempt") {
   CHECK(check()->subject == "7");
   CHECK(check("Ann", std::string(20'000, 'a')).has_value());
   for (const std::string claim : {"iss", "aud", "azp", "nonce"}) {
@@ -98,7 +99,8 @@ TEST_CASE_FIXTURE(with_provider, "an ID token must be for this very login") {
   CHECK(check().error().needs_other_key);
 }
 
-TEST_CASE_FIXTURE(with_provider, "UserInfo must be about the same person") {
+TEST_CASE_FIXTURE(with_provider,
+                  "UserInfo must have the same subject as the ID token") {
   CHECK(!add_userinfo(settings, {"7"}, R"({"sub":"8"})"));
 }
 
@@ -111,7 +113,9 @@ TEST_CASE_FIXTURE(with_provider, "the admin claim may be nested") {
     CHECK_FALSE(userinfo(no).is_admin.value_or(false));
 }
 
-TEST_CASE_FIXTURE(with_provider, "email_verified is about its own address") {
+TEST_CASE_FIXTURE(
+  with_provider,
+  "email_verified applies only to the address that it came with") {
   settings.rules.domains = "a";
   const auto is_admitted
     = [this](const std::string& first, const std::string& second) {

@@ -47,7 +47,7 @@ TEST_CASE("a hash from another system is accepted if it is not too costly") {
     CHECK_FALSE(accepts(cost));
 }
 
-TEST_CASE("other text is no hash") {
+TEST_CASE("a string in another format is not accepted as a hash") {
   REQUIRE(initialise());
   auto hash = hash_password("correct horse");
   CHECK_FALSE(is_password_hash(""));

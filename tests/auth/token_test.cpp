@@ -21,7 +21,7 @@ const std::string key_b(32, 'b');
 
 } // namespace
 
-TEST_CASE("only the same secret decrypts, and only an intact box") {
+TEST_CASE("decryption needs the same secret and an intact ciphertext") {
   const caucus::auth::token_authority ours{std::string(32, 's')};
   const caucus::auth::token_authority theirs{std::string(32, 'o')};
   const auto box = ours.encrypt("the key");
@@ -114,7 +114,7 @@ TEST_CASE("an operator's token is valid until it expires") {
 }
 
 TEST_CASE(
-  "a user's token never has operator rights, whatever the user's name") {
+  "a user's token never has operator access, whatever the user's name") {
   token_authority authority{key_a};
   for (const auto* name : {"alice", "admin"}) {
     const auto token = authority.issue({user_id{name}, now + 5000}, now);

@@ -42,7 +42,7 @@ TEST_CASE("a secret is exactly 32 letters of base32") {
     CHECK_FALSE(read_totp_secret(wrong));
 }
 
-TEST_CASE("the address for an app escapes the names") {
+TEST_CASE("the authenticator app URL escapes the names") {
   CHECK(
     make_totp_url("Chess: A&B", user_id{"a@b"}, "KEY")
     == "otpauth://totp/Chess%20A%26B:a%40b?secret=KEY&issuer=Chess%20A%26B");

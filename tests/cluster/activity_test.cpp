@@ -55,7 +55,7 @@ TEST_CASE("early and late samples of all nodes make one point") {
   CHECK(points[0].free_bytes == 300);
 }
 
-TEST_CASE("a point of the day shows that a node was away for a moment") {
+TEST_CASE("a point of the daily chart shows a brief node outage") {
   activity_history history;
   history.add(sample_from(0), full_hour + 10'000);
   history.add(sample_from(1), full_hour + 10'000);

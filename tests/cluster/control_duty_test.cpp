@@ -74,7 +74,7 @@ TEST_CASE("then it places shards until the plan is reached") {
 }
 
 TEST_CASE(
-  "a report stores a new zone, and shows that a superseded node lives") {
+  "a report stores a new zone, and shows that a superseded node is alive") {
   auto map = two_nodes();
   const node_address said{"b:1", "http://b", "west"};
   CHECK_FALSE(find_address_change(map, node_id{1}, said));
@@ -86,7 +86,7 @@ TEST_CASE(
   CHECK(find_address_change(map, node_id{1}, said));
 }
 
-TEST_CASE("an overdue node is forgotten only if nothing needs it") {
+TEST_CASE("a long-dead node leaves the map only if nothing depends on it") {
   const node_id lost{2};
   auto map = placed_on_both();
   map.format.version = version_1_0;
@@ -144,7 +144,7 @@ TEST_CASE("a node is removed when it is drained and empty") {
 }
 
 TEST_CASE(
-  "a node is removed when it is unreachable and the others have a majority") {
+  "a node is removed when it is unreachable and the others have a quorum") {
   auto map = placed_on_both();
   map.nodes.push_back({node_id{2}, node_state::active, "c:1", "http://c", 1});
   for (auto& row : map.placement)

@@ -106,7 +106,7 @@ TEST_CASE("without a minimum, the whole disk is used") {
   CHECK(judge.room() == disk_room::enough);
 }
 
-TEST_CASE("a node hands over a few groups at a time") {
+TEST_CASE("a node transfers leadership of a few groups at a time") {
   cluster::leadership_transfer_slots slots;
   std::uint16_t begun = 0;
   while (slots.enter(shard_id{begun}, 1))

@@ -39,7 +39,8 @@ struct trio : health_facts {
 
 // -- the status ---------------------------------------------------------------
 
-TEST_CASE_FIXTURE(trio, "the weakest group says what the cluster survives") {
+TEST_CASE_FIXTURE(
+  trio, "the weakest Raft group determines the cluster's fault tolerance") {
   CHECK(judge().level == health_level::ok);
   CHECK(judge().summary == "survives the failure of 1 node");
   groups[7].voters[2].state = voter_state::behind;
@@ -63,7 +64,8 @@ TEST_CASE_FIXTURE(trio, "a single node is ok, and a pair is a warning") {
   CHECK(judge().level == health_level::ok);
 }
 
-TEST_CASE_FIXTURE(trio, "a zone may fail if the others have each majority") {
+TEST_CASE_FIXTURE(
+  trio, "a zone may fail if the other zones have a quorum of every group") {
   nodes = {{one, "a"}, {two, "b"}, {three, "c"}, {four, "a"}, {five, "b"}};
   groups.back().voters = {{one}, {two}, {three}, {four}, {five}};
   CHECK(judge().summary == "survives the failure of 1 node or 1 zone");
@@ -77,14 +79,17 @@ TEST_CASE_FIXTURE(trio, "a zone may fail if the others have each majority") {
   CHECK(judge().level == health_level::ok);
 }
 
-TEST_CASE_FIXTURE(trio, "nobody is told to start a quarantined node") {
+TEST_CASE_FIXTURE(trio,
+                  "the advice never suggests starting a quarantined node") {
   set_state(0, voter_state::down);
   const auto problem = describe_quarantine(one, quarantine_cause::rolled_back);
   nodes[1].problems.push_back(problem);
   CHECK(judge().advice == phrases{problem.advice});
 }
 
-TEST_CASE_FIXTURE(trio, "the advice for a dead node says whether it heals") {
+TEST_CASE_FIXTURE(
+  trio,
+  "the advice for a dead node says whether self-healing will replace it") {
   set_state(0, voter_state::down);
   CHECK(judge().level == health_level::warning);
   CHECK(judge().advice
@@ -97,7 +102,7 @@ TEST_CASE_FIXTURE(trio, "the advice for a dead node says whether it heals") {
   CHECK(judge().advice.at(0).ends_with("healing is paused"));
 }
 
-TEST_CASE_FIXTURE(trio, "only a lost majority points to `admin recover`") {
+TEST_CASE_FIXTURE(trio, "only a lost quorum points to `admin recover`") {
   const auto advises_recovery = [this] {
     CHECK(judge().level == health_level::critical);
     return judge().advice.back().ends_with("`caucus admin recover`");
@@ -113,8 +118,8 @@ TEST_CASE_FIXTURE(trio, "only a lost majority points to `admin recover`") {
   CHECK(advises_recovery());
 }
 
-TEST_CASE_FIXTURE(
-  trio, "moves, files and backups warn, and a second cluster is critical") {
+TEST_CASE_FIXTURE(trio, "rebalancing, files and backups cause warnings, and a "
+                        "second cluster is critical") {
   lacks_shared_files = true;
   CHECK(judge().level == health_level::ok);
   CHECK(judge().advice.at(0).starts_with("file uploads need a bucket"));
@@ -143,7 +148,7 @@ TEST_CASE_FIXTURE(trio, "equal causes are one problem that names the hosts") {
   CHECK(judge().problems.at(1) == "node 1 (a:1), node 3 (c:1) are down");
 }
 
-TEST_CASE_FIXTURE(trio, "a leader that cannot store a send is critical") {
+TEST_CASE_FIXTURE(trio, "a leader that cannot store a message is critical") {
   SUBCASE("stalled") {
     groups[3].is_stalled = true;
     CHECK(judge().survives.nodes == 0);
@@ -158,7 +163,7 @@ TEST_CASE_FIXTURE(trio, "a leader that cannot store a send is critical") {
 // -- stopping a node ----------------------------------------------------------
 
 TEST_CASE_FIXTURE(
-  trio, "a node may be stopped if the other ready voters are a majority") {
+  trio, "a node may be stopped if the other ready voters are a quorum") {
   CHECK(find_stop_obstacles(groups, std::nullopt).empty());
   groups[1].voters[2].state = voter_state::behind;
   CHECK(find_stop_obstacles(groups, one) == phrases{"node 3 is catching up"});
@@ -180,7 +185,8 @@ TEST_CASE("a group with no leader or fewer than three voters forbids a stop") {
 
 constexpr auto patience = in_ms(limits::start_patience);
 
-TEST_CASE("lost shards leave a node ready, unless it is on the small side") {
+TEST_CASE(
+  "lost shards leave a node ready, unless it is in the minority partition") {
   CHECK(evaluate_readiness({6, 4, 53}).is_ready);
   CHECK(evaluate_readiness({6, 4, 53}).limitation
         == "no leader for 11 of 64 shards");

@@ -55,7 +55,7 @@ TEST_CASE("a key can be added once, and removed if it exists") {
   CHECK(code_for(admin_op::remove_key, "shop", map) == errc::user_not_found);
 }
 
-TEST_CASE("a key needs a name that people could register") {
+TEST_CASE("the name of an API key must be a registrable user name") {
   for (const auto* name : {"", "Shop", "a b", "-a", "a/b", "ann@example.org"})
     CHECK(code_for(admin_op::add_key, name, {}) == errc::bad_request);
   CHECK(code_for(admin_op::add_key, std::string(64, 'a'), {}) == errc::none);
@@ -72,7 +72,7 @@ TEST_CASE("the number of keys is limited") {
   CHECK(code_for(admin_op::add_key, "more", map_with(keys)) == errc::none);
 }
 
-TEST_CASE("the last use of a key is written down once a day") {
+TEST_CASE("the last use of an API key is stored once a day") {
   auto key = key_of("billing");
   auto report = key;
   report.used_ms = 7 * day;

@@ -122,14 +122,16 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(lacks(step, c));
 }
 
-TEST_CASE_FIXTURE(fixture, "a good copy stays while another voter is away") {
+TEST_CASE_FIXTURE(fixture,
+                  "a healthy replica stays while another voter is down") {
   member(a, true).member(b, true).member(c, true).member(d, true);
   up.erase(b);
   CHECK(next({a, b, d}).action == kind::blocked);
 }
 
 TEST_CASE_FIXTURE(
-  fixture, "the second voter of a zone leaves before the next copy begins") {
+  fixture,
+  "the second voter of a zone leaves before the next replica is added") {
   map.nodes[2].zone = map.nodes[3].zone = "x";
   member(a, true).member(b, true).member(c, true).member(d, true);
   up.insert(node_id{5});
@@ -164,7 +166,8 @@ TEST_CASE_FIXTURE(fixture, "an unwanted standby is removed immediately") {
   CHECK(lacks(step, d));
 }
 
-TEST_CASE_FIXTURE(fixture, "a leader that is not wanted hands over first") {
+TEST_CASE_FIXTURE(fixture,
+                  "a leader that is to be removed transfers leadership first") {
   member(a, true).member(b, true).member(c, true);
   auto step = next({b, c, d});
   CHECK(step.action == kind::transfer);
@@ -175,8 +178,8 @@ TEST_CASE_FIXTURE(fixture, "a leader that is not wanted hands over first") {
   CHECK(step.to == on(c));
 }
 
-TEST_CASE_FIXTURE(
-  fixture, "a leader on a draining node hands over even if its replica stays") {
+TEST_CASE_FIXTURE(fixture, "a leader on a draining node transfers leadership "
+                           "even if its replica stays") {
   member(a, true).member(b, true);
   set(a, node_state::draining);
   const auto step = next({b, a});
@@ -217,7 +220,8 @@ TEST_CASE_FIXTURE(fixture,
 }
 
 TEST_CASE_FIXTURE(
-  fixture, "a node with a full disk does not prevent a copy on the next one") {
+  fixture,
+  "a node with a full disk does not prevent a replica on the next node") {
   member(a, true);
   next({a, b, c});
   auto full = facts();
@@ -263,7 +267,7 @@ TEST_CASE("a dead node is replaced by a new one") {
 }
 
 TEST_CASE(
-  "any changes that leave a majority reach the wanted members by safe steps") {
+  "any changes that leave a quorum reach the wanted members by safe steps") {
   for (unsigned seed = 0; seed < 40; ++seed) {
     CAPTURE(seed);
     std::mt19937 rng{seed};

@@ -40,7 +40,7 @@ TEST_CASE("a log that lacks an applied entry never wins") {
   CHECK(choose({make_log({1, 3}, 1), make_log({1, 2, 2}, 3)}) == 1);
 }
 
-TEST_CASE("an empty replica is no copy") {
+TEST_CASE("an empty replica is never chosen as the newest log") {
   CHECK_FALSE(cluster::find_newest_log(std::vector<cluster::log_tail>(2)));
   CHECK_FALSE(cluster::find_newest_log({}));
 }

@@ -100,8 +100,9 @@ TEST_CASE_FIXTURE(rolled_back_c, "a rolled-back node is quarantined for good") {
   CHECK(shake_hands(a, b));
 }
 
-TEST_CASE_FIXTURE(rolled_back_c,
-                  "its newest folder and an empty one are accepted") {
+TEST_CASE_FIXTURE(
+  rolled_back_c,
+  "a node's newest data directory and an empty one are accepted") {
   CHECK_FALSE(shake_hands(a, c));
   c.start(newest);
   CHECK(shake_hands(a, c));
@@ -118,8 +119,9 @@ TEST_CASE_FIXTURE(
   CHECK(c.detector->is_quarantined());
 }
 
-TEST_CASE_FIXTURE(rolled_back_c,
-                  "nodes that have each formed a quorum with it never link") {
+TEST_CASE_FIXTURE(
+  rolled_back_c,
+  "nodes that formed quorums with diverging histories of a node never link") {
   CHECK(shake_hands(b, c));
   SUBCASE("the new history is shorter") {
     CHECK(b.detector->record(c.write(1)));
@@ -161,7 +163,7 @@ TEST_CASE("crashes, power cuts, new disks and late messages are no rollback") {
   }
 }
 
-TEST_CASE("a stamp expires if its writes are lost, however many follow") {
+TEST_CASE("a disk stamp expires if its writes are lost, however many follow") {
   machine single{0};
   single.write();
   const auto kept = make_stamp(*single.detector);
@@ -180,7 +182,7 @@ TEST_CASE("a stamp expires if its writes are lost, however many follow") {
   CHECK(check_stamp(*single.detector, lost) == errc::none);
 }
 
-TEST_CASE("a stamp survives any number of power cuts") {
+TEST_CASE("a disk stamp survives any number of power cuts") {
   machine single{0};
   std::vector<std::string> stamps;
   for (std::size_t i = 0; i < limits::disk_runs_max + 3; ++i) {

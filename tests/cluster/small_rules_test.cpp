@@ -107,7 +107,7 @@ TEST_CASE("stuck groups do not starve a group that always asks last") {
 }
 
 TEST_CASE(
-  "a new node gets leaders at once, and one that returns after a while") {
+  "a new node gets leaders immediately, a returning node after a delay") {
   constexpr auto calm = ms(limits::leader_settle);
   const node_id peer{2};
   leader_balance balance;

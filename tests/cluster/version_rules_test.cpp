@@ -49,7 +49,8 @@ TEST_CASE("two nodes need one version in common") {
        "have no version in common");
 }
 
-TEST_CASE("both nodes must know the cluster version, whoever has heard of it") {
+TEST_CASE(
+  "both nodes must support the cluster version, whichever of them reports it") {
   CHECK(refusal_between({1, 1, 64}, {1, 2, 64}, {1, 64}).empty());
   CHECK(refusal_between({1, 1, 64}, {1, 2, 64}, {2, 64})
         == "node 0 supports version 1, but the cluster is at version 2: run a "
@@ -66,7 +67,8 @@ TEST_CASE("a node with another number of shards gets no link") {
         == "node 0 has 32 shards, but the cluster has 64");
 }
 
-TEST_CASE_FIXTURE(three_nodes, "the version rises only if all nodes know it") {
+TEST_CASE_FIXTURE(three_nodes,
+                  "an upgrade needs all nodes to support the new version") {
   CHECK(verdict().code == errc::none);
   programs[node_id{1}].highest = 1;
   CHECK(highest_version(programs) == 2);
@@ -75,8 +77,8 @@ TEST_CASE_FIXTURE(three_nodes, "the version rises only if all nodes know it") {
         == "node 1 does not support version 2: upgrade it first");
 }
 
-TEST_CASE_FIXTURE(three_nodes,
-                  "a silent node holds the upgrade up until it is removed") {
+TEST_CASE_FIXTURE(
+  three_nodes, "an unresponsive node blocks the upgrade until it is removed") {
   programs.erase(node_id{2});
   CHECK(verdict().code == errc::unavailable); // its report is on the way
   down.insert(node_id{2});

@@ -8,7 +8,7 @@ namespace byte_count_test {
 using namespace caucus;
 using namespace std::chrono_literals;
 
-TEST_CASE("bytes are reported in parts, each exactly once") {
+TEST_CASE("bytes are reported in batches, each exactly once") {
   byte_count written;
   CHECK(written.add(600, 1000) == 0);
   CHECK(written.add(399, 1000) == 0);

@@ -209,7 +209,7 @@ TEST_CASE("a newer kind or version is refused") {
   CHECK_FALSE(decode_batch(batch));
 }
 
-TEST_CASE("a command tells the version that it needs") {
+TEST_CASE("a command reports the cluster version that it needs") {
   const auto needs = [](const command& one) {
     version_number needed = 0;
     CHECK(encode_command(one, needed) == encode_command(one));

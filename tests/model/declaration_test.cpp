@@ -42,7 +42,8 @@ TEST_CASE("a command costs more with more names and bytes") {
         == 126);
 }
 
-TEST_CASE("what stays on disk is charged, and what undoes it is free") {
+TEST_CASE("commands that store data are charged, and commands that undo them "
+          "are free") {
   const auto bytes = [](const frame::op& op) { return cost_of(op).bytes; };
   CHECK(bytes(frame::msg_send{tea, "c", "{\"a\":1}", {}}) == 217);
   CHECK(bytes(frame::msg_react{tea, {}, "+1", false, "c"}) == 212); // its cid
@@ -60,7 +61,8 @@ TEST_CASE("the presence of the busiest user costs a fraction of a second") {
   CHECK(presence_units(1'000'000) < limits::user_commands_per_second / 4);
 }
 
-TEST_CASE("each caller of a pool gets a part of what the others have left") {
+TEST_CASE("each caller's quota is a fraction of what other callers have left "
+          "in the pool") {
   constexpr fair_share pool{500, 4};
   std::size_t used = 0;
   for (const std::size_t share : {100, 80, 64, 52}) {

@@ -24,8 +24,7 @@ TEST_CASE("e-mail addresses and the ids of Auth0 are user ids") {
   CHECK_FALSE(valid_user_id(std::string(limits::user_bytes_max + 1, 'a')));
 }
 
-TEST_CASE(
-  "people register lower-case names that start with a letter or digit") {
+TEST_CASE("registered names are lower-case and start with a letter or digit") {
   CHECK(valid_own_name("ann"));
   CHECK(valid_own_name("0.a_b-c"));
   CHECK(valid_own_name(std::string(limits::user_bytes_max, 'a')));

@@ -5,7 +5,7 @@
 
 namespace link_preview_test {
 
-TEST_CASE("a card belongs only to a text with all of its link") {
+TEST_CASE("a link preview is valid only if the text contains its whole URL") {
   const auto has = [](const std::string& text) {
     return caucus::has_link(R"({"text":")" + text + R"("})",
                             "https://www.a.org/b");

@@ -28,19 +28,20 @@ TEST_CASE("each user after an @ is mentioned once") {
   CHECK(names_in("it`s\n@ann `") == "ann ");
 }
 
-TEST_CASE("addresses and code mention nobody") {
+TEST_CASE("e-mail addresses and code contain no mentions") {
   CHECK(names_in("a@b.c, é@b, @anné, @ , @/ https://x.org/@ann").empty());
   CHECK(names_in("`@ann` ```\n@bob\n```").empty());
   CHECK(!find_mentions("`@everyone`").all);
 }
 
-TEST_CASE("apply's own limits for mentions equal those of commands and rows") {
+TEST_CASE(
+  "the state machine's mention limits equal those of commands and rows") {
   CHECK(limits::text_mentions_max.in(newest_version) == limits::mentions_max);
   CHECK(limits::listed_wide_mentions_max.in(newest_version)
         == limits::listed_authors_max);
 }
 
-TEST_CASE("the wider scope counts") {
+TEST_CASE("the wider mention scope wins") {
   CHECK(find_mentions("@Here!").all == mention_scope::here);
   CHECK(find_mentions("@channel @here").all == mention_scope::everyone);
 }

@@ -43,14 +43,14 @@ TEST_CASE("without a limit, everything is allowed") {
   CHECK(bucket.is_full(1h));
 }
 
-TEST_CASE("a bucket holds at least one") {
+TEST_CASE("a bucket holds at least one token") {
   rate_bucket bucket;
   CHECK(taken(bucket, rate::per_minute(1), 1h) == 1);
   CHECK(taken(bucket, rate::per_minute(1), 1h + 60s) == 1);
 }
 
 TEST_CASE(
-  "a large request succeeds if the bucket is not empty, and leaves a debt") {
+  "a large request succeeds if the bucket is not empty, and overdraws it") {
   constexpr auto limit = rate::per_second(100); // a burst of 200
   rate_bucket bucket;
   CHECK(bucket.take(limit, 1h, 150) == 0);

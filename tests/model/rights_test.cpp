@@ -7,7 +7,7 @@ namespace rights_test {
 
 using namespace caucus;
 
-TEST_CASE("a false wins over a true, and a true over the default") {
+TEST_CASE("a denial overrides a grant, and a grant overrides the default") {
   const right_overrides unset{};
   const right_overrides yes{.allowed = right::edit};
   const right_overrides no{.denied = right::edit};
@@ -26,13 +26,14 @@ TEST_CASE("a false wins over a true, and a true over the default") {
         }
 }
 
-TEST_CASE("the commands of ordinary users and of admins carry no rights") {
+TEST_CASE("the commands of ordinary users and of admins carry no permission "
+          "overrides") {
   CHECK_FALSE(rights_of_user({}, no_rights).has_value());
   const user_row admin{.role = user_role::admin, .restricted = true};
   CHECK_FALSE(rights_of_user(admin, all_rights).has_value());
 }
 
-TEST_CASE("a patch changes only the rights that it names") {
+TEST_CASE("a patch changes only the permissions that it names") {
   const auto result
     = patched(right_overrides{{right::edit, right::pin}, right::leave},
               right_patch{.denied = right::edit, .cleared = right::leave});

@@ -45,7 +45,8 @@ TEST_CASE("a cursor does not move if the round's first page is missing") {
   CHECK(cursor == cursor_at(5));
 }
 
-TEST_CASE("a cursor belongs to one user and one cluster, and shows damage") {
+TEST_CASE(
+  "a cursor is bound to one user and one cluster, and corruption is detected") {
   const auto text = cursor_at(200'000'000).to_text(ann, own_cluster);
   CHECK(text.size() < 400);
   sync_cursor cursor;

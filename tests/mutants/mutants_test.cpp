@@ -72,7 +72,7 @@ void find_all(const Faults& faults) {
 
 } // namespace
 
-TEST_CASE("without a fault, the simulator finds nothing") {
+TEST_CASE("without an injected bug, the simulator finds nothing") {
   for (std::size_t i = 0; i < scenario_names.size(); ++i) {
     const std::string where = scenario_names.at(i);
     CAPTURE(where);
@@ -80,11 +80,11 @@ TEST_CASE("without a fault, the simulator finds nothing") {
   }
 }
 
-TEST_CASE("the simulator finds every common fault") {
+TEST_CASE("the simulator finds every common injected bug") {
   find_all(common_faults);
 }
 
-TEST_CASE("the simulator finds the rare faults" * doctest::skip()) {
+TEST_CASE("the simulator finds the rare injected bugs" * doctest::skip()) {
   find_all(rare_faults);
 }
 

@@ -284,8 +284,7 @@ TEST_CASE("G14: without the guard, a leader of an older term gets a success") {
   CHECK(bad_with(mutant::g14_stale_answers, takes_from_the_past, 1));
 }
 
-TEST_CASE(
-  "G17: without the guard, a cut of the log undoes a committed change") {
+TEST_CASE("G17: without the guard, log truncation undoes a committed change") {
   CHECK_FALSE(bad_with(mutant::none, committed_change_undone, 1));
   CHECK(bad_with(mutant::g17_long_rollback, committed_change_undone, 1));
 }

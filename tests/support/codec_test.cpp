@@ -129,7 +129,7 @@ struct grown {
 
 } // namespace
 
-TEST_CASE("every kind of value comes back") {
+TEST_CASE("every kind of value survives a round trip") {
   CHECK(read<everything>(to_bytes(everything{})) == everything{});
   CHECK(read<everything>(to_bytes(full())) == full());
   for (std::int64_t number : {0, 1, -1, 63, 64, -64, -65, 1 << 20})
@@ -146,7 +146,7 @@ TEST_CASE("small values take one byte") {
            "bc");
 }
 
-TEST_CASE("a newer program reads what an older one wrote") {
+TEST_CASE("a newer release reads what an older one wrote") {
   const auto page = read<page_2>(to_bytes(page_1{{{"a"}, {"b"}}, 3}));
   REQUIRE(page);
   REQUIRE(page->rows.size() == 2);
@@ -156,7 +156,7 @@ TEST_CASE("a newer program reads what an older one wrote") {
   CHECK(page->next == "none");
 }
 
-TEST_CASE("an older program reads what a newer one wrote") {
+TEST_CASE("an older release reads what a newer one wrote") {
   const auto page = read<page_1>(
     to_bytes(page_2{{{"a", {"x", "y"}, 5}, {"b", {}, 6}}, 4, {}}));
   REQUIRE(page);
@@ -172,7 +172,7 @@ TEST_CASE("a shared value is never null after reading") {
   CHECK((*read<shared>(to_bytes(shared{})))->empty());
 }
 
-TEST_CASE("a reader can refuse what only a newer program knows") {
+TEST_CASE("a reader can reject fields that only a newer release supports") {
   const auto accepts = [](const row_2& row) {
     const auto bytes = to_bytes(row);
     row_1 older;

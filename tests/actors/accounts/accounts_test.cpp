@@ -41,13 +41,13 @@ struct fixture : connection_fixture {
 } // namespace
 
 TEST_CASE_FIXTURE(fixture,
-                  "a node that may have missed a setting registers nobody") {
+                  "a node whose settings may be stale rejects registrations") {
   const auto accounts = with(registration::open);
   services->settings.map_lease_end = 0;
   CHECK(enroll(accounts, "ann").error == errc::unavailable);
 }
 
-TEST_CASE_FIXTURE(fixture, "an open node lets everybody register") {
+TEST_CASE_FIXTURE(fixture, "open registration accepts any new user") {
   const auto accounts = with(registration::open);
   CHECK(enroll(accounts, "carol").error == errc::none);
   REQUIRE(made.size() == 1);
@@ -58,8 +58,7 @@ TEST_CASE_FIXTURE(fixture, "an open node lets everybody register") {
 }
 
 TEST_CASE_FIXTURE(
-  fixture,
-  "a closed node lets nobody register and does not reveal which names exist") {
+  fixture, "closed registration does not reveal which user names exist") {
   const auto accounts = with(registration::closed);
   const auto activation
     = tokens->issue_activation(user_id{"carol"}, now + 1000, now);
@@ -122,8 +121,8 @@ TEST_CASE_FIXTURE(
   CHECK(made.empty());
 }
 
-TEST_CASE_FIXTURE(fixture, "a disabled user gets the answers of a wrong "
-                           "password and of a revoked token") {
+TEST_CASE_FIXTURE(fixture, "a disabled user gets the same errors as for a "
+                           "wrong password or a revoked token") {
   const auto accounts = with(registration::open);
   storage::credentials_row row{
     user_id{"carol"}, auth::hash_password("correct horse"), {}};

@@ -69,8 +69,9 @@ TEST_CASE_FIXTURE(
   CHECK(who.expires_ms == ok.expires_ms);
 }
 
-TEST_CASE_FIXTURE(fixture, "a front end cannot stretch the time that its back "
-                           "end gave it") {
+TEST_CASE_FIXTURE(
+  fixture,
+  "a client cannot extend the lifetime of a token that a backend issued") {
   CHECK(answer(refresh_token{token()}).error == errc::forbidden);
 }
 

@@ -117,7 +117,8 @@ struct fixture : connection_fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "addresses take turns") {
+TEST_CASE_FIXTURE(fixture,
+                  "password checks are served round-robin by IP address") {
   // A customer's networks count as one address: the first 48 bits decide.
   std::uint64_t customer = 0x2001'0db8'0001'0000;
   for (const char* one : {"a1", "a2", "a3"})
@@ -170,8 +171,8 @@ TEST_CASE_FIXTURE(fixture, "one address cannot fill the queue") {
   CHECK(answers.at("b").error == errc::none);
 }
 
-TEST_CASE_FIXTURE(fixture, "token requests do not queue; a new password waits "
-                           "for at most one stranger") {
+TEST_CASE_FIXTURE(fixture, "token requests skip the queue; a password change "
+                           "waits for at most one unauthenticated request") {
   for (int i = 0; i < 50; ++i)
     log_in("a" + std::to_string(i), "ann", {1});
   begin("refresh", refresh_token{token("bob")});

@@ -85,7 +85,7 @@ TEST_CASE_FIXTURE(fixture, "a setup that made no account can be finished") {
   SUBCASE("with the same name") {
     CHECK(set_up("ann") == errc::none);
   }
-  SUBCASE("with another name, if a stranger has taken the first") {
+  SUBCASE("with another name, if another user has taken the first") {
     logins["ann"] = {};
     CHECK(set_up("ann") == errc::user_exists);
     CHECK(set_up("bob") == errc::none);
@@ -93,7 +93,8 @@ TEST_CASE_FIXTURE(fixture, "a setup that made no account can be finished") {
   CHECK(state == setup_finished);
 }
 
-TEST_CASE_FIXTURE(fixture, "a setup that lost its last step is still used") {
+TEST_CASE_FIXTURE(
+  fixture, "a setup link counts as used even if the last setup step was lost") {
   writes_left = 2;
   CHECK(set_up("ann") == errc::none);
   CHECK(set_up("bob") == errc::forbidden);

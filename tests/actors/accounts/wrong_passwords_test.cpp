@@ -36,7 +36,7 @@ TEST_CASE("after some wrong passwords, the wait doubles up to a limit") {
         == 0);
 }
 
-TEST_CASE("the correct password ends the waits of its address") {
+TEST_CASE("the correct password resets the backoff of its IP address") {
   wrong_passwords wrong;
   for (int i = 0; i < 10; ++i) {
     wrong.add("ann", here, 0);

@@ -61,7 +61,7 @@ TEST_CASE_FIXTURE(fixture, "a command holds its place until it is released") {
 }
 
 TEST_CASE_FIXTURE(
-  fixture, "a mark waits for a change, but holds up only `mark.unread`") {
+  fixture, "a receipt waits for a change, but blocks only `mark.unread`") {
   const auto join = add('a', overlaps::never);
   const auto mark = add('b', overlaps::with_later_commands);
   const auto page = add('c', overlaps::with_reads);
@@ -78,7 +78,8 @@ TEST_CASE_FIXTURE(
   CHECK(started() == "e");
 }
 
-TEST_CASE_FIXTURE(fixture, "a barrier is ordered with all that has a subject") {
+TEST_CASE_FIXTURE(
+  fixture, "a barrier is ordered with every command that has a subject") {
   add('a', overlaps::with_reads, "");
   const auto earlier = add('b', overlaps::never);
   const auto barrier = order.add("ann", overlaps::never, 'c');

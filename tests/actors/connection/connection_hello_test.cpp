@@ -163,8 +163,8 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(out->take().empty());
 }
 
-TEST_CASE_FIXTURE(fixture, "a new leader hears nothing of a quiet session, but "
-                           "its token is checked again, too") {
+TEST_CASE_FIXTURE(fixture, "an HTTP session is not reported to a new leader, "
+                           "but its token is revalidated") {
   auto text = hello("alice");
   text.insert(text.size() - 1, R"(,"quiet":true)");
   say(connect(out), text);
@@ -267,8 +267,8 @@ TEST_CASE_FIXTURE(
   CHECK(script.ups.empty());                // presence hears of nobody
 }
 
-TEST_CASE_FIXTURE(
-  fixture, "clients that failed together are told different times to retry") {
+TEST_CASE_FIXTURE(fixture,
+                  "clients that failed together get different retry delays") {
   constexpr std::size_t many = 300;
   std::map<caf::actor_clock::time_point, std::size_t> tries;
   script.on_conv = [&](const conv_call&) -> caf::result<frame::reply> {

@@ -44,7 +44,8 @@ struct fixture : connection_fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "a key opens a session without any shard") {
+TEST_CASE_FIXTURE(fixture,
+                  "an API key authenticates without querying a shard") {
   auto conn = connect(out);
   const auto told = greet(conn, "ck_one");
   CHECK(has(told, R"("user":"shop")"));
@@ -60,7 +61,8 @@ TEST_CASE_FIXTURE(fixture, "a key opens a session without any shard") {
   CHECK_FALSE(out->closed);
 }
 
-TEST_CASE_FIXTURE(fixture, "the removal of a key ends its sessions only") {
+TEST_CASE_FIXTURE(fixture,
+                  "removing an API key closes only its own connections") {
   auto conn = connect(out);
   greet(conn, "ck_one");
   const auto remove = [this](const service_key& gone) {
@@ -74,7 +76,8 @@ TEST_CASE_FIXTURE(fixture, "the removal of a key ends its sessions only") {
   CHECK(out->closed == net::close_code::unauthorized);
 }
 
-TEST_CASE_FIXTURE(fixture, "a key is renewed by another key of its name") {
+TEST_CASE_FIXTURE(
+  fixture, "a connection can switch to another API key with the same name") {
   auto conn = connect(out);
   greet(conn, "ck_one");
   const auto renew = [&](const std::string& token) {

@@ -85,8 +85,9 @@ constexpr auto commands_of_back_ends = {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "a member can neither act for others nor use the "
-                           "commands of back ends") {
+TEST_CASE_FIXTURE(
+  fixture,
+  "a member can neither act for others nor use the commands of backends") {
   auto conn = enter_as(user_role::member);
   CHECK(has(answer(conn, send_as("ann", "g:1")), "forbidden"));
   for (const auto* command : commands_of_back_ends)
@@ -98,8 +99,8 @@ TEST_CASE_FIXTURE(fixture, "a member can neither act for others nor use the "
   CHECK_FALSE(script.conv_calls[0].privileged);
 }
 
-TEST_CASE_FIXTURE(fixture, "an admin has the rights of an owner everywhere, "
-                           "but cannot act for others or make services") {
+TEST_CASE_FIXTURE(fixture, "an admin has owner permissions everywhere, but "
+                           "cannot act for others or create services") {
   auto conn = enter_as(user_role::admin);
   CHECK(has(answer(conn, send_as("ann", "g:1")), "forbidden"));
   CHECK(has(answer(conn, R"({"op":"user.put","rid":2,"user":"x",)"
@@ -230,7 +231,8 @@ TEST_CASE_FIXTURE(fixture, "a service is never online and has no rate limit, "
   CHECK(out->take().size() == limits::in_flight_max);
 }
 
-TEST_CASE_FIXTURE(fixture, "a session loses its rights with the user's role") {
+TEST_CASE_FIXTURE(
+  fixture, "a connection loses its permissions when the user loses the role") {
   auto conn = enter_as(user_role::service);
   role = user_role::member;
   tell(relay, revoke_sessions{user_id{"shop"}, {}}); // still allows the token
@@ -239,7 +241,8 @@ TEST_CASE_FIXTURE(fixture, "a session loses its rights with the user's role") {
   CHECK(has(answer(conn, send_as("ann", "g:1")), "forbidden"));
 }
 
-TEST_CASE_FIXTURE(fixture, "who has lost the role gets no event any more") {
+TEST_CASE_FIXTURE(fixture,
+                  "a user who has lost the role receives no more events") {
   auto conn = enter_as(user_role::service);
   caf::typed_response_promise<frame::reply> feed;
   script.on_conv_late = [&feed](auto to) { feed = std::move(to); };
@@ -255,8 +258,8 @@ TEST_CASE_FIXTURE(fixture, "who has lost the role gets no event any more") {
   CHECK(has(frames[0], "forbidden"));
 }
 
-TEST_CASE_FIXTURE(fixture, "a service's changes get a line each, and its reads "
-                           "are counted") {
+TEST_CASE_FIXTURE(fixture, "the audit log has a line for each write of a "
+                           "service, and a count of its reads") {
   auto conn = enter_as(user_role::service);
   answer(conn, R"({"op":"conv.info","rid":2,"conv":"g:1"})");
   answer(conn, send_as("ann", "g:1"));
@@ -286,8 +289,8 @@ TEST_CASE_FIXTURE(fixture,
 }
 
 TEST_CASE_FIXTURE(fixture,
-                  "an admin's role is used only where a member's rights "
-                  "end, and never in a direct conversation") {
+                  "the admin role is used only where member permissions do not "
+                  "suffice, and never in a direct conversation") {
   auto conn = enter_as(user_role::admin, "root");
   script.on_conv = [](const conv_call& call) -> caf::result<frame::reply> {
     if (call.privileged || call.conv == conv_id{"g:own"})
@@ -306,8 +309,8 @@ TEST_CASE_FIXTURE(fixture,
           "msg=audit by=root role=admin op=conv.info conv=g:1"});
 }
 
-TEST_CASE_FIXTURE(fixture, "all connections of a key share a limit of commands "
-                           "in flight, and a closed one gives its part back") {
+TEST_CASE_FIXTURE(fixture, "all connections of an API key share one in-flight "
+                           "limit, and closing one frees its slots") {
   std::vector<caf::typed_response_promise<frame::reply>> late;
   script.on_conv_late = [&late](auto to) { late.push_back(std::move(to)); };
   constexpr auto typing = R"({"op":"typing","rid":2,"conv":"g:1","on":false})";
@@ -326,8 +329,8 @@ TEST_CASE_FIXTURE(fixture, "all connections of a key share a limit of commands "
   CHECK(late.size() == limits::user_in_flight_max + 2);
 }
 
-TEST_CASE_FIXTURE(fixture, "a message names the one before it, until that one "
-                           "has its answer") {
+TEST_CASE_FIXTURE(
+  fixture, "a message refers to its predecessor while that is unacknowledged") {
   auto conn = enter_as(user_role::member, "ann");
   std::vector<caf::typed_response_promise<frame::reply>> late;
   script.on_conv_late = [&late](auto to) { late.push_back(std::move(to)); };
@@ -377,7 +380,7 @@ struct with_tokens : fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(with_tokens, "a back end gets a token for a user") {
+TEST_CASE_FIXTURE(with_tokens, "a backend gets a token for a user") {
   const auto who = read(ask_token());
   CHECK(who.user == ann);
   CHECK(who.token.epoch == 3);
@@ -432,7 +435,7 @@ TEST_CASE_FIXTURE(with_groups, "conv.put creates a group in one step") {
 }
 
 TEST_CASE_FIXTURE(with_groups,
-                  "conv.put changes a group, and adds members in parts") {
+                  "conv.put changes a group, and adds members in batches") {
   fresh = false;
   auto conn = enter_as(user_role::service);
   const auto count = limits::people_change_max + 1;

@@ -108,7 +108,7 @@ TEST_CASE_FIXTURE(
   CHECK(out->take().size() == limits::in_flight_max);
 }
 
-TEST_CASE_FIXTURE(fixture, "an invalid command costs one") {
+TEST_CASE_FIXTURE(fixture, "an invalid command costs one rate-limit unit") {
   client_limits limits;
   limits.user_commands_per_second = 1; // a burst of two
   allow(limits);
@@ -138,7 +138,7 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(fixture,
-                  "written bytes are reported to the user's shard in parts") {
+                  "written bytes are reported to the user's shard in batches") {
   client_limits limits;
   limits.user_bytes_per_day = 64'000;
   allow(limits);
@@ -155,8 +155,8 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(has(answer(conn, send(100)), R"("ok")"));
 }
 
-TEST_CASE_FIXTURE(fixture, "a user over the daily limit can read and mark, and "
-                           "write again the next day") {
+TEST_CASE_FIXTURE(fixture, "a user over the daily limit can read and send "
+                           "receipts, and write again the next day") {
   client_limits limits;
   limits.user_bytes_per_day = 64'000;
   allow(limits);
@@ -222,7 +222,7 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(fixture,
-                  "a page request knows when its client has disconnected") {
+                  "a page request detects that its client has disconnected") {
   auto conn = enter("alice", out);
   answer(conn, R"({"op":"msg.history","rid":5,"conv":"g:1"})");
   answer(conn, R"({"op":"conv.list","rid":5})");

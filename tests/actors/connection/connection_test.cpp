@@ -307,7 +307,7 @@ TEST_CASE_FIXTURE(connection_fixture,
 }
 
 TEST_CASE_FIXTURE(connection_fixture,
-                  "under overload, each connection keeps one call under way") {
+                  "under overload, each connection keeps one call in flight") {
   std::vector<caf::typed_response_promise<frame::reply>> calls;
   script.on_conv_late = [&calls](auto to) { calls.push_back(std::move(to)); };
   const auto busy = enter("alice", out);
@@ -360,8 +360,9 @@ TEST_CASE_FIXTURE(
   CHECK(out->read_limit == read + 1);
 }
 
-TEST_CASE_FIXTURE(connection_fixture,
-                  "a message goes before the other calls of a crowd") {
+TEST_CASE_FIXTURE(
+  connection_fixture,
+  "under overload, sending a message has priority over other calls") {
   constexpr auto slots = limits::admitted_users_max;
   std::vector<caf::typed_response_promise<frame::reply>> calls;
   script.on_conv_late = [&calls](auto to) { calls.push_back(std::move(to)); };
@@ -387,8 +388,9 @@ TEST_CASE_FIXTURE(connection_fixture,
   CHECK(calls.size() == 3 * slots + 1);
 }
 
-TEST_CASE_FIXTURE(connection_fixture,
-                  "a crowd does not delay the check of a writer's token") {
+TEST_CASE_FIXTURE(
+  connection_fixture,
+  "overload does not delay the validation of a sender's token") {
   std::vector<caf::typed_response_promise<frame::reply>> calls;
   script.on_conv_late = [&calls](auto to) { calls.push_back(std::move(to)); };
   const auto thief = enter("eve", out);
@@ -405,8 +407,9 @@ TEST_CASE_FIXTURE(connection_fixture,
   CHECK(out->closed == net::close_code::unauthorized);
 }
 
-TEST_CASE_FIXTURE(connection_fixture,
-                  "a hello follows a setting that changes during its check") {
+TEST_CASE_FIXTURE(
+  connection_fixture,
+  "hello honours a setting that changes during token validation") {
   script.on_check
     = [this](const check_token& check) -> caf::result<frame::reply> {
     if (check.second_factor == second_factor_rule::all)
@@ -421,7 +424,7 @@ TEST_CASE_FIXTURE(connection_fixture,
 }
 
 TEST_CASE_FIXTURE(connection_fixture,
-                  "the hellos of one user hold up nobody else") {
+                  "the hellos of one user do not delay other users") {
   script.on_check = [](const check_token&) { // never answers
     return caf::delegated<frame::reply>{};
   };

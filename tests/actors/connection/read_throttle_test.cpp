@@ -14,7 +14,7 @@ TEST_CASE("under overload, only quiet sockets are read ahead") {
   CHECK(throttle.credit(1, true, 0) == 1);
 }
 
-TEST_CASE("a client that waits as it was told is never paused") {
+TEST_CASE("a client that honours the retry delay is never paused") {
   read_throttle throttle;
   for (mono_ms now = 1000; now < 60'000; now += 800) {
     CHECK_FALSE(throttle.on_refusal(now, 1400, now));

@@ -18,7 +18,7 @@ check_queue<std::size_t> queue_of(std::size_t count) {
 }
 
 TEST_CASE(
-  "a checked message waits for the one before it, and skips a refused one") {
+  "a moderated message waits for its predecessor, and skips a rejected one") {
   auto queue = queue_of(2);
   auto* first = queue.start_next(0);
   queue.start_next(0)->verdict = check_verdict{check_action::allow};
@@ -30,7 +30,7 @@ TEST_CASE(
   CHECK(queue.empty());
 }
 
-TEST_CASE("a message beyond the check's window waits, but not for ever") {
+TEST_CASE("a message beyond the moderation window waits for a limited time") {
   auto queue = queue_of(limits::check_window + 1);
   for (std::size_t i = 0; i < limits::check_window; ++i)
     queue.start_next(0)->verdict = check_verdict{check_action::allow};

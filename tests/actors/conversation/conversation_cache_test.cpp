@@ -22,7 +22,7 @@ const user_id first{"u1000"};
 
 } // namespace
 
-TEST_CASE("the log knows the members of the conversation") {
+TEST_CASE("the cache holds the members of the conversation") {
   const auto log = group_of(3);
   CHECK(log.member(first) != nullptr);
   CHECK(log.member(user_id{"u1003"}) == nullptr);
@@ -30,7 +30,7 @@ TEST_CASE("the log knows the members of the conversation") {
   CHECK(log.everyone()->size() == 3);
 }
 
-TEST_CASE("only groups can be large, from a limit on") {
+TEST_CASE("only a group above the member threshold counts as large") {
   CHECK(group_of(limits::small_group_members_max).is_small());
   CHECK(!group_of(limits::small_group_members_max + 1).is_small());
 }
@@ -45,7 +45,8 @@ TEST_CASE("members are listed in pages by name") {
   CHECK(log.page({}, "", 100).size() == 5);
 }
 
-TEST_CASE("an entry moves the head, and changed members replace their rows") {
+TEST_CASE(
+  "an entry advances the latest seq, and changed members replace their rows") {
   auto log = group_of(2, 10);
   const member_row sender{.user = first, .read = message_seq{11}};
   const entry_result written{{message_seq{11}, message_id{77}},

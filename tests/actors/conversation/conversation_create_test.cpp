@@ -42,7 +42,7 @@ bool created(const caf::expected<frame::reply>& x) {
 
 TEST_CASE_FIXTURE(
   with_people,
-  "the caller becomes a member of a new group, and all members are told") {
+  "the caller becomes a member of a new group, and all members are notified") {
   CHECK(created(
     ask_conv("bob", group, of(conv_kind::group, {"cat", "ann", "cat"}))));
   const auto command = disk->logged<create_conversation>().front();

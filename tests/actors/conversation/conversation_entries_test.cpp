@@ -98,7 +98,7 @@ TEST_CASE_FIXTURE(in_a_club,
   CHECK(has(text_of("message.deleted"), R"("target":1})"));
 }
 
-TEST_CASE_FIXTURE(in_a_club, "all members hear of a pin") {
+TEST_CASE_FIXTURE(in_a_club, "all members are notified of a pin") {
   CHECK(made("ann", frame::msg_pin{room, message_seq{1}}).seq
         == message_seq{2});
   CHECK(has(text_of("message.pinned"), R"("target":1,"on":true)"));
@@ -128,8 +128,8 @@ TEST_CASE_FIXTURE(in_a_club,
     CHECK((*heard)[i].content.outgoing.seq == message_seq{i + 2});
 }
 
-TEST_CASE_FIXTURE(in_a_club,
-                  "a new member is told of the group before any later entry") {
+TEST_CASE_FIXTURE(
+  in_a_club, "a new member is notified of the group before any later entry") {
   made("ann", frame::conv_add{room, {user_id{"dan"}, user_id{"cat"}}});
   REQUIRE(heard->size() == 2);
   CHECK(told("conv.added") == names_list{"cat", "dan"});
@@ -176,7 +176,7 @@ TEST_CASE_FIXTURE(in_a_club, "the cached members are the rows on disk") {
   CHECK(disk->conversation_reads == 1);
 }
 
-TEST_CASE_FIXTURE(in_a_club, "an event says what the stored entry says") {
+TEST_CASE_FIXTURE(in_a_club, "an event matches the stored entry") {
   made("bob", frame::msg_react{room, message_seq{1}, "+1"});
   made("ann", frame::msg_pin{room, message_seq{1}});
   made("ann", frame::conv_update{room, "new", {}});
@@ -200,7 +200,7 @@ TEST_CASE_FIXTURE(in_a_club, "unknown users cannot be added") {
 }
 
 TEST_CASE_FIXTURE(in_a_club,
-                  "a removed member is told so, and gets no later events") {
+                  "a removed member is notified, and gets no later events") {
   made("ann", frame::conv_remove{room, {user_id{"bob"}}});
   CHECK(told("conv.member_removed") == names_list{"ann", "bob"});
   forget();
@@ -212,7 +212,7 @@ TEST_CASE_FIXTURE(in_a_club,
 
 TEST_CASE_FIXTURE(
   in_a_club,
-  "anyone may join an open group, but do nothing else there before") {
+  "any user may join a public group, but has no other access before joining") {
   made("ann", frame::conv_update{room, {}, true});
   forget();
   CHECK(error_of(ask_conv("cat", room, frame::conv_info{room}))

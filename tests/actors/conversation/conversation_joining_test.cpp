@@ -89,7 +89,7 @@ std::vector<frame::op> everything(const conv_id& conv) {
 
 TEST_CASE_FIXTURE(
   with_joining,
-  "a stranger gets the same errors whether a conversation exists or not") {
+  "a non-member gets the same errors whether a conversation exists or not") {
   const auto commands = disk->log.size();
   for (std::size_t i = 0; i < everything(tea).size(); ++i) {
     CAPTURE(i);
@@ -103,14 +103,16 @@ TEST_CASE_FIXTURE(
   CHECK(heard->empty());
 }
 
-TEST_CASE_FIXTURE(with_joining, "a former member is treated like a stranger") {
+TEST_CASE_FIXTURE(with_joining,
+                  "a former member is treated like any non-member") {
   CHECK(refusal("bob", tea, frame::conv_leave{tea}) == "done");
   CHECK(refusal("bob", tea, frame::conv_leave{tea}) == "conv_not_found");
   CHECK(refusal("bob", tea, frame::conv_join{tea}) == "conv_not_found");
 }
 
 TEST_CASE_FIXTURE(
-  with_joining, "an open group can be joined by its id if the id is a secret") {
+  with_joining,
+  "a public group can be joined by its id if the id is a secret") {
   open(tea);
   open(named);
   CHECK(refusal("eve", tea, frame::conv_info{tea}) == "conv_not_found");

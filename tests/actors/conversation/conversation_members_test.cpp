@@ -46,7 +46,7 @@ struct with_rooms : fake_node {
 } // namespace
 
 TEST_CASE_FIXTURE(with_rooms,
-                  "a read mark is stored and reported to the author") {
+                  "a read receipt is stored and sent to the author") {
   post("ann", room);
   CHECK(read("bob", room, 1) == errc::none);
   CHECK(disk->logged<advance_mark>().size() == 1);
@@ -57,7 +57,7 @@ TEST_CASE_FIXTURE(with_rooms,
 }
 
 TEST_CASE_FIXTURE(with_rooms,
-                  "a mark that does not move is not written to the log") {
+                  "an unchanged read position is not written to the Raft log") {
   post("ann", room);
   read("bob", room, 1);
   forget();
@@ -67,14 +67,14 @@ TEST_CASE_FIXTURE(with_rooms,
   CHECK(heard->empty());
 }
 
-TEST_CASE_FIXTURE(with_rooms, "a mark beyond the head is set to the head") {
+TEST_CASE_FIXTURE(with_rooms, "a read position is capped at the latest seq") {
   post("ann", room);
   read("bob", room, 1'000'000);
   CHECK(disk->logged<advance_mark>().front().read == message_seq{1});
 }
 
 TEST_CASE_FIXTURE(
-  with_rooms, "in a large group, marks are reported only to their own user") {
+  with_rooms, "in a large group, receipts are sent only to their own user") {
   post("u1000", hub);
   CHECK(read("u1001", hub, 1) == errc::none);
   const auto told = events("mark");
@@ -94,7 +94,8 @@ TEST_CASE_FIXTURE(with_rooms,
   CHECK(disk->log.size() == before);
 }
 
-TEST_CASE_FIXTURE(with_rooms, "a large group hears of one typist a second") {
+TEST_CASE_FIXTURE(with_rooms,
+                  "a large group gets at most one typing event per second") {
   const auto is_told = [this](const char* user, bool on) {
     forget();
     REQUIRE(ask_conv(user, hub, frame::typing_set{hub, on}));
@@ -110,7 +111,7 @@ TEST_CASE_FIXTURE(with_rooms, "a large group hears of one typist a second") {
 }
 
 TEST_CASE_FIXTURE(with_rooms,
-                  "members are listed with their marks and presence") {
+                  "members are listed with their read positions and presence") {
   disk->apply(set_last_seen{user_id{"bob"}, 77});
   up("ann", 1);
   post("ann", room);
@@ -133,7 +134,7 @@ TEST_CASE_FIXTURE(with_rooms, "an invisible member is listed as offline") {
 
 TEST_CASE_FIXTURE(
   with_rooms,
-  "typing and marks of an invisible user are not reported to others") {
+  "typing and receipts of an invisible user are not sent to others") {
   post("ann", room);
   post("ann", room);
   const auto say = [this](frame::op op, bool hidden) {
@@ -161,7 +162,7 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(with_rooms,
-                  "frames name the members only while they are few") {
+                  "frames list their recipients only in small groups") {
   const auto last_frame = [this](const char* user) {
     forget();
     REQUIRE(error_of(ask_conv(user, hub, message(hub, "c"))) == errc::none);

@@ -54,7 +54,7 @@ TEST_CASE_FIXTURE(with_service,
   CHECK(disk->logged<append_message>().back().privileged);
 }
 
-TEST_CASE_FIXTURE(with_service, "only members have marks") {
+TEST_CASE_FIXTURE(with_service, "only members have read positions") {
   REQUIRE(act(tea, message(tea, "c1")));
   const auto before = disk->log.size();
   CHECK(act(tea, frame::mark_read{tea, message_seq{1}}));
@@ -63,8 +63,9 @@ TEST_CASE_FIXTURE(with_service, "only members have marks") {
   CHECK(disk->log.size() == before + 1);
 }
 
-TEST_CASE_FIXTURE(with_service,
-                  "a service reads a group, and the reader knows its rights") {
+TEST_CASE_FIXTURE(
+  with_service,
+  "a service reads a group, and its privilege is passed to the reader") {
   bool privileged = false;
   reads->history = [&](const read_history& query) -> caf::result<frame::reply> {
     privileged = query.privileged;
@@ -81,7 +82,7 @@ TEST_CASE_FIXTURE(with_service,
 }
 
 TEST_CASE_FIXTURE(with_service,
-                  "only a back end creates a group with an id of its choice") {
+                  "only a backend creates a group with an id of its choice") {
   const frame::conv_create request{conv_kind::group, {user_id{"bob"}}, ""};
   CHECK(error_of(ask_conv("ann", order, request)) == errc::forbidden);
   CHECK(make({user_id{"ann"}, user_id{"bob"}}));
@@ -96,7 +97,7 @@ TEST_CASE_FIXTURE(with_service,
   CHECK(disk->logged<create_conversation>().size() == logged.size());
 }
 
-TEST_CASE_FIXTURE(with_service, "a back end's open group cannot be joined") {
+TEST_CASE_FIXTURE(with_service, "a backend's public group cannot be joined") {
   make({user_id{"ann"}});
   const frame::conv_join join{order};
   CHECK(error_of(ask_conv("cat", order, join)) == errc::conv_not_found);
@@ -105,7 +106,7 @@ TEST_CASE_FIXTURE(with_service, "a back end's open group cannot be joined") {
 }
 
 TEST_CASE_FIXTURE(with_service,
-                  "an update tells the members the group's data") {
+                  "an update sends the group's data to the members") {
   make({user_id{"ann"}});
   forget();
   CHECK(ask_conv("ann", order, message(order, "c1")));
@@ -135,7 +136,7 @@ TEST_CASE_FIXTURE(with_service, "a deleted conversation is as if it had never "
 }
 
 TEST_CASE_FIXTURE(with_service,
-                  "members hear only the new head of an imported history") {
+                  "after an import, members receive only the latest seq") {
   frame::msg_import old{tea};
   for (int i = 0; i < 5; ++i)
     old.messages.push_back({.from = user_id{"gone"},

@@ -43,7 +43,7 @@ struct with_readers : fake_node {
 
 TEST_CASE_FIXTURE(
   with_readers,
-  "a message that 1,000 people read within 10 s takes at most 10 commands") {
+  "1,000 read receipts within 10 s take at most 10 Raft commands") {
   make_room(1000);
   const auto before = disk->log.size() - 1;
   for (std::size_t i = 1; i < 1000; ++i) {
@@ -57,8 +57,8 @@ TEST_CASE_FIXTURE(
   CHECK(std::ranges::count(stored, message_seq{1}, &member_row::read) == 1000);
 }
 
-TEST_CASE_FIXTURE(with_readers, "a lone mark does not wait, and gathered ones "
-                                "are answered after their commit") {
+TEST_CASE_FIXTURE(with_readers, "a single receipt is not delayed, and batched "
+                                "ones are answered after their commit") {
   make_room(5);
   for (const auto* user : {"u1", "u2", "u3"})
     read(user, 1);
@@ -73,8 +73,9 @@ TEST_CASE_FIXTURE(with_readers, "a lone mark does not wait, and gathered ones "
   CHECK(events("mark").size() == 2);
 }
 
-TEST_CASE_FIXTURE(with_readers, "a mark goes to the reader's other sessions, "
-                                "and to the authors that it passes") {
+TEST_CASE_FIXTURE(with_readers,
+                  "a receipt goes to the reader's other connections and to the "
+                  "authors of the newly read messages") {
   make_room(5);
   read("u2", 1);
   post("u1");
@@ -90,8 +91,8 @@ TEST_CASE_FIXTURE(with_readers, "a mark goes to the reader's other sessions, "
   CHECK(told[1].except_session == session_id{});
 }
 
-TEST_CASE_FIXTURE(with_readers,
-                  "a hidden mark stays hidden in a batch with a visible one") {
+TEST_CASE_FIXTURE(
+  with_readers, "a hidden receipt stays hidden in a batch with a visible one") {
   make_room(5);
   read("u2", 1);
   post("u1");
@@ -107,7 +108,7 @@ TEST_CASE_FIXTURE(with_readers,
 }
 
 TEST_CASE_FIXTURE(with_readers,
-                  "`mark.unread` does not overtake a waiting mark") {
+                  "`mark.unread` does not overtake a pending receipt") {
   make_room(5);
   read("u1", 1);
   read("u2", 1);
@@ -115,8 +116,9 @@ TEST_CASE_FIXTURE(with_readers,
   CHECK(answers->size() == 2);
 }
 
-TEST_CASE_FIXTURE(with_readers,
-                  "overload drops typing first, and delays marks if it lasts") {
+TEST_CASE_FIXTURE(
+  with_readers,
+  "overload drops typing events first, and delays receipts if it lasts") {
   make_room(3);
   overload_for(2 * limits::overload_onset_time);
   REQUIRE(ask_conv("u1", room, frame::typing_set{room, true}));

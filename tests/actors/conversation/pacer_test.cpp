@@ -17,7 +17,7 @@ constexpr auto target = in_ms(limits::fan_out_backlog_target);
 
 } // namespace
 
-TEST_CASE("without a report, no entry waits") {
+TEST_CASE("without a backlog report, entries are not delayed") {
   pacer pace;
   pace.count_entry(start);
   CHECK(pace.wait_ms(start, 4000) == 0);
@@ -32,14 +32,14 @@ TEST_CASE("entries wait for the backlog, and then for each other") {
   CHECK(pace.wait_ms(start) == 510 - target);
 }
 
-TEST_CASE("the slowest relay decides") {
+TEST_CASE("the slowest relay sets the pace") {
   pacer pace;
   pace.on_report({{}, 10'000, 50}, start);
   pace.on_report({{}, 1'000, 2}, start);
   CHECK(pace.wait_ms(start, 3) == 530 - target);
 }
 
-TEST_CASE("no report holds a conversation back for long") {
+TEST_CASE("the delay caused by a backlog report is bounded") {
   pacer pace;
   pace.on_report({{},
                   std::numeric_limits<std::uint64_t>::max(),
@@ -75,7 +75,8 @@ TEST_CASE_FIXTURE(
   CHECK(services->metrics.frames.sends_refused == 1);
 }
 
-TEST_CASE_FIXTURE(fake_node, "an entry that pauses keep back is refused") {
+TEST_CASE_FIXTURE(fake_node,
+                  "an entry that is delayed too long by pauses is rejected") {
   const conv_id conv{"g:1"};
   disk->add_group(conv.value(), {"ann"});
   REQUIRE(ask_conv("ann", conv, frame::typing_set{conv, true}));

@@ -156,8 +156,8 @@ TEST_CASE_FIXTURE(
         == message_seq{limits::conversation_pending_max + 1});
 }
 
-TEST_CASE_FIXTURE(slow_node, "after an unknown outcome, all callers are told "
-                             "and the conversation is reloaded") {
+TEST_CASE_FIXTURE(slow_node, "after an unknown outcome, all callers get an "
+                             "error and the conversation is reloaded") {
   say("held", message(room, "c1"));
   script->error = errc::timeout; // leadership is lost
   say("lost", message(room, "c2"));

@@ -52,7 +52,7 @@ struct two_tasks {
 
 } // namespace
 
-TEST_CASE_FIXTURE(one_task, "a task has turns only while the node leads") {
+TEST_CASE_FIXTURE(one_task, "a task runs only while the node is the leader") {
   schedule.finish(schedule.begin_turn(0).value(), 0ms, 0);
   schedule.set_leading(home, false);
   CHECK_FALSE(schedule.begin_turn(0));
@@ -72,7 +72,8 @@ TEST_CASE_FIXTURE(one_task,
   CHECK_FALSE(schedule.begin_turn(0).value().is_first);
 }
 
-TEST_CASE_FIXTURE(one_task, "a step waits until the last one is paid for") {
+TEST_CASE_FIXTURE(one_task,
+                  "a step waits until the budget covers the previous step") {
   const auto turn = schedule.begin_turn(5000).value();
   schedule.charge({limits::maintenance_rows_per_second,
                    limits::maintenance_commands_per_second},

@@ -114,7 +114,7 @@ TEST_CASE("a message that stays on its node can be neither written nor read") {
   CHECK_FALSE(read(bytes));
 }
 
-TEST_CASE("CAF itself writes only what opens and keeps a link") {
+TEST_CASE("CAF serialises only the messages that open and maintain a link") {
   caf::byte_buffer out;
   caf::binary_serializer sink{nullptr, out};
   CHECK(caf::make_message(link_ping{1}).save(sink));

@@ -18,7 +18,8 @@ presence_logic ann() {
 
 } // namespace
 
-TEST_CASE("a user is online from the first session to the end of the linger") {
+TEST_CASE(
+  "a user is online from the first connection to the end of the grace period") {
   auto logic = ann();
   CHECK(logic.shown().status == status::offline);
   logic.up(one, 100);
@@ -31,7 +32,8 @@ TEST_CASE("a user is online from the first session to the end of the linger") {
   CHECK(!logic.expire(900));
 }
 
-TEST_CASE("the linger does not make a user with another session offline") {
+TEST_CASE("the grace period does not end the presence of a user with another "
+          "connection") {
   auto logic = ann();
   logic.up(one, 100);
   logic.up(two, 110);
@@ -99,7 +101,7 @@ TEST_CASE("a status on disk applies from the first session on") {
   CHECK(logic.shown().last_seen_ms == 70);
 }
 
-TEST_CASE("an invisible user is repeated only just after hiding") {
+TEST_CASE("an invisible user's presence is resent only shortly after hiding") {
   constexpr auto later = 101 + in_ms(limits::presence_repeat_age_max);
   auto logic = ann();
   logic.up(one, 50);

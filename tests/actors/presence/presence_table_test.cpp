@@ -114,7 +114,7 @@ TEST_CASE("losing the shard clears the table") {
 }
 
 TEST_CASE(
-  "users who were online and are not reported again are found in parts") {
+  "users who were online and are not reported again are found in batches") {
   table users;
   for (int i = 0; i < 5; ++i)
     users.remember({user_id{"u" + std::to_string(i)}, presence_status::away, 3},

@@ -67,7 +67,7 @@ using list = std::vector<std::string>;
 
 TEST_CASE_FIXTURE(
   with_friends,
-  "friends are told when a user comes online, strangers are not") {
+  "only users who share a conversation are notified when a user comes online") {
   up("ann", 1);
   CHECK(heard_by("bob", "ann") == list{"online"});
   CHECK(heard_by("eve", "ann").empty());
@@ -75,7 +75,8 @@ TEST_CASE_FIXTURE(
     CHECK(one.content.outgoing.kind == net::traffic::ephemeral);
 }
 
-TEST_CASE_FIXTURE(with_friends, "a new session is told nobody's presence") {
+TEST_CASE_FIXTURE(with_friends,
+                  "a new connection receives no presence events") {
   up("bob", 1);
   up("eve", 2);
   forget();
@@ -96,7 +97,7 @@ TEST_CASE_FIXTURE(with_friends,
 }
 
 TEST_CASE_FIXTURE(with_friends,
-                  "after the linger, the user is offline, on disk too") {
+                  "after the grace period, the user is offline, on disk too") {
   up("ann", 1);
   const auto with_ann = system().registry().running();
   forget();
@@ -125,7 +126,7 @@ TEST_CASE_FIXTURE(with_friends,
 }
 
 TEST_CASE_FIXTURE(with_friends,
-                  "a chosen status is reported to friends and to the user") {
+                  "a chosen status is reported to co-members and to the user") {
   up("ann", 1);
   forget();
   choose("ann", presence_status::away);
@@ -154,8 +155,9 @@ TEST_CASE_FIXTURE(with_friends,
   CHECK_FALSE(is_stored_active());
 }
 
-TEST_CASE_FIXTURE(with_friends,
-                  "a session that does not say is online, but not active") {
+TEST_CASE_FIXTURE(
+  with_friends,
+  "a connection that reports no activity is online, but not active") {
   up("ann", 1);
   set_active(2, true);
   set_active(2, false);
@@ -164,8 +166,9 @@ TEST_CASE_FIXTURE(with_friends,
   CHECK_FALSE(is_stored_active());
 }
 
-TEST_CASE_FIXTURE(with_friends,
-                  "the activity of an invisible user is stored, and not told") {
+TEST_CASE_FIXTURE(
+  with_friends,
+  "the activity of an invisible user is stored, but not broadcast") {
   choose("ann", presence_status::invisible);
   set_active(1, true);
   CHECK(is_stored_active());
@@ -212,7 +215,8 @@ TEST_CASE_FIXTURE(with_friends, "an invisible user looks offline to others") {
 }
 
 TEST_CASE_FIXTURE(
-  with_friends, "friends from a new conversation are told of status changes") {
+  with_friends,
+  "co-members from a new conversation are told of status changes") {
   disk->erase_all(storage::data_table::user_conversation);
   up("ann", 1);
   CHECK(heard_by("bob", "ann").empty());
@@ -325,7 +329,7 @@ TEST_CASE_FIXTURE(with_friends,
 
 TEST_CASE_FIXTURE(
   with_friends,
-  "the status of a user without friends is reported to its watchers") {
+  "the status of a user without co-members is reported to its watchers") {
   up("eve", 1);
   const auto told = events("presence");
   REQUIRE(told.size() == 2);
@@ -353,7 +357,7 @@ TEST_CASE_FIXTURE(with_friends,
 }
 
 TEST_CASE_FIXTURE(with_friends,
-                  "a group without a leader does not hide other friends") {
+                  "a group without a leader does not hide other co-members") {
   disk->add_group("g:5", {"ann", "eve"});
   lead_only(shard_of(conv_id{"g:5"}), false);
   up("ann", 1);
@@ -434,8 +438,9 @@ TEST_CASE_FIXTURE(with_friends,
   CHECK(heard_by("bob", "ann") == list{"away"});
 }
 
-TEST_CASE_FIXTURE(with_friends,
-                  "a status that is back before the event is still reported") {
+TEST_CASE_FIXTURE(
+  with_friends,
+  "a status that is reverted before its event is still reported") {
   up("ann", 1);
   forget();
   script->hold = true;
@@ -450,7 +455,7 @@ TEST_CASE_FIXTURE(with_friends,
 }
 
 TEST_CASE_FIXTURE(with_friends,
-                  "under overload, friends get the status later") {
+                  "under overload, co-members get the status later") {
   up("bob", 1);
   forget();
   overload_for(1s);
@@ -461,10 +466,10 @@ TEST_CASE_FIXTURE(with_friends,
   CHECK(heard_by("ann", "bob").empty());
   CHECK(disk->logged<set_last_seen>().size() == 1); // a new leader would tell
   const auto with_bob = system().registry().running();
-  SUBCASE("it ends") {
+  SUBCASE("the overload ends") {
     advance(6s);
   }
-  SUBCASE("it goes on") {
+  SUBCASE("the overload continues") {
     overload_for(limits::overload_presence_interval);
   }
   CHECK(disk->logged<set_last_seen>().size() == 3);

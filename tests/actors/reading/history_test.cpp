@@ -147,7 +147,8 @@ TEST_CASE_FIXTURE(fixture, "any number of edits adds one row to a page") {
   CHECK(rows_read == without_edits + 1);
 }
 
-TEST_CASE_FIXTURE(fixture, "a page has notices, and pins inside of messages") {
+TEST_CASE_FIXTURE(fixture,
+                  "a page has system messages, and pins inside of messages") {
   say(2);
   pin(1);
   pin(2);

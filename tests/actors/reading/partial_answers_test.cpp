@@ -123,7 +123,7 @@ TEST_CASE("the whole list stays below the byte limit of one page") {
   CHECK(ids(merged).size() >= 2);
 }
 
-TEST_CASE("sync continues after the node that ran out of space") {
+TEST_CASE("sync continues after the node whose page was full") {
   const auto all = named({"a1", "b1", "a2", "b2", "a3", "b3"});
   const auto shared = share_out(all, where);
   const auto merged = merge_sync(
@@ -132,7 +132,7 @@ TEST_CASE("sync continues after the node that ran out of space") {
   CHECK(merged.more);
 }
 
-TEST_CASE("sync is complete if every node had enough space") {
+TEST_CASE("sync is complete if no node's page was full") {
   const auto all = named({"a1", "b1", "a2"});
   const auto shared = share_out(all, where);
   const auto merged

@@ -264,7 +264,8 @@ TEST_CASE_FIXTURE(fixture,
 }
 
 TEST_CASE_FIXTURE(
-  fixture, "a summary has marks, the unread count and the last message") {
+  fixture,
+  "a summary has read positions, the unread count and the last message") {
   fill.converse(tea, {ann, bob});
   fill.talk(tea, ann, 5);
   fill.put(shard_of(tea),

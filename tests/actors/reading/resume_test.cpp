@@ -275,7 +275,7 @@ struct world : test::chat_cluster {
   std::size_t rows = 0;
 };
 
-TEST_CASE("no client keeps a wrong picture when frames and leaders are lost") {
+TEST_CASE("clients converge although frames and leaders are lost") {
   const auto* wanted = std::getenv("CAUCUS_RESUME_SEEDS");
   const auto seeds = wanted != nullptr ? std::stoul(wanted) : 3;
   std::size_t partial_pages = 0;

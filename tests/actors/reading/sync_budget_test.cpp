@@ -19,7 +19,7 @@ sync_rows rows(std::size_t count, std::size_t messages, std::size_t bytes) {
 
 } // namespace
 
-TEST_CASE("a complete answer says so") {
+TEST_CASE("a complete response is flagged as complete") {
   sync_budget budget;
   CHECK(budget.add(rows(3, 10, 100)));
   const auto page = budget.take();

@@ -54,8 +54,8 @@ TEST_CASE_FIXTURE(
   CHECK(services->status.room == disk_room::enough);
 }
 
-TEST_CASE_FIXTURE(guarded_disk, "all actors see how much space is free, and "
-                                "the rebalancer is told once per change") {
+TEST_CASE_FIXTURE(guarded_disk, "all actors see the free space, and the "
+                                "rebalancer is notified once per change") {
   *free = 900;
   advance(limits::disk_look_interval);
   CHECK(services->status.room == disk_room::low);

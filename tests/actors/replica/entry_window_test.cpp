@@ -48,7 +48,7 @@ TEST_CASE("a range ends at the requested index, the end of the window or the "
 }
 
 TEST_CASE(
-  "applied entries are removed from the front, void ones from the back") {
+  "applied entries are removed from the front, truncated ones from the back") {
   auto window = filled(5, 9);
   window.drop_to(log_index{6});
   window.truncate_from(log_index{9});

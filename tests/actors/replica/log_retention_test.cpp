@@ -79,7 +79,8 @@ TEST_CASE("entries from before the start do not count") {
   CHECK(first(log, 502) == 403);
 }
 
-TEST_CASE("void entries and those before a received snapshot do not count") {
+TEST_CASE(
+  "truncated entries and those before a received snapshot do not count") {
   log_retention log{small()};
   append(log, 1, 10);
   append(log, 11, 20, 200 * kib);

@@ -111,7 +111,7 @@ TEST_CASE("uncommitted entries are limited even under load") {
   CHECK(index < limits::raft_uncommitted_max);
 }
 
-TEST_CASE("losing leadership names every proposer once") {
+TEST_CASE("losing leadership fails every proposer once") {
   batch b;
   constexpr int sent = 1;
   std::vector<int> in_log;
@@ -130,7 +130,7 @@ TEST_CASE("losing leadership names every proposer once") {
   CHECK(answers(b, log_index{1}).empty());
 }
 
-TEST_CASE("a refused entry names only its own proposers") {
+TEST_CASE("a rejected entry fails only its own proposers") {
   batch b;
   b.add(mark(1), 1);
   REQUIRE(b.take(newest_version));

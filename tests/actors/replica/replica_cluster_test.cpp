@@ -347,7 +347,7 @@ std::size_t hand_over(replica_cluster& cluster, std::size_t from) {
 
 } // namespace
 
-TEST_CASE("a leader with a hanging disk hands over immediately") {
+TEST_CASE("a leader with a hanging disk transfers leadership immediately") {
   replica_cluster cluster;
   const auto old = cluster.leader();
   REQUIRE(old.has_value());
@@ -442,7 +442,7 @@ TEST_CASE(
   CHECK(everywhere(cluster, 9));
 }
 
-TEST_CASE("a cluster takes access away until its disks are exhausted") {
+TEST_CASE("access can still be revoked until the disks are completely full") {
   replica_cluster cluster;
   const auto leader = cluster.leader();
   REQUIRE(leader.has_value());
@@ -459,7 +459,7 @@ TEST_CASE("a cluster takes access away until its disks are exhausted") {
   CHECK_FALSE(cluster.ask<apply_result>(cluster.replica(*leader), revoke));
 }
 
-TEST_CASE("a leader with room keeps the reserve of its majority") {
+TEST_CASE("a leader with free space respects the disk reserve of its quorum") {
   replica_cluster cluster;
   const auto leader = cluster.leader();
   REQUIRE(leader.has_value());
@@ -480,7 +480,7 @@ TEST_CASE("a leader with room keeps the reserve of its majority") {
 }
 
 TEST_CASE(
-  "a quiet shard gets one more entry, so that its last one can be cut") {
+  "an idle shard gets one more entry, so that its last one can be compacted") {
   replica_cluster cluster;
   const auto leader = cluster.leader();
   REQUIRE(leader.has_value());

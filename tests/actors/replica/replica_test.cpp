@@ -100,9 +100,8 @@ TEST_CASE_FIXTURE(replica_node, "a proposal is answered when it is durable and "
   CHECK(disk.db->state().user(user_in(shard, 0)));
 }
 
-TEST_CASE_FIXTURE(
-  replica_node,
-  "a command that apply refuses returns a result, not an actor error") {
+TEST_CASE_FIXTURE(replica_node, "a command that the state machine rejects "
+                                "returns a result, not an actor error") {
   auto replica = add(shard);
   CHECK(ask<apply_result>(replica, to(shard, user(0))));
   const auto again = ask<apply_result>(replica, to(shard, user(0)));
@@ -133,7 +132,7 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(replica_node,
-                  "a replica without a majority refuses proposals") {
+                  "a replica without a quorum refuses proposals") {
   auto replica = add(shard, 2);
   advance(std::chrono::seconds{5});
   const auto result = ask<apply_result>(replica, to(shard, user(0)));

@@ -78,7 +78,7 @@ TEST_CASE("new tables replace the old ones once the applier is idle") {
   CHECK_FALSE(tables.entry_due());
 }
 
-TEST_CASE("a copy that was given up can begin again") {
+TEST_CASE("an abandoned snapshot transfer can restart") {
   auto tables = busy();
   REQUIRE(tables.fetch());
   CHECK(tables.fetching());

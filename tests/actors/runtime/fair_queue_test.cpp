@@ -21,7 +21,8 @@ std::string all_of(queue& jobs) {
 
 } // namespace
 
-TEST_CASE("keys take turns, and the jobs of each key stay in order") {
+TEST_CASE(
+  "keys are served round-robin, and the jobs of each key stay in order") {
   queue jobs{10};
   for (const char* one : {"a1", "a2", "a3", "a4"})
     CHECK_FALSE(jobs.push(1, one));

@@ -12,8 +12,7 @@ namespace scheduler_test {
 
 using namespace std::chrono_literals;
 
-TEST_CASE(
-  "timers run in the order of their times, and cancelled ones go early") {
+TEST_CASE("timers fire in deadline order, and cancelled ones are freed early") {
   std::vector<int> ran;
   std::promise<void> last;
   caf::actor_system_config config;

@@ -79,7 +79,7 @@ TEST_CASE("the number of ids is limited, and 0 means 1") {
   CHECK(logic.lease(now, 1'000'000, {})->count == limits::lease_ids_max);
 }
 
-TEST_CASE("nothing is leased before a horizon is durable") {
+TEST_CASE("nothing is leased before a high-water mark is durable") {
   sequencer_logic logic{node, 0};
   CHECK_FALSE(logic.lease(now, 1, {}));
   const auto due = logic.high_water_mark_due(now);
@@ -90,14 +90,15 @@ TEST_CASE("nothing is leased before a horizon is durable") {
   CHECK_FALSE(logic.high_water_mark_due(now));
 }
 
-TEST_CASE("the next horizon is due when half of the current one is used") {
+TEST_CASE(
+  "the next high-water mark is due when half of the reserved range is used") {
   sequencer_logic logic{node, 0};
   logic.high_water_mark_persisted(now + 1'000);
   CHECK_FALSE(logic.high_water_mark_due(now + 499));
   CHECK(logic.high_water_mark_due(now + 500) == now + 1'500);
 }
 
-TEST_CASE("a floor above the horizon waits for a higher horizon") {
+TEST_CASE("a floor above the high-water mark waits for a higher mark") {
   sequencer_logic logic{node, 0};
   logic.high_water_mark_persisted(now + 1'000);
   const auto floor = snowflake::make(now + 60'000, node_id{9}, 3);
@@ -144,8 +145,8 @@ TEST_CASE("repeated restarts do not move ids far ahead of the clock") {
   }
 }
 
-TEST_CASE(
-  "after a restart, leases wait until the clock passes the old horizon") {
+TEST_CASE("after a restart, leases wait until the clock passes the old "
+          "high-water mark") {
   sequencer_logic logic{node, now + 1'000};
   CHECK(logic.hold(now) == 1'000);
   CHECK_FALSE(logic.lease(now, 1, {}));
@@ -158,7 +159,8 @@ TEST_CASE(
   CHECK(lease->first == snowflake::make(now + 1'000, node, 0));
 }
 
-TEST_CASE("after a restart far below the horizon, ids run ahead of the clock") {
+TEST_CASE(
+  "after a restart far below the high-water mark, ids run ahead of the clock") {
   sequencer_logic logic{node, now + 1'001};
   CHECK(logic.hold(now) == 0);
   logic.high_water_mark_persisted(*logic.high_water_mark_due(now));

@@ -96,7 +96,9 @@ TEST_CASE_FIXTURE(fixture, "many leases need few syncs") {
   CHECK(store.puts <= 41); // two per second
 }
 
-TEST_CASE_FIXTURE(fixture, "a lease comes although syncs outlast the horizon") {
+TEST_CASE_FIXTURE(
+  fixture,
+  "a lease is granted although syncs take longer than the reserved range") {
   auto sequencer = start();
   run();
   now += 10'000;
@@ -173,8 +175,9 @@ TEST_CASE_FIXTURE(fixture, "an idle sequencer causes no syncs") {
   CHECK(store.puts == puts);
 }
 
-TEST_CASE_FIXTURE(fixture,
-                  "a floor above the horizon waits for the next horizon") {
+TEST_CASE_FIXTURE(
+  fixture,
+  "a floor above the high-water mark waits until the next mark is stored") {
   auto sequencer = start();
   const auto floor = snowflake::make(now + 100'000, node_id{9}, 4);
   const auto lease = ask<id_lease>(sequencer, lease_ids{1, floor});
@@ -183,7 +186,8 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(load_high_water_mark(store).value() > snowflake::time_of(lease->first));
 }
 
-TEST_CASE_FIXTURE(fixture, "a horizon that cannot be written ends the node") {
+TEST_CASE_FIXTURE(fixture,
+                  "the node stops if the high-water mark cannot be written") {
   store.fail = true;
   auto sequencer = start();
   CHECK(fatal.lines->size() == 1);
@@ -191,7 +195,9 @@ TEST_CASE_FIXTURE(fixture, "a horizon that cannot be written ends the node") {
   CHECK(lease.error() == errc::unavailable);
 }
 
-TEST_CASE_FIXTURE(fixture, "a damaged horizon is an error, not a missing one") {
+TEST_CASE_FIXTURE(
+  fixture,
+  "a corrupt high-water mark is an error, and is not treated as missing") {
   CHECK(load_high_water_mark(store) == unix_ms{0});
   store.rows["sequencer_horizon_ms"] = "12x";
   CHECK_FALSE(load_high_water_mark(store));

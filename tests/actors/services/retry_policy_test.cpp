@@ -32,7 +32,7 @@ TEST_CASE(
   CHECK(now > 9'000);
 }
 
-TEST_CASE("a decision of the owner is final") {
+TEST_CASE("an error from the shard's leader is not retried") {
   retry_policy policy{0};
   for (const auto code : {errc::not_member, errc::conflict, errc::bad_request,
                           errc::internal, errc::rate_limited})

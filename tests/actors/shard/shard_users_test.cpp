@@ -98,16 +98,17 @@ TEST_CASE_FIXTURE(with_relay, "disabling a user ends the sessions on all "
   CHECK_FALSE(revoked().back().rule.disabled);
 }
 
-TEST_CASE_FIXTURE(with_relay, "sessions hear that their user's role may have "
-                              "changed") {
+TEST_CASE_FIXTURE(
+  with_relay,
+  "connections are notified that their user's role may have changed") {
   put({.user = ann, .name = "Ann"});
   CHECK(revoked().empty());
   CHECK(put({.user = ann, .role = user_role::admin}));
   CHECK(revoked().size() == 1);
 }
 
-TEST_CASE_FIXTURE(with_relay, "sessions hear that their user has another "
-                              "password or none") {
+TEST_CASE_FIXTURE(with_relay, "connections are notified that their user's "
+                              "password was changed or removed") {
   put({.user = ann, .password_hash = "hash"});
   CHECK(disk->credentials(ann)->password_hash == "hash");
   CHECK(revoked().empty()); // new, so there are no sessions

@@ -67,7 +67,9 @@ TEST_CASE_FIXTURE(fixture, "nobody sees that a user is invisible") {
   CHECK(ann.frames.at(0).find("offline") != std::string::npos);
 }
 
-TEST_CASE_FIXTURE(fixture, "a user who left elsewhere but is here stays") {
+TEST_CASE_FIXTURE(
+  fixture,
+  "a user who disconnects from another server stays online if connected here") {
   here.take(
     {topic_presence,
      R"({"user":"bob","status":"offline","last_seen":"1","rooms":["1"]})"});
@@ -92,7 +94,7 @@ TEST_CASE_FIXTURE(fixture, "a user is forgotten after the last client left") {
   CHECK(ann.frames.size() == 2);
 }
 
-TEST_CASE_FIXTURE(fixture, "a new connection to Redis makes clients ask") {
+TEST_CASE_FIXTURE(fixture, "reconnecting to Redis makes clients resync") {
   here.take({});
   CHECK(eve.frames.at(0).find("resync") != std::string::npos);
 }

@@ -24,7 +24,7 @@ std::vector<answer> page_of(std::uint64_t head, std::uint64_t first,
 
 } // namespace
 
-TEST_CASE("a conversation and its room find each other") {
+TEST_CASE("conversation ids and room keys convert both ways") {
   CHECK(room_of(conv_id{"a:123"}) == "123");
   CHECK(room_of(conv_id{"d:ann:bob"}) == "d:ann:bob");
   CHECK(conv_of("123") == conv_id{"a:123"});
@@ -57,7 +57,7 @@ TEST_CASE("a body keeps its bytes") {
   }
 }
 
-TEST_CASE("whatever is no message of ours can still be shown") {
+TEST_CASE("an entry in a foreign format can still be shown") {
   const auto study
     = read_message(R"({"user":"Bob","msg":"Hi"})", message_seq{2}, 1);
   CHECK(study.from == user_id{"Bob"});

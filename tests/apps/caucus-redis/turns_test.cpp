@@ -38,14 +38,16 @@ struct fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "a user with many queries delays others by one") {
+TEST_CASE_FIXTURE(fixture,
+                  "a user with many queries delays others by one query") {
   push("eve", 256);
   push("ann", 2);
   CHECK(run() == "eve0 ann0 eve1 ann1 ");
   CHECK(run() == "eve2 eve3 eve4 eve5 ");
 }
 
-TEST_CASE_FIXTURE(fixture, "a user pays for the rows and bytes of a query") {
+TEST_CASE_FIXTURE(fixture,
+                  "a user is charged for the rows and bytes of a query") {
   answer got;
   SUBCASE("rows") {
     got.rows = 300 * limits::redis_rows_per_unit;
@@ -80,7 +82,8 @@ TEST_CASE_FIXTURE(fixture, "a page is not read for a client that has left") {
   CHECK(answers.size() == 3);
 }
 
-TEST_CASE("passwords take turns by address, and abandoned ones are skipped") {
+TEST_CASE("password checks are round-robin by IP address, and abandoned ones "
+          "are skipped") {
   std::string hashed;
   std::latch started{1}, queued{1}, ended{6};
   password_workers workers{1};

@@ -108,7 +108,8 @@ TEST_CASE_FIXTURE(port, "status prints a table, or the node's answer") {
   CHECK(said(state("active", 1, 65).json + '\n'));
 }
 
-TEST_CASE_FIXTURE(port, "a token is created from the secret in a data folder") {
+TEST_CASE_FIXTURE(port,
+                  "a token is created from the secret in a data directory") {
   REQUIRE(auth::initialise());
   test::temp_dir dir;
   const auto folder = dir.path().string();
@@ -123,7 +124,8 @@ TEST_CASE_FIXTURE(port, "a token is created from the secret in a data folder") {
   CHECK(said("only operators and admin API keys may do that (forbidden)"));
 }
 
-TEST_CASE_FIXTURE(port, "the data folder of a running node has its address") {
+TEST_CASE_FIXTURE(port,
+                  "the data directory of a running node has its address") {
   REQUIRE(auth::initialise());
   test::temp_dir dir;
   const auto folder = dir.path().string();
@@ -232,7 +234,7 @@ TEST_CASE_FIXTURE(
   CHECK(said("caucus: /var/b: this folder exists already (conflict)\n"));
 }
 
-TEST_CASE_FIXTURE(port, "a new key is printed, with its role and its life") {
+TEST_CASE_FIXTURE(port, "a new API key is printed with its role and lifetime") {
   admin.answers = {{errc::none, {}, R"({"name":"billing","key":"ck_abc"})"}};
   CHECK(run({"key", "add", "billing", "--token", "t"}) == 0);
   CHECK(program.text().starts_with("ck_abc\n"));
@@ -274,7 +276,8 @@ TEST_CASE_FIXTURE(port, "a key is removed by its name") {
   CHECK(said("there is no such key (user_not_found)"));
 }
 
-TEST_CASE_FIXTURE(port, "wrong names and times of keys are refused here") {
+TEST_CASE_FIXTURE(port,
+                  "invalid API key names and lifetimes are rejected locally") {
   for (const auto* life : {"90", "0d", "-1d", "d", "1w", "1dd", "9999999999d"})
     CHECK(
       run({"key", "add", "b", "--expires=" + std::string{life}, "--token", "t"})
@@ -305,7 +308,7 @@ TEST_CASE("a folder that is not a backup is not restored") {
         == "caucus: /no/such is not a backup: No such file or directory\n");
 }
 
-TEST_CASE_FIXTURE(port, "a refusal is printed in the node's words") {
+TEST_CASE_FIXTURE(port, "a rejected request prints the node's error message") {
   admin.answers = {{errc::conflict, "node 2 is active: drain it first", {}}};
   CHECK(run({"remove", "2", "--token", "t"}) == 1);
   CHECK(said("caucus: node 2 is active: drain it first (conflict)\n"));
@@ -328,7 +331,7 @@ TEST_CASE_FIXTURE(port, "after a timeout, only a safe request is repeated") {
   CHECK(admin.calls.size() == 3);
 }
 
-TEST_CASE("a monitor does not take wrong options for an outage") {
+TEST_CASE("invalid options do not look like an outage to a monitor") {
   caught program;
   CHECK(program.run({"admin", "status", "--nonsense"}) == 3);
   CHECK(program.run({"admin", "status", "--data", "/no/such/folder"}) == 3);

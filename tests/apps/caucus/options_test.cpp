@@ -50,7 +50,8 @@ TEST_CASE("more sessions than ports are refused") {
   CHECK(!complete(options).empty());
 }
 
-TEST_CASE("the day needs a key, and has one session for each person") {
+TEST_CASE(
+  "the scenario `day` needs an API key, and has one connection per user") {
   load_options day{.workload = scenario::day, .users = 5000};
   CHECK(!complete(day).empty());
   day.key = "key";

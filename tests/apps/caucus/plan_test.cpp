@@ -92,7 +92,8 @@ TEST_CASE("idle sessions share their users and send nothing") {
   CHECK(plan.speakers.empty());
 }
 
-TEST_CASE("every person of the day has the same kinds of conversations") {
+TEST_CASE(
+  "every user in the scenario `day` has the same kinds of conversations") {
   const auto companies = plan_companies("p", habits::company_size + 1);
   REQUIRE(companies.size() == 2);
   CHECK(companies[1].size == 1);

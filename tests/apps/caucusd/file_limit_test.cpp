@@ -12,26 +12,26 @@ namespace file_limit_test {
 using namespace caucus;
 using namespace caucus::node;
 
-TEST_CASE(
-  "sockets get all files except the reserve, and the store gets half of that") {
+TEST_CASE("sockets get all file descriptors except the reserve, and the store "
+          "gets half of the reserve") {
   const auto got = share_files(20'000);
   CHECK(got.connections == 20'000 - limits::files_reserve);
   CHECK(got.store == limits::files_reserve / 2);
 }
 
-TEST_CASE("with few files, the reserve is a quarter of them") {
+TEST_CASE("with few file descriptors, the reserve is a quarter of them") {
   const auto got = share_files(700);
   CHECK(got.connections == 525);
   CHECK(got.store == 87);
 }
 
-TEST_CASE("with many files, both shares have a maximum") {
+TEST_CASE("with many file descriptors, both budgets are capped") {
   const auto got = share_files(std::numeric_limits<std::size_t>::max());
   CHECK(got.connections == limits::connections_max);
   CHECK(got.store == limits::store_files_max);
 }
 
-TEST_CASE("both shares together never exceed the files") {
+TEST_CASE("both budgets together never exceed the file descriptor limit") {
   for (std::size_t files = 0; files < 5000; files += 7) {
     const auto got = share_files(files);
     CHECK(got.connections + 2 * got.store <= files);

@@ -22,7 +22,8 @@ std::unique_ptr<storage::database> open_memory() {
 
 } // namespace
 
-TEST_CASE("a new folder has no identity, and a stored one can be read again") {
+TEST_CASE(
+  "a new data directory has no identity, and a stored one can be read back") {
   const auto db = open_memory();
   REQUIRE(db);
   identity found;
@@ -58,7 +59,7 @@ TEST_CASE("a damaged identity is reported with the damaged part") {
   }
 }
 
-TEST_CASE("all attempts of one folder to join have the same number") {
+TEST_CASE("all join attempts of one data directory have the same number") {
   const auto db = open_memory();
   const auto first = join_attempt(db->node());
   CHECK(first != 0);

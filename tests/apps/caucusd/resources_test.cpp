@@ -76,14 +76,15 @@ TEST_CASE("missing and malformed files of cgroups set no limit") {
         == large_host);
 }
 
-TEST_CASE("threads follow the cores, and hashes and caches the memory") {
+TEST_CASE("thread counts scale with the cores, password hashing and caches "
+          "with the memory") {
   CHECK(choose_sizing({}, large_host) == sizing{16, 16, 2, 16, 64, 100});
   CHECK(choose_sizing({}, {32, 1024 * mib}) == sizing{16, 16, 2, 2, 32, 50});
   CHECK(choose_sizing({}, {3, 4096 * mib}) == sizing{1, 2, 2, 1, 64, 100});
   CHECK(choose_sizing({}, {1, 64 * mib}) == sizing{1, 1, 2, 1, 6, 10});
 }
 
-TEST_CASE("the operator's sizes stay, whatever the limits are") {
+TEST_CASE("explicitly configured sizes override the detected limits") {
   CHECK(choose_sizing({3, 4, 5, 6, 700}, {1, 512 * mib})
         == sizing{3, 4, 5, 6, 700, 25});
 }

@@ -157,7 +157,7 @@ TEST_CASE_FIXTURE(old_node, "restored data is available in a new cluster") {
   CHECK_FALSE(std::filesystem::exists(fresh.string() + ".part"));
 }
 
-TEST_CASE_FIXTURE(old_node, "service keys and webhooks are restored") {
+TEST_CASE_FIXTURE(old_node, "API keys and webhooks are restored") {
   const service_key key{"billing", user_role::admin, "hash", 1, 2, 3};
   const std::vector webhooks{webhook{"crm", "https://a.b", {}, {}, "whsec_x"},
                              webhook{"new", "https://c.d", {}, {}, "whsec_y"}};
@@ -306,7 +306,8 @@ TEST_CASE_FIXTURE(
   CHECK(run({empty}) == empty.string() + " is not a backup");
 }
 
-TEST_CASE_FIXTURE(old_node, "entries that a survivor has not applied count") {
+TEST_CASE_FIXTURE(
+  old_node, "recovery includes entries that a surviving node has not applied") {
   const auto survivor = make(1, all_groups(), 0, "1");
   {
     const auto db = open(survivor);
@@ -350,7 +351,9 @@ TEST_CASE_FIXTURE(old_node, "a recovery says where each shard comes from") {
   CHECK(self.map.settings == "new");
 }
 
-TEST_CASE_FIXTURE(old_node, "a survivor's erasures reach the backup's shards") {
+TEST_CASE_FIXTURE(
+  old_node,
+  "a surviving node's erasures are applied to shards from the backup") {
   REQUIRE(shard_of(ann) != home_shard);
   const auto survivor = make(1, {shard_of(ann).value()}, 0, "1");
   test::applier{*open(survivor)}(

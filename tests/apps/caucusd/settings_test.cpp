@@ -109,7 +109,8 @@ TEST_CASE("a member ignores its option, also alone or after a restore") {
   }
 }
 
-TEST_CASE("an rc.1 cluster removes only what all its nodes would") {
+TEST_CASE("an rc.1 cluster deletes only data that the options of all nodes "
+          "would delete") {
   const given_settings given{{"keep-messages", "10s"}, {"feed-days", "1"}};
   const auto here = start(given, map_of(2));
   CHECK(here.get().values.keep_messages == 0s);
@@ -124,7 +125,8 @@ TEST_CASE("an rc.1 cluster removes only what all its nodes would") {
 }
 
 TEST_CASE_FIXTURE(
-  key_folder, "a provider closes registration, unless somebody has chosen") {
+  key_folder,
+  "an SSO provider closes registration, unless it was set explicitly") {
   const auto mode = [](given_settings given, std::string stored) {
     return start(given, map_of(1, stored)).get().values.invites.mode;
   };
@@ -137,7 +139,7 @@ TEST_CASE_FIXTURE(
         == registration::closed);
 }
 
-TEST_CASE("an undecided rule about members has its strictest value") {
+TEST_CASE("an undecided setting about members has its strictest value") {
   const auto agreed
     = find_agreement({{{"deny", "pin"}, {"invites", "members"}},
                       {{"deny", "edit"}, {"registration", "invite"}}});
@@ -148,7 +150,7 @@ TEST_CASE("an undecided rule about members has its strictest value") {
   CHECK(find_row(newcomer.obeyed, "deny")->text == "edit,pin");
 }
 
-TEST_CASE("a package's registration is only the first value") {
+TEST_CASE("a package's registration mode is only the initial value") {
   const node_settings::machine packaged{.initial_registration = "invite"};
   CHECK(node_settings{packaged, {}, {}}.find_update({})
         == founded_with({{"registration", "invite"}}));

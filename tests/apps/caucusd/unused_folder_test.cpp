@@ -31,13 +31,15 @@ set_setting store_at(std::string url) {
   return {std::string{setting_files}, encode_layout(stores)};
 }
 
-TEST_CASE("the commands of a node's first run leave its folder unused") {
+TEST_CASE(
+  "the commands of a node's first run leave its data directory unused") {
   CHECK_FALSE(
     is_used({raise_version{}, admit_node{}, start_directory{},
              set_setting{std::string{setting_cluster_id}, "1"}, store_at("")}));
 }
 
-TEST_CASE("one command of a person or an operator makes a folder used") {
+TEST_CASE(
+  "one command of a user or an operator marks a data directory as used") {
   CHECK(is_used({start_directory{}, put_user{.user = user_id{"ann"}}}));
   CHECK(is_used({set_setting{std::string{setting_key_prefix} + "shop", "x"}}));
   CHECK(is_used({store_at("s3://files")}));

@@ -47,14 +47,15 @@ struct three_voters {
 
 } // namespace
 
-TEST_CASE("nodes found one cluster in any order, with crashes and lost disks") {
+TEST_CASE(
+  "nodes bootstrap one cluster in any order, with crashes and lost disks") {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     CAPTURE(seed);
     CHECK(sim_bootstrap{seed, bootstrap_mutant::none}.run() == "");
   }
 }
 
-TEST_CASE("the simulator finds every mutant of the founding") {
+TEST_CASE("the simulator detects every mutant of the bootstrap protocol") {
   using enum bootstrap_mutant;
   for (const auto mutant : {vote_not_stored, does_not_listen, ignores_members,
                             ignores_spare_nodes, assumes_agreement}) {
@@ -67,31 +68,34 @@ TEST_CASE("the simulator finds every mutant of the founding") {
 }
 
 TEST_CASE_FIXTURE(three_voters,
-                  "a new founder goes on with an earlier proposal") {
+                  "a new bootstrap proposer adopts an earlier proposal") {
   others[0].vote.accepted = {1, 9};
   others[0].vote.proposal = {{.cluster = cluster_id{5}}, {9, 2, 3}};
   REQUIRE(proposes());
   CHECK(self.vote.proposal.map.cluster == cluster_id{5});
 }
 
-TEST_CASE_FIXTURE(three_voters,
-                  "of two initial members that want a number, one gets it") {
+TEST_CASE_FIXTURE(
+  three_voters,
+  "if two initial members request the same node number, one gets it") {
   others[0].wanted = others[1].wanted = node_id{0};
   REQUIRE(proposes());
   CHECK(self.vote.proposal.folders == std::vector<std::uint64_t>{2, 1, 3});
   CHECK(self.vote.proposal.map.nodes.at(2).node == node_id{2});
 }
 
-TEST_CASE_FIXTURE(three_voters,
-                  "the highest expectation holds, and only voters count") {
+TEST_CASE_FIXTURE(
+  three_voters,
+  "the highest expected node count applies, and only voters count") {
   others[0].expected = 5;
   others[1].expected = 0;
   CHECK_FALSE(proposes());
   CHECK(awaited == "a cluster, or 3 more of 5 empty nodes");
 }
 
-TEST_CASE_FIXTURE(three_voters,
-                  "a silent node or a recent member stops a founding") {
+TEST_CASE_FIXTURE(
+  three_voters,
+  "an unresponsive node or a recently seen member blocks bootstrap") {
   CHECK_FALSE(proposes(0, true));
   others.push_back(make_voter(4));
   others.back().cluster = cluster_id{5};

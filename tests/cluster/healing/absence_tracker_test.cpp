@@ -52,7 +52,7 @@ TEST_CASE_FIXTURE(watching, "the absences of a node that flaps add up") {
 }
 
 TEST_CASE_FIXTURE(watching,
-                  "time without a majority, or frozen, does not count") {
+                  "time without a quorum, or frozen, does not count") {
   facts.has_majority = false;
   CHECK_FALSE(is_overdue_after(600));
   facts.has_majority = true;
@@ -68,8 +68,8 @@ TEST_CASE_FIXTURE(watching,
   CHECK(is_overdue_after(1));
 }
 
-TEST_CASE_FIXTURE(
-  watching, "a restarted node believes others until it has seen the node") {
+TEST_CASE_FIXTURE(watching, "a restarted node uses its peers' absence reports "
+                            "until it has seen the node") {
   watch.hear_overdue(peer);
   CHECK(is_overdue_after(1));
   CHECK_FALSE(is_overdue_after_visit(10));

@@ -91,7 +91,7 @@ TEST_CASE("with three zones or more, any one may fail") {
   }
 }
 
-TEST_CASE("with two zones, each has a copy of everything") {
+TEST_CASE("with two zones, each has a replica of every group") {
   CHECK(zoned_cluster{"aaaaab"}.replicas_on(node_id{5})
         == limits::raft_group_count);
 }
@@ -103,7 +103,8 @@ TEST_CASE("replicas follow a change of zone") {
   CHECK(toy.survives_any_zone());
 }
 
-TEST_CASE("a zone's copies are made elsewhere, and return with it") {
+TEST_CASE("a failed zone's replicas are recreated elsewhere, and move back "
+          "when it returns") {
   zoned_cluster toy{"aabbcc"};
   toy.lose(node_id{0});
   toy.lose(node_id{1});
@@ -117,8 +118,8 @@ TEST_CASE("a zone's copies are made elsewhere, and return with it") {
     CHECK(toy.replicas_on(row.node) / 2 == 16);
 }
 
-TEST_CASE("a dead node of three votes until a new one takes over, a few groups "
-          "at a time") {
+TEST_CASE("a dead node of three stays a voter until a new one replaces it, a "
+          "few groups at a time") {
   zoned_cluster toy{"   "};
   toy.lose(node_id{1});
   REQUIRE(toy.settle());
@@ -131,7 +132,7 @@ TEST_CASE("a dead node of three votes until a new one takes over, a few groups "
   CHECK(toy.is_whole());
 }
 
-TEST_CASE("a shard without a majority keeps its nodes, and the others heal") {
+TEST_CASE("a shard without a quorum keeps its nodes, and the others heal") {
   zoned_cluster toy{"      "};
   const auto before = toy.map.placement[0].nodes;
   toy.lose(before[0]);
@@ -143,7 +144,8 @@ TEST_CASE("a shard without a majority keeps its nodes, and the others heal") {
   }));
 }
 
-TEST_CASE("the survivors share the leaders, whoever has won the elections") {
+TEST_CASE("leaders are balanced over the surviving nodes, whoever has won the "
+          "elections") {
   zoned_cluster toy{"   "};
   toy.up.erase(node_id{0});
   REQUIRE(toy.settle());
@@ -154,7 +156,7 @@ TEST_CASE("the survivors share the leaders, whoever has won the elections") {
 }
 
 TEST_CASE(
-  "any failures that leave majorities end with all copies in their zones") {
+  "any failures that keep quorum end with all replicas in their zones") {
   for (unsigned seed = 0; seed < 12; ++seed) {
     CAPTURE(seed);
     std::mt19937 random{seed};

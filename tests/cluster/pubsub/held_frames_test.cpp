@@ -112,7 +112,7 @@ TEST_CASE_FIXTURE(one_node, "a registry forgets a node that stays away") {
 
 TEST_CASE_FIXTURE(
   one_node,
-  "a node that is told of a join gets the group's frames for a moment") {
+  "a node that receives a join event briefly gets the group's frames") {
   const auto group = members_channel(conv_id{"g:1"});
   node.receive({leader, here, shard_of_channel("ann"), registry_notice{2, {}}});
   (void)node.find_route({.others = {"ann", group}});

@@ -163,7 +163,7 @@ TEST_CASE("a leader that is cut off acknowledges nothing and steps down") {
   CHECK(sim.failure() == "");
 }
 
-TEST_CASE("nothing is acknowledged without a majority") {
+TEST_CASE("nothing is acknowledged without a quorum") {
   sim_raft sim{first_seed()};
   auto leader = sim.elect();
   REQUIRE(leader.has_value());
@@ -272,8 +272,8 @@ TEST_CASE(
   torment_all(scenario::crashes, 40);
 }
 
-TEST_CASE("G5: a voter that has missed its promotion elects one that it has "
-          "never heard of") {
+TEST_CASE(
+  "G5: a voter that has missed its promotion votes for an unknown candidate") {
   sim_raft sim{first_seed(), {.voters = 1, .others = 4}};
   std::vector<replication::member> who{{replica_id{1}, true}};
   const auto change = [&] {

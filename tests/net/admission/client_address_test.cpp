@@ -104,7 +104,8 @@ TEST_CASE("through a proxy, only a WebSocket counts as a new connection") {
   }
 }
 
-TEST_CASE("a site pays for its requests, and waits while it is in debt") {
+TEST_CASE("an IP prefix is charged for its requests, and throttled when over "
+          "its limit") {
   address_guard guard{rules, {}};
   guard.charge(guard.begin_request("2001:db8::1", "", {}, 1h), 50 << 20, 1h);
   CHECK(guard.begin_request("2001:db8:0:1::1", "", {}, 1h).wait_ms != 0);

@@ -10,7 +10,8 @@ namespace address_book_test {
 
 using namespace caucus;
 
-TEST_CASE("a flood of rumours pushes out only older rumours, and all expire") {
+TEST_CASE("a flood of multicast addresses evicts only older multicast "
+          "addresses, and all expire") {
   net::address_book book;
   book.add("seed:1", 0);
   for (mono_ms now = 1; now <= 500; ++now)

@@ -35,7 +35,7 @@ std::string headers_of(const allowed_origins& origins, std::string_view origin,
 
 } // namespace
 
-TEST_CASE("without allowed origins, only the node's own page may use it") {
+TEST_CASE("without allowed origins, only the node's own origin is accepted") {
   const allowed_origins none;
   CHECK(none.may_use("", "chat.example"));
   CHECK(none.may_use("https://chat.example", "chat.example"));
@@ -70,7 +70,7 @@ TEST_CASE("an origin is stored as browsers write it") {
           .may_read("http://app.example:8080", sync));
 }
 
-TEST_CASE("a text that is no origin is refused") {
+TEST_CASE("a string that is not an origin is rejected") {
   allowed_origins origins;
   for (const auto* text :
        {"", "null", "app.example", "https://", "https://app.example/",
@@ -110,7 +110,7 @@ TEST_CASE("a pattern allows the subdomains, with its scheme and port") {
   CHECK(origins.add("http://*.localhost:3000"));
 }
 
-TEST_CASE("a star allows all pages, but not those without an origin") {
+TEST_CASE("`*` allows all origins except the null origin") {
   const auto origins = origins_of({"*"});
   CHECK(origins.has_all());
   CHECK_FALSE(origins_of({app}).has_all());
@@ -120,7 +120,7 @@ TEST_CASE("a star allows all pages, but not those without an origin") {
     CHECK_MESSAGE(!origins.may_read(other, sync), other);
 }
 
-TEST_CASE("the headers name the page's own origin") {
+TEST_CASE("the CORS headers echo the request's origin") {
   const auto origins = origins_of({"https://b.example", app});
   CHECK(headers_of(origins, app, sync)
         == "Vary: Origin\n"
@@ -134,7 +134,7 @@ TEST_CASE("the headers name the page's own origin") {
         != std::string::npos);
 }
 
-TEST_CASE("a preflight hears which methods and headers are allowed") {
+TEST_CASE("a preflight response lists the allowed methods and headers") {
   CHECK(headers_of(origins_of({app}), app, sync, true)
           .ends_with("Access-Control-Allow-Methods: GET, POST, PUT, DELETE\n"
                      "Access-Control-Allow-Headers: authorization, "

@@ -24,7 +24,8 @@ std::string posted(std::string_view request, std::string_view field = "text") {
 
 } // namespace
 
-TEST_CASE("a hook takes JSON and forms, also those of careless scripts") {
+TEST_CASE(
+  "an incoming webhook accepts JSON and forms, even if sloppily encoded") {
   for (const auto* request :
        {R"({"text":"R&D\n9%","x":"&payload="})", "{\"text\":\"R&D\r\n9%\"}\n",
         "a=b&payload=%7B%22text%22%3A+%22R%26D%5Cn9%25%22%7D",
@@ -37,7 +38,8 @@ TEST_CASE("a hook takes JSON and forms, also those of careless scripts") {
     CHECK(posted(request) == "R&D\n9%");
 }
 
-TEST_CASE("a hook refuses a request without text, or with deep JSON") {
+TEST_CASE(
+  "an incoming webhook rejects a request without text, or with deep JSON") {
   for (const auto* request :
        {"", "hi", "[]", "{}", "payload=", "--", R"({"text":" "})",
         "{\"text\":\"a\\\r\"\",\"b\":[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]}",
@@ -46,7 +48,7 @@ TEST_CASE("a hook refuses a request without text, or with deep JSON") {
   CHECK(posted(R"({"text":"a","b":[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]})") == "a");
 }
 
-TEST_CASE("a hook takes the attachment of Grafana") {
+TEST_CASE("an incoming webhook accepts Grafana's attachments") {
   const auto* request = R"({"channel":"","username":"Grafana","attachments":[{
     "title":"[FIRING:1] Disk","title_link":"https://g.example/list",
     "text":"**Firing**","fallback":"[FIRING:1] Disk","footer":"Grafana v11",
@@ -59,7 +61,7 @@ TEST_CASE("a hook takes the attachment of Grafana") {
   CHECK(read_hook_payload(request)->mentions == std::vector{user_id{"ann"}});
 }
 
-TEST_CASE("a hook takes the form of GitLab") {
+TEST_CASE("an incoming webhook accepts GitLab's form") {
   const auto* request
     = R"(payload={"username":"","fallback":"","text":"Ann+pushed",
     "attachments":[{"text":"%3Chttps://l.example/1%7C1f%3E:+Fix","color":"%23345"}]})";
@@ -67,7 +69,8 @@ TEST_CASE("a hook takes the form of GitLab") {
   CHECK(posted(request, "color") == "#345");
 }
 
-TEST_CASE("a hook takes Uptime Kuma's blocks inside an attachment") {
+TEST_CASE(
+  "an incoming webhook accepts Uptime Kuma's blocks inside an attachment") {
   const auto* request
     = R"({"text":"Alert","attachments":[{"color":"red;x","blocks":[
     {"type":"header","text":{"type":"plain_text","text":"Shop"}},
@@ -79,13 +82,14 @@ TEST_CASE("a hook takes Uptime Kuma's blocks inside an attachment") {
   CHECK(posted(request, "color").empty());
 }
 
-TEST_CASE("a hook tells Mattermost's Markdown from Slack's formatting") {
+TEST_CASE("an incoming webhook distinguishes Mattermost's Markdown from "
+          "Slack's formatting") {
   CHECK(posted(R"({"text":"## A\n*b*"})") == "## A\n*b*");
   CHECK(posted(R"({"text":"```sh\nls\n```"})") == "```sh\nls\n```");
   CHECK(posted(R"({"text":"*a*\n```\n# b\n```"})") == "**a**\n```\n# b\n```");
 }
 
-TEST_CASE("a hook shows values that are not strings") {
+TEST_CASE("an incoming webhook shows values that are not strings") {
   for (const std::string value :
        {"false", "true", "0", "[1,2]", R"({"a":1})"}) {
     CHECK(posted(R"({"attachments":[{"fields":[{"title":"up","value":)" + value
@@ -98,7 +102,7 @@ TEST_CASE("a hook shows values that are not strings") {
   }
 }
 
-TEST_CASE("a hook does not format plain text") {
+TEST_CASE("an incoming webhook does not format plain text") {
   for (const auto* request :
        {R"({"text":"rm *a*","mrkdwn":false})",
         R"({"blocks":[{"text":{"type":"plain_text","text":"rm *a*"}}]})",
@@ -112,12 +116,12 @@ TEST_CASE("a hook does not format plain text") {
     == "\\# \\`a_b\\`\n1\\. [e](http://c.example/_d_)");
 }
 
-TEST_CASE("a hook splits a long text") {
+TEST_CASE("an incoming webhook splits a long text") {
   const std::string text(40'000, 'x');
   CHECK(posted(R"({"text":")" + text + "\"}") == text);
 }
 
-TEST_CASE("a hook says that it has cut a text") {
+TEST_CASE("an incoming webhook marks a truncated text") {
   const std::string text(131'050, 'x');
   CHECK(posted(R"({"text":")" + text + "\"}").ends_with(" is left out."));
 }

@@ -122,7 +122,7 @@ TEST_CASE_FIXTURE(rig, "an invalid request about a key is refused") {
   CHECK(service.calls.empty());
 }
 
-TEST_CASE_FIXTURE(rig, "a page of another site cannot use a privilege") {
+TEST_CASE_FIXTURE(rig, "a cross-origin request cannot use a privilege") {
   CHECK(ask(http_method::post, "/api/v1/admin/nodes/1/drain", "Bearer operator",
             "https://evil.example")
           .status

@@ -31,7 +31,7 @@ constexpr auto failed = R"("err":{"code":"forbidden","text":"no",)"
 
 } // namespace
 
-TEST_CASE("each resource is a command") {
+TEST_CASE("each REST resource maps to a command") {
   using enum http_method;
   CHECK(command(put, "/api/v1/users/ann%40example.org",
                 R"({"name":"Ann","data":{"plan":"pro"},"user":"x"})")
@@ -79,7 +79,7 @@ TEST_CASE("an escaped slash stays inside its part of the path") {
   CHECK(refusal(request(http_method::get, "/api/v1/users/%4")) == 400);
 }
 
-TEST_CASE("a known path with another method says which methods it has") {
+TEST_CASE("a known path with a wrong method returns the allowed methods") {
   const auto allowed = [](const char* path) {
     const auto asked = read_http_command(request(http_method::other, path));
     REQUIRE(asked.refusal);
@@ -122,8 +122,8 @@ TEST_CASE(
   CHECK(read_http_command(asked).refusal->status == 400);
 }
 
-TEST_CASE("an empty `as` in a query is no absent one, which would give the "
-          "service's own rights") {
+TEST_CASE("an empty `as` in a query does not fall back to the service's own "
+          "permissions") {
   for (const auto* query : {"as=", "as"})
     CHECK(command(http_method::get, std::string{"/api/v1/sync?"} + query)["as"]
           == "");
@@ -213,7 +213,8 @@ TEST_CASE("a page beyond the limit waits, and so do all commands behind it") {
         == json{{{"op", "sync"}, {"rid", 7}}, {{"op", "b"}, {"rid", 8}}});
 }
 
-TEST_CASE("the answers to one request have a limit, but no change is hidden") {
+TEST_CASE(
+  "the response size is limited, but the result of a write is never omitted") {
   auto one = batch(R"([{"op":"a"},{"op":"b"},{"op":"c"}])");
   one.greet();
   const auto page = [](int re, std::size_t bytes) {
@@ -246,7 +247,7 @@ TEST_CASE("if the session ends, the other outcomes are unknown") {
   CHECK(early.answers[0].status == 503);
 }
 
-TEST_CASE("a wrong token is the answer to the whole request") {
+TEST_CASE("an invalid token fails the whole request") {
   auto one = batch(R"([{"op":"a"},{"op":"b"}])");
   one.hears(R"({"re":1,"err":{"code":"bad_token","text":"x",)"
             R"("retry":false,"retry_after_ms":0}})");
@@ -254,7 +255,7 @@ TEST_CASE("a wrong token is the answer to the whole request") {
   CHECK(one.answers[0].status == 401);
 }
 
-TEST_CASE("a cursor that is too old is gone") {
+TEST_CASE("an expired cursor returns 410 Gone") {
   auto asked
     = read_http_command(request(http_method::get, "/api/v1/events?after=x"));
   REQUIRE(asked.command);

@@ -164,7 +164,7 @@ TEST_CASE("a refusal has the status of its error code") {
   CHECK(other.answers[0].retry_after_s == 2);
 }
 
-TEST_CASE("a client that waits for changes hears that its token has ended") {
+TEST_CASE("a long poll returns an error when its token becomes invalid") {
   calling one{std::chrono::seconds{25}};
   one.greet();
   one.hears(empty_page);

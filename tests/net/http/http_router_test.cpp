@@ -76,7 +76,7 @@ TEST_CASE_FIXTURE(rig, "an activation link is passed to the service") {
   CHECK(service.last<http_ops::account_register>().activation == "a.b.c");
 }
 
-TEST_CASE_FIXTURE(rig, "a password never counts in the query") {
+TEST_CASE_FIXTURE(rig, "a password in the query string is never accepted") {
   CHECK(post("/api/v1/login?password=12345678", R"({"user":"ann"})").status
         == 400);
 }
@@ -167,7 +167,7 @@ TEST_CASE_FIXTURE(rig,
   CHECK(service.calls.empty());
 }
 
-TEST_CASE_FIXTURE(rig, "pages of other sites cannot log in") {
+TEST_CASE_FIXTURE(rig, "cross-origin logins are rejected") {
   http_request request;
   request.method = http_method::post;
   request.target = "/api/v1/login";

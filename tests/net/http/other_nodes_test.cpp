@@ -11,7 +11,7 @@ namespace caucus::net::other_nodes_test {
 
 using urls = std::vector<std::string>;
 
-TEST_CASE("a page may move to the other nodes, and theirs may come here") {
+TEST_CASE("the web client may fail over between nodes in both directions") {
   const other_nodes others{
     {"https://n1.example", "https://N2.example:443/chat/", "https://n3:8443"},
     "n1.example"};
@@ -42,7 +42,7 @@ TEST_CASE("an address that nodes share counts once") {
   CHECK(others.fallback_urls() == urls{"http://b"});
 }
 
-TEST_CASE("another scheme, or a host that no policy can name, is left out") {
+TEST_CASE("another scheme, or a host that a CSP cannot express, is left out") {
   const other_nodes others{{"https://a", "http://b", "https://[::1]:8443",
                             "https://c; script-src *", "https://*", "none", ""},
                            "a"};
@@ -50,7 +50,8 @@ TEST_CASE("another scheme, or a host that no policy can name, is left out") {
   CHECK_FALSE(others.has_origin("http://b"));
 }
 
-TEST_CASE("a page hears of a few nodes, but the pages of all are accepted") {
+TEST_CASE("the web client gets a few node URLs, but the origins of all nodes "
+          "are accepted") {
   urls all;
   for (int i = 0; i < 20; ++i)
     all.push_back("http://n" + std::to_string(i));

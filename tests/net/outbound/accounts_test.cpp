@@ -155,7 +155,8 @@ TEST_CASE("a phone shows the text that its app has registered") {
         == shown);
 }
 
-TEST_CASE("Google and Apple get no text, and show nothing for a clear") {
+TEST_CASE(
+  "Google and Apple get no message text, and a clearing push shows nothing") {
   apns_maker apple{{*signing_key::read(curve()), "K", "TEAM", "org.app"}};
   auto push = message;
   push.text = "private";

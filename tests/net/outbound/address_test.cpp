@@ -104,7 +104,7 @@ TEST_CASE("no connection is made to a forbidden address, whatever host name "
   }
 }
 
-TEST_CASE("URLs of receivers are judged before anything is sent") {
+TEST_CASE("receiver URLs are validated before anything is sent") {
   for (const auto* good : {"https://a.example", "https://a.example:8443/x?y=z",
                            "https://1.1.1.1/", "https://[2606:4700::1111]/"}) {
     CAPTURE(good);

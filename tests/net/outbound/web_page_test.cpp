@@ -30,7 +30,7 @@ std::string resolved(const std::string& link) {
 
 } // namespace
 
-TEST_CASE("a card prefers Open Graph, and falls back to the title") {
+TEST_CASE("a link preview prefers Open Graph, and falls back to the title") {
   const std::string plain
     = "<script>x = '</div><title>No</title>'</script><TITLE>\n A &amp; "
       "B&#x1F600; </title><META NAME=Description content='&quot;C&quot;'>";
@@ -50,7 +50,7 @@ TEST_CASE("a card prefers Open Graph, and falls back to the title") {
   CHECK(title_of("").empty());
 }
 
-TEST_CASE("the charset comes from the mark, the header or the page") {
+TEST_CASE("the charset comes from the BOM, the header or the page") {
   const std::string shift_jis = "<title>\x93\xfa\x96\x7b\x87\x40</title>";
   CHECK(title_of(shift_jis, "text/html; charset=\"Shift_JIS\"") == "日本①");
   CHECK(title_of(shift_jis + "<meta charset=shift_jis>\xff\x81") == "日本①");
@@ -65,7 +65,7 @@ TEST_CASE("the charset comes from the mark, the header or the page") {
   CHECK(title_of("<meta charset=utf-7><title>\xff +AGE- é") == "� +AGE- é");
 }
 
-TEST_CASE("a title is one short line that turns no text around") {
+TEST_CASE("a title is one short line without direction overrides") {
   CHECK(title_of("<title>a&#x202e;b\nc") == "a b c");
   CHECK(title_of("<title>" + repeated("é", 9000)) == repeated("é", 150));
 }
@@ -89,7 +89,7 @@ TEST_CASE("a page ends where too many elements are open") {
     == "A");
 }
 
-TEST_CASE("a link leads only to the web, at a standard port") {
+TEST_CASE("only HTTP and HTTPS links with a standard port are accepted") {
   CHECK(resolved("../e f.png#g") == "https://a.org/e%20f.png");
   CHECK(resolved("http://h.org:80?i=%20&j") == "http://h.org/?i=%20&j");
   CHECK(resolve_link("https://A.org/日本").value().host == "a.org");

@@ -59,7 +59,7 @@ std::string fields_of(std::string_view target, std::string_view body) {
   return json;
 }
 
-TEST_CASE("a required text that may be empty must still be there") {
+TEST_CASE("a required string that may be empty must still be present") {
   CHECK(refusal_of(R"({"note":""})") == "");
   CHECK(refusal_of("{}") == "`note` is missing");
 }
@@ -99,7 +99,7 @@ TEST_CASE("a query and a path get the types of their fields") {
         == R"({"note":"12","table":3,"guests":["7"]})");
 }
 
-TEST_CASE("a part of the path is one item, and overrides the body") {
+TEST_CASE("a path segment is one item, and overrides the body") {
   CHECK(fields_of("/tables/3/guests/a,b", R"({"table":4})")
         == R"({"table":4,"table":3,"guests":["a,b"]})");
 }

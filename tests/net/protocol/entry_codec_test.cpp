@@ -211,7 +211,7 @@ TEST_CASE("the answers to changes have the documented fields") {
   CHECK(of(page)["gone"] == json{"g:1"});
 }
 
-TEST_CASE("a reaction that rc.1 has stored with a blank can be taken off") {
+TEST_CASE("a reaction that rc.1 has stored with whitespace can be removed") {
   const std::string react
     = R"({"op":"msg.react","conv":"g:1","seq":1,"reaction":"a\u2800","on":)";
   CHECK(good<frame::msg_react>(react + "true}").text == "a");

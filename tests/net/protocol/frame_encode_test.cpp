@@ -152,8 +152,8 @@ TEST_CASE("messages in the history have the same fields as the message event") {
                 {"more", true}});
 }
 
-TEST_CASE(
-  "a row of conv.list has the head, marks, unread count and last message") {
+TEST_CASE("a row of conv.list has the latest seq, read positions, unread count "
+          "and last message") {
   frame::conv_summary row;
   row.conv = {conv_id{"g:1"}, conv_kind::direct, "T",          user_id{"ann"},
               when,           message_seq{5},    message_id{}, 2};
@@ -185,7 +185,7 @@ TEST_CASE(
         == json{{"conversations", json::array()}, {"more", false}});
 }
 
-TEST_CASE("a row of conv.members has a role, marks and presence") {
+TEST_CASE("a row of conv.members has a role, read positions and presence") {
   frame::member_info row{
     {user_id{"ann"}, member_role::owner, message_seq{4}, message_seq{3}},
     {user_id{"ann"}, presence_status::busy, when}};

@@ -96,7 +96,7 @@ TEST_CASE("blocks that repeat the text are not shown twice") {
         == "Down\nshop");
 }
 
-TEST_CASE("all words and addresses of an attachment arrive") {
+TEST_CASE("all text and URLs of an attachment are kept") {
   CHECK(convert(R"({"attachments":[{"fallback":"short","pretext":"<!channel>",
     "title":"Disk","title_link":"https://x.org/1","text":"full",
     "fields":[{"title":"Node","value":3}],"image_url":"https://x.org/2",

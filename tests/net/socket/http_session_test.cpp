@@ -174,7 +174,7 @@ TEST_CASE("an answer after the end of the I/O thread is dropped") {
   CHECK(rig.received_raw().empty());
 }
 
-TEST_CASE("cookies of other programs on the host are ignored") {
+TEST_CASE("cookies of other applications on the host are ignored") {
   const auto cookies = "Cookie: a=" + std::string(31'000, 'c') + "\r\n";
   session_rig rig;
   for (int i = 0; i < 2; ++i)
@@ -211,7 +211,8 @@ TEST_CASE("an incomplete request times out after 30 s") {
   CHECK(rig.gauge.open() == 0);
 }
 
-TEST_CASE("a body without a token gets a few KB and seconds") {
+TEST_CASE(
+  "an unauthenticated request body is limited to a few KB and a few seconds") {
   for (const std::string head :
        {"POST /any/new/route HTTP/1.1\r\n",
         "POST /api/v1/login HTTP/1.1\r\nAuthorization: Bearer t\r\n"}) {
@@ -264,7 +265,7 @@ TEST_CASE("a forbidden upgrade is refused with a reason") {
   }
 }
 
-TEST_CASE("the node's own page may upgrade") {
+TEST_CASE("the node's own origin may upgrade") {
   session_rig rig;
   rig.send_raw(std::string{upgrade_head}
                + "Origin: https://chat.example\r\n\r\n");
@@ -292,7 +293,8 @@ TEST_CASE("a preflight is answered before the request is looked at") {
   CHECK(rig.accepts == 0);
 }
 
-TEST_CASE("a preflight of another site or for operators is refused") {
+TEST_CASE(
+  "a preflight from a foreign origin or for an admin endpoint is rejected") {
   constexpr auto start = "OPTIONS ";
   const std::pair<std::string, std::string> table[]{
     {"/api/v1/sync", "https://evil.example"},
@@ -321,7 +323,7 @@ TEST_CASE("a page of an allowed origin can read errors") {
   }
 }
 
-TEST_CASE("without allowed origins, the answers have no headers for them") {
+TEST_CASE("without allowed origins, responses have no CORS headers") {
   session_rig rig;
   rig.send_raw("GET / HTTP/1.1\r\nHost: h\r\nOrigin: https://app.example"
                "\r\n\r\n");

@@ -179,7 +179,7 @@ TEST_CASE_FIXTURE(
   CHECK(who.cut());
 }
 
-TEST_CASE_FIXTURE(rig, "closing the output sends a TLS goodbye") {
+TEST_CASE_FIXTURE(rig, "closing the output sends a TLS close_notify") {
   tls_client who;
   enter(who);
   inside->end_output();

@@ -109,8 +109,8 @@ TEST_CASE("one write has a limited number of frames and bytes") {
   CHECK(take(queue).size() == 1);
 }
 
-TEST_CASE(
-  "beyond the credit, only heads are kept, and they are sent at the end") {
+TEST_CASE("beyond the credit, only the latest seqs are kept, and they are sent "
+          "at the end") {
   write_queue queue;
   CHECK(queue.push(message("g:1", 1, credit - 10)) == pushed::queued);
   CHECK(queue.push(message("g:1", 2, 20)) == pushed::degraded);
@@ -126,7 +126,7 @@ TEST_CASE(
   CHECK(queue.push(message("g:1", 4, 20)) == pushed::queued);
 }
 
-TEST_CASE("no message overtakes the heads that replace older ones") {
+TEST_CASE("no message overtakes the `heads` event that replaces older ones") {
   write_queue queue;
   queue.push(message("g:1", 1, credit));
   queue.push(message("g:1", 2, 1));
@@ -139,7 +139,7 @@ TEST_CASE("no message overtakes the heads that replace older ones") {
   CHECK(frames[0] == R"({"ev":"heads","heads":{"g:1":3}})");
 }
 
-TEST_CASE("a head never moves back") {
+TEST_CASE("a seq in `heads` never decreases") {
   write_queue queue;
   queue.push(message("g:1", 1, credit));
   queue.push(message("g:1", 7, 1));
@@ -157,7 +157,7 @@ TEST_CASE(
 }
 
 TEST_CASE(
-  "only the newest frame of each topic is kept, and sent after the heads") {
+  "only the newest frame of each topic is kept, and sent after `heads`") {
   write_queue queue;
   CHECK(queue.push(event("before", 7)) == pushed::queued);
   CHECK(queue.push(message("g:1", 1, credit - 10)) == pushed::queued);
@@ -202,7 +202,7 @@ TEST_CASE("a topic depends on the kind, the conversation and the user") {
   CHECK(topic_of("presence", "", "ann") != 0);
 }
 
-TEST_CASE("the number of heads is limited, too") {
+TEST_CASE("the number of conversations in `heads` is limited") {
   write_queue queue;
   queue.push(message("g:x", 1, credit));
   for (std::size_t i = 0; i < limits::write_queue_heads_max; ++i)

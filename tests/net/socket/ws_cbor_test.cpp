@@ -51,7 +51,7 @@ TEST_CASE("a binary message is never read as JSON") {
   }
 }
 
-TEST_CASE("a slow CBOR client gets its heads in CBOR") {
+TEST_CASE("a slow CBOR client gets its `heads` event in CBOR") {
   session_rig rig;
   rig.connect("caucus.v1.cbor");
   for (std::uint64_t seq = 1; seq <= 100; ++seq)

@@ -96,7 +96,7 @@ TEST_CASE(
   CHECK(rig.owner->closed == 1);
 }
 
-TEST_CASE("a slow client gets the heads of the messages it missed") {
+TEST_CASE("a slow client gets a `heads` event for the messages it missed") {
   session_rig rig;
   rig.connect();
   for (std::uint64_t seq = 1; seq <= 100; ++seq)
@@ -265,7 +265,8 @@ TEST_CASE("a frame sink without its session does nothing") {
   CHECK(rig.owner->closed == 1);
 }
 
-TEST_CASE("the owner is told of the end once, whichever operation fails") {
+TEST_CASE(
+  "the owner is notified of the close once, whichever operation fails") {
   bool clean = false;
   std::size_t step = 1;
   for (; !clean; ++step) {

@@ -27,7 +27,7 @@ TEST_CASE("an upload's metadata may have unknown keys and empty values") {
   CHECK(read->filetype.empty());
 }
 
-TEST_CASE("a file's name and type reach no header as they are") {
+TEST_CASE("a file's name and type are sanitised in response headers") {
   CHECK(content_disposition(true, "ü\"\n.png")
         == "inline; filename=\"____.png\"; filename*=UTF-8''%c3%bc%22%0a.png");
   CHECK(std::string{inline_type_of("Audio/WebM; codecs=opus")} == "audio/webm");

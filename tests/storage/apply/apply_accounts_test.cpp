@@ -119,7 +119,7 @@ TEST_CASE_FIXTURE(of_ann, "after the removal of a password, only a newer "
   SUBCASE("once") {
     CHECK(by_activation(40) == errc::none);
   }
-  SUBCASE("unless the back end has made a token") {
+  SUBCASE("unless the backend has made a token") {
     CHECK(by_token() == errc::none);
   }
   CHECK(by_activation(41) == errc::user_exists);
@@ -127,7 +127,7 @@ TEST_CASE_FIXTURE(of_ann, "after the removal of a password, only a newer "
 
 // -- origins ------------------------------------------------------------------
 
-TEST_CASE_FIXTURE(of_ann, "an origin changes no account of another origin") {
+TEST_CASE_FIXTURE(of_ann, "an import changes no account of another origin") {
   SUBCASE("registered") {
     by_registration();
   }
@@ -144,7 +144,7 @@ TEST_CASE_FIXTURE(of_ann, "an origin changes no account of another origin") {
 }
 
 TEST_CASE_FIXTURE(of_ann,
-                  "an origin sets the password of an unclaimed member") {
+                  "an import sets the password of an unclaimed member") {
   put({.origin = "redis"});
   put({.name = "A"}); // keeps the origin
   CHECK(put({.password_hash = "h", .origin = "redis"}) == errc::none);
@@ -152,8 +152,9 @@ TEST_CASE_FIXTURE(of_ann,
   CHECK(login().password_hash == "h");
 }
 
-TEST_CASE_FIXTURE(of_ann, "an origin does not open an account that is claimed "
-                          "or has a role") {
+TEST_CASE_FIXTURE(
+  of_ann,
+  "an import sets no password for an account that is claimed or has a role") {
   put({.origin = "redis"});
   SUBCASE("an issuer") {
     by_issuer();
@@ -177,8 +178,9 @@ TEST_CASE_FIXTURE(of_ann, "an origin does not open an account that is claimed "
 
 // -- what keys have made ------------------------------------------------------
 
-TEST_CASE_FIXTURE(of_ann, "revoking a key ends its tokens, their devices and "
-                          "its claim") {
+TEST_CASE_FIXTURE(
+  of_ann,
+  "revoking an API key revokes its tokens, their devices and its claim") {
   put({});
   by_token(thief);
   add_device("phone");
@@ -215,8 +217,8 @@ TEST_CASE_FIXTURE(of_ann, "revoking a key removes its password, even if it "
   CHECK(by_activation(51) == errc::none);
 }
 
-TEST_CASE_FIXTURE(of_ann, "revoking a key takes its role and its device, and "
-                          "leaves the user's own") {
+TEST_CASE_FIXTURE(of_ann, "revoking an API key removes the role and device "
+                          "that it set, but not the user's own") {
   by_registration();
   add_device("own");
   add_device("spy", thief);
@@ -229,7 +231,8 @@ TEST_CASE_FIXTURE(of_ann, "revoking a key takes its role and its device, and "
   CHECK(login().tokens.allows({1, 0, 1, 0}));
 }
 
-TEST_CASE_FIXTURE(of_ann, "revoking a key disables whom it has enabled") {
+TEST_CASE_FIXTURE(of_ann,
+                  "revoking an API key disables the users that it enabled") {
   by_registration();
   put({.disabled = true});
   put({.disabled = false, .provenance = thief});
@@ -238,7 +241,9 @@ TEST_CASE_FIXTURE(of_ann, "revoking a key disables whom it has enabled") {
   CHECK(login().tokens.disabled);
 }
 
-TEST_CASE_FIXTURE(of_ann, "what somebody else has replaced is not the key's") {
+TEST_CASE_FIXTURE(
+  of_ann,
+  "revoking an API key keeps values that were replaced by another caller") {
   put({.role = user_role::admin, .password_hash = "a", .provenance = thief});
   put({.role = user_role::member});
   put({.role = user_role::admin, .password_hash = "b", .provenance = shop});
@@ -248,8 +253,9 @@ TEST_CASE_FIXTURE(of_ann, "what somebody else has replaced is not the key's") {
   CHECK_FALSE(user().unclaimed);
 }
 
-TEST_CASE_FIXTURE(of_ann, "a fenced key makes nothing more, but a later key "
-                          "with its name does") {
+TEST_CASE_FIXTURE(
+  of_ann,
+  "a fenced API key can create nothing, but a later key with its name can") {
   put({});
   run(fence_key{"thief", 5});
   run(fence_key{"thief", 0}); // a slower clock does not lower the fence
@@ -260,7 +266,8 @@ TEST_CASE_FIXTURE(of_ann, "a fenced key makes nothing more, but a later key "
   CHECK(by_token({{"thief", 6}}) == errc::none);
 }
 
-TEST_CASE_FIXTURE(of_ann, "a full account forgets only expired tokens") {
+TEST_CASE_FIXTURE(of_ann,
+                  "an account at its token limit drops only expired tokens") {
   put({});
   by_token(); // a claim and tokens
   for (unix_ms i = 2; i < unix_ms{limits::key_grants_max}; ++i)
@@ -275,7 +282,8 @@ TEST_CASE_FIXTURE(of_ann, "a full account forgets only expired tokens") {
 
 // -- single sign-on -----------------------------------------------------------
 
-TEST_CASE_FIXTURE(of_ann, "only its identity opens an account of sign-on") {
+TEST_CASE_FIXTURE(of_ann,
+                  "an SSO account is accessible only to its own identity") {
   sign_on first{.user = ann, .identity = "1", .creates = true, .claims = true};
   CHECK(run(first).fresh);
   CHECK(run(first) == apply_result{}); // as after the loss of the link
@@ -289,7 +297,7 @@ TEST_CASE_FIXTURE(of_ann, "only its identity opens an account of sign-on") {
   CHECK(run(sign_on{ann, "1"}).error == errc::forbidden);
 }
 
-TEST_CASE("the first link of an identity stays") {
+TEST_CASE("an SSO identity stays linked to its first account") {
   test::machine_fixture shard{shard_of_identity("1")};
   CHECK(shard.run(bind_identity{"1"}) == apply_result{});
   for (const auto& user : {ann, user_id{"bob"}, user_id{}})

@@ -102,7 +102,7 @@ TEST_CASE_FIXTURE(buttons, "a decision keeps its text from version 4 on") {
   }
 }
 
-TEST_CASE_FIXTURE(buttons, "each person has one vote, which may change") {
+TEST_CASE_FIXTURE(buttons, "each user has one vote, which may change") {
   send(message_with(poll));
   const auto early = click_of(bob, "yes");
   run(early);
@@ -178,7 +178,7 @@ TEST_CASE_FIXTURE(buttons, "a streamed message takes clicks once it is done") {
   }
 }
 
-TEST_CASE_FIXTURE(buttons, "`for` holds even for a service") {
+TEST_CASE_FIXTURE(buttons, "the `for` restriction applies even to a service") {
   send(message_with(button_set{poll.actions, true, {bob}}));
   auto privileged = click_of(user_id{"shop"}, "yes");
   privileged.privileged = true;
@@ -187,8 +187,9 @@ TEST_CASE_FIXTURE(buttons, "`for` holds even for a service") {
   CHECK(click(bob, "yes").fresh);
 }
 
-TEST_CASE_FIXTURE(buttons,
-                  "readers may vote, unless muted or all is read-only") {
+TEST_CASE_FIXTURE(
+  buttons,
+  "readers may vote, unless timed out or the conversation is read-only") {
   send(message_with(poll));
   set_read_only(read_only_mode::members);
   CHECK(click(bob, "yes").fresh);

@@ -52,7 +52,7 @@ struct person : test::machine_fixture {
 
 TEST_CASE_FIXTURE(
   person,
-  "a contact is added and removed once, and its shard is told each time") {
+  "a contact is added and removed once, and its shard is notified each time") {
   const apply_result changed{.fresh = true, .outbox_rows = 1};
   CHECK(add(bob) == changed);
   CHECK(has(bob));
@@ -100,7 +100,7 @@ TEST_CASE_FIXTURE(person, "the number of contacts is limited") {
   CHECK(add(bob).fresh);
 }
 
-TEST_CASE_FIXTURE(person, "the newest note about a watcher wins") {
+TEST_CASE_FIXTURE(person, "the newest watcher update wins") {
   CHECK(note(bob, 5, false).fresh);
   CHECK(seen(bob) == watcher_row{{}, 5, false});
   CHECK(note(bob, 5, false) == apply_result{});

@@ -102,7 +102,7 @@ TEST_CASE_FIXTURE(of_two,
 }
 
 TEST_CASE_FIXTURE(of_two,
-                  "a direct conversation cannot begin with both people") {
+                  "a direct conversation cannot begin with both users") {
   CHECK(
     run(create_conversation{pair, conv_kind::direct, ann, "", {ann, bob}, 7})
       .error

@@ -51,7 +51,7 @@ struct fixture : test::machine_fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "a new name and a deletion leave no old term") {
+TEST_CASE_FIXTURE(fixture, "renaming or deleting leaves no old index term") {
   const auto user = add_user();
   add_group();
   CHECK(count(data_table::term) == 4 + 2);
@@ -87,7 +87,8 @@ TEST_CASE("a job indexes older rows in steps, however they were batched") {
   CHECK(replica.count(data_table::job) == 0);
 }
 
-TEST_CASE("names of version 2 stay found, and get their inner terms in 3") {
+TEST_CASE("names indexed in version 2 stay searchable, and get their inner "
+          "terms in version 3") {
   const std::pair<std::string, std::string> cases[] = {
     {"山田太郎", "太郎"},     {"山田 太郎", "山田太"}, {"山田太郎", "山田 太"},
     {"김민준", "민준"},       {"สมชายใจดี", "ใจดี"},     {"کریم", "كريم"},

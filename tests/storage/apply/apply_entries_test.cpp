@@ -274,7 +274,7 @@ TEST_CASE_FIXTURE(talk, "a pin is added once and removed once") {
   CHECK_FALSE(content<pin_entry>(5).pinned);
 }
 
-TEST_CASE_FIXTURE(talk, "members can pin if the group is open") {
+TEST_CASE_FIXTURE(talk, "members can pin in a public group") {
   CHECK(pin(eve, 1).error == errc::conv_not_found);
   CHECK(pin(bob, 1).error == errc::forbidden);
   run(update_conversation{group, ann, {}, true, next()});

@@ -50,20 +50,22 @@ struct hooked_group : test::machine_fixture {
 } // namespace
 
 TEST_CASE_FIXTURE(hooked_group,
-                  "a post that follows the revocation of its hook fails") {
+                  "a post after the revocation of its incoming webhook fails") {
   CHECK(post() == errc::none);
   run(revoke_hook{group, hook.id(), ann});
   CHECK(post() == errc::conv_not_found);
 }
 
-TEST_CASE_FIXTURE(hooked_group, "a group has a limited number of hooks") {
+TEST_CASE_FIXTURE(hooked_group,
+                  "a group has a limited number of incoming webhooks") {
   for (std::size_t i = 1; i < limits::hooks_per_group_max; ++i)
     REQUIRE(create(std::to_string(i)) == errc::none);
   CHECK(create("more") == errc::too_large);
   CHECK(create("alerts") == errc::none);
 }
 
-TEST_CASE_FIXTURE(hooked_group, "hooks go with their group") {
+TEST_CASE_FIXTURE(hooked_group,
+                  "incoming webhooks are deleted with their group") {
   run(delete_conversation{group, ann, true, 7});
   CHECK_FALSE(row<hook_row>(keys.hook(hook.id())));
   CHECK_FALSE(row<hook_index_row>(keys.hook_index(group, hook.id())));

@@ -118,7 +118,7 @@ TEST_CASE_FIXTURE(group, "old times do not move the log's clock") {
   CHECK(row<log_clock>(keys.log_clock())->wall_ms == before->wall_ms);
 }
 
-TEST_CASE_FIXTURE(group, "only a back end can import") {
+TEST_CASE_FIXTURE(group, "only a backend can import") {
   CHECK(run(import_messages{conv, {old("c1")}, false}).error
         == errc::forbidden);
   CHECK(run(import_messages{conv_id{"g:none"}, {old("c1")}, true}).error
@@ -126,7 +126,8 @@ TEST_CASE_FIXTURE(group, "only a back end can import") {
   CHECK(row_now().head == message_seq{});
 }
 
-TEST_CASE_FIXTURE(direct, "an import into a direct conversation adds both") {
+TEST_CASE_FIXTURE(direct,
+                  "an import into a direct conversation adds both users") {
   const auto done = import({old("c1")});
   CHECK(test::members_in(done) == std::vector{bob});
   CHECK(done.outbox_rows == 2);

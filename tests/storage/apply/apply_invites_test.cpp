@@ -48,7 +48,8 @@ struct club : test::machine_fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(club, "a reserved use waits for its name, and counts once") {
+TEST_CASE_FIXTURE(
+  club, "an invite use is reserved for one user name, and counts once") {
   invite();
   CHECK(reserve(bob, 1) == errc::none);
   CHECK(reserve(bob, 2) == errc::none);
@@ -58,7 +59,8 @@ TEST_CASE_FIXTURE(club, "a reserved use waits for its name, and counts once") {
   CHECK(row<invite_row>(keys.invite(invite_id(code)))->uses == 1);
 }
 
-TEST_CASE_FIXTURE(club, "a failed registration frees only a use of its own") {
+TEST_CASE_FIXTURE(club,
+                  "a failed registration releases only its own invite use") {
   invite();
   reserve(bob, 1);
   CHECK(run(settle_invite{code, {bob, 1}}).fresh);
@@ -69,14 +71,15 @@ TEST_CASE_FIXTURE(club, "a failed registration frees only a use of its own") {
   CHECK(reserve(bob, 4) == errc::forbidden);
 }
 
-TEST_CASE_FIXTURE(club, "a link does not lead into a later group with its id") {
+TEST_CASE_FIXTURE(club,
+                  "an invite is not valid for a later group with the same id") {
   invite();
   run(delete_conversation{group, ann, true, 7});
   create_group();
   CHECK(join(bob) == errc::forbidden);
 }
 
-TEST_CASE_FIXTURE(club, "only dead links make room for new ones") {
+TEST_CASE_FIXTURE(club, "only unusable invites are evicted for new ones") {
   for (std::size_t i = 0; i < limits::invites_per_creator_max; ++i)
     REQUIRE(invite() == errc::none);
   const auto last = invite_id(code);
@@ -87,7 +90,7 @@ TEST_CASE_FIXTURE(club, "only dead links make room for new ones") {
   CHECK_FALSE(row<invite_index_row>(keys.invite_index(group.value(), last)));
 }
 
-TEST_CASE_FIXTURE(club, "a dead link goes when it is old") {
+TEST_CASE_FIXTURE(club, "an unusable invite is deleted when it is old") {
   invite();
   const auto key = keys.invite(invite_id(code));
   join(bob);
@@ -98,7 +101,7 @@ TEST_CASE_FIXTURE(club, "a dead link goes when it is old") {
 }
 
 TEST_CASE_FIXTURE(
-  club, "another code with a link's id neither works nor replaces it") {
+  club, "another code with an invite's id neither works nor replaces it") {
   invite();
   code.back() = 'z';
   CHECK(run(create_invite{{code, group, ann}}).error == errc::conflict);

@@ -85,7 +85,7 @@ TEST_CASE_FIXTURE(busy_shard, "a job deletes a large conversation in steps") {
 
 TEST_CASE_FIXTURE(
   busy_shard,
-  "a new conversation and the job of the old one with its id do not meet") {
+  "a deletion job does not affect a new conversation with the same id") {
   fill(step + 5);
   remove();
   create();

@@ -48,8 +48,8 @@ struct hall : test::machine_fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(hall,
-                  "only the first growth tells the lists of all members") {
+TEST_CASE_FIXTURE(hall, "the lists of all members are updated only when a "
+                        "group first becomes large") {
   create(small);
   CHECK(add().outbox_rows == small + 1);
   CHECK(uses_channel(conv()));
@@ -71,7 +71,8 @@ TEST_CASE_FIXTURE(hall, "a join into a large group is only in the feed") {
         == std::vector{zoe});
 }
 
-TEST_CASE_FIXTURE(hall, "the growth of a group is no joining for `sync`") {
+TEST_CASE_FIXTURE(
+  hall, "`sync` does not report a group that becomes large as newly joined") {
   test::machine_fixture home{shard_of(zoe)};
   const auto stamp_after = [&home](bool has_channel) {
     home.run(put_membership{zoe, {.conv = group, .has_channel = has_channel}});
@@ -112,8 +113,9 @@ TEST_CASE_FIXTURE(hall,
   CHECK(uses_channel(conv()));
 }
 
-TEST_CASE_FIXTURE(hall,
-                  "a job deletes many members, and their id waits for it") {
+TEST_CASE_FIXTURE(
+  hall,
+  "a job deletes many members, and the group id is blocked until it ends") {
   const delete_conversation deletion{group, owner, true};
   create(limits::job_step_entries + 1);
   SUBCASE("rc.1 deletes all at once") {

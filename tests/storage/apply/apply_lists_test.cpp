@@ -49,8 +49,8 @@ struct fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "a stranger gets a share of a user's list, and gets "
-                           "a place back when the user leaves") {
+TEST_CASE_FIXTURE(fixture, "a non-contact has a quota in a user's list, which "
+                           "is refunded when the user leaves") {
   CHECK(fill(eve) == 556);
   CHECK(may_add(bob));
   CHECK(may_add(ann));
@@ -58,8 +58,8 @@ TEST_CASE_FIXTURE(fixture, "a stranger gets a share of a user's list, and gets "
   CHECK(fill(eve) == 1);
 }
 
-TEST_CASE_FIXTURE(fixture, "all strangers together leave the user's own limit "
-                           "to the user and the user's contacts") {
+TEST_CASE_FIXTURE(fixture, "non-contacts cannot use up the list capacity "
+                           "reserved for a user and their contacts") {
   for (int i = 0; fill(user_id{"eve" + std::to_string(i)}) > 0; ++i) {
   }
   CHECK(added == limits::added_conversations.size);
@@ -87,8 +87,8 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(store.user(ann)->conversations == conversation_counts{1, 1, 1, 0});
 }
 
-TEST_CASE_FIXTURE(fixture,
-                  "a first device costs a unit for each conversation") {
+TEST_CASE_FIXTURE(
+  fixture, "a user's first device costs one rate-limit unit per conversation") {
   for (std::size_t i = 0; i < 7; ++i)
     apply(ann, put_membership{ann, membership(i, {})});
   CHECK(apply(ann, register_device{ann, {.device = "one"}}).units == 7);

@@ -71,7 +71,7 @@ struct from_rc1 : of_ann {
 
 } // namespace
 
-TEST_CASE_FIXTURE(of_ann, "a refresh renews its login, and adds none") {
+TEST_CASE_FIXTURE(of_ann, "a token refresh renews its session, and adds none") {
   const auto first = log_in(1, 10);
   log_in(2, 20);
   const auto second = log_in(1, 30, first);
@@ -82,7 +82,8 @@ TEST_CASE_FIXTURE(of_ann, "a refresh renews its login, and adds none") {
   CHECK(rule().allows(second));
 }
 
-TEST_CASE_FIXTURE(of_ann, "ending a login ends all its tokens and devices") {
+TEST_CASE_FIXTURE(of_ann,
+                  "ending a session revokes all its tokens and devices") {
   const auto first = log_in(1);
   const auto second = log_in(1, 20, first);
   const auto other = log_in(2);
@@ -100,7 +101,7 @@ TEST_CASE_FIXTURE(of_ann, "ending a login ends all its tokens and devices") {
   CHECK(run(end_login{ann, 1, 50}) == apply_result{});
 }
 
-TEST_CASE_FIXTURE(of_ann, "an older rule does not end a newer login") {
+TEST_CASE_FIXTURE(of_ann, "an older revocation does not end a newer session") {
   log_in(1);
   const auto before = rule();
   const auto token = log_in(2);
@@ -108,7 +109,8 @@ TEST_CASE_FIXTURE(of_ann, "an older rule does not end a newer login") {
   CHECK(before.may_allow(token));
 }
 
-TEST_CASE_FIXTURE(of_ann, "a full list ends the same program's oldest login") {
+TEST_CASE_FIXTURE(
+  of_ann, "a full session list evicts the oldest session of the same client") {
   const auto phone = log_in(1);
   add_device("phone", phone);
   agent = "Firefox";
@@ -128,7 +130,7 @@ TEST_CASE_FIXTURE(of_ann, "a full list ends the same program's oldest login") {
     CHECK(rule().allows(token));
 }
 
-TEST_CASE_FIXTURE(of_ann, "whatever revokes all tokens empties the list") {
+TEST_CASE_FIXTURE(of_ann, "revoking all tokens empties the session list") {
   log_in(1);
   SUBCASE("a logout everywhere") {
     run(end_all_tokens{ann, 20});
@@ -148,8 +150,8 @@ TEST_CASE_FIXTURE(of_ann, "whatever revokes all tokens empties the list") {
   CHECK(run(record_login{ann, {2}, 0}).error == errc::bad_token);
 }
 
-TEST_CASE_FIXTURE(of_ann, "an expired login loses its address, but no clock "
-                          "revokes its tokens") {
+TEST_CASE_FIXTURE(of_ann, "an expired session loses its IP address, but a "
+                          "wrong clock cannot revoke its tokens") {
   const auto token = log_in(1, 10);
   log_in(2, 20);
   CHECK_FALSE(run(expire_logins{ann, 9 + week}).fresh);
@@ -160,7 +162,8 @@ TEST_CASE_FIXTURE(of_ann, "an expired login loses its address, but no clock "
   CHECK(rule().allows(token));
 }
 
-TEST_CASE_FIXTURE(of_ann, "a full list drops an expired login first") {
+TEST_CASE_FIXTURE(of_ann,
+                  "a full session list evicts an expired session first") {
   agent = "Firefox";
   log_in(1, 10);
   agent = "curl";
@@ -172,8 +175,8 @@ TEST_CASE_FIXTURE(of_ann, "a full list drops an expired login first") {
   CHECK(rule().allows(oldest_valid));
 }
 
-TEST_CASE_FIXTURE(from_rc1, "one row stands for the tokens from before the "
-                            "list, and ends them") {
+TEST_CASE_FIXTURE(from_rc1, "one row represents the tokens that predate the "
+                            "session list, and revokes them") {
   add_device("thief", {});
   const auto own = log_in(old_token.hash, 10, old_token);
   CHECK(rule().login_ids == id_list{earlier_logins_id, old_token.hash});
@@ -194,8 +197,8 @@ TEST_CASE_FIXTURE(from_rc1, "one row stands for the tokens from before the "
   CHECK(rule().allows({99, 1}));
 }
 
-TEST_CASE_FIXTURE(from_rc1, "a token from before the list ends with the login "
-                            "that its refresh has made") {
+TEST_CASE_FIXTURE(from_rc1, "a token that predates the session list is revoked "
+                            "with the session created by its refresh") {
   const auto refreshed = log_in(stolen.hash, 10, stolen);
   run(end_login{ann, stolen.hash, 20});
   CHECK_FALSE(rule().may_allow(stolen));
@@ -203,7 +206,7 @@ TEST_CASE_FIXTURE(from_rc1, "a token from before the list ends with the login "
   CHECK(rule().allows(old_token));
 }
 
-TEST_CASE_FIXTURE(from_rc1, "after a new epoch, there are no earlier logins") {
+TEST_CASE_FIXTURE(from_rc1, "a new token epoch removes all earlier sessions") {
   run(end_all_tokens{ann, 8});
   log_in(1);
   CHECK(rule().login_ids == id_list{1});

@@ -134,7 +134,8 @@ TEST_CASE_FIXTURE(chat, "a cid can be reused after its retention time") {
         == errc::conflict);
 }
 
-TEST_CASE_FIXTURE(chat, "a deletion leaves the hash of a cid's next owner") {
+TEST_CASE_FIXTURE(
+  chat, "a deletion keeps the hash of a later message with the same cid") {
   const auto old = test::position_in(run(said(ann, "of a send", "1")));
   REQUIRE(
     run(edit_message{group, ann, old.seq, "2", at(start + 1), "of an edit"})
@@ -251,7 +252,8 @@ TEST_CASE_FIXTURE(chat, "sending a message marks no earlier one as read") {
   CHECK(marks(bob).read == message_seq{0});
 }
 
-TEST_CASE_FIXTURE(chat, "marks never go back and never exceed the head") {
+TEST_CASE_FIXTURE(
+  chat, "read positions never decrease and never exceed the latest seq") {
   for (const auto* cid : {"1", "2", "3"})
     run(said(ann, cid, "{}"));
   CHECK(marks_in(run(advance_mark{group, bob, message_seq{2}, message_seq{1}}))
@@ -271,7 +273,7 @@ TEST_CASE_FIXTURE(chat, "a read message counts as delivered") {
   CHECK(marks(bob).delivered == message_seq{1});
 }
 
-TEST_CASE_FIXTURE(chat, "a mark needs a member and a conversation") {
+TEST_CASE_FIXTURE(chat, "a receipt needs a member and a conversation") {
   CHECK(run(advance_mark{group, user_id{"eve"}, {}, {}}).error
         == errc::conv_not_found);
   CHECK(run(advance_mark{conv_id{"g:2"}, ann, {}, {}}).error
@@ -313,7 +315,9 @@ TEST_CASE_FIXTURE(chat, "a failed read is an error, not an absent row") {
   CHECK_FALSE(view.error().empty());
 }
 
-TEST_CASE_FIXTURE(chat, "a new level remembers what an expired one silenced") {
+TEST_CASE_FIXTURE(
+  chat,
+  "a new notification level keeps messages muted that an expired level muted") {
   run(set_notify{group, bob, notify_level::mentions});
   run(set_notify{group, bob, notify_level::nothing, start + 25});
   for (int i = 0; i < 5; ++i)

@@ -83,7 +83,7 @@ TEST_CASE_FIXTURE(club,
   CHECK(add(ann, {dan}) == apply_result{});
 }
 
-TEST_CASE_FIXTURE(club, "members cannot add users to a closed group") {
+TEST_CASE_FIXTURE(club, "members cannot add users to a private group") {
   CHECK(add(bob, {dan}).error == errc::forbidden);
   CHECK(add(dan, {dan}).error == errc::conv_not_found); // a stranger
   CHECK(add(dan, {bob}).error == errc::conv_not_found);
@@ -136,13 +136,14 @@ TEST_CASE_FIXTURE(club, "a group with members always has an owner") {
   CHECK(conv().owner_count == 0);
 }
 
-TEST_CASE_FIXTURE(club, "only a privilege leads into an emptied group") {
+TEST_CASE_FIXTURE(
+  club, "only a privileged caller can add members to an emptied group") {
   open(ann);
-  SUBCASE("it closes") {
+  SUBCASE("the group becomes private") {
     remove(ann, {ann, bob, cat});
     CHECK_FALSE(conv().open);
   }
-  SUBCASE("version 2 has left it open") {
+  SUBCASE("version 2 has left the group public") {
     cluster_version = 2;
     remove(ann, {ann, bob, cat});
     CHECK(conv().open);
@@ -154,7 +155,7 @@ TEST_CASE_FIXTURE(club, "only a privilege leads into an emptied group") {
   CHECK(conv().owner_count == 1);
 }
 
-TEST_CASE_FIXTURE(club, "only an admin's removal keeps a former member out") {
+TEST_CASE_FIXTURE(club, "only removal by an admin bans a former member") {
   open(ann);
   remove(bob, {bob});
   remove(cat, {bob});
@@ -170,7 +171,7 @@ TEST_CASE_FIXTURE(club, "only an admin's removal keeps a former member out") {
   CHECK(add(bob, {bob}).fresh);
 }
 
-TEST_CASE_FIXTURE(club, "a removal that would not hold fails") {
+TEST_CASE_FIXTURE(club, "a removal fails if the member could simply rejoin") {
   open(ann);
   cluster_version = 2;
   remove(bob, {bob});
@@ -182,7 +183,7 @@ TEST_CASE_FIXTURE(club, "a removal that would not hold fails") {
   CHECK(add(bob, {bob}).error == errc::forbidden);
 }
 
-TEST_CASE_FIXTURE(club, "a muted last owner can leave") {
+TEST_CASE_FIXTURE(club, "a timed-out last owner can leave") {
   run(mute_member{group, dan, ann, INT64_MAX, next(), 0, true});
   CHECK(give(ann, {bob}, member_role::owner).error == errc::muted);
   CHECK(remove(ann, {ann}).fresh);

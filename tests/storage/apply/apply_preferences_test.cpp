@@ -34,7 +34,7 @@ TEST_CASE_FIXTURE(direct_talk, "a late copy of a block changes nothing") {
   CHECK(send("a") == errc::none);
 }
 
-TEST_CASE_FIXTURE(direct_talk, "each person can end only their own block") {
+TEST_CASE_FIXTURE(direct_talk, "each user can lift only their own block") {
   run(note_block{ann, bob, true, 1});
   run(note_block{bob, ann, true, 7});
   run(note_block{bob, ann, false, 8});
@@ -50,7 +50,7 @@ TEST_CASE_FIXTURE(direct_talk, "a block outlives its conversation") {
   CHECK(send("a") == errc::forbidden);
 }
 
-TEST_CASE("a user can block only so many people") {
+TEST_CASE("the number of blocked users is limited") {
   test::machine_fixture shard{shard_of(ann)};
   shard.run(create_user{ann, "Ann", "hash", 7});
   for (std::size_t i = 0; i < limits::blocks_max; ++i)

@@ -120,7 +120,8 @@ TEST_CASE_FIXTURE(owned, "a service may do what an owner may do") {
   CHECK(act(delete_message{.target = first}).fresh);
 }
 
-TEST_CASE_FIXTURE(owned, "without its rights a service is a stranger") {
+TEST_CASE_FIXTURE(
+  owned, "without its privilege, a service is treated as a non-member") {
   write(bob, "c1");
   const auto refused = [this](auto command) {
     return act(std::move(command), false).error == errc::conv_not_found;
@@ -147,7 +148,7 @@ TEST_CASE_FIXTURE(owned, "a service can remove the last owner, who cannot "
   CHECK(row_now().owner_count == 1);
 }
 
-TEST_CASE_FIXTURE(named, "a back end's group has no owner") {
+TEST_CASE_FIXTURE(named, "a backend's group has no owner") {
   CHECK(row_now().owner_count == 0);
   CHECK(row_now().member_count == 2);
   CHECK(row_now().data == R"({"n":1})");
@@ -160,7 +161,7 @@ TEST_CASE_FIXTURE(named, "a back end's group has no owner") {
         == errc::forbidden);
 }
 
-TEST_CASE("a back end's group may begin without members") {
+TEST_CASE("a backend's group may begin without members") {
   conversation empty{conv_id{"a:1"}};
   create_conversation command{.conv = empty.conv, .creator = shop};
   CHECK(empty.run(command).error == errc::bad_request);
@@ -172,7 +173,7 @@ TEST_CASE("a back end's group may begin without members") {
   CHECK(empty.run(command).error == errc::bad_request);
 }
 
-TEST_CASE_FIXTURE(named, "new data is an entry that has all of it") {
+TEST_CASE_FIXTURE(named, "a data update is an entry with the complete data") {
   const update_conversation change{.data = R"({"n":2})"};
   CHECK(test::position_in(act(change)).seq == message_seq{1});
   CHECK(act(change) == apply_result{});
@@ -184,7 +185,7 @@ TEST_CASE_FIXTURE(named, "new data is an entry that has all of it") {
         == settings_entry{"Order", false, R"({"n":2})"});
 }
 
-TEST_CASE("a service's message makes a direct conversation known to both") {
+TEST_CASE("a service's message shows a direct conversation to both users") {
   conversation pair{direct_conv_id(ann, bob)};
   pair.run(
     create_conversation{pair.conv, conv_kind::direct, ann, "", {ann}, 7});

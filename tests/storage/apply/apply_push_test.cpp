@@ -114,8 +114,8 @@ TEST_CASE_FIXTURE(person,
     CHECK(run(register_device{cat, device("a")}).error == errc::user_not_found);
 }
 
-TEST_CASE_FIXTURE(person,
-                  "a new conversation of a user is told of the devices") {
+TEST_CASE_FIXTURE(
+  person, "a user's new conversation is notified of the user's devices") {
   CHECK(run(put_membership{ann, {.conv = tea}}).outbox_rows == 0);
   set(device("a"));
   membership_row membership{.conv = tea, .version = message_seq{2}};
@@ -128,7 +128,7 @@ TEST_CASE_FIXTURE(person,
 }
 
 TEST_CASE_FIXTURE(person,
-                  "the newest given-up pushes are kept with the devices") {
+                  "the newest failed pushes are stored with the devices") {
   const auto give_up = [this](std::uint64_t after, std::uint64_t seq) {
     const failed_push failed{tea,  message_seq{after}, message_seq{seq}, 1, "a",
                              "403"};

@@ -39,7 +39,8 @@ TEST_CASE_FIXTURE(of_ann, "a new user has the id as name and no password") {
   CHECK(run(create_user{ann, "", "hash", 6}).error == errc::user_exists);
 }
 
-TEST_CASE_FIXTURE(of_ann, "only a service key opens a new service") {
+TEST_CASE_FIXTURE(of_ann,
+                  "a new service user can authenticate only with an API key") {
   CHECK(set_role(user_role::service).content
         == result_content{new_user_result{}});
   CHECK(credentials().tokens == token_rule{.issuer = key_issuer()});
@@ -58,8 +59,8 @@ TEST_CASE_FIXTURE(of_ann, "only the given fields change, and the same command "
   CHECK(user().data.empty());
 }
 
-TEST_CASE_FIXTURE(of_ann, "a person keeps the password when a back end changes "
-                          "the name") {
+TEST_CASE_FIXTURE(of_ann,
+                  "a user keeps the password when a backend changes the name") {
   run(create_user{ann, "Ann", "hash", 5});
   run(put_user{.user = ann, .name = "Anna"});
   CHECK(credentials().password_hash == "hash");
@@ -109,7 +110,9 @@ TEST_CASE_FIXTURE(of_ann, "another password ends all tokens and removes the "
   CHECK(credentials().tokens.allows({7, 1, 10, 0}));
 }
 
-TEST_CASE_FIXTURE(of_ann, "a back end takes a name over from a stranger") {
+TEST_CASE_FIXTURE(
+  of_ann,
+  "a backend takes over a user name that somebody else has registered") {
   run(create_user{ann, "Eve", "hash", 5});
   const put_user take{.user = ann, .name = "Ann", .password_hash = ""};
   CHECK(run(take).fresh);
@@ -119,7 +122,8 @@ TEST_CASE_FIXTURE(of_ann, "a back end takes a name over from a stranger") {
   CHECK(credentials().tokens.allows({7, 1, 10, 0}));
 }
 
-TEST_CASE_FIXTURE(of_ann, "a key or an issuer leaves no room for a password") {
+TEST_CASE_FIXTURE(
+  of_ann, "a user of an API key or an external issuer cannot get a password") {
   const put_user service{
     .user = ann, .role = user_role::service, .password_hash = "hash"};
   CHECK(run(service).error == errc::forbidden);
@@ -136,7 +140,7 @@ TEST_CASE_FIXTURE(of_ann, "a user can be created disabled") {
   CHECK(credentials().tokens.disabled);
 }
 
-TEST_CASE_FIXTURE(of_ann, "a person never becomes a service") {
+TEST_CASE_FIXTURE(of_ann, "a human user never becomes a service") {
   run(create_user{ann, "Ann", "hash", 5});
   CHECK(set_role(user_role::service).error == errc::conflict);
   CHECK(set_role(user_role::admin).fresh);
@@ -144,7 +148,7 @@ TEST_CASE_FIXTURE(of_ann, "a person never becomes a service") {
   CHECK(user().role == user_role::admin);
 }
 
-TEST_CASE_FIXTURE(of_ann, "a service never becomes a person") {
+TEST_CASE_FIXTURE(of_ann, "a service never becomes a human user") {
   CHECK(set_role(user_role::service).content
         == result_content{new_user_result{}});
   CHECK(set_role(user_role::service) == apply_result{});
@@ -153,8 +157,8 @@ TEST_CASE_FIXTURE(of_ann, "a service never becomes a person") {
   CHECK(run(put_user{.user = ann, .name = "Shop"}).fresh);
 }
 
-TEST_CASE_FIXTURE(of_ann, "only the key says what the user of a service key "
-                          "may do") {
+TEST_CASE_FIXTURE(of_ann,
+                  "only its API key determines what a key's user may do") {
   run(create_user{ann, "bot", {}, 5, key_issuer(), user_role::admin});
   CHECK(set_role(user_role::member).error == errc::forbidden);
   CHECK(run(put_user{.user = ann, .disabled = true}).error == errc::forbidden);

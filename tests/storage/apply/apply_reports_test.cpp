@@ -39,7 +39,7 @@ struct club : test::machine_fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(club, "reports are bounded for a person and for a message") {
+TEST_CASE_FIXTURE(club, "reports are limited per user and per message") {
   for (std::size_t i = 0; i < limits::reports_per_reporter_max; ++i)
     REQUIRE(report(send()).fresh);
   const auto seq = send();
@@ -108,10 +108,10 @@ TEST_CASE_FIXTURE(club,
     CHECK_FALSE(is_released());
     run(close_reports{group, message_seq{1}, 7});
   }
-  SUBCASE("the server's retention takes it") {
+  SUBCASE("the server's retention deletes it") {
     run(expire_entries{group, message_seq{2}, 7, false});
   }
-  SUBCASE("an entry of version 2 takes it") {
+  SUBCASE("an entry of version 2 deletes it") {
     cluster_version = 2;
     run(expire_entries{group, message_seq{2}, 7, true});
   }

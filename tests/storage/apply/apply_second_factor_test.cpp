@@ -41,8 +41,9 @@ struct enrolled : test::machine_fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(enrolled, "turning a second factor on revokes all tokens, "
-                            "and a retry does not revoke them again") {
+TEST_CASE_FIXTURE(
+  enrolled,
+  "enabling 2FA revokes all tokens, and a retry does not revoke them again") {
   CHECK(kept().tokens.epoch == 1);
   CHECK(run(enable) == apply_result{});
   CHECK(kept().tokens.epoch == 1);
@@ -56,7 +57,8 @@ TEST_CASE_FIXTURE(enrolled, "a change with an outdated proof is refused") {
   CHECK(run(try_code{ann, "old", 101, "", false, 1}).error == errc::conflict);
 }
 
-TEST_CASE_FIXTURE(enrolled, "a code works once, but its command may repeat") {
+TEST_CASE_FIXTURE(
+  enrolled, "a one-time code works once, but its Raft command may be retried") {
   CHECK(send({.step = 100}) == wrong);
   CHECK(send({.step = 102, .attempt = 7}) == accepted);
   CHECK(send({.step = 102, .attempt = 7}) == accepted);
@@ -66,8 +68,8 @@ TEST_CASE_FIXTURE(enrolled, "a code works once, but its command may repeat") {
   CHECK(send({.recovery_hash = "one"}) == wrong);
 }
 
-TEST_CASE_FIXTURE(enrolled, "new recovery codes end the old ones, and keep "
-                            "tokens and used steps") {
+TEST_CASE_FIXTURE(enrolled, "new recovery codes replace the old ones, and keep "
+                            "tokens and used time steps") {
   CHECK(run(set_second_factor{ann, 1, "box", "box", {"three"}}).fresh);
   CHECK(kept().tokens.epoch == 1);
   CHECK(send({.step = 100}) == wrong);
@@ -75,8 +77,8 @@ TEST_CASE_FIXTURE(enrolled, "new recovery codes end the old ones, and keep "
   CHECK(send({.recovery_hash = "three"}) == accepted);
 }
 
-TEST_CASE_FIXTURE(enrolled,
-                  "pauses double up to a day, and hide a right code") {
+TEST_CASE_FIXTURE(
+  enrolled, "lockouts double up to a day, and do not reveal a correct code") {
   use_free_guesses();
   CHECK(send({.step = 101, .now_ms = 29'999}) == otp_result{.wait_ms = 1});
   CHECK(send({.now_ms = 30'000}) == wrong);
@@ -89,20 +91,21 @@ TEST_CASE_FIXTURE(enrolled,
   use_free_guesses();
 }
 
-TEST_CASE_FIXTURE(enrolled, "a recovery code ends a pause") {
+TEST_CASE_FIXTURE(enrolled, "a recovery code ends a lockout") {
   use_free_guesses();
   CHECK(send({.recovery_hash = "two"}) == accepted);
   CHECK(send({.step = 101}) == accepted);
 }
 
-TEST_CASE_FIXTURE(enrolled, "guesses with a reset link do not pause logins") {
+TEST_CASE_FIXTURE(enrolled,
+                  "guesses with a reset link do not lock out logins") {
   use_free_guesses(true);
   CHECK(send({.step = 101, .with_reset_link = true}).wait_ms > 0);
   CHECK(send({.step = 101}) == accepted);
 }
 
-TEST_CASE_FIXTURE(enrolled, "without its password, the account opens to no "
-                            "back end and no provider") {
+TEST_CASE_FIXTURE(enrolled, "removing the password of a 2FA account gives no "
+                            "access to a backend or SSO provider") {
   run(put_user{.user = ann, .now_ms = 7, .password_hash = ""});
   REQUIRE(kept().password_hash.empty());
   CHECK(run(grant_tokens{.user = ann}).error == errc::forbidden);
@@ -114,9 +117,8 @@ TEST_CASE_FIXTURE(enrolled, "without its password, the account opens to no "
   CHECK(kept().second_factor);
 }
 
-TEST_CASE_FIXTURE(
-  enrolled,
-  "revoking a key removes only a second factor that its password has set up") {
+TEST_CASE_FIXTURE(enrolled, "revoking an API key removes 2FA only if it was "
+                            "set up with the key's password") {
   const auto steal = [this] {
     run(put_user{
       .user = ann, .password_hash = "stolen", .provenance = {{"thief", 1}}});
@@ -134,14 +136,15 @@ TEST_CASE_FIXTURE(
   CHECK_FALSE(kept().second_factor);
 }
 
-TEST_CASE_FIXTURE(enrolled, "an operator's removal revokes all tokens, once") {
+TEST_CASE_FIXTURE(enrolled,
+                  "an operator's 2FA reset revokes all tokens, once") {
   CHECK(run(remove_second_factor{ann, 7}).fresh);
   CHECK_FALSE(run(remove_second_factor{ann, 8}).fresh);
   CHECK_FALSE(kept().second_factor);
   CHECK(kept().tokens.epoch == 2);
 }
 
-TEST_CASE_FIXTURE(enrolled, "removing a person removes the second factor") {
+TEST_CASE_FIXTURE(enrolled, "deleting an account removes its 2FA secret") {
   run(remove_user{ann, removal_mode::keep, 7});
   CHECK_FALSE(kept().second_factor);
 }

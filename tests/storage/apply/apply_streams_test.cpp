@@ -132,7 +132,8 @@ TEST_CASE_FIXTURE(answer,
   CHECK(run(edit).fresh);
 }
 
-TEST_CASE_FIXTURE(answer, "a muted writer can close, but not append") {
+TEST_CASE_FIXTURE(answer,
+                  "a timed-out writer can close a stream, but not append") {
   run(mute_member{group, ann, bob, INT64_MAX, next()});
   CHECK(append(2, "!").error == errc::muted);
   CHECK(close(bob).fresh);
@@ -148,7 +149,7 @@ TEST_CASE_FIXTURE(answer, "nodes of 1.0 never receive the error `muted`") {
   CHECK(result.reason == caucus::describe(errc::muted));
 }
 
-TEST_CASE_FIXTURE(answer, "each author has a share of the open messages") {
+TEST_CASE_FIXTURE(answer, "each author has a quota of open streamed messages") {
   std::size_t count = 1;
   while (begin(bob, std::to_string(count)).fresh)
     ++count;

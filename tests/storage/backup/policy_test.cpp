@@ -28,7 +28,7 @@ TEST_CASE("the newest backups stay, and the last one of earlier days") {
   CHECK(add(9002) == "9002 9001 9000 100 95 ");
 }
 
-TEST_CASE("other nodes take over only if the last writer stays away") {
+TEST_CASE("other nodes take over backups only if the last writer stays down") {
   constexpr node_id self{0};
   constexpr node_id other{1};
   manifest newest{.kept = {{"", hour}}, .writer = self};

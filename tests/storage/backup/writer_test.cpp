@@ -166,7 +166,7 @@ struct rig {
   unix_ms now = snowflake::epoch_ms;
 };
 
-TEST_CASE_FIXTURE(rig, "only what is new is sent, also after the log was cut") {
+TEST_CASE_FIXTURE(rig, "only new data is uploaded, even after log compaction") {
   for (int i = 0; i < 600; ++i)
     say(std::string(10'000, 'x'));
   CHECK(back_up() > 6'000'000);
@@ -180,7 +180,8 @@ TEST_CASE_FIXTURE(rig, "only what is new is sent, also after the log was cut") {
   CHECK(restores_same_rows());
 }
 
-TEST_CASE_FIXTURE(rig, "a crash or other writers at any step leave all whole") {
+TEST_CASE_FIXTURE(
+  rig, "backups stay intact after a crash or a concurrent writer at any step") {
   struct crash {};
   const auto back_up_new_base = [this](std::uint16_t node) {
     say("text");
@@ -222,7 +223,8 @@ TEST_CASE_FIXTURE(rig, "a crash or other writers at any step leave all whole") {
   CHECK(target.list(folder_of(shard_of(group))).size() == 3); // one chunk
 }
 
-TEST_CASE_FIXTURE(rig, "the next backup mends a lost object, and reports it") {
+TEST_CASE_FIXTURE(rig,
+                  "the next backup repairs a lost object, and reports it") {
   back_up();
   const auto shard = shard_of(group);
   const auto index
@@ -234,7 +236,7 @@ TEST_CASE_FIXTURE(rig, "the next backup mends a lost object, and reports it") {
   CHECK(restores_same_rows());
 }
 
-TEST_CASE_FIXTURE(rig, "a log that has taken another course gets a new base") {
+TEST_CASE_FIXTURE(rig, "a diverged log causes a new full backup") {
   say("lost");
   back_up();
   db = rig{}.db;
@@ -246,7 +248,9 @@ TEST_CASE_FIXTURE(rig, "a log that has taken another course gets a new base") {
   CHECK(newest().kept.at(1).name.starts_with(prefix_of(1)));
 }
 
-TEST_CASE_FIXTURE(rig, "changed bytes are found in turn, and sent again") {
+TEST_CASE_FIXTURE(
+  rig,
+  "objects are verified in rotation, and corrupt ones are uploaded again") {
   rules.keep = 100;
   say("rots");
   back_up();
@@ -259,7 +263,7 @@ TEST_CASE_FIXTURE(rig, "changed bytes are found in turn, and sent again") {
   CHECK(restores_same_rows());
 }
 
-TEST_CASE_FIXTURE(rig, "a damaged list of erasures is made again") {
+TEST_CASE_FIXTURE(rig, "a corrupt erasure list is rebuilt") {
   commit(shard_of(ann), remove_user{ann, removal_mode::erase, now});
   back_up();
   store->objects.lower_bound("cluster-1/erasures/")->second = "damaged";
@@ -267,7 +271,7 @@ TEST_CASE_FIXTURE(rig, "a damaged list of erasures is made again") {
   CHECK(target.load_erasures().at(0).user == ann);
 }
 
-TEST_CASE_FIXTURE(rig, "a plain backup has no key") {
+TEST_CASE_FIXTURE(rig, "an unencrypted backup contains no signing key") {
   back_up();
   commit(
     control_shard,
@@ -280,7 +284,7 @@ TEST_CASE_FIXTURE(rig, "a plain backup has no key") {
 }
 
 TEST_CASE_FIXTURE(
-  rig, "an encrypted backup adds to the token keys of the last one") {
+  rig, "an encrypted backup keeps the signing keys of the previous one") {
   target = {store, cluster_id{1},
             cipher{"q7Zk2vX9mB4tR8wLc1NfH6yJd3GsP0aUe5ViKoTxWbE"}};
   back_up();
@@ -289,7 +293,8 @@ TEST_CASE_FIXTURE(
   CHECK(!store->has_text("signs tokens"));
 }
 
-TEST_CASE("a sealed object opens only whole, at its path and with its key") {
+TEST_CASE(
+  "an encrypted object decrypts only if intact, at its path and with its key") {
   const std::vector keys{cipher{},
                          cipher{"q0Zt7c_Lw2VhN8xKfB-3mYdRu5JpEa9GsT1oXiC6kHw"},
                          cipher{"Xe4Rk9-bM1uWq7LzC0hTy_5NfJa8DsVg2PoK6iBn3cA"}};

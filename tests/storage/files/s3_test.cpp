@@ -9,7 +9,7 @@
 
 namespace caucus::files::s3_test {
 
-TEST_CASE("the address of a bucket leads to its server") {
+TEST_CASE("a bucket URL resolves to its endpoint") {
   const auto http
     = [](const char* url) { return parse_bucket_url(url).value().http_url(); };
   CHECK(http("s3://chat/a/b/?endpoint=http://[::1]:9/")
@@ -22,7 +22,7 @@ TEST_CASE("the address of a bucket leads to its server") {
         == "https://s3.r.amazonaws.com/a.b/");
 }
 
-TEST_CASE("a malformed address is not taken for a folder") {
+TEST_CASE("a malformed URL is not treated as a directory") {
   CHECK(complete_url("/a/./b/") == "/a/b");
   for (const std::string url :
        {"", "s3://", "gs://a", "s3:///a", "s3://a:1", "s3://a#b", "s3://a/../b",
@@ -38,7 +38,7 @@ TEST_CASE("only NoSuchKey says that an object is missing") {
   CHECK(read_s3_answer(404, "<h1>nginx</h1>").code == outcome::failed);
 }
 
-TEST_CASE("a list of objects never ends by accident") {
+TEST_CASE("a malformed object listing is not treated as complete") {
   CHECK(
     make_list_query("a/b-", "x+=")
     == "?continuation-token=x%2B%3D&delimiter=%2F&list-type=2&prefix=a%2Fb-");

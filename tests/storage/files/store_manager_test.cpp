@@ -113,7 +113,8 @@ TEST_CASE_FIXTURE(rig,
   CHECK(put(at(1), "new"));
 }
 
-TEST_CASE_FIXTURE(rig, "a copy of the store does not pass for the store") {
+TEST_CASE_FIXTURE(rig,
+                  "a copy of the file store is not mistaken for the original") {
   begin_with_file("shared");
   fs::copy(path("shared"), path("copy"));
   start(1, "copy");
@@ -132,7 +133,7 @@ TEST_CASE_FIXTURE(rig, "a copy of the store does not pass for the store") {
   CHECK(has(1, "new"));
 }
 
-TEST_CASE_FIXTURE(rig, "a share that is unmounted does not count as empty") {
+TEST_CASE_FIXTURE(rig, "an unmounted network share does not count as empty") {
   begin_with_file("shared");
   fs::rename(path("shared"), path("away"));
   fs::create_directory(path("shared"));
@@ -145,7 +146,8 @@ TEST_CASE_FIXTURE(rig, "a share that is unmounted does not count as empty") {
   CHECK(fs::is_empty(path("shared")));
 }
 
-TEST_CASE_FIXTURE(rig, "a move survives restarts with the old option") {
+TEST_CASE_FIXTURE(rig,
+                  "a file migration survives restarts with the old option") {
   begin_with_file("first");
   std::ofstream{path("first/notes.txt")} << "not ours";
   const auto out_of_date = nodes.at(0).store;
@@ -166,7 +168,8 @@ TEST_CASE_FIXTURE(rig, "a move survives restarts with the old option") {
   CHECK(!move("first"));
 }
 
-TEST_CASE_FIXTURE(rig, "a move waits for all nodes, and may get a new target") {
+TEST_CASE_FIXTURE(
+  rig, "a file migration waits for all nodes, and may get a new target") {
   start(1);
   begin_with_file("first");
   REQUIRE(move("second"));

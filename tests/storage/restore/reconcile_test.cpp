@@ -50,12 +50,12 @@ TEST_CASE_FIXTURE(uneven_shards, "lists follow the members of a conversation") {
   commit(bob, put_membership{bob, {.conv = group, .version = message_seq{8}}});
   commit(bob, put_membership{bob, {.conv = conv_id{"g:lost"}}});
   SUBCASE("the list lacks the group") {}
-  SUBCASE("the group has forgotten that she left") {
+  SUBCASE("the group has lost the user's leave") {
     commit(ann,
            put_membership{
              ann, {.conv = group, .version = message_seq{9}, .gone = true}});
   }
-  SUBCASE("the group has forgotten that she left and came back") {
+  SUBCASE("the group has lost the user's leave and rejoin") {
     commit(ann,
            put_membership{ann, {.conv = group, .version = message_seq{9}}});
   }
@@ -69,7 +69,7 @@ TEST_CASE_FIXTURE(uneven_shards, "lists follow the members of a conversation") {
 }
 
 TEST_CASE_FIXTURE(uneven_shards,
-                  "a stranger cannot take a lost member's name") {
+                  "the name of a lost member cannot be registered again") {
   const user_id lost{"cleo"};
   create_group({ann, lost});
   reconcile();
@@ -127,8 +127,8 @@ TEST_CASE_FIXTURE(uneven_shards, "the rest of a lost conversation is deleted") {
   CHECK(state.conversation(group).value().head > message_seq{7});
 }
 
-TEST_CASE_FIXTURE(uneven_shards,
-                  "blocks, watchers and reach follow their owner") {
+TEST_CASE_FIXTURE(uneven_shards, "blocks, watchers and push reachability are "
+                                 "rebuilt from their owner's rows") {
   create_group({ann, bob});
   commit(ann, set_block{ann, bob, true});
   commit(ann, add_contact{ann, bob});
@@ -161,7 +161,7 @@ TEST_CASE_FIXTURE(uneven_shards,
 }
 
 TEST_CASE_FIXTURE(uneven_shards,
-                  "tokens from the lost time never become valid") {
+                  "tokens issued after the backup never become valid") {
   const auto allows = [this](const user_id& user, std::uint64_t epoch) {
     return state.credentials(user)->tokens.allows({.epoch = epoch});
   };
@@ -170,7 +170,7 @@ TEST_CASE_FIXTURE(uneven_shards,
   SUBCASE("somebody registers") {
     commit(lost, create_user{lost});
   }
-  SUBCASE("a back end creates the account") {
+  SUBCASE("a backend creates the account") {
     commit(lost, put_user{lost});
   }
   CHECK_FALSE(allows(lost, 0));

@@ -111,7 +111,8 @@ TEST_CASE_FIXTURE(folder, "an older copy of the database can be opened") {
   CHECK_FALSE(open_good()->node().get("later"));
 }
 
-TEST_CASE_FIXTURE(folder, "an unreadable mark does not prevent opening") {
+TEST_CASE_FIXTURE(folder,
+                  "an unreadable sync marker does not prevent opening") {
   open_good();
   damage(dir.path() / "db" / "caucus.synced");
   open_good();

@@ -104,7 +104,7 @@ TEST_CASE_FIXTURE(folder, "a folder of a newer schema is refused") {
 }
 
 TEST_CASE_FIXTURE(folder,
-                  "the folder of a cluster that does not fit is refused") {
+                  "the data directory of an incompatible cluster is rejected") {
   SUBCASE("a newer version") {
     REQUIRE(save_format(open_good()->node(), {99, limits::shard_count}).ok());
     refuses("but the cluster is at version 99");

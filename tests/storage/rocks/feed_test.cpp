@@ -79,8 +79,9 @@ TEST_CASE_FIXTURE(feed_fixture, "a new user has an event") {
     == feed_row{all.back().position, feed_kind::user_changed, "bob", {}, 8});
 }
 
-TEST_CASE_FIXTURE(feed_fixture,
-                  "registrations at a node with a wrong clock age no event") {
+TEST_CASE_FIXTURE(
+  feed_fixture,
+  "registrations on a node with a wrong clock expire no feed event") {
   apply(group, said("a"));
   const auto before = store.log_seconds(home);
   for (int i = 0, made = 0; made < 3; ++i) {

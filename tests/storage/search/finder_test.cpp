@@ -194,7 +194,8 @@ TEST_CASE_FIXTURE(rig,
   CHECK(pages == 2);
 }
 
-TEST_CASE_FIXTURE(rig, "without room the index only shrinks, and says so") {
+TEST_CASE_FIXTURE(
+  rig, "without free space, the index only shrinks, and reports that") {
   say("tea");
   run_round();
   has_room = false;
@@ -232,7 +233,7 @@ TEST_CASE_FIXTURE(rig, "an index of another store is built again") {
   CHECK(find("coffee") == seqs{2, 1});
 }
 
-TEST_CASE_FIXTURE(rig, "the index goes with its replica") {
+TEST_CASE_FIXTURE(rig, "the index is deleted with its replica") {
   say("tea");
   run_round();
   REQUIRE(db->log().drop(shard_of(club)).ok());
@@ -278,7 +279,7 @@ TEST_CASE_FIXTURE(rig, "a search fills the gaps of an unfinished purge") {
   CHECK(last.is_complete);
 }
 
-TEST_CASE_FIXTURE(rig, "a search pays for each word that it compares") {
+TEST_CASE_FIXTURE(rig, "a search is charged for each word that it compares") {
   std::string text;
   for (int i = 0; i < 1000; ++i)
     text += "a ";

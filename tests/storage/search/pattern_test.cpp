@@ -46,7 +46,7 @@ TEST_CASE("each word must begin a word of the message") {
   CHECK(marked(std::string(40, 'a') + 'b', std::string(41, 'a')) == "");
 }
 
-TEST_CASE("without blanks, a word is found anywhere in a sentence") {
+TEST_CASE("in scripts without spaces, a word is found anywhere in a sentence") {
   CHECK(marked("北京", "我爱北京天安门") == "我爱[北京]天安门");
   CHECK(marked("门", "天安门") == "天安[门]");
   CHECK(marked("iphone", "买iPhone了") == "买[iPhone]了");
@@ -56,7 +56,8 @@ TEST_CASE("without blanks, a word is found anywhere in a sentence") {
   CHECK(marked("北京大", "北京和京大") == "");
 }
 
-TEST_CASE("text without a blank must stand together, with its signs") {
+TEST_CASE(
+  "a term without whitespace matches as a phrase, with its punctuation") {
   CHECK(marked("10.0.0.1", "lunch at 10:00") == "");
   CHECK(marked("1.2.3", "release 3.2.1, 11.2.3, 1-2-3") == "");
   CHECK(marked("1.2.3", "v1.2.3") == "v[1.2.3]");
@@ -68,7 +69,7 @@ TEST_CASE("text without a blank must stand together, with its signs") {
   CHECK(marked("a NOT b", "b not a") == "[b] [not] [a]");
 }
 
-TEST_CASE("text in quotes must stand together, and end a word") {
+TEST_CASE("quoted text matches as a phrase, and must end at a word boundary") {
   CHECK(marked("\"OPS-12\"", "OPS-1234 done") == "");
   CHECK(marked("OPS-12", "OPS-1234 done") == "[OPS-1234] done");
   CHECK(marked("\"red key\"", "key to the red door") == "");
@@ -94,7 +95,7 @@ TEST_CASE("a match passes over formatting, but joins no words") {
   CHECK(marked("2*8", "2**8") == "");
 }
 
-TEST_CASE("a blank does not count in a script that needs none") {
+TEST_CASE("whitespace is ignored in scripts that need none") {
   CHECK(marked("山田太郎", "山田 太郎") == "[山田 太郎]");
   CHECK(marked("\"山田太郎\"", "山田 太郎") == "");
   CHECK(marked("회의", "사회 의견") == "");
@@ -112,7 +113,7 @@ TEST_CASE("punctuation and articles of a search count only in quotes") {
   CHECK(marked("الله", "له") == "");
 }
 
-TEST_CASE("a word is found behind what its language attaches") {
+TEST_CASE("a word is found after an attached article or prefix") {
   CHECK(marked("كتاب", "الكتاب") == "ال[كتاب]");
   for (const auto* text : {"وبالكتاب", "للكتاب", "بكتاب", "الْكِتَـاب"})
     CHECK(marked("كتاب", text) != "");
@@ -137,7 +138,7 @@ TEST_CASE("other ways to type a letter match, but other letters do not") {
   CHECK(marked("バス", "バズ") == "");
 }
 
-TEST_CASE("each way of writing pays for the terms that the index makes") {
+TEST_CASE("every script is charged for the index terms that it produces") {
   for (const std::string piece : {"北", "회", "ก", "🎉", "a ", "aB", "ABc", "a1",
                                   "яЯ", "ﷺ", "½", "\\u5317", "ושבהאב "}) {
     std::string text;
@@ -161,7 +162,7 @@ TEST_CASE("each way of writing pays for the terms that the index makes") {
   }
 }
 
-TEST_CASE("the names of files count too") {
+TEST_CASE("file names are searched too") {
   message_entry message{.body = "{}"};
   message.files.resize(2);
   message.files[1].name = "tax_Report.pdf";

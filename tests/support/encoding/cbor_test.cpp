@@ -209,7 +209,7 @@ TEST_CASE("spaces and escapes in JSON do not change its CBOR") {
         == from_hex("a1626162820163227d0a"));
 }
 
-TEST_CASE("containers of every size get the correct head") {
+TEST_CASE("containers of every size get the correct header") {
   for (const std::size_t count : {23U, 24U, 255U, 256U, 65536U}) {
     std::string json = "[[7]";
     for (std::size_t i = 1; i < count; ++i)

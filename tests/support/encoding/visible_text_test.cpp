@@ -7,7 +7,7 @@ namespace visible_text_test {
 
 using namespace caucus;
 
-TEST_CASE("the composed form keeps blanks and invisible characters") {
+TEST_CASE("the composed form keeps whitespace and invisible characters") {
   CHECK(caucus::composed_form(" u\u0308  x\u200B") == " \u00FC  x\u200B");
 }
 

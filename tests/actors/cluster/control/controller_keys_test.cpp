@@ -40,7 +40,8 @@ public:
   const std::string text = auth::new_key();
 };
 
-TEST_CASE_FIXTURE(key_node, "a new key works at once, and owns its user") {
+TEST_CASE_FIXTURE(key_node,
+                  "a new API key works immediately and owns its service user") {
   REQUIRE(operate(admin_op::add_key, key_of(text)) == errc::none);
   CHECK(written().keys == std::vector{key_of(text)});
   CHECK(find(text) == errc::none);
@@ -78,7 +79,7 @@ TEST_CASE_FIXTURE(key_node, "the name of a removed key can be used again") {
   CHECK(find(text) == errc::bad_token);
 }
 
-TEST_CASE_FIXTURE(key_node, "a key cannot get the name of a person") {
+TEST_CASE_FIXTURE(key_node, "an API key cannot take the name of a human user") {
   const auto shard = shard_of(user);
   const auto person = ask<apply_result>(
     replicas->at(shard), to(shard, create_user{user, "Billing", "hash", 1}));
@@ -101,7 +102,7 @@ TEST_CASE_FIXTURE(controller_node,
   CHECK(written().keys.empty());
 }
 
-TEST_CASE_FIXTURE(key_node, "the day of the last use is written down once") {
+TEST_CASE_FIXTURE(key_node, "the last-used date of an API key is stored once") {
   REQUIRE(operate(admin_op::add_key, key_of(text)) == errc::none);
   REQUIRE(find(text) == errc::none);
   advance(3 * limits::control_interval);

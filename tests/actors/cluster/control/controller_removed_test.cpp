@@ -13,7 +13,8 @@ cluster_map with_peer(cluster_id cluster, std::uint64_t version) {
   return map;
 }
 
-TEST_CASE_FIXTURE(outer_node, "a removed node is told so once") {
+TEST_CASE_FIXTURE(outer_node,
+                  "a removed node is notified of its removal once") {
   auto map = with_peer(cluster, 5);
   map.nodes[0].state = node_state::removed;
   tell(controller, map);
@@ -24,8 +25,9 @@ TEST_CASE_FIXTURE(outer_node, "a removed node is told so once") {
   CHECK(removals == 1);
 }
 
-TEST_CASE_FIXTURE(controller_node,
-                  "a removed node is told so when it comes back") {
+TEST_CASE_FIXTURE(
+  controller_node,
+  "a removed node is notified of its removal when it reconnects") {
   advance(4 * limits::control_interval);
   link(node_id{1});
   REQUIRE(admit(11) == node_id{1});

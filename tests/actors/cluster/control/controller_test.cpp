@@ -57,8 +57,9 @@ TEST_CASE_FIXTURE(
   CHECK(written().version == version);
 }
 
-TEST_CASE_FIXTURE(controller_node,
-                  "the leading controller also hears its own node's report") {
+TEST_CASE_FIXTURE(
+  controller_node,
+  "the leading controller also receives its own node's report") {
   rebalancer->briefs
     = {{shard_id{3}, replica_id{9}, true, false, log_index{5}, log_index{4}}};
   connections = 12;
@@ -140,7 +141,7 @@ TEST_CASE_FIXTURE(controller_node,
 }
 
 TEST_CASE_FIXTURE(outer_node,
-                  "a node tells its address to the nodes that dial it") {
+                  "a node sends its address to the nodes that dial it") {
   tell(controller, heard(cluster, 5));
   advance(2 * limits::control_interval);
   const auto dialed = got->all<std::string>();
@@ -148,7 +149,7 @@ TEST_CASE_FIXTURE(outer_node,
   CHECK(dialed[0] == "b:1");
 }
 
-TEST_CASE_FIXTURE(outer_node, "a node that hears of a new address dials it") {
+TEST_CASE_FIXTURE(outer_node, "a node dials a peer's new address") {
   tell(controller, heard(cluster, 5));
   auto moved = wish(11);
   moved.wanted = node_id{1};
@@ -215,7 +216,7 @@ TEST_CASE_FIXTURE(controller_node,
 }
 
 TEST_CASE_FIXTURE(controller_node,
-                  "groups are settled when a new node has its replicas") {
+                  "rebalancing is complete when a new node has its replicas") {
   auto theirs = report_of(node_id{1});
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     rebalancer->briefs.push_back({shard_id{i}, own_id, true, true, {}, {}});

@@ -44,7 +44,8 @@ TEST_CASE_FIXTURE(controller_node,
         == cluster_format{newest_version, limits::shard_count});
 }
 
-TEST_CASE_FIXTURE(older_node, "the version rises only when all nodes know it") {
+TEST_CASE_FIXTURE(older_node,
+                  "the cluster version rises only when all nodes support it") {
   const auto other = admit(11);
   link(other);
   report_from(other, older);
@@ -62,8 +63,9 @@ TEST_CASE_FIXTURE(older_node, "the version rises only when all nodes know it") {
   CHECK(maps.back().format.version == 3);
 }
 
-TEST_CASE_FIXTURE(older_node,
-                  "a replica takes a command only from its version on") {
+TEST_CASE_FIXTURE(
+  older_node,
+  "a replica rejects a command that needs a higher cluster version") {
   const auto proposal = make_proposal(control_shard, reserve_names{});
   CHECK(error_in(ask<apply_result>(control, proposal))
         == errc::upgrade_pending);
@@ -72,7 +74,8 @@ TEST_CASE_FIXTURE(older_node,
   CHECK(ask<apply_result>(control, proposal));
 }
 
-TEST_CASE_FIXTURE(older_node, "plain cursors end a week after the upgrade") {
+TEST_CASE_FIXTURE(older_node,
+                  "unencrypted cursors expire a week after the upgrade") {
   upgrade();
   REQUIRE(finish());
   services->settings.program.highest = version_1_1;
@@ -86,7 +89,7 @@ TEST_CASE_FIXTURE(older_node, "plain cursors end a week after the upgrade") {
   CHECK(written().plain_cursors_end_ms == end_ms);
 }
 
-TEST_CASE_FIXTURE(older_node, "a node that does not fit gets no number") {
+TEST_CASE_FIXTURE(older_node, "an incompatible node gets no node number") {
   upgrade();
   REQUIRE(finish());
   const auto before = written();
@@ -100,8 +103,7 @@ TEST_CASE_FIXTURE(older_node, "a node that does not fit gets no number") {
 }
 
 TEST_CASE_FIXTURE(outer_node,
-                  "a node stops if it hears of a version that it does not "
-                  "know") {
+                  "a node stops if it does not support the cluster version") {
   tell(controller, cluster_map{.version = 9,
                                .cluster = cluster,
                                .format = {newest_version + 1, 64}});

@@ -167,7 +167,7 @@ TEST_CASE_FIXTURE(rebalancer_node,
 
 TEST_CASE_FIXTURE(
   rebalancer_node,
-  "a node with a slow disk hands over its leadership and tells the others") {
+  "a node with a slow disk transfers its leadership and notifies its peers") {
   place({here, there});
   REQUIRE(given.empty());
   tell(rebalancer, node_fitness{here, lead_obstacle::slow_disk});
@@ -205,7 +205,7 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(
   rebalancer_node,
-  "a leader that should not lead makes a successor if it has none") {
+  "a leader that should step down adds a successor if it has none") {
   tell(rebalancer, node_fitness{here, lead_obstacle::low_disk});
   services->status.room = disk_room::exhausted;
   place({here, there});
@@ -216,8 +216,9 @@ TEST_CASE_FIXTURE(
   CHECK(given.front() == there);
 }
 
-TEST_CASE_FIXTURE(rebalancer_node,
-                  "a leader hands over although its change of members hangs") {
+TEST_CASE_FIXTURE(
+  rebalancer_node,
+  "leadership is transferred even if a membership change hangs") {
   place({here, there});
   ours->unanswered = caf::type_id_v<change_members>;
   place({here});
@@ -227,8 +228,9 @@ TEST_CASE_FIXTURE(rebalancer_node,
   CHECK(given == std::vector{there});
 }
 
-TEST_CASE_FIXTURE(rebalancer_node,
-                  "a node that does not answer holds back no other step") {
+TEST_CASE_FIXTURE(
+  rebalancer_node,
+  "an unresponsive node does not block other rebalancing steps") {
   led.members.push_back({make_replica_id(there, 77), false, {}});
   theirs->unanswered = caf::type_id_v<open_replica>;
   place({here, there});
@@ -237,8 +239,9 @@ TEST_CASE_FIXTURE(rebalancer_node,
   CHECK(led.members.size() == 1);
 }
 
-TEST_CASE_FIXTURE(rebalancer_node,
-                  "a node that stops asks the others to give nothing back") {
+TEST_CASE_FIXTURE(
+  rebalancer_node,
+  "a stopping node asks its peers not to return leadership to it") {
   place({here, there});
   tell(rebalancer, quiesce{});
   tell(rebalancer, node_fitness{here, lead_obstacle::none});

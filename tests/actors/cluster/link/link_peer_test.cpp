@@ -127,8 +127,9 @@ TEST_CASE_FIXTURE(
   CHECK(said->all<link_batch>().size() == sent + 1);
 }
 
-TEST_CASE_FIXTURE(rude_peer,
-                  "frames without credit are replaced by heads later") {
+TEST_CASE_FIXTURE(
+  rude_peer,
+  "frames dropped for lack of credit are replaced by a `heads` event") {
   const raft_mail mail{
     shard_id{1}, {}, {}, std::string(limits::link_batch_bytes_max, 'x')};
   for (std::size_t n = 0; n < 40; ++n)

@@ -94,8 +94,7 @@ TEST_CASE("a batch out of sequence is refused") {
   CHECK(link.arrived(2));
 }
 
-TEST_CASE(
-  "batches are confirmed when half the window or many bytes have come") {
+TEST_CASE("batches are acknowledged after half the window or many bytes") {
   link_session link{1, start_ms};
   std::uint64_t seq = 0;
   while (seq < limits::link_batches_in_flight_max / 2) {
@@ -108,7 +107,7 @@ TEST_CASE(
   CHECK(link.ack() == seq);
 }
 
-TEST_CASE("a peer counts as dead only after the full silence") {
+TEST_CASE("a peer counts as dead only after the full timeout") {
   using std::chrono::milliseconds;
   const auto patience = milliseconds{limits::link_timeout}.count();
   link_session link{1, start_ms};
@@ -128,7 +127,7 @@ TEST_CASE("an answer reaches its caller once") {
   CHECK(requests.take(first) == "ann");
 }
 
-TEST_CASE("a broken link tells sent requests from unsent ones") {
+TEST_CASE("a broken link distinguishes sent requests from unsent ones") {
   link_requests<std::string> requests;
   (void)requests.add("gone");
   requests.all_sent();
@@ -171,7 +170,7 @@ fan_out frame_of(const std::string& conv, std::uint64_t seq,
   return result;
 }
 
-TEST_CASE("dropped frames are replaced by the newest head") {
+TEST_CASE("dropped frames are replaced by the latest seq") {
   dropped_frames heads;
   CHECK(heads.dropped(frame_of("g:1", 4, {user_id{"bob"}})));
   CHECK(heads.dropped(frame_of("g:1", 5, {user_id{"ann"}, user_id{"bob"}})));
@@ -184,8 +183,8 @@ TEST_CASE("dropped frames are replaced by the newest head") {
   CHECK(heads.empty());
 }
 
-TEST_CASE(
-  "heads of a large group keep its list if no other group is affected") {
+TEST_CASE("a large group's `heads` keep its recipient list if no other group "
+          "is affected") {
   dropped_frames heads;
   const auto all = frame_of("g:1", 4, {user_id{"ann"}, user_id{"bob"}});
   CHECK(heads.dropped(all));
@@ -193,8 +192,7 @@ TEST_CASE(
   CHECK(heads.take_all().at(0).users == all.users);
 }
 
-TEST_CASE(
-  "a dropped typing event is lost, heads cannot replace a control frame") {
+TEST_CASE("`heads` replaces neither a typing event nor a control frame") {
   dropped_frames heads;
   auto broadcast = frame_of("", 0, {user_id{"bob"}});
   broadcast.content.outgoing.kind = net::traffic::ephemeral;
@@ -205,7 +203,7 @@ TEST_CASE(
   CHECK_FALSE(heads.dropped(broadcast));
 }
 
-TEST_CASE("a dropped mark is replaced by heads, so that its clients sync") {
+TEST_CASE("a dropped receipt is replaced by `heads`, so that clients sync") {
   dropped_frames heads;
   auto mark = frame_of("g:1", 0, {user_id{"bob"}});
   mark.content.outgoing.kind = net::traffic::ephemeral;
@@ -213,7 +211,7 @@ TEST_CASE("a dropped mark is replaced by heads, so that its clients sync") {
   CHECK(heads.take_all().at(0).users == mark.users);
 }
 
-TEST_CASE("the number of waiting heads is limited") {
+TEST_CASE("the number of pending `heads` entries is limited") {
   dropped_frames heads;
   for (std::size_t i = 0; i < limits::link_heads_max; ++i)
     REQUIRE(heads.dropped(frame_of("g:" + std::to_string(i), 1, {})));

@@ -14,7 +14,7 @@ caf::message sent_reply(std::uint64_t seq) {
     frame::msg_sent{conv_id{"g:1"}, message_seq{seq}, message_id{seq}}});
 }
 
-TEST_CASE_FIXTURE(two_nodes, "both sides connect and tell their routers") {
+TEST_CASE_FIXTURE(two_nodes, "both sides connect and notify their routers") {
   connect();
   CHECK(to_b());
   CHECK(to_a());

@@ -46,7 +46,8 @@ std::string content_of(const Message& message) {
   return bytes;
 }
 
-TEST_CASE("a client's command is refused below the version of its fields") {
+TEST_CASE(
+  "a client command is rejected if its fields need a higher cluster version") {
   const auto op = call_of_version_3().op;
   CHECK(refusal_by_version(2, op).code == errc::upgrade_pending);
   CHECK(refusal_by_version(3, op).code == errc::none);
@@ -54,7 +55,7 @@ TEST_CASE("a client's command is refused below the version of its fields") {
 }
 
 TEST_CASE_FIXTURE(two_nodes,
-                  "a link carries only what the older of its ends knows") {
+                  "a link carries only messages that the older node supports") {
   a.services->settings.program.highest = 2;
   a.got->answer = b.got->answer = answer_done;
   connect();
@@ -68,9 +69,9 @@ TEST_CASE_FIXTURE(two_nodes,
   CHECK(a.got->all<link_changed>().size() == 1); // it never went down
 }
 
-TEST_CASE_FIXTURE(two_nodes,
-                  "without a common version, both ends say why they have no "
-                  "link") {
+TEST_CASE_FIXTURE(
+  two_nodes,
+  "without a common version, both nodes report why the link failed") {
   a.services->settings.program = {3, 4, limits::shard_count};
   b.services->settings.program = {1, 2, limits::shard_count};
   connect();
@@ -81,8 +82,9 @@ TEST_CASE_FIXTURE(two_nodes,
   CHECK(problem_at(*this, keeper_b) == problem_at(*this, keeper_a));
 }
 
-TEST_CASE_FIXTURE(two_nodes,
-                  "a peer loses its link when the cluster version passes it") {
+TEST_CASE_FIXTURE(
+  two_nodes,
+  "a peer loses its link when it no longer supports the cluster version") {
   b.services->settings.program.highest = 2;
   connect();
   const auto link = to_b();
@@ -152,7 +154,7 @@ TEST_CASE_FIXTURE(rude_peer, "an unknown answer or error code is no success") {
   CHECK(to_b());
 }
 
-TEST_CASE("the hello of a newer program may have more fields") {
+TEST_CASE("the hello of a newer release may have more fields") {
   const link_hello hello{{1, 9, 64}, {}, {}, {}, {}};
   const auto read = decode_link_message(content_of(hello) + '\x01');
   REQUIRE(read);

@@ -188,8 +188,8 @@ TEST_CASE_FIXTURE(three_nodes, "requests fail when the node in between dies") {
 constexpr mono_ms interval
   = std::chrono::milliseconds{limits::link_ping_interval}.count();
 
-TEST_CASE("a link doubts the direct path after several silent ticks, not after "
-          "a late one") {
+TEST_CASE("a link suspects the direct path after several silent ticks, not "
+          "after a late one") {
   link_pulse pulse;
   mono_ms now = 10'000;
   pulse.tick(now);
@@ -202,8 +202,8 @@ TEST_CASE("a link doubts the direct path after several silent ticks, not after "
   CHECK_FALSE(pulse.doubts());
 }
 
-TEST_CASE(
-  "a node that was frozen does not take the peer's doubts for a broken path") {
+TEST_CASE("a node that was frozen does not mistake the peer's suspicion for a "
+          "broken path") {
   link_pulse pulse;
   mono_ms now = 10'000;
   for (int i = 0; i < 5; ++i)

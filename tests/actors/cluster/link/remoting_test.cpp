@@ -91,7 +91,8 @@ TEST_CASE("nodes of different clusters cannot link") {
   CHECK(two.peer.is_let_in(two.node.address()));
 }
 
-TEST_CASE("failing strangers do not break connections between nodes") {
+TEST_CASE(
+  "failed handshakes of unauthenticated peers do not break cluster links") {
   behind_tls two;
   auto found = dial(two.peer.system, two.node.address());
   REQUIRE(found);

@@ -52,7 +52,8 @@ TEST_CASE("a quiet conversation does not wait behind a backlog") {
   CHECK(serve(queue).front().conv == conv_id{"pair"});
 }
 
-TEST_CASE("a pair does not wait for many rooms that have one frame each") {
+TEST_CASE("a direct conversation does not wait for many groups that have one "
+          "frame each") {
   fan_out_queue queue;
   for (int i = 0; i < 1000; ++i) {
     auto frame = frame_in(std::to_string(i).c_str(), 1);
@@ -64,7 +65,7 @@ TEST_CASE("a pair does not wait for many rooms that have one frame each") {
   CHECK(serve(queue).front().conv == conv_id{"pair"});
 }
 
-TEST_CASE("only a conversation with a lasting backlog is told to slow down") {
+TEST_CASE("only a conversation with a lasting backlog is throttled") {
   constexpr auto interval = in_ms(limits::fan_out_report_interval);
   fan_out_queue queue;
   fill(queue, "room", limits::fan_out_quantum + 21);
@@ -90,7 +91,7 @@ TEST_CASE("a conversation that waits for its turn is slowed more and more") {
           == static_cast<std::uint64_t>(now) * 1000);
 }
 
-TEST_CASE("beyond the limit, the longest queue becomes its head") {
+TEST_CASE("beyond the limit, the longest queue is replaced by its latest seq") {
   constexpr auto part = limits::fan_out_bytes_max / 8;
   fan_out_queue queue;
   fill(queue, "pair", 1);
@@ -104,7 +105,7 @@ TEST_CASE("beyond the limit, the longest queue becomes its head") {
   CHECK(queue.bytes() == 0);
 }
 
-TEST_CASE("if heads cannot replace what is dropped, sessions must sync") {
+TEST_CASE("if `heads` cannot replace the dropped frames, clients must sync") {
   fan_out_queue queue;
   auto typing = frame_in("room", 0, limits::fan_out_bytes_max);
   typing.is_typing = true;
@@ -116,7 +117,7 @@ TEST_CASE("if heads cannot replace what is dropped, sessions must sync") {
   CHECK(queue.empty());
 }
 
-TEST_CASE("a turn gets as many deliveries as fit into its time") {
+TEST_CASE("a fan-out turn has as many deliveries as fit into its time slice") {
   constexpr auto turn_ms = in_ms(limits::fan_out_turn_time);
   for (const std::size_t per_ms : {100U, 800U}) {
     turn_budget budget;

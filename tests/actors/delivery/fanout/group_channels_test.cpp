@@ -54,8 +54,9 @@ struct with_hall : connection_fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(with_hall,
-                  "the group's rows decide once who gets its frames") {
+TEST_CASE_FIXTURE(
+  with_hall,
+  "the recipients of a group's frames are read once from its member rows") {
   members.pop_back();
   send("1");
   checked.clear();
@@ -106,16 +107,17 @@ TEST_CASE_FIXTURE(with_hall,
   }
 }
 
-TEST_CASE_FIXTURE(with_hall, "a session that subscribes late gets the head") {
+TEST_CASE_FIXTURE(with_hall,
+                  "a connection that subscribes late gets the latest seq") {
   const user_id cat{"cat"};
   const auto cats = std::make_shared<fake_sink>();
   listed.clear();
   enter("cat", cats);
   members.push_back({cat});
-  SUBCASE("it hears of the join") {
+  SUBCASE("the join event arrives") {
     send("added", std::nullopt, {cat}, true);
   }
-  SUBCASE("a broken link has lost that") {
+  SUBCASE("the join event is lost with a broken link") {
     listed = {hall};
     tell(relay, resync_clients{});
     run();
@@ -125,7 +127,8 @@ TEST_CASE_FIXTURE(with_hall, "a session that subscribes late gets the head") {
   CHECK(cats->take() == texts{"10"});
 }
 
-TEST_CASE("a check does not drop somebody who has joined in the meantime") {
+TEST_CASE(
+  "a membership check does not drop a user who has joined in the meantime") {
   group_roster roster;
   roster.add_candidate(ann);
   roster.add_candidate(bob);

@@ -116,7 +116,8 @@ TEST_CASE("a session can watch a limited number of groups") {
   CHECK(groups.ask(1, conv_id{"g:one more"}));
 }
 
-TEST_CASE("a block keeps a change from one watcher, even if it waits already") {
+TEST_CASE("a block hides a presence change from one watcher, even if it is "
+          "already queued") {
   group_watches groups;
   watch(groups, 1, tea);
   groups.changed(row("ann"), {tea}, 0, {user_id{"cat"}});
@@ -131,7 +132,7 @@ TEST_CASE("a block keeps a change from one watcher, even if it waits already") {
   }
 }
 
-TEST_CASE("a crowd of watchers gets smaller and rarer batches") {
+TEST_CASE("with many watchers, batches are smaller and less frequent") {
   group_watches groups;
   for (group_watches::watcher who = 1; who <= 5000; ++who)
     watch(groups, who, tea);

@@ -26,7 +26,7 @@ TEST_CASE_FIXTURE(connection_fixture,
 }
 
 TEST_CASE_FIXTURE(connection_fixture,
-                  "a new leader repeats the presence only of young sessions") {
+                  "a new leader resends presence only to recent connections") {
   const user_id alice{"alice"};
   const auto conn = enter("alice", out);
   tell(relay, announce_sessions{shard_of(alice), log_term{2}});
@@ -61,7 +61,7 @@ TEST_CASE_FIXTURE(connection_fixture,
 }
 
 TEST_CASE_FIXTURE(connection_fixture,
-                  "what only the user itself is told is not in the feed") {
+                  "events that are private to one user are not in the feed") {
   services->status.feed_awaited = node_status::live_event;
   fan_out broadcast;
   broadcast.content.outgoing = {

@@ -111,7 +111,7 @@ TEST_CASE_FIXTURE(job_fixture, "a device is given up after several attempts") {
 }
 
 TEST_CASE_FIXTURE(job_fixture,
-                  "without room for retries, a failed push is given up") {
+                  "a failed push is dropped if the retry queue is full") {
   end("a", 503);
   CHECK(next(true) == step::finish);
   CHECK(job.take_given_up().contains("a"));

@@ -98,8 +98,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "failing pushes do not block others") {
   replicas->insert(std::move(lost));
 }
 
-TEST_CASE_FIXTURE(pusher_fixture,
-                  "one user's waiting pushes take only a share") {
+TEST_CASE_FIXTURE(pusher_fixture, "each user has a quota of pending pushes") {
   const auto shard = shard_of(bob);
   note(bob, 2 * limits::push_user_jobs_max);
   auto lost = replicas->extract(shard); // without it no push ends

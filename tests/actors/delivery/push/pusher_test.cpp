@@ -32,9 +32,8 @@ TEST_CASE_FIXTURE(pusher_fixture,
   CHECK(waiting() == 0);
 }
 
-TEST_CASE_FIXTURE(
-  pusher_fixture,
-  "an active user costs no command, and gets the push once after leaving") {
+TEST_CASE_FIXTURE(pusher_fixture, "an active user causes no Raft command, and "
+                                  "gets the push once after leaving") {
   const auto set_active = [this](bool is_active) {
     run_at(shard_of(bob),
            set_last_seen{bob, 7, presence_status::online, is_active});
@@ -92,7 +91,7 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(pusher_fixture,
-                  "a user who lacks a required second factor gets no push") {
+                  "a user who lacks required 2FA gets no push") {
   run_at(shard_of(bob), set_password{bob, "hash", 0, 2});
   set_device("phone"); // the new password has removed it
   settle();
@@ -125,7 +124,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "a failed device does not delay the others") {
 
 TEST_CASE_FIXTURE(pusher_fixture,
                   "a device that no longer exists is unregistered, and its "
-                  "conversations are told") {
+                  "conversations are updated") {
   say();
   settle();
   answer(410);
@@ -137,8 +136,9 @@ TEST_CASE_FIXTURE(pusher_fixture,
   CHECK(waiting() == 0);
 }
 
-TEST_CASE_FIXTURE(pusher_fixture,
-                  "a secret of another token.key signs no push") {
+TEST_CASE_FIXTURE(
+  pusher_fixture,
+  "a secret encrypted with another token.key is not used to sign pushes") {
   run_at(shard_of(bob),
          register_device{
            bob, {.device = "phone", .key = "box", .is_encrypted = true}});

@@ -112,7 +112,7 @@ TEST_CASE("a page merges the shards by time and keeps the order of each") {
   CHECK(next[8].position == start);
 }
 
-TEST_CASE("a full page ends before the first event that it has no room for") {
+TEST_CASE("a full page ends before the first event that does not fit") {
   feed_pager pager{starts(), here, 2};
   auto part = quiet();
   for (feed_position i = 0; i < 3; ++i)

@@ -47,7 +47,7 @@ struct with_tables {
 
 } // namespace
 
-TEST_CASE_FIXTURE(with_tables, "events have the content that they have now") {
+TEST_CASE_FIXTURE(with_tables, "feed events carry the current content") {
   fill.put(shard_of(tea), create_conversation{
                             tea, conv_kind::group, ann, "tea", {ann, bob}, 1});
   fill.talk(tea, ann, 2);
@@ -159,8 +159,9 @@ TEST_CASE_FIXTURE(with_tables, "a reader can begin at a time") {
   CHECK(count(at + 51) == 0);
 }
 
-TEST_CASE_FIXTURE(with_tables,
-                  "an event of a wrong clock does not keep older ones") {
+TEST_CASE_FIXTURE(
+  with_tables,
+  "an event with a wrong timestamp does not keep older events from expiring") {
   constexpr unix_ms ahead = 4'000'000'000'000;
   fill.put(shard_of(tea), create_conversation{
                             tea, conv_kind::group, ann, "", {ann, bob}, ahead});
@@ -260,7 +261,7 @@ TEST_CASE_FIXTURE(with_readers, "a reader waits until something happens") {
   CHECK(names(got) == "conv.added ");
 }
 
-TEST_CASE_FIXTURE(with_readers, "a reader waits no longer than it wants") {
+TEST_CASE_FIXTURE(with_readers, "a long poll ends at the requested timeout") {
   const auto got = wait({});
   advance(std::chrono::seconds{19});
   CHECK_FALSE(got->has_value());
@@ -295,7 +296,7 @@ TEST_CASE_FIXTURE(with_readers, "a reader waits while a shard has no leader") {
 }
 
 TEST_CASE_FIXTURE(with_readers,
-                  "a new leader may have events that no relay told of") {
+                  "a new leader may have events that no relay announced") {
   const auto got = wait({});
   fill.converse(tea, {ann, bob});
   lead(shard_of(tea), false);
@@ -322,8 +323,8 @@ TEST_CASE_FIXTURE(with_readers,
   CHECK(names(got) == "conv.added ");
 }
 
-TEST_CASE_FIXTURE(with_readers,
-                  "marks, typing and presence are only for those who ask") {
+TEST_CASE_FIXTURE(
+  with_readers, "receipts, typing and presence are returned only on request") {
   const auto all = wait({});
   CHECK((services->status.feed_awaited & node_status::live_event) == 0);
   const auto some = wait({.types = {"typing", "message"}});
@@ -341,7 +342,7 @@ TEST_CASE_FIXTURE(with_readers,
 }
 
 TEST_CASE_FIXTURE(with_readers,
-                  "a key gets a fifth of the readers that can wait") {
+                  "one API key gets a fifth of the long-poll slots") {
   const auto client = cancel_token::of_client();
   for (std::size_t i = 0; i < limits::feed_readers.size / 5; ++i)
     CHECK_FALSE(wait({}, client)->has_value());
@@ -354,7 +355,8 @@ TEST_CASE_FIXTURE(with_readers,
   CHECK_FALSE(wait({})->has_value());
 }
 
-TEST_CASE_FIXTURE(with_readers, "who has left no longer waits") {
+TEST_CASE_FIXTURE(with_readers,
+                  "a long poll ends when its client disconnects") {
   const auto client = cancel_token::of_client();
   const auto got = wait({}, client);
   client.leave();
@@ -362,7 +364,7 @@ TEST_CASE_FIXTURE(with_readers, "who has left no longer waits") {
   CHECK(got->has_value());
 }
 
-TEST_CASE_FIXTURE(with_node, "nothing is read for a client who has left") {
+TEST_CASE_FIXTURE(with_node, "nothing is read for a disconnected client") {
   const auto client = cancel_token::of_client();
   const list_events query{{}, ann, client};
   CHECK(ask<frame::reply>(router, query));

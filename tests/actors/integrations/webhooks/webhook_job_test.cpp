@@ -100,7 +100,7 @@ TEST_CASE_FIXTURE(fixture, "a refused request is repeated after longer waits") {
   CHECK(job.status().error.empty());
 }
 
-TEST_CASE_FIXTURE(fixture, "a retry has the text of now, under a new id") {
+TEST_CASE_FIXTURE(fixture, "a retry has the current text and a new id") {
   attempt({message(1, "secret"), message(2, "b")});
   answer(500);
   CHECK(job.question().after == "c0");
@@ -219,7 +219,8 @@ TEST_CASE_FIXTURE(fixture, "an expired cursor begins at the oldest event") {
   CHECK(job.status().error.empty());
 }
 
-TEST_CASE_FIXTURE(fixture, "a webhook is late while the feed has more events") {
+TEST_CASE_FIXTURE(
+  fixture, "a webhook counts as lagging while the feed has more events") {
   REQUIRE(job.next(now) == step::read);
   auto first = page({"{}"}, "c1");
   first.more = true;
@@ -236,7 +237,7 @@ TEST_CASE_FIXTURE(fixture, "a webhook is late while the feed has more events") {
   CHECK(job.status().caught_up_ms == wall);
 }
 
-TEST_CASE_FIXTURE(fixture, "a problem with the feed is forgotten afterwards") {
+TEST_CASE_FIXTURE(fixture, "a feed error is cleared after recovery") {
   REQUIRE(job.next(now) == step::read);
   job.not_found(errc::forbidden, now);
   CHECK_FALSE(job.status().error.empty());

@@ -158,7 +158,7 @@ TEST_CASE_FIXTURE(fixture, "a new webhook gets the events from now on") {
 }
 
 TEST_CASE_FIXTURE(fixture,
-                  "the next leader continues where events were taken") {
+                  "the next leader continues after the last delivered event") {
   add_events("a", "c1");
   REQUIRE(call(webhook_op::put, "crm"));
   add_events("b", "c2");
@@ -248,7 +248,7 @@ TEST_CASE_FIXTURE(fixture, "a webhook can be changed, rewound and removed") {
   CHECK(script->asked.empty());
 }
 
-TEST_CASE_FIXTURE(fixture, "requests during a change wait for their turn") {
+TEST_CASE_FIXTURE(fixture, "requests during a webhook change are queued") {
   const auto request = [this](webhook_op op, const std::string& name) {
     tell(webhooks, webhook_call{op, {.name = name, .url = "https://" + name}});
   };
@@ -275,7 +275,7 @@ TEST_CASE_FIXTURE(fixture, "requests during a change wait for their turn") {
   CHECK(call(webhook_op::list, "")->webhooks.size() == 2);
 }
 
-TEST_CASE_FIXTURE(fixture, "a webhook's address is judged when it is set") {
+TEST_CASE_FIXTURE(fixture, "a webhook's URL is validated when it is set") {
   const auto put = [this](const std::string& url) {
     return ask<webhook_answer>(
       webhooks, webhook_call{webhook_op::put, {.name = "crm", .url = url}});

@@ -118,7 +118,7 @@ TEST_CASE_FIXTURE(three_nodes,
   CHECK(queue(other).purge_through == queue(other).removed);
 }
 
-TEST_CASE_FIXTURE(three_nodes, "a silent file store holds up no job") {
+TEST_CASE_FIXTURE(three_nodes, "an unresponsive file store blocks no job") {
   const auto id = make_file_id(shard, node_id{1}, std::string(14, 'x'));
   const auto expires_ms = in_ms(limits::upload_lifetime);
   REQUIRE(commit(begin_file{{id, ann, group, 9, "a", "image/png", expires_ms}})
@@ -137,8 +137,9 @@ TEST_CASE_FIXTURE(three_nodes, "a silent file store holds up no job") {
   CHECK(left->released_files.size() == 1);
 }
 
-TEST_CASE_FIXTURE(three_nodes,
-                  "a follower that was away during a cut gets a snapshot") {
+TEST_CASE_FIXTURE(
+  three_nodes,
+  "a follower that was down during log compaction gets a snapshot") {
   const auto at = leader().value();
   const auto away = (at + 1) % 3;
   stop(away);
@@ -170,9 +171,8 @@ TEST_CASE_FIXTURE(three_nodes,
   CHECK(first_entry(at) > through);
 }
 
-TEST_CASE_FIXTURE(
-  three_nodes,
-  "a quiet replica cuts its log after a restart, but never unapplied entries") {
+TEST_CASE_FIXTURE(three_nodes, "an idle replica compacts its log after a "
+                               "restart, but keeps unapplied entries") {
   fill(2);
   const auto at = (leader().value() + 1) % 3;
   advance(1s);

@@ -73,24 +73,25 @@ TEST_CASE_FIXTURE(started_call, "a purge waits only for older files") {
   CHECK(second() == purge_outcome::done);
 }
 
-TEST_CASE_FIXTURE(started_call, "a purge waits for a later check of parts") {
+TEST_CASE_FIXTURE(started_call,
+                  "a purge waits for the next check of partial uploads") {
   auto answer = replica_at(10, false);
   answer.parts_unchecked_ms = 50;
   heard(two, answer, 100);
   heard(two, answer, 140);
   CHECK_FALSE(report(140));
-  SUBCASE("which comes") {
+  SUBCASE("the check runs") {
     heard(two, answer, 160);
     CHECK(second() == purge_outcome::done);
   }
-  SUBCASE("but not for ever") {
+  SUBCASE("the wait times out") {
     answer.parts_unchecked_ms = in_ms(limits::purge_parts_wait);
     heard(two, answer, 160);
     CHECK(second() == purge_outcome::failed);
   }
 }
 
-TEST_CASE("a purge waits for removals") {
+TEST_CASE("a purge waits for account deletions") {
   removal_wait wait{0};
   REQUIRE(wait.begin_round(0));
   REQUIRE(wait.begin_round(1));

@@ -8,7 +8,7 @@ namespace silence_watch_test {
 
 using namespace caucus;
 
-TEST_CASE("a writer is silent a whole time after the last append") {
+TEST_CASE("a stream times out one full interval after its last append") {
   const user_id ann{"ann"};
   const conv_id tea{"g:1"};
   const auto shard = shard_of(tea);

@@ -330,7 +330,7 @@ TEST_CASE_FIXTURE(full_tables, "owners: messages expire") {
   check_gone("first heading");
 }
 
-TEST_CASE_FIXTURE(full_tables, "owners: a person is erased") {
+TEST_CASE_FIXTURE(full_tables, "owners: a user is erased") {
   run(shard_of(alice), remove_user{alice, removal_mode::erase, now});
   finish_work();
   // Commands that were under way bring nothing back.
@@ -346,7 +346,7 @@ TEST_CASE_FIXTURE(full_tables, "owners: a person is erased") {
   CHECK(store.member(group, bruno));
 }
 
-TEST_CASE_FIXTURE(full_tables, "owners: nothing tells an erased vote") {
+TEST_CASE_FIXTURE(full_tables, "owners: an erased vote leaves no trace") {
   const auto poll = send({.from = bruno, .body = "{}", .buttons = ballot});
   run(shard, click_button{group, bruno, poll, "1"});
   const auto click = run(shard, click_button{group, alice, poll, "2"})
@@ -370,7 +370,7 @@ TEST_CASE_FIXTURE(full_tables, "owners: `keep` leaves only the messages") {
 
 TEST_CASE_FIXTURE(
   full_tables,
-  "owners: a job empties many reactions, and only those of its message") {
+  "owners: a job deletes many reactions, and only those of its message") {
   const auto others = rows_with("secret-message");
   start_long_job();
   CHECK(rows_with("toggled").size() == 1);

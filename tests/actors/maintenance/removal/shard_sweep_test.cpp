@@ -73,7 +73,7 @@ struct scene {
 
 } // namespace
 
-TEST_CASE_FIXTURE(scene, "sweep: the last owner passes the group on") {
+TEST_CASE_FIXTURE(scene, "sweep: the last owner's role is transferred") {
   auto expected = member_role::owner;
   SUBCASE("to an admin") {
     at_group(set_roles{group, ann, {eve}, member_role::admin});
@@ -86,7 +86,7 @@ TEST_CASE_FIXTURE(scene, "sweep: the last owner passes the group on") {
     filler.talk(group, bob, 1);
     disabled = bob;
   }
-  SUBCASE("but not to a mere member of an open group") {
+  SUBCASE("but not to a mere member of a public group") {
     REQUIRE(
       at_group(update_conversation{.conv = group, .from = ann, .open = true})
         .error
@@ -94,7 +94,7 @@ TEST_CASE_FIXTURE(scene, "sweep: the last owner passes the group on") {
     filler.talk(group, eve, 1);
     expected = member_role::member;
   }
-  SUBCASE("but only leaves on a full disk") {
+  SUBCASE("but on a full disk, the owner only leaves") {
     filler.talk(group, eve, 1);
     is_disk_full = true;
     expected = member_role::member;
@@ -106,7 +106,8 @@ TEST_CASE_FIXTURE(scene, "sweep: the last owner passes the group on") {
   CHECK(store.member(group, bob)->role == member_role::member);
 }
 
-TEST_CASE_FIXTURE(scene, "sweep: the mute of a former member goes too") {
+TEST_CASE_FIXTURE(scene,
+                  "sweep: the timeout of a former member is deleted too") {
   const auto count_mutes = [this] {
     return store.positions(shard_of(group), {storage::data_table::mute}, {}, 9)
       .size();
@@ -152,7 +153,7 @@ TEST_CASE_FIXTURE(scene, "sweep: each step is bounded, and may be repeated") {
     CHECK(has_text(seq) == (seq == 1200));
 }
 
-TEST_CASE_FIXTURE(scene, "sweep: people share a pass, and take turns") {
+TEST_CASE_FIXTURE(scene, "sweep: deleted users share a pass, round-robin") {
   const auto shard = shard_of(group);
   const user_id last{"zoe"};
   for (std::size_t i = 0; i < limits::sweep_people_max; ++i)
@@ -165,7 +166,8 @@ TEST_CASE_FIXTURE(scene, "sweep: people share a pass, and take turns") {
   CHECK(store.jobs(shard).size() == 0); // these people have no files
 }
 
-TEST_CASE_FIXTURE(scene, "sweep: neither an identity nor its id becomes free") {
+TEST_CASE_FIXTURE(
+  scene, "sweep: neither an SSO identity nor its user id can be reused") {
   const sign_on login{
     .user = bob, .identity = "1f", .creates = true, .claims = true};
   const auto links = shard_of_identity("1f");

@@ -52,7 +52,8 @@ struct fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "a count says what a shorter time would remove") {
+TEST_CASE_FIXTURE(fixture,
+                  "a count previews what a shorter retention would delete") {
   const auto count = [this](bool is_late) {
     return load_expired_count(store,
                               {expiring_kind::messages, 10, {shard_of(tea)}},
@@ -117,7 +118,8 @@ TEST_CASE_FIXTURE(fixture, "a leader's old date does not expire a message") {
   CHECK(expire(1h) == 1);
 }
 
-TEST_CASE_FIXTURE(fixture, "readers see a beginning after an expiry") {
+TEST_CASE_FIXTURE(fixture,
+                  "after an expiry, readers see a new start of the history") {
   send();
   send();
   now += in_ms(1h);
@@ -131,13 +133,14 @@ TEST_CASE_FIXTURE(fixture, "readers see a beginning after an expiry") {
     CHECK(page.first_seq == message_seq{3});
     CHECK(page.range->from == message_seq{3});
   }
-  SUBCASE("a mark on an expired message leaves only the rest unread") {
+  SUBCASE("a read position at an expired message leaves only the rest unread") {
     put(advance_mark{tea, bob, message_seq{2}, message_seq{2}});
     CHECK(load_summaries(store, {bob, {{.conv = tea}}}).at(0).unread == 1);
   }
 }
 
-TEST_CASE_FIXTURE(fixture, "a group's own time hides no report from admins") {
+TEST_CASE_FIXTURE(fixture,
+                  "a group's own retention hides no report from admins") {
   const auto count_reports = [this] {
     return store.positions(shard_of(tea), {storage::data_table::report}, {}, 1)
       .size();

@@ -20,7 +20,7 @@ std::vector<outbox_row> rows(std::uint64_t from, std::uint64_t to) {
 
 } // namespace
 
-TEST_CASE("a sweep reads, works, finishes and rests") {
+TEST_CASE("an outbox sweep reads, processes and deletes rows, then goes idle") {
   outbox_sweep sweep;
   auto step = sweep.wake();
   CHECK(step.action == kind::read);
@@ -107,7 +107,7 @@ TEST_CASE("a failed read or delete is repeated") {
   CHECK(sweep.finished(false).action == kind::retry);
 }
 
-TEST_CASE("a retry that is due while new rows are in work waits for them") {
+TEST_CASE("a due retry waits while new rows are being processed") {
   outbox_sweep sweep;
   (void)sweep.wake();
   CHECK(sweep.read_failed().action == kind::retry);

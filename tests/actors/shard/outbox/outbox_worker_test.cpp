@@ -108,7 +108,7 @@ TEST_CASE_FIXTURE(fixture,
 }
 
 TEST_CASE_FIXTURE(fixture,
-                  "new members are told of the group and its members") {
+                  "new members are notified of the group and its members") {
   auto outbox_worker = start_outbox_worker();
   lead(outbox_worker);
   converse({ann, bob});
@@ -132,7 +132,8 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(
-  fixture, "members are told even if an earlier try has updated their lists") {
+  fixture,
+  "members are notified even if an earlier attempt has updated their lists") {
   converse({ann, bob});
   put_all_memberships();
   auto outbox_worker = start_outbox_worker();
@@ -142,7 +143,8 @@ TEST_CASE_FIXTURE(
   CHECK(*frames->at(0).users == std::vector{ann, bob});
 }
 
-TEST_CASE_FIXTURE(fixture, "who has left meanwhile is not told of the group") {
+TEST_CASE_FIXTURE(fixture,
+                  "a user who has already left is not notified of the group") {
   converse({ann, bob});
   const membership_row left{
     .conv = tea, .version = message_seq{1}, .gone = true};
@@ -156,7 +158,7 @@ TEST_CASE_FIXTURE(fixture, "who has left meanwhile is not told of the group") {
 }
 
 TEST_CASE_FIXTURE(
-  fixture, "a removed member is always told, unless it has joined again") {
+  fixture, "a removed member is always notified, unless they have rejoined") {
   const auto change = [this](bool adds, std::uint64_t id) {
     const auto command
       = adds ? caucus::command{add_people{tea, ann, {bob}, message_id{id}}}
@@ -184,7 +186,7 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(fixture,
-                  "readers of the feed hear of what no client is told") {
+                  "feed readers are woken for events that no client receives") {
   auto outbox_worker = start_outbox_worker();
   lead(outbox_worker);
   const create_user command{ann, "Ann", "", 1};
@@ -348,7 +350,7 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(contacts,
-                  "a late note about a watcher does not replace a newer one") {
+                  "a late watcher update does not replace a newer one") {
   REQUIRE(shard_of(ann) != shard_of(bob));
   set(true);
   set(false);

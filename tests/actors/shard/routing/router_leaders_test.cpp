@@ -51,9 +51,8 @@ private:
   }
 };
 
-TEST_CASE_FIXTURE(
-  router_and_peer,
-  "a new leader is told once, when all relays have reported their sessions") {
+TEST_CASE_FIXTURE(router_and_peer, "a new leader is notified once, when all "
+                                   "relays have reported their connections") {
   leads(log_term{2});
   CHECK(here.got->all<announce_sessions>().size() == 2);
   told(log_term{2});

@@ -243,7 +243,7 @@ TEST_CASE_FIXTURE(with_router,
 }
 
 TEST_CASE_FIXTURE(with_router,
-                  "a request for another node takes no turn of a reader here") {
+                  "a request for another node does not occupy a local reader") {
   other->actors.readers.push_back(spawn<fake_reader_impl>(disk, reads));
   const user_id ann{"ann"};
   tell(router, leader_change{shard_of(ann), log_term{2}, node_id{5}, true});
@@ -362,7 +362,8 @@ TEST_CASE_FIXTURE(
   CHECK(read_here == 1);
 }
 
-TEST_CASE_FIXTURE(with_histories, "without a leader, old tables still answer") {
+TEST_CASE_FIXTURE(with_histories,
+                  "without a leader, reads are served from stale tables") {
   other->status.reads.applied(shard, log_index{3});
   tell(router, leadership{shard, false, false, log_term{2}});
   run();
@@ -374,8 +375,9 @@ TEST_CASE_FIXTURE(with_histories, "without a leader, old tables still answer") {
   CHECK(error_of(refused) == errc::unavailable);
 }
 
-TEST_CASE_FIXTURE(with_router,
-                  "the link to the old leader is told that a shard has moved") {
+TEST_CASE_FIXTURE(
+  with_router,
+  "the link to the old leader is notified that a shard has moved") {
   const auto heard = std::make_shared<record>();
   const auto join = [&](node_id peer) {
     other->actors.links.put(

@@ -413,7 +413,7 @@ TEST_CASE(
   CHECK(rig.logins == 2);
 }
 
-TEST_CASE("marks are sent together, not one by one") {
+TEST_CASE("receipts are sent in batches") {
   chat_rig rig;
   rig.begin(json::array({chat_rig::row("a", 1)}));
   rig.hear(chat_rig::message("a", 2, "bob", "two"));

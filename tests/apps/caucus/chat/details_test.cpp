@@ -82,7 +82,7 @@ TEST_CASE_FIXTURE(fixture, "lines appear although their details do not come") {
 }
 
 TEST_CASE_FIXTURE(fixture,
-                  "an old original is fetched once, and kept current") {
+                  "the original of a reply is fetched once, and kept current") {
   hear_reply(6, 2);
   answer(next("msg.get"),
          {{"messages", json::array({message("a", 2, "bob", "tea?")})}});
@@ -105,7 +105,7 @@ TEST_CASE("a server without profiles is never asked for one") {
   CHECK(rig.sent.empty());
 }
 
-TEST_CASE("a name that could be somebody else's has the id beside it") {
+TEST_CASE("an ambiguous display name is shown with the user id") {
   name_cache book;
   book.put("ann", "Ann");
   book.put("eve", "ÁNN");

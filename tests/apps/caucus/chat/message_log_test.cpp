@@ -32,7 +32,7 @@ using list = std::vector<std::uint64_t>;
 
 } // namespace
 
-TEST_CASE("a click sets the counts, or says who has decided") {
+TEST_CASE("a click updates the vote counts, or shows who has decided") {
   message_log log{0};
   log.offer(message(1));
   auto click = change(entry_kind::acted, 2, 1);

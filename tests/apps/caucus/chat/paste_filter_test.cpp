@@ -32,7 +32,8 @@ struct terminal {
   paste_filter::time_point now{};
 };
 
-TEST_CASE_FIXTURE(terminal, "a marked paste is only text, also in pieces") {
+TEST_CASE_FIXTURE(
+  terminal, "a bracketed paste is plain text, even if it arrives in pieces") {
   CHECK(read("[a\r") == "a\n");
   CHECK(read("\nb\4\rc]\r") == "b\4\nc!");
 }

@@ -296,8 +296,7 @@ TEST_CASE(
   CHECK(rows_of(nullptr, remarks, unsent, {4, 60}, 0).rows.empty());
 }
 
-TEST_CASE(
-  "a terminal that nobody touches becomes inactive, and reads nothing") {
+TEST_CASE("an idle terminal becomes inactive, and sends no read receipts") {
   chat_rig rig;
   rig.begin(json::array({chat_rig::row("a", 0)}));
   rig.user.take_line("/open a");

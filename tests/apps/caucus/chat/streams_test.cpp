@@ -40,8 +40,8 @@ struct fixture : chat_rig {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture,
-                  "a line takes each append once, and loads lost ones") {
+TEST_CASE_FIXTURE(
+  fixture, "a streamed line applies each append once, and loads lost ones") {
   hear_append(1, "b");
   hear_append(1, "bc");
   hear_append(1, "b");
@@ -60,8 +60,9 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(sent.empty());
 }
 
-TEST_CASE_FIXTURE(fixture,
-                  "/stop cancels a message, whose close has all text") {
+TEST_CASE_FIXTURE(
+  fixture,
+  "/stop cancels a streamed message, and the close event has the full text") {
   CHECK(printed().ends_with(" bob: a (writing)\n"));
   user.take_line("/stop 1");
   CHECK(next("msg.close")["status"] == "cancelled");

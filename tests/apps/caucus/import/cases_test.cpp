@@ -45,7 +45,7 @@ struct imported : test::fake_import_node {
 
 } // namespace
 
-TEST_CASE("every message of every export arrives") {
+TEST_CASE("every message of every export is imported") {
   int count = 0;
   for (const auto& folder : fs::directory_iterator{cases}) {
     const auto name = folder.path().filename().string();
@@ -81,7 +81,7 @@ TEST_CASE("the creator of a channel owns it") {
   CHECK(node.conversations.at(general).owners == texts{"ann"});
 }
 
-TEST_CASE("a day that cannot be read is named, and the import fails") {
+TEST_CASE("an unreadable day file is reported, and the import fails") {
   const imported node{"slack-broken-day"};
   CHECK_FALSE(node.summary.is_complete());
   CHECK(node.summary.unreadable.lines
@@ -104,7 +104,7 @@ TEST_CASE("the lists of an export may be in folders") {
   }
 }
 
-TEST_CASE("people of other workspaces become disabled users") {
+TEST_CASE("users of other workspaces are imported as disabled") {
   const imported node{"slack-outside-people"};
   CHECK(node.users.at("zoe").disabled);
   CHECK(node.users.at("zoe").name == "Zoe Outside");
@@ -115,7 +115,7 @@ TEST_CASE("people of other workspaces become disabled users") {
   CHECK(node.history("d:ann:slackbot") == texts{"ann: note: renew the lease"});
 }
 
-TEST_CASE("of two people with one name, the active one keeps it") {
+TEST_CASE("of two users with the same name, the active one keeps it") {
   const imported node{"slack-same-name"};
   const auto first = derive_id("sam", "U2");
   CHECK(node.users.at(first).disabled);
@@ -134,17 +134,17 @@ TEST_CASE("attachments get lines of their own") {
              "ann: is this still true?\n> Bob Example:\n> We close at noon"});
 }
 
-TEST_CASE("words that are only in blocks arrive") {
+TEST_CASE("text that is only in blocks is imported") {
   CHECK(imported{"slack-blocks-only"}.history(general)
         == texts{"builds~bot: Build 7 has failed", "ann: only in a block"});
 }
 
-TEST_CASE("a program's message has its name") {
+TEST_CASE("a bot's message has the bot's name") {
   CHECK(imported{"slack-bot-name"}.history(general)
         == texts{"builds~bot: Build 7 has passed"});
 }
 
-TEST_CASE("links keep their addresses, and channels get their names") {
+TEST_CASE("links keep their URLs, and channels get their names") {
   CHECK(imported{"slack-link-label"}.history(general)
         == texts{"ann: [report.pdf](https://files.example/2023/report.pdf)",
                  "ann: [17](https://shop.example/orders/17)",
@@ -152,7 +152,7 @@ TEST_CASE("links keep their addresses, and channels get their names") {
                  "ann: see #general and #general"});
 }
 
-TEST_CASE("a file without a name is told in words") {
+TEST_CASE("a file without a name gets a placeholder text") {
   CHECK(imported{"slack-hidden-file"}.history(general)
         == texts{"ann: [a file]", "bob: see this\n[a file]"});
 }
@@ -178,7 +178,7 @@ TEST_CASE("the rest of a long message follows as a second one") {
   CHECK(parts[1].text.ends_with("THE END"));
 }
 
-TEST_CASE("posts of a webhook have the program's name") {
+TEST_CASE("posts of a webhook have the bot's name") {
   CHECK(imported{"mattermost-webhook-posts"}.history("a:mm-north:town-square")
         == texts{"alarms~bot: Disk full\nNode 3 has 1 % left",
                  "builds~bot: Build 7 has failed"});

@@ -21,7 +21,7 @@ bool promotes_ann(const std::string& fields) {
   return roles.contains("ann");
 }
 
-TEST_CASE("a second import gives no role to somebody who has left once") {
+TEST_CASE("a second import gives no role to a user who has left before") {
   CHECK(promotes_ann(
     R"("messages":[{"ev":"conv.member_added","members":["ann"]}])"));
   CHECK(!promotes_ann(

@@ -84,7 +84,8 @@ TEST_CASE_FIXTURE(with_node, "a second import changes nothing") {
   CHECK(calls["user.put"] + calls["msg.import"] == 0);
 }
 
-TEST_CASE_FIXTURE(with_node, "a group of others stops the import at once") {
+TEST_CASE_FIXTURE(
+  with_node, "a conflict with an existing group stops the import immediately") {
   conversations["a:tea"].members = {"eve"};
   CHECK(run_to_error().find("\n  a:tea\n") != std::string::npos);
   CHECK(users.empty());
@@ -93,7 +94,8 @@ TEST_CASE_FIXTURE(with_node, "a group of others stops the import at once") {
 
 // -- accounts -----------------------------------------------------------------
 
-TEST_CASE_FIXTURE(with_node, "accounts of others stop the import at once") {
+TEST_CASE_FIXTURE(
+  with_node, "a conflict with existing accounts stops the import immediately") {
   users["ann"] = {};
   users["bob"] = {.origin = "old:another-bob"};
   add_person("cyd");
@@ -101,7 +103,9 @@ TEST_CASE_FIXTURE(with_node, "accounts of others stop the import at once") {
   CHECK(calls["user.put"] + calls["conv.put"] == 0); // it has only asked
 }
 
-TEST_CASE_FIXTURE(with_node, "so does an account that appears meanwhile") {
+TEST_CASE_FIXTURE(
+  with_node,
+  "a conflicting account that is created during the import stops it") {
   intercept = [this](const std::string& op) {
     if (op == "user.put")
       users.try_emplace("ann");
@@ -111,13 +115,14 @@ TEST_CASE_FIXTURE(with_node, "so does an account that appears meanwhile") {
   CHECK(conversations.empty());
 }
 
-TEST_CASE_FIXTURE(with_node, "so does an account that cannot be created") {
+TEST_CASE_FIXTURE(with_node,
+                  "an account that cannot be created stops the import") {
   refuse("user.put");
   CHECK(run_to_error() == "the node rejected the user ann: no");
   CHECK(conversations.empty());
 }
 
-TEST_CASE_FIXTURE(with_node, "an account that is named is used, not changed") {
+TEST_CASE_FIXTURE(with_node, "an explicitly mapped account is used unchanged") {
   from.people.add({.key = "root",
                    .user = "root",
                    .origin = "old:root",
@@ -151,7 +156,7 @@ TEST_CASE_FIXTURE(with_node, "only an unclaimed member gets a password") {
 
 // -- members ------------------------------------------------------------------
 
-TEST_CASE_FIXTURE(with_node, "a channel of 5001 people gets its messages") {
+TEST_CASE_FIXTURE(with_node, "a channel of 5001 members gets its messages") {
   int deactivated = 0;
   SUBCASE("2001 of them are deactivated") {
     deactivated = 2001;
@@ -192,7 +197,7 @@ TEST_CASE_FIXTURE(with_node, "a channel whose members are all deactivated") {
     CHECK(tea().members == names{"boss"});
     CHECK(tea().owners == texts{"boss"});
   }
-  SUBCASE("gets nobody who has left if it is private, and is named") {
+  SUBCASE("gets no former members if it is private, and is reported") {
     from.rooms[0].kind = room_kind::private_channel;
     from.rooms[0].authors = {"ann"};
     CHECK(run(from).without_members.lines == texts{"a:tea Tea"});
@@ -219,7 +224,7 @@ TEST_CASE_FIXTURE(with_node, "messages are sent in batches that fit") {
   CHECK(calls["msg.import"] == 2 + 4);
 }
 
-TEST_CASE_FIXTURE(with_node, "the parts of a long message are all of it") {
+TEST_CASE_FIXTURE(with_node, "splitting a long message loses no text") {
   std::string text;
   for (int i = 0; i < 30'000; ++i)
     text += "\u00e9\x01\"";

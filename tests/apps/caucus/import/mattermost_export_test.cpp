@@ -31,7 +31,8 @@ struct imported : test::fake_import_node {
 
 } // namespace
 
-TEST_CASE("people are members of their channels, and admins own them") {
+TEST_CASE(
+  "users are members of their channels, and channel admins become owners") {
   const imported node{""};
   CHECK(node.users.at("ann").name == "Ann Lee");
   CHECK_FALSE(node.users.at("ann").disabled);
@@ -63,7 +64,7 @@ TEST_CASE("lines that cannot be read are named, and the import fails") {
                  "line 8 cannot be read: not an export record"});
 }
 
-TEST_CASE("two people have a direct conversation, three a group") {
+TEST_CASE("two users get a direct conversation, three a group") {
   const imported node{
     R"({"type":"direct_channel","direct_channel":{"members":["bob","ann"]}}
 {"type":"direct_post","direct_post":{"channel_members":["ann","bob"],"user":"ann","message":"hi","create_at":1000}}
@@ -76,7 +77,7 @@ TEST_CASE("two people have a direct conversation, three a group") {
   CHECK(group.title == "ann@x.org, bob, eve");
 }
 
-TEST_CASE("another file is refused") {
+TEST_CASE("a file that is not a Mattermost export is rejected") {
   for (const auto* text : {"", "\n", "{}", "[1]", "PK"}) {
     std::istringstream file{text};
     CHECK_THROWS_AS((void)open_mattermost(file, {}), std::runtime_error);

@@ -11,7 +11,7 @@ namespace people_directory_test {
 using namespace caucus;
 using namespace caucus::cli;
 
-TEST_CASE("the id of a user is the chosen field, if it can be one") {
+TEST_CASE("the user id comes from the chosen field, if that is a valid id") {
   CHECK(choose_user_id(id_source::name, "ann", "a@x", "U1") == "ann");
   CHECK(choose_user_id(id_source::email, "ann", "a@x", "U1") == "a@x");
   CHECK(choose_user_id(id_source::email, "ann", "", "U1") == "ann");
@@ -19,7 +19,7 @@ TEST_CASE("the id of a user is the chosen field, if it can be one") {
   CHECK(choose_user_id(id_source::id, "ann", "a@x", "U1") == "U1");
 }
 
-TEST_CASE("an id goes only to the one person with the best claim") {
+TEST_CASE("a contested id goes only to the user with the best claim") {
   people_directory people;
   people.add({.key = "1", .user = "ann", .state = person_state::outsider});
   people.add({.key = "2", .user = "ann", .state = person_state::deactivated});
@@ -34,7 +34,7 @@ TEST_CASE("an id goes only to the one person with the best claim") {
   CHECK(people.find("5")->user != program_id("builds"));
 }
 
-TEST_CASE("a person can be renamed, but not into another one") {
+TEST_CASE("a user can be renamed, but not to another user's id") {
   people_directory people;
   people.add({.key = "1", .user = "root"});
   people.add({.key = "2", .user = "ann"});
@@ -46,7 +46,7 @@ TEST_CASE("a person can be renamed, but not into another one") {
   CHECK(people.find("1")->user == "old-root");
 }
 
-TEST_CASE("a program has a valid id that nobody can register") {
+TEST_CASE("a bot gets a valid id that users cannot register") {
   CHECK(program_id("Jenkins CI") == "Jenkins_CI~bot");
   CHECK(program_id("\u00e4") != program_id("\u00f6"));
   for (const auto& name : {std::string(300, 'x'), std::string{"\u00e4"}}) {

@@ -160,7 +160,7 @@ TEST_CASE("a chat of caucus-redis keeps its ids, accounts and messages") {
   CHECK(messages[1].body == R"({"x":1,"text":"Look"})");
 }
 
-TEST_CASE("other programs' rooms get their authors as members") {
+TEST_CASE("rooms of other applications get their authors as members") {
   fake_redis redis;
   redis.sorted_sets["chat:room:123"]
     = {{1678901234, R"({"user":"Bob","msg":"Hello Alice!","cid":"browser"})"},
@@ -198,7 +198,7 @@ TEST_CASE("fields and keys may have other names") {
                   std::runtime_error);
 }
 
-TEST_CASE("scores are seconds, or smaller parts of the same time") {
+TEST_CASE("scores are timestamps in seconds or in smaller units") {
   fake_redis redis;
   const std::string member = R"({"user":"ann","msg":")";
   auto& room = redis.sorted_sets["chat:room:1"];
@@ -215,7 +215,7 @@ TEST_CASE("scores are seconds, or smaller parts of the same time") {
         == reason_counts{{"messages whose score is not a timestamp", 3}});
 }
 
-TEST_CASE("what cannot be taken is counted") {
+TEST_CASE("entries that cannot be imported are counted") {
   fake_redis redis;
   redis.sorted_sets["chat:room:1"] = {{1, "plain text"},
                                       {2, R"(["ann","Hi"])"},
@@ -238,7 +238,7 @@ TEST_CASE("what cannot be taken is counted") {
         == 1);
 }
 
-TEST_CASE("each name becomes a valid id, and never that of somebody else") {
+TEST_CASE("each name becomes a valid and unique user id") {
   fake_redis redis;
   redis.sets["chat:room:1:members"]
     = {"Bob Jones", "Bob_Jones", "..", std::string(300, 'x'), "ann~1"};

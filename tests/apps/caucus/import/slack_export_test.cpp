@@ -29,7 +29,8 @@ struct with_export : test::fake_import_node {
 
 } // namespace
 
-TEST_CASE_FIXTURE(with_export, "people and channels get ids from Slack's") {
+TEST_CASE_FIXTURE(with_export,
+                  "user and channel ids are derived from Slack's") {
   const auto summary = import_files(id_source::email);
   CHECK(summary.users.found == 4);
   CHECK(summary.users.left_out == reason_counts{{"users without an id", 2}});
@@ -39,7 +40,8 @@ TEST_CASE_FIXTURE(with_export, "people and channels get ids from Slack's") {
   CHECK(conversations.at("a:slack-C1").title == "tea");
 }
 
-TEST_CASE_FIXTURE(with_export, "messages come by time, with their extras") {
+TEST_CASE_FIXTURE(with_export,
+                  "messages are read in time order, with their metadata") {
   day = R"([
     {"user":"U2","ts":"1512085950.000300","text":"me","thread_ts":"1512085950.000216"},
     {"user":"U1","ts":"1512085950.000216","text":"tea?\nnow","thread_ts":"1512085950.000216",
@@ -65,7 +67,7 @@ TEST_CASE_FIXTURE(with_export, "messages come by time, with their extras") {
                          {"messages without a timestamp", 3}});
 }
 
-TEST_CASE_FIXTURE(with_export, "an outsider cannot take a person's name") {
+TEST_CASE_FIXTURE(with_export, "an external user cannot take a member's name") {
   day
     = R"([{"user":"U9","ts":"1.0","text":"hi","user_profile":{"name":"ann"}}])";
   import_files();
@@ -73,7 +75,7 @@ TEST_CASE_FIXTURE(with_export, "an outsider cannot take a person's name") {
 }
 
 TEST_CASE_FIXTURE(with_export,
-                  "a link does not tell a private channel's name") {
+                  "a link does not reveal a private channel's name") {
   files["groups.json"] = R"([{"id":"G1","name":"layoffs"}])";
   day = R"([{"user":"U1","ts":"1.0","text":"<#G1|>"}])";
   import_files();
@@ -97,7 +99,8 @@ TEST_CASE_FIXTURE(with_export,
   CHECK(history("a:slack-C1").empty());
 }
 
-TEST_CASE_FIXTURE(with_export, "a channel of two workspaces arrives once") {
+TEST_CASE_FIXTURE(with_export,
+                  "a channel shared by two workspaces is imported once") {
   day = hello;
   files["south/channels.json"] = files["channels.json"];
   files["south/tea/2017-12-01.json"] = hello;
@@ -105,7 +108,8 @@ TEST_CASE_FIXTURE(with_export, "a channel of two workspaces arrives once") {
   CHECK(history("a:slack-C1") == texts{"ann: hello"});
 }
 
-TEST_CASE_FIXTURE(with_export, "a day that is nested too deep is named") {
+TEST_CASE_FIXTURE(with_export,
+                  "a day file with too deeply nested JSON is reported") {
   day = std::string(200'000, '[') + std::string(200'000, ']');
   CHECK(import_files().unreadable.lines
         == texts{"tea/2017-12-01.json cannot be read: nested too deep"});
@@ -118,7 +122,8 @@ TEST_CASE_FIXTURE(with_export, "a huge message is counted") {
         == reason_counts{{reasons::too_large, 1}});
 }
 
-TEST_CASE_FIXTURE(with_export, "without its lists, the import does not begin") {
+TEST_CASE_FIXTURE(with_export,
+                  "the import does not start without the export's list files") {
   files["dms.json"] = "{";
   CHECK_THROWS_WITH(import_files(), "dms.json cannot be read: invalid JSON");
   files = {{"a.txt", ""}};
